@@ -1,5 +1,5 @@
-//! The two objects that are checked for linearizability: the flags of one message, changed by STORE with UNCHANGEDSINCE
-//! (RFC 7162), and the password of one account.
+//! The objects that are checked for linearizability: the flags of one message, changed by STORE with UNCHANGEDSINCE
+//! (RFC 7162), the password of one account, and a plain register such as the rights of one user.
 
 use super::Verdict;
 use super::linear::{self, Answer, Model, Timed};
@@ -133,6 +133,38 @@ pub fn passwords(operations: &[Operation<'_>]) -> Verdict {
     })
 }
 
+/// A value that is read and overwritten; 0 at first.
+struct Register;
+
+enum RegisterCall {
+    Read(i64),
+    Write(i64),
+}
+
+impl Model for Register {
+    type Call = RegisterCall;
+    type State = i64;
+
+    fn start(&self) -> i64 {
+        0
+    }
+
+    fn step(&self, state: &i64, call: &RegisterCall) -> Option<i64> {
+        match *call {
+            RegisterCall::Read(value) => (value == *state).then_some(value),
+            RegisterCall::Write(value) => Some(value),
+        }
+    }
+}
+
+/// Operations with `key`: `read`, giving `value`; `write` with `value`.
+pub fn plain(operations: &[Operation<'_>]) -> Verdict {
+    by_key(operations, &Register, |operation| match operation.invoke.f {
+        "read" => operation.result()?.get("value").int().map(RegisterCall::Read),
+        _ => operation.invoke.value.get("value").int().map(RegisterCall::Write),
+    })
+}
+
 /// The calls of one key, with the operations they stand for.
 type Key<'a, C> = (Vec<Timed<C>>, Vec<&'a Operation<'a>>);
 
@@ -214,6 +246,17 @@ mod tests {
         assert!(is_valid(vec![read(0, 5, (0, 1)), lost(), read(0, 5, (21, 22)), read(1, 6, (31, 32))]));
         assert!(is_valid(vec![read(0, 5, (0, 1)), lost(), read(0, 5, (21, 22))]));
         assert!(!is_valid(vec![read(0, 5, (0, 1)), lost(), read(1, 6, (21, 22)), read(0, 5, (31, 32))]));
+    }
+
+    #[test]
+    fn an_overwritten_value_is_not_read_again() {
+        let is_valid = |end, value| {
+            let asked = Value::map([("key", 1.into()), ("value", 3.into())]);
+            let entries = history(vec![operation(0, "write", asked, (end, 3.into()), (0, 1)), read(value, 0, (5, 6))]);
+            plain(&operations(&entries, "w")).is_valid()
+        };
+        assert!(is_valid(Kind::Ok, 3) && is_valid(Kind::Info, 3) && is_valid(Kind::Info, 0));
+        assert!(!is_valid(Kind::Ok, 0) && !is_valid(Kind::Fail, 3));
     }
 
     fn account(f: &'static str, password: i64, entered: i64, times: (u64, u64)) -> [Entry; 2] {

@@ -9,6 +9,7 @@ mod flags;
 mod jmap;
 mod pop3;
 mod queue;
+mod rights;
 mod set;
 mod sorted;
 mod uids;
@@ -44,12 +45,12 @@ pub trait Workload: Send + Sync {
 }
 
 /// The names of all workloads.
-pub const NAMES: [&str; 11] =
-    ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "copies", "absurd"];
+pub const NAMES: [&str; 12] =
+    ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "rights", "copies", "absurd"];
 
 /// What `all` means. Not `copies`: each of its operations leaves hundreds of messages, and its end may wait for minutes. Not
 /// `absurd`, which fills the directory with accounts.
-pub const ALL: [&str; 9] = ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted"];
+pub const ALL: [&str; 10] = ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "rights"];
 
 /// A workload by name; `minutes` of work are coming.
 pub fn by_name(name: &str, minutes: f64, sink: &Sink) -> Result<Box<dyn Workload>> {
@@ -62,6 +63,7 @@ pub fn by_name(name: &str, minutes: f64, sink: &Sink) -> Result<Box<dyn Workload
         "jmap" => Box::new(jmap::MailJmap::new(minutes)),
         "pop3" => Box::new(pop3::MailPop3::default()),
         "sorted" => Box::new(sorted::MailSorted::default()),
+        "rights" => Box::new(rights::Rights::new(minutes)),
         "copies" => Box::new(copies::MailCopies::default()),
         "absurd" => Box::new(absurd::Absurd::default()),
         "directory" => Box::new(directory::Directory::default()),
