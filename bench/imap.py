@@ -73,7 +73,7 @@ def prepare(node, count, copies):
         session = Session(port, OWNER)
         for number in range(session.command(b'LIST "" mailbox*').count(b"\r\n"), MAILBOXES):
             session.command(b"CREATE mailbox%d" % number)
-            session.command(b"APPEND mailbox%d {%d+}\r\n%s" % (number, len(texts[number]), texts[number]))
+            session.command(b"APPEND mailbox%d {%d+}\r\n%s" % (number, len(texts[number % len(texts)]), texts[number % len(texts)]))
     wait_for_index(node)
 
 

@@ -9,9 +9,9 @@ accept them. While their mail waits, single messages go to a host that has answe
 node is killed and started again: the new leader of all shards finds the whole queue. Prints JSON; exits 1 when a bar is missed.
 Needs root for port 25.
 """
-import argparse, asyncio, base64, json, os, signal, socket, subprocess, sys, tempfile, threading, time
+import argparse, asyncio, base64, json, os, signal, socket, subprocess, sys, tempfile, threading, time, urllib.request
 
-BARS = {"memory_growth_mb": 60, "known_worst_s": 2, "new_worst_s": 2, "served_again_s": 3}
+BARS = {"scheduler_mb": 60, "known_worst_s": 2, "new_worst_s": 2, "served_again_s": 3}
 PASSWORD = "benchmark-secret"
 # Sessions of an account are few.
 ACCOUNTS, SESSIONS = 10, 20
@@ -86,14 +86,19 @@ class Node:
                 sys.exit("the node did not start: " + self.log.name)
             time.sleep(0.05)
         listeners = json.load(open(path))["listeners"]
-        self.port = next(int(item["address"].rsplit(":", 1)[1]) for item in listeners if item["name"] == "submission")
+        ports = {item["name"]: int(item["address"].rsplit(":", 1)[1]) for item in listeners}
+        self.port, self.metrics = ports["submission"], f"http://127.0.0.1:{ports['metrics']}/metrics"
 
     def cli(self, *arguments, text=None):
         return subprocess.run([self.binary, "--data", self.data, *arguments], input=text, capture_output=True, text=True)
 
     def memory_mb(self):
+        """All that is resident, and that without RocksDB's write buffers and cache, which any mail fills to their bounds."""
         with open(f"/proc/{self.process.pid}/status") as status:
-            return next(int(line.split()[1]) / 1024 for line in status if line.startswith("VmRSS"))
+            resident = next(int(line.split()[1]) / 1024 for line in status if line.startswith("VmRSS"))
+        with urllib.request.urlopen(self.metrics) as lines:
+            storage = [float(line.split()[1]) for line in lines if line.startswith((b"mailnode_write_buffer_bytes ", b"mailnode_block_cache_bytes "))]
+        return resident, resident - sum(storage) / 2**20
 
     def cpu_s(self):
         with open(f"/proc/{self.process.pid}/stat") as stat:
@@ -181,10 +186,9 @@ def main():
 
 
 def measure(node, world, options):
+    empty = node.memory_mb()
     added = node.cli("account", "import", "-", text="address,password\n" + "".join(f"u{user}@bench.test,{PASSWORD}\n" for user in range(ACCOUNTS)))
     assert added.returncode == 0, added.stderr
-    # What the storage needs for any mail is not counted: it has taken as many messages before, and delivered some.
-    asyncio.run(fill(node, options.messages, lambda number: f"u{number % ACCOUNTS}@bench.test"))
     asyncio.run(fill(node, WARM, lambda number: f"warm{number}@l0.test"))
     while len(world.arrived) < WARM:
         time.sleep(0.1)
@@ -205,10 +209,15 @@ def measure(node, world, options):
     node.start()
     started = time.time() - began
     again = asyncio.run(probe(node, world, ["again@l0.test", "again@l999999.test"]))
+    # This process has accepted none of the mail: what it takes beyond an empty node is for scheduling and deliveries.
+    time.sleep(options.seconds)
+    scheduler = node.memory_mb()[1] - empty[1]
     middle = lambda values: sorted(values)[len(values) // 2]
     return {
         "messages": options.messages, "destinations": options.destinations, "filled_per_s": round(options.messages / filled),
-        "memory_before_mb": round(before), "memory_growth_mb": round(max(memory) - before), "cpu_share": round(cpu, 2),
+        "memory_before_mb": round(before[0]), "memory_growth_mb": round(max(one[0] for one in memory) - before[0]),
+        "growth_without_rocksdb_mb": round(max(one[1] for one in memory) - before[1]), "scheduler_mb": round(scheduler),
+        "cpu_share": round(cpu, 2),
         "known_median_s": middle(known), "known_worst_s": max(known), "new_median_s": middle(new), "new_worst_s": max(new),
         "start_s": round(started, 2), "served_again_s": max(again),
     }
