@@ -18,6 +18,7 @@ pub use policy::Policy;
 
 use crate::TRACE;
 use crate::ids;
+use crate::limits::queue::QUEUE_SHARD_TURN_MS;
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::metrics::Metrics;
 use crate::propose::propose_until;
@@ -223,13 +224,14 @@ impl Delivery {
     }
 }
 
-/// The shard whose queue takes a message: one led here if there is one, which the id chooses, so that messages spread
-/// evenly. Once chosen it stays: a proposal whose outcome is unknown must not be made to another.
+/// The shard whose queue takes a message: one led here if there is one, which the time in the id chooses. Messages that
+/// arrive together share appends and claims, and over time they spread evenly.
+/// Once chosen it stays: a proposal whose outcome is unknown must not be made to another.
 fn shard_for(message: MessageId, leads: impl Fn(GroupId) -> bool) -> GroupId {
     let all: Vec<GroupId> = GroupId::shards().collect();
     let led: Vec<GroupId> = all.iter().copied().filter(|shard| leads(*shard)).collect();
     let choice = if led.is_empty() { all } else { led };
-    choice.get(usize::from(message.0[14]) % choice.len()).copied().unwrap_or(GroupId(1))
+    choice.get((message.millis() / QUEUE_SHARD_TURN_MS) as usize % choice.len()).copied().unwrap_or(GroupId(1))
 }
 
 /// Addresses as log events list them.
@@ -265,7 +267,7 @@ mod tests {
 
     #[test]
     fn queued_messages_go_to_shards_led_here_and_spread_over_them() {
-        let message = |number: u8| MessageId::new(1, [number; 10]);
+        let message = |number: u8| MessageId::new(u64::from(number) * QUEUE_SHARD_TURN_MS, [0; 10]);
         let chosen = |leads: fn(GroupId) -> bool| (0..=255).map(|n| shard_for(message(n), leads)).collect::<Vec<_>>();
         let led = chosen(|shard| shard.0 % 8 == 0);
         assert!(led.iter().all(|shard| shard.0 % 8 == 0));

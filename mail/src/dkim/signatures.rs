@@ -43,6 +43,10 @@ impl Signatures {
     /// When the body cannot be read.
     pub(crate) async fn of(&self, body: &Arc<BodyReader>, form: &Form) -> io::Result<String> {
         let Some(by) = &self.by else { return Ok(String::new()) };
+        // Forwarded mail gets nothing, and needs no thread to find that out.
+        if !by.keys.seals && body.in_memory().is_some_and(|bytes| by.author(bytes).is_none()) {
+            return Ok(String::new());
+        }
         let cell = if matches!(form, Form::AsItIs(_)) { &self.as_it_is } else { &self.converted };
         let sign = || async {
             let (by, body, form) = (by.clone(), Arc::clone(body), form.clone());
@@ -55,13 +59,14 @@ impl Signatures {
 impl By {
     fn sign(&self, body: &BodyReader, mut form: Form) -> io::Result<String> {
         let header = beginning(body, HEADER_SECTION_BYTES_MAX)?;
-        let (signers, results) = match self.signers(&header) {
-            Some(signers) => (signers, None),
-            None => match self.sealers(&header) {
-                Some((sealers, results)) => (sealers, Some(results)),
-                None => return Ok(String::new()),
-            },
-        };
+        let (signers, results) =
+            match self.author(&header).and_then(|(domain, is_report)| self.find(&domain, is_report)) {
+                Some(signers) => (signers, None),
+                None => match self.sealers(&header) {
+                    Some((sealers, results)) => (sealers, Some(results)),
+                    None => return Ok(String::new()),
+                },
+            };
         let (mut signer, mut piece) = (Signer::default(), Vec::new());
         loop {
             form.read(body, &mut piece)?;
@@ -79,18 +84,15 @@ impl By {
         })
     }
 
-    /// Who answers for the message. For one of a user: the domain of the envelope's sender, which was compared with the
+    /// The domain that answers for the message, and whether it is a report.
+    /// For one of a user: the domain of the envelope's sender, which was compared with the
     /// login. For a report of ours: the domain of its author. None for mail of other hosts that an alias forwards: it
     /// may name any author.
-    fn signers(&self, header: &[u8]) -> Option<Signers> {
-        let (domain, is_report) = match &self.sender {
-            Some(domain) => (domain.clone(), false),
-            None => (author_of_report(header)?, true),
-        };
-        if !is_report && !is_from_owner(header) {
-            return None;
+    fn author(&self, header: &[u8]) -> Option<(String, bool)> {
+        match &self.sender {
+            Some(domain) => is_from_owner(header).then(|| (domain.clone(), false)),
+            None => Some((author_of_report(header)?, true)),
         }
-        self.find(&domain, is_report)
     }
 
     /// Who seals mail of another host that an alias leads on, with what this cluster has found: the domain of the node that found it. Its

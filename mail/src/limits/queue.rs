@@ -15,6 +15,8 @@ pub const QUEUE_LIFETIME_MS: u64 = 5 * 24 * 3600 * 1000;
 /// The sender gets a delay notice after this time (RFC 5321 section 4.5.4.1 leaves it open; four hours is the custom).
 pub const DELAY_TOLD_AFTER_MS: u64 = 4 * 3600 * 1000;
 
+/// For so long new messages go to the same shard: many syncs of the log, and a small part of a large mailing.
+pub const QUEUE_SHARD_TURN_MS: u64 = 256;
 /// Queue messages claimed by one proposal.
 pub const CLAIMED_AT_ONCE_MAX: usize = 32;
 /// Messages that an earlier run of this node claimed and did not report, taken up at a time.
@@ -57,10 +59,8 @@ pub const ANSWERS_REMEMBERED_MAX: usize = 20_000;
 pub const COMPLAINT_REMEMBERED: Duration = Duration::from_secs(600);
 /// Complaints within this time count as one: they answer deliveries that were under way together.
 pub const COMPLAINTS_COUNT_ONCE: Duration = Duration::from_secs(10);
-/// How long a node counts on the limits that it has read from the directory.
+/// How long a node counts on its share of the limits while the directory does not change: nodes come and go.
 pub const LIMITS_REMEMBERED: Duration = Duration::from_secs(1);
-/// How long a node counts on its share of a destination's limits: nodes come and go.
-pub const SHARE_REMEMBERED: Duration = Duration::from_secs(1);
 /// Idle destinations whose pace is remembered: about 200 bytes each. Beyond it those that may be forgotten are looked for.
 pub const PACES_REMEMBERED_MAX: usize = 10_000;
 /// Deliveries to local mailboxes from the queue at a time: they share the log's syncs.
@@ -92,6 +92,8 @@ pub const FORMAT_OF_RESULTS: u32 = 4;
 pub const REPORT_PATIENCE: Duration = Duration::from_secs(3600);
 /// The pause before results are proposed again that a full disk refused.
 pub const DISK_FULL_WAIT: Duration = Duration::from_secs(1);
+/// A body up to this size is read when it is claimed, which saves three thread switches: 18 MiB if all deliveries hang.
+pub const PRELOADED_BYTES_MAX: u64 = 16 * 1024;
 /// What is read of a body at a time while it is sent.
 pub const SEND_PIECE_BYTES: usize = 64 * 1024;
 /// How far `TLS-Required` is looked for when a host does not meet what a domain demands: header sections have some kilobytes.

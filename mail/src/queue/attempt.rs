@@ -229,7 +229,7 @@ impl Worker {
         }
         let sending = FuturesUnordered::new();
         let body = match self.open(job).await {
-            Ok(body) => Arc::new(body),
+            Ok(body) => body,
             Err(error) => {
                 tracing::error!(id = %job.message, %error, "the body of a queue message cannot be read");
                 let obstacle = Obstacle::later(3, 0, "the message cannot be read here now");

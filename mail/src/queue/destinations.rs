@@ -10,10 +10,11 @@ use super::places::Places;
 use super::shares::{Share, Shares};
 use super::slot::Slot;
 use crate::limits::queue::{
-    ANSWER_REMEMBERED, ANSWERS_REMEMBERED_MAX, LOCAL_DELIVERIES_MAX, PACES_REMEMBERED_MAX, SHARE_REMEMBERED,
-    SLOW_AFTER, SLOW_AFTER_FOR_STRANGERS,
+    ANSWER_REMEMBERED, ANSWERS_REMEMBERED_MAX, LOCAL_DELIVERIES_MAX, PACES_REMEMBERED_MAX, SLOW_AFTER,
+    SLOW_AFTER_FOR_STRANGERS,
 };
 use cluster::runtime::{Instant, sleep_until, spawn};
+use model::UnixMillis;
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -58,24 +59,24 @@ impl Destinations {
         self.shares.refresh();
     }
 
-    /// Takes a turn, or keeps `waiter` to be called when one may be free.
-    pub fn take_or_wait(&self, destination: &str, waiter: impl FnOnce() -> bool + Send + 'static) -> Option<Turn> {
+    /// Takes a turn for a message that was accepted at this time, or keeps `waiter` to be called when one may be free.
+    pub fn take_or_wait(
+        &self,
+        destination: &str,
+        accepted_at: UnixMillis,
+        waiter: impl FnOnce() -> bool + Send + 'static,
+    ) -> Option<Turn> {
         let now = Instant::now();
         let mut inner = self.inner.lock();
         let waiter = self.wait_in(&mut inner, destination, Box::new(waiter), now)?;
         let answers = inner.answers(destination);
         if !inner.places.take(answers) {
-            inner.places.wait(answers, waiter);
+            inner.places.wait(answers, accepted_at, waiter);
             return None;
         }
         let slot = inner.slots.entry(destination.to_owned());
-        slot.or_insert_with(|| Slot::new(self.share(destination), now)).begin(now);
+        slot.or_insert_with(|| Slot::new(self.share(destination))).begin(now);
         Some(Turn { destination: destination.to_owned(), is_slow: false, inner: self.inner.clone() })
-    }
-
-    /// Keeps `waiter` when the destination has no turn left. Whether it has none.
-    pub fn wait_if_busy(&self, destination: &str, waiter: impl FnOnce() -> bool + Send + 'static) -> bool {
-        self.wait_in(&mut self.inner.lock(), destination, Box::new(waiter), Instant::now()).is_none()
     }
 
     /// Gives the waiter back when the destination has a turn.
@@ -98,9 +99,7 @@ impl Destinations {
     fn is_busy(&self, inner: &mut Inner, destination: &str, now: Instant) -> bool {
         let answers = inner.answers(destination);
         let Some(slot) = inner.slots.get_mut(destination) else { return false };
-        if slot.since + SHARE_REMEMBERED <= now {
-            slot.renew(self.share(destination), now);
-        }
+        slot.renew(self.share(destination));
         slot.is_busy(answers, now)
     }
 
@@ -112,10 +111,10 @@ impl Destinations {
     }
 
     /// Waits for a turn. Cancel-safe.
-    pub async fn take(&self, destination: &str) -> Turn {
+    pub async fn take(&self, destination: &str, accepted_at: UnixMillis) -> Turn {
         loop {
             let (free, freed) = tokio::sync::oneshot::channel();
-            if let Some(turn) = self.take_or_wait(destination, move || free.send(()).is_ok()) {
+            if let Some(turn) = self.take_or_wait(destination, accepted_at, move || free.send(()).is_ok()) {
                 return turn;
             }
             // The sender is kept until it is called, so this ends by being called.
@@ -214,13 +213,13 @@ mod tests {
 
     /// All turns that destinations may have of which nothing is known, each at a name of its own.
     fn fill(destinations: &Destinations) -> Vec<Turn> {
-        let take = |number| destinations.take_or_wait(&format!("{number}.example"), || true);
+        let take = |number| destinations.take_or_wait(&format!("{number}.example"), 0, || true);
         (0..DELIVERIES_MAX - DELIVERIES_KEPT_FOR_ANSWERING).map(|number| take(number).unwrap()).collect()
     }
 
     /// As many turns as a destination gets.
     fn take_all(destinations: &Destinations, destination: &str) -> Vec<Turn> {
-        std::iter::from_fn(|| destinations.take_or_wait(destination, || true)).collect()
+        std::iter::from_fn(|| destinations.take_or_wait(destination, 0, || true)).collect()
     }
 
     #[test]
@@ -236,13 +235,13 @@ mod tests {
         };
         destinations.answered("a.example", Feedback::Taken);
         let turns: Vec<_> =
-            (0..CONNECTIONS_DEFAULT).map(|_| destinations.take_or_wait("a.example", waiter()).unwrap()).collect();
-        assert!(destinations.take_or_wait("a.example", waiter()).is_none());
-        assert!(destinations.wait_if_busy("a.example", waiter()) && !destinations.has_turn("a.example"));
-        assert!(!destinations.wait_if_busy("b.example", waiter()));
-        assert!(destinations.take_or_wait("b.example", waiter()).is_some());
+            (0..CONNECTIONS_DEFAULT).map(|_| destinations.take_or_wait("a.example", 0, waiter()).unwrap()).collect();
+        assert!(destinations.take_or_wait("a.example", 0, waiter()).is_none());
+        assert!(!destinations.has_turn("a.example"));
+        assert!(destinations.has_turn("b.example"));
+        assert!(destinations.take_or_wait("b.example", 0, waiter()).is_some());
         drop(turns);
-        assert_eq!(woken.load(Ordering::Relaxed), 2);
+        assert_eq!(woken.load(Ordering::Relaxed), 1);
         let inner = destinations.inner.lock();
         assert!(inner.slots.is_empty() && inner.places.brisk == 0);
     }
@@ -260,9 +259,9 @@ mod tests {
     #[tokio::test]
     async fn a_waiter_that_left_does_not_swallow_the_turn() {
         let destinations = Destinations::default();
-        let turn = destinations.take("a.example").await;
-        let mut left = Box::pin(destinations.take("a.example"));
-        let mut stays = Box::pin(destinations.take("a.example"));
+        let turn = destinations.take("a.example", 0).await;
+        let mut left = Box::pin(destinations.take("a.example", 0));
+        let mut stays = Box::pin(destinations.take("a.example", 0));
         assert!(futures::poll!(&mut left).is_pending() && futures::poll!(&mut stays).is_pending());
         drop(left);
         drop(turn);
@@ -273,18 +272,18 @@ mod tests {
     async fn a_share_is_kept_for_destinations_that_answer() {
         let destinations = Destinations::default();
         let _strangers = fill(&destinations);
-        assert!(destinations.take_or_wait("good.example", || true).is_none());
+        assert!(destinations.take_or_wait("good.example", 0, || true).is_none());
         destinations.answered("good.example", Feedback::Taken);
-        assert!(destinations.take_or_wait("good.example", || true).is_some());
-        assert!(destinations.take_or_wait(LOCAL, || true).is_some());
+        assert!(destinations.take_or_wait("good.example", 0, || true).is_some());
+        assert!(destinations.take_or_wait(LOCAL, 0, || true).is_some());
     }
 
     #[tokio::test]
     async fn slow_deliveries_give_their_places_to_others() {
         let destinations = Destinations::default();
         let mut turns = fill(&destinations);
-        let mut left = Box::pin(destinations.take("left.example"));
-        let mut stays = Box::pin(destinations.take("new.example"));
+        let mut left = Box::pin(destinations.take("left.example", 0));
+        let mut stays = Box::pin(destinations.take("new.example", 0));
         assert!(futures::poll!(&mut left).is_pending() && futures::poll!(&mut stays).is_pending());
         drop(left);
         turns[0].slow_down();
@@ -302,7 +301,7 @@ mod tests {
         let mut all = Vec::new();
         for _ in 0..=SLOW_DELIVERIES_MAX / (DELIVERIES_MAX - DELIVERIES_KEPT_FOR_ANSWERING) {
             let number = all.len();
-            let take = |place: usize| destinations.take_or_wait(&format!("{number}-{place}.example"), || true);
+            let take = |place: usize| destinations.take_or_wait(&format!("{number}-{place}.example"), 0, || true);
             all.extend((0..DELIVERIES_MAX).map_while(take).map(|mut turn| {
                 turn.slow_down();
                 turn
@@ -319,20 +318,20 @@ mod tests {
         limits.set(Some("slow.example"), SendingLimit { connections: None, per_minute: Some(20) });
         let (destinations, began) = (Destinations::limited(Shares::fixed(limits)), Instant::now());
         destinations.answered("slow.example", Feedback::Taken);
-        drop(destinations.take("slow.example").await);
+        drop(destinations.take("slow.example", 0).await);
         assert!(!destinations.has_turn("slow.example"));
         for _ in 0..50 {
-            drop(destinations.take("other.example").await);
+            drop(destinations.take("other.example", 0).await);
         }
         assert!(began.elapsed() < interval);
-        let _turns = futures::join!(destinations.take("slow.example"), destinations.take("slow.example"));
+        let _turns = futures::join!(destinations.take("slow.example", 0), destinations.take("slow.example", 0));
         assert!(began.elapsed() >= interval * 2 && began.elapsed() < interval * 3);
     }
 
     #[test]
     fn a_destination_that_complains_has_fewer_turns_also_after_a_pause() {
         let destinations = Destinations::default();
-        let turn = destinations.take_or_wait("a.example", || true).unwrap();
+        let turn = destinations.take_or_wait("a.example", 0, || true).unwrap();
         destinations.answered("a.example", Feedback::TooFast);
         drop(turn);
         assert_eq!(take_all(&destinations, "a.example").len(), CONNECTIONS_DEFAULT as usize / 2);

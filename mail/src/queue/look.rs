@@ -3,7 +3,7 @@
 //!
 //! Messages for a destination that many wait for already are left where they are, so that no destination holds up the others.
 
-use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, ORPHANS_MAX};
+use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, ORPHANS_MAX, QUEUE_SLEEP_MIN};
 use model::queue::row::QueueRow;
 use model::queue::view;
 use model::{MessageId, NodeId, OperationId, Read, ReadError, UnixMillis};
@@ -26,7 +26,7 @@ pub struct Asked<'a> {
     /// Nothing is due between that look and this.
     pub next: UnixMillis,
     /// Destinations whose messages are left where they are.
-    pub crowded: Vec<String>,
+    pub is_crowded: &'a dyn Fn(&str) -> bool,
 }
 
 /// What a look found.
@@ -34,7 +34,7 @@ pub struct Asked<'a> {
 pub struct Found {
     /// Messages, each with the destination whose turn it needs first.
     pub messages: Vec<(MessageId, String)>,
-    /// Nothing else is due before this.
+    /// When to look again.
     pub next: UnixMillis,
     /// Crowded destinations for which there is more.
     pub left: HashSet<String>,
@@ -48,7 +48,7 @@ pub fn due(
     asked: Asked<'_>,
     destination_of: impl Fn(&QueueRow) -> String,
 ) -> Result<Found, ReadError> {
-    let Asked { now, holder, candidates, is_running, is_parked, since, next, crowded } = asked;
+    let Asked { now, holder, candidates, is_running, is_parked, since, next, is_crowded } = asked;
     let (mut found, mut seen) = (Found::default(), HashSet::new());
     let mut look_at = |message: MessageId, may_wait: bool, found: &mut Found| -> Result<(), ReadError> {
         if is_running(message) || is_parked(message) || !seen.insert(message) {
@@ -57,7 +57,7 @@ pub fn due(
         let ours = |row: &QueueRow| row.lease.as_ref().is_some_and(|lease| lease.holder == holder);
         let row = view::message(rows, message)?.filter(|row| row.due_at() <= now || ours(row));
         let Some(destination) = row.map(|row| destination_of(&row)) else { return Ok(()) };
-        if may_wait && crowded.contains(&destination) {
+        if may_wait && is_crowded(&destination) {
             found.left.insert(destination);
         } else {
             found.messages.push((message, destination));
@@ -86,7 +86,12 @@ pub fn due(
         if is_complete || found.messages.len() >= CLAIMED_AT_ONCE_MAX {
             let seen_until = if is_complete { now } else { after.0 };
             found.seen_until = still_running.unwrap_or(seen_until).min(seen_until);
-            found.next = if next > now { next } else { view::next_due(rows, now)?.unwrap_or(UnixMillis::MAX) };
+            found.next = match found.messages.is_empty() && found.left.is_empty() {
+                _ if next > now => next,
+                true => view::next_due(rows, now)?.unwrap_or(UnixMillis::MAX),
+                // That scan passes the deleted row of every claim that has ended: a busy queue just looks again soon.
+                false => now + QUEUE_SLEEP_MIN.as_millis() as u64,
+            };
             return Ok(found);
         }
     }
@@ -175,7 +180,7 @@ mod tests {
         is_parked: &|_| false,
         since: 0,
         next: 0,
-        crowded: Vec::new(),
+        is_crowded: &|_| false,
     };
 
     fn found(rows: &Rows, asked: Asked<'_>) -> Found {
@@ -183,7 +188,7 @@ mod tests {
     }
 
     fn look(rows: &Rows, since: UnixMillis, crowded: &[&str]) -> Found {
-        found(rows, Asked { since, crowded: crowded.iter().map(|name| (*name).to_owned()).collect(), ..FIRST })
+        found(rows, Asked { since, is_crowded: &|name| crowded.contains(&name), ..FIRST })
     }
 
     #[test]
@@ -197,12 +202,16 @@ mod tests {
         assert_eq!(first.seen_until, 1_000 + CLAIMED_AT_ONCE_MAX as u64 - 1);
         let second = look(&rows, first.seen_until, &["dead"]);
         assert_eq!(second.messages, [(id(20_000), "alive".to_owned())]);
-        assert_eq!((second.left, second.next), (HashSet::from(["dead".to_owned()]), NOW + 5));
+        assert_eq!(
+            (second.left, second.next),
+            (HashSet::from(["dead".to_owned()]), NOW + QUEUE_SLEEP_MIN.as_millis() as u64)
+        );
+        assert_eq!(look(&rows, second.seen_until, &["dead"]).next, NOW + 5);
         assert_eq!(second.seen_until, NOW);
         assert_eq!(look(&rows, second.seen_until, &["dead"]).messages, []);
         // One that was parked has its turn.
-        let crowded = vec!["dead".to_owned()];
-        let parked = found(&rows, Asked { candidates: vec![id(7)], since: second.seen_until, crowded, ..FIRST });
+        let is_crowded = &|name: &str| name == "dead";
+        let parked = found(&rows, Asked { candidates: vec![id(7)], since: second.seen_until, is_crowded, ..FIRST });
         assert_eq!(parked.messages, [(id(7), "dead".to_owned())]);
     }
 

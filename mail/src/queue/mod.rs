@@ -14,6 +14,7 @@ pub mod notice;
 pub mod outside;
 pub mod pace;
 pub mod parcel;
+mod parked;
 mod places;
 pub mod plan;
 pub mod result;

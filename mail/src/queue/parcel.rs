@@ -1,5 +1,5 @@
 //! A message for one host and the form in which that host can take it: as it is, or converted to 7 bits, below its DKIM signatures.
-//! Bodies are read in pieces by blocking threads.
+//! Bodies on disk are read in pieces by blocking threads.
 
 use crate::dkim::Signatures;
 use crate::limits::queue::{HEADER_SEARCHED_BYTES_MAX, SEND_PIECE_BYTES};
@@ -152,19 +152,20 @@ impl Parcel {
 }
 
 impl Content {
-    /// The next piece, empty at the end, and what is left.
+    /// The next piece, and what is left: `None` with the last piece, which may be empty. A small message is one piece.
     ///
     /// # Errors
     /// When the body cannot be read.
-    pub async fn next(mut self, body: Arc<BodyReader>) -> io::Result<(Vec<u8>, Content)> {
-        let read = blocking(move || {
-            let mut piece = std::mem::take(&mut self.top).into_bytes();
-            if piece.is_empty() {
-                self.rest.read(&body, &mut piece)?;
-            }
-            Ok((piece, self))
-        });
-        read.await?
+    pub async fn next(mut self, body: Arc<BodyReader>) -> io::Result<(Vec<u8>, Option<Content>)> {
+        let blocks = body.in_memory().is_none();
+        let read = move || {
+            let mut piece = Vec::new();
+            self.rest.read(&body, &mut piece)?;
+            let is_last = piece.is_empty() || matches!(self.rest, Form::AsItIs(offset) if offset >= body.len());
+            piece.splice(..0, std::mem::take(&mut self.top).into_bytes());
+            Ok((piece, (!is_last).then_some(self)))
+        };
+        if blocks { blocking(read).await? } else { read() }
     }
 }
 
@@ -173,7 +174,7 @@ impl Form {
     pub(crate) fn read(&mut self, body: &BodyReader, piece: &mut Vec<u8>) -> io::Result<()> {
         match self {
             Form::AsItIs(offset) => {
-                piece.resize(SEND_PIECE_BYTES, 0);
+                piece.resize(body.len().saturating_sub(*offset).min(SEND_PIECE_BYTES as u64) as usize, 0);
                 let count = body.read_at(*offset, piece)?;
                 piece.truncate(count);
                 *offset += count as u64;

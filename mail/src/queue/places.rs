@@ -3,7 +3,8 @@
 
 use super::destinations::Waiter;
 use crate::limits::queue::{DELIVERIES_KEPT_FOR_ANSWERING, DELIVERIES_MAX, SLOW_DELIVERIES_MAX};
-use std::collections::VecDeque;
+use model::UnixMillis;
+use std::collections::{BTreeMap, VecDeque};
 
 /// See the module.
 #[derive(Default)]
@@ -13,8 +14,10 @@ pub(super) struct Places {
     pub(super) slow: usize,
     /// Those whose destination answered lately, the longest waiting first.
     answering: VecDeque<Waiter>,
-    /// The others, in the same order.
-    strangers: VecDeque<Waiter>,
+    /// The others, by the time at which their message was accepted, then in the order in which they came.
+    strangers: BTreeMap<(UnixMillis, u64), Waiter>,
+    /// Counts the strangers that came.
+    arrivals: u64,
     /// Counts the calls that a stranger may have got.
     called: usize,
 }
@@ -31,8 +34,13 @@ impl Places {
         DELIVERIES_MAX.saturating_sub(self.brisk)
     }
 
-    pub(super) fn wait(&mut self, answers: bool, waiter: Waiter) {
-        if answers { self.answering.push_back(waiter) } else { self.strangers.push_back(waiter) }
+    pub(super) fn wait(&mut self, answers: bool, accepted_at: UnixMillis, waiter: Waiter) {
+        if answers {
+            self.answering.push_back(waiter);
+        } else {
+            self.arrivals += 1;
+            self.strangers.insert((accepted_at, self.arrivals), waiter);
+        }
     }
 
     /// A delivery gives its place to others and goes on. False when there are too many of these.
@@ -57,17 +65,17 @@ impl Places {
         next
     }
 
-    /// In turns one whose destination answers, the longest waiting stranger, and the latest: a new message to a host that lives does not
-    /// wait behind those for a thousand that are dead.
+    /// In turns one whose destination answers, the stranger with the oldest message, and the one with the newest: a new
+    /// message to a host that lives does not wait behind a backlog for a thousand that are dead, not even while a new leader reads it.
     fn pop(&mut self, may_be_stranger: bool) -> Option<Waiter> {
         self.called = self.called.wrapping_add(usize::from(may_be_stranger));
         let stranger = match self.called % 3 {
             _ if !may_be_stranger => None,
             0 if !self.answering.is_empty() => None,
-            1 => self.strangers.pop_back(),
-            _ => self.strangers.pop_front(),
+            1 => self.strangers.pop_last(),
+            _ => self.strangers.pop_first(),
         };
-        stranger.or_else(|| self.answering.pop_front())
+        stranger.map(|(_, waiter)| waiter).or_else(|| self.answering.pop_front())
     }
 
     /// How many wait.
@@ -83,20 +91,21 @@ mod tests {
     use std::sync::{Arc, Mutex};
 
     #[test]
-    fn the_latest_stranger_does_not_wait_for_all_before_it() {
+    fn a_new_message_to_a_stranger_does_not_wait_for_the_backlog() {
         let (mut places, called) = (Places::default(), Arc::new(Mutex::new(Vec::new())));
         while places.take(false) {}
         let mut wait = |answers, number: u32| {
             let called = called.clone();
             places.wait(
                 answers,
+                number.into(),
                 Box::new(move || {
                     called.lock().unwrap().push(number);
                     true
                 }),
             );
         };
-        (0..100).for_each(|number| wait(false, number));
+        (0..50).chain([99]).chain(50..99).for_each(|number| wait(false, number));
         wait(true, 1_000);
         for _ in 0..6 {
             places.leave(false);

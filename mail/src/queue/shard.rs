@@ -4,16 +4,16 @@
 use super::attempt::Cut;
 use super::destinations::{LOCAL, Turn};
 use super::look::{self, Asked, Found};
+use super::parked::Parked;
 use super::sorting::first_destination;
 use super::worker::{Job, Worker};
 use crate::following::follow;
 use crate::ids;
 use crate::limits::queue::{
-    CLAIMED_AT_ONCE_MAX, PARKED_MAX, PARKED_PER_DESTINATION_MAX, QUEUE_SLEEP_MAX, QUEUE_SLEEP_MIN, QUEUE_TROUBLE_WAIT,
-    SCHEDULE_AGAIN,
+    CLAIMED_AT_ONCE_MAX, PRELOADED_BYTES_MAX, QUEUE_SLEEP_MAX, QUEUE_SLEEP_MIN, QUEUE_TROUBLE_WAIT, SCHEDULE_AGAIN,
 };
-use cluster::Notice;
 use cluster::runtime::{Instant, blocking, spawn};
+use cluster::{BodyReader, Notice};
 use faults::Fault;
 use model::queue::deliver_by::{self, DeliverBy};
 use model::queue::row::{Lease, QueueRow};
@@ -42,8 +42,8 @@ pub struct ShardStart {
     pub cut: Cut,
 }
 
-/// The row of a claimed message, and until when it is to be delivered.
-type Claimed = (QueueRow, Option<DeliverBy>);
+/// The row of a claimed message, until when it is to be delivered, and its body if that is small.
+type Claimed = (QueueRow, Option<DeliverBy>, Option<Arc<BodyReader>>);
 
 /// What a shard's queue hears.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,10 +64,11 @@ pub struct ShardQueue {
     start: ShardStart,
     caller: Caller,
     /// Due messages whose destination is busy.
-    parked: HashMap<String, Parked>,
-    parked_ids: Arc<Mutex<HashSet<MessageId>>>,
-    /// A turn that a destination called for, until this event is handled: of all shards that are called one gets it.
-    called_turn: Option<Turn>,
+    parked: Parked,
+    /// Destinations that have called and may have more turns. Every other destination with parked messages will call.
+    ready: VecDeque<String>,
+    /// Turns for the messages that were unparked for the next look.
+    reserved: Vec<Turn>,
     schedule: Schedule,
     /// Messages to look at beside those whose time has come: claimed by an earlier run of this node and never reported,
     /// or parked until now.
@@ -109,14 +110,6 @@ struct Chosen {
     turn: Turn,
 }
 
-/// The messages that wait for one destination, the longest waiting first.
-#[derive(Default)]
-struct Parked {
-    messages: VecDeque<MessageId>,
-    /// Whether the destination calls when it may have a turn.
-    is_called: bool,
-}
-
 /// How far the schedule was read. No message is read again and again, and the rows of those that are done are not passed each time.
 struct Schedule {
     /// What was due before this was seen.
@@ -124,14 +117,14 @@ struct Schedule {
     /// Nothing else is due before this.
     next: UnixMillis,
     /// Destinations with messages before that.
-    left: HashSet<String>,
+    left: Arc<HashSet<String>>,
     /// When it was last read from its beginning.
     began: Instant,
 }
 
 impl Schedule {
     fn new() -> Self {
-        Schedule { since: 0, next: 0, left: HashSet::new(), began: Instant::now() }
+        Schedule { since: 0, next: 0, left: Arc::default(), began: Instant::now() }
     }
 
     /// There is new work, due at this time or later.
@@ -151,9 +144,9 @@ impl ShardQueue {
         ShardQueue {
             start,
             caller,
-            parked: HashMap::new(),
-            parked_ids: Arc::default(),
-            called_turn: None,
+            parked: Parked::default(),
+            ready: VecDeque::new(),
+            reserved: Vec::new(),
             schedule: Schedule::new(),
             candidates,
             rests_until: Instant::now(),
@@ -166,13 +159,19 @@ impl ShardQueue {
     pub async fn handle(&mut self, event: Event) -> Duration {
         match event {
             Event::Look => self.caller.is_called.store(false, Ordering::Release),
+            Event::Freed(destination) if !self.may_begin() => {
+                // Dropping the turn calls the next shard. This one asks for no more until it can use them.
+                if self.turn_for_line(&destination).is_some() {
+                    self.ready.push_back(destination);
+                }
+            }
             Event::Freed(destination) => {
-                self.called_turn = self.try_to_take(&destination);
-                if self.called_turn.is_none() {
+                self.ready.push_back(destination);
+                self.unpark();
+                if self.reserved.is_empty() {
                     // Another shard was quicker. Nothing has changed here since the last look.
                     return self.looks_at.saturating_duration_since(Instant::now()).max(QUEUE_SLEEP_MIN);
                 }
-                self.unpark(&destination);
             }
             Event::Led => {
                 // What it claimed when it led before, and lost hold of since.
@@ -181,14 +180,19 @@ impl ShardQueue {
             }
         }
         if self.start.cut.stop.is_cancelled() {
-            self.called_turn = None;
+            self.reserved.clear();
             return QUEUE_SLEEP_MAX;
         }
         let rest = self.rests_until.saturating_duration_since(Instant::now());
         let wait = if rest.is_zero() { self.begin_what_is_due().await } else { rest };
-        self.called_turn = None;
+        self.reserved.clear();
         self.looks_at = Instant::now() + wait;
         wait
+    }
+
+    fn may_begin(&self) -> bool {
+        let ShardStart { worker, shard, cut, .. } = &self.start;
+        worker.cluster.leads(*shard) && !cut.stop.is_cancelled() && Instant::now() >= self.rests_until
     }
 
     fn rest(&mut self) -> Duration {
@@ -202,16 +206,17 @@ impl ShardQueue {
             if !self.start.worker.cluster.leads(self.start.shard) {
                 return QUEUE_SLEEP_MAX;
             }
+            self.unpark();
             let Ok(found) = self.look().await else { return self.rest() };
-            let many = found.messages.len();
+            let is_complete = found.messages.len() < CLAIMED_AT_ONCE_MAX;
             let chosen = self.choose(found.messages);
             let begun = !chosen.is_empty();
             if begun && !self.claim_and_begin_all(chosen).await {
                 self.schedule = Schedule::new();
                 return self.rest();
             }
-            if many == 0 && !self.unpark_uncalled() {
-                return self.until(found.next);
+            if is_complete && self.ready.is_empty() && self.candidates.is_empty() {
+                return self.until(self.schedule.next);
             }
         }
     }
@@ -227,9 +232,9 @@ impl ShardQueue {
         let view = worker.cluster.read_stale(self.start.shard).map_err(|error| ReadError(error.to_string()))?;
         let first = self.candidates.len().saturating_sub(CLAIMED_AT_ONCE_MAX);
         let candidates = self.candidates.split_off(first);
-        let (since, next, crowded) = (self.schedule.since, self.schedule.next, self.crowded());
-        let (running, parked) = (self.start.running.clone(), self.parked_ids.clone());
-        let called = self.called_turn.as_ref().map(|turn| turn.destination().to_owned());
+        let (since, next, left) = (self.schedule.since, self.schedule.next, self.schedule.left.clone());
+        let (running, parked) = (self.start.running.clone(), self.parked.clone());
+        let reserved: HashSet<String> = self.reserved.iter().map(|turn| turn.destination().to_owned()).collect();
         let looked = blocking(move || {
             worker.destinations.refresh_limits();
             let asked = Asked {
@@ -237,121 +242,73 @@ impl ShardQueue {
                 holder: worker.cluster.node(),
                 candidates,
                 is_running: &|message| running.lock().contains(&message),
-                is_parked: &|message| parked.lock().contains(&message),
+                is_parked: &|message| parked.contains(message),
                 since,
                 next,
-                crowded,
+                is_crowded: &|destination| left.contains(destination) || parked.is_crowded(destination),
             };
             look::due(&view, asked, |row| {
-                let has_turn = |destination: &str| {
-                    called.as_deref() == Some(destination) || worker.destinations.has_turn(destination)
-                };
+                let has_turn =
+                    |destination: &str| reserved.contains(destination) || worker.destinations.has_turn(destination);
                 first_destination(row, &worker.directory, &*worker.outside, has_turn)
                     .unwrap_or_else(|| LOCAL.to_owned())
             })
         });
         let found = looked.await.map_err(|error| ReadError(error.to_string()))??;
-        self.schedule.left.extend(found.left.iter().cloned());
+        Arc::make_mut(&mut self.schedule.left).extend(found.left.iter().cloned());
         (self.schedule.since, self.schedule.next) = (found.seen_until, found.next);
         Ok(found)
-    }
-
-    /// Destinations for which no more messages are parked now.
-    fn crowded(&self) -> Vec<String> {
-        let is_full = self.parked_ids.lock().len() >= PARKED_MAX;
-        let many = |parked: &Parked| parked.messages.len() >= PARKED_PER_DESTINATION_MAX || is_full;
-        let busy = self.parked.iter().filter(|(_, parked)| parked.is_called && many(parked));
-        busy.map(|(destination, _)| destination).chain(&self.schedule.left).cloned().collect()
     }
 
     /// Takes a turn for each; those that find none are parked.
     fn choose(&mut self, found: Vec<(MessageId, String)>) -> Vec<Chosen> {
         let mut chosen = Vec::new();
         for (message, destination) in found {
-            match self.take_turn(&destination) {
-                Some(turn) => {
-                    self.follow(&destination);
-                    chosen.push(Chosen { message, turn });
-                }
-                None => self.park(destination, message),
+            match self.take_turn(&destination, message) {
+                Some(turn) => chosen.push(Chosen { message, turn }),
+                None => self.parked.push(destination, message),
             }
         }
-        // The message that waited for it is gone: another shard may need it.
-        self.called_turn = None;
+        // The messages that waited for these are gone: another shard may need them.
+        self.reserved.clear();
         chosen
     }
 
-    fn take_turn(&mut self, destination: &str) -> Option<Turn> {
-        if let Some(turn) = self.called_turn.take_if(|turn| turn.destination() == destination) {
-            return Some(turn);
+    fn take_turn(&mut self, destination: &str, message: MessageId) -> Option<Turn> {
+        match self.reserved.iter().position(|turn| turn.destination() == destination) {
+            Some(index) => Some(self.reserved.swap_remove(index)),
+            // Others of this shard are waiting already: no overtaking, and one call is enough.
+            None if self.parked.has_line(destination) => None,
+            None => self.try_to_take(destination, message),
         }
-        // Others of this shard are waiting already: no overtaking, and one call is enough.
-        if self.parked.get(destination).is_some_and(|parked| parked.is_called) {
-            return None;
-        }
-        let turn = self.try_to_take(destination);
-        if turn.is_none() {
-            self.parked.entry(destination.to_owned()).or_default().is_called = true;
-        }
-        turn
     }
 
-    /// A turn, or else the destination calls.
-    fn try_to_take(&self, destination: &str) -> Option<Turn> {
-        self.start.worker.destinations.take_or_wait(destination, self.waiter(destination))
-    }
-
-    /// Has itself called when a destination may have a turn. A queue that is gone has no use for one.
-    fn waiter(&self, destination: &str) -> impl FnOnce() -> bool + Send + use<> {
+    /// A turn, or else the destination calls when it may have one. A queue that is gone has no use for it.
+    fn try_to_take(&self, destination: &str, message: MessageId) -> Option<Turn> {
         let (post, freed) = (self.caller.post.clone(), destination.to_owned());
-        move || post(Event::Freed(freed))
+        self.start.worker.destinations.take_or_wait(destination, message.millis(), move || post(Event::Freed(freed)))
     }
 
-    /// As long as there are turns the messages parked for a destination follow, one by one; then it calls.
-    fn follow(&mut self, destination: &str) {
-        let waits = self.parked.get(destination).is_some_and(|parked| !parked.messages.is_empty());
-        let is_busy = waits && self.start.worker.destinations.wait_if_busy(destination, self.waiter(destination));
-        match self.parked.get_mut(destination).filter(|_| is_busy) {
-            Some(parked) => parked.is_called = true,
-            None => self.unpark(destination),
-        }
+    /// The same for the first message that is parked for a destination.
+    fn turn_for_line(&self, destination: &str) -> Option<Turn> {
+        self.try_to_take(destination, self.parked.first(destination)?)
     }
 
-    fn park(&mut self, destination: String, message: MessageId) {
-        if self.parked_ids.lock().insert(message) {
-            self.parked.entry(destination).or_default().messages.push_back(message);
-        }
-    }
-
-    /// The first message parked for a destination is due again; what finds no turn parks again.
-    fn unpark(&mut self, destination: &str) {
-        let Some(parked) = self.parked.get_mut(destination) else { return };
-        parked.is_called = false;
-        match parked.messages.pop_front() {
-            Some(message) => {
-                self.parked_ids.lock().remove(&message);
-                self.candidates.push(message);
-            }
-            None => {
-                self.parked.remove(destination);
-                if self.schedule.left.contains(destination) {
-                    // The next ones are behind.
-                    self.schedule = Schedule::new();
-                }
+    /// Makes parked messages candidates, as many as their destinations have turns and one entry can claim.
+    fn unpark(&mut self) {
+        while self.reserved.len() < CLAIMED_AT_ONCE_MAX
+            && let Some(destination) = self.ready.pop_front()
+        {
+            let Some(turn) = self.turn_for_line(&destination) else { continue };
+            self.reserved.push(turn);
+            self.candidates.extend(self.parked.pop(&destination));
+            if self.parked.has_line(&destination) {
+                self.ready.push_back(destination);
+            } else if self.schedule.left.contains(&destination) {
+                // The next ones are in the part of the schedule that was read before.
+                self.schedule = Schedule::new();
             }
         }
-    }
-
-    /// The same for each destination that calls nobody, since the message that it called was done elsewhere. Whether there is more
-    /// to look at.
-    fn unpark_uncalled(&mut self) -> bool {
-        let uncalled = self.parked.iter().filter(|(_, parked)| !parked.is_called);
-        let mut uncalled: Vec<String> = uncalled.map(|(destination, _)| destination.clone()).collect();
-        // The order of a hash map differs between two runs of one seed (I12).
-        uncalled.sort_unstable();
-        let since = self.schedule.since;
-        uncalled.iter().for_each(|destination| self.unpark(destination));
-        !self.candidates.is_empty() || self.schedule.since < since
     }
 
     /// See [`Self::claim_and_begin`]; messages for mailboxes here are claimed for themselves, and shorter.
@@ -390,7 +347,7 @@ impl ShardQueue {
         self.schedule.next = self.schedule.next.min(ends);
         let mut all = true;
         for Chosen { message, turn } in chosen.into_iter().filter(|chosen| claimed.contains(&chosen.message)) {
-            let Some((row, by)) = rows.remove(&message) else {
+            let Some((row, by, body)) = rows.remove(&message) else {
                 // Claimed, but the rows here do not say so yet.
                 self.candidates.push(message);
                 all = false;
@@ -398,7 +355,7 @@ impl ShardQueue {
             };
             self.start.running.lock().insert(message);
             let (shard, turn) = (self.start.shard, Some(turn));
-            self.begin(Job { shard, message, row, by, lease_until: lease.until, claims, turn });
+            self.begin(Job { shard, message, row, by, body, lease_until: lease.until, claims, turn });
         }
         all
     }
@@ -414,7 +371,10 @@ impl ShardQueue {
             let mut rows = HashMap::new();
             for message in claimed {
                 if let Some(row) = view::message(&view, message)?.filter(&is_ours) {
-                    rows.insert(message, (row, deliver_by::of(&view, message)?));
+                    // After an error the attempt opens it, perhaps on another node, and reports what fails.
+                    let preload = || cluster.bodies().open_here(&row.hash).and_then(BodyReader::into_memory).ok();
+                    let body = (row.size <= PRELOADED_BYTES_MAX).then(preload).flatten().map(Arc::new);
+                    rows.insert(message, (row, deliver_by::of(&view, message)?, body));
                 }
             }
             Ok(rows)

@@ -3,8 +3,8 @@
 
 use crate::directory::Directory;
 use crate::limits::queue::LIMITS_REMEMBERED;
-use cluster::Cluster;
 use cluster::runtime::Instant;
+use cluster::{Cluster, DirectoryState};
 use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, SendingLimits};
 use parking_lot::Mutex;
 use std::sync::Arc;
@@ -33,6 +33,8 @@ struct Known {
     /// Other nodes that are up.
     others: u32,
     read_at: Option<Instant>,
+    /// The state of the directory that has these limits.
+    state: Option<DirectoryState>,
 }
 
 impl Shares {
@@ -47,16 +49,24 @@ impl Shares {
         Shares { source: None, known: Arc::new(Mutex::new(Known { limits, ..Known::default() })) }
     }
 
-    /// Reads the limits, unless that was done lately. When they cannot be read, those known count. Blocks.
+    /// Reads the limits when the directory has changed, and now and then for the number of nodes.
+    /// When they cannot be read, those known count. Blocks.
     pub fn refresh(&self) {
         let Some((directory, cluster)) = &self.source else { return };
-        if self.known.lock().read_at.is_some_and(|at| at.elapsed() < LIMITS_REMEMBERED) {
+        let (now, state) = (Instant::now(), directory.state());
+        let is_current =
+            |known: &Known| known.state == state && known.read_at.is_some_and(|at| now < at + LIMITS_REMEMBERED);
+        if is_current(&self.known.lock()) {
             return;
         }
         let limits = directory.with_rows(|rows| SendingLimits::read(rows));
         let others = cluster.peers().iter().filter(|peer| peer.connected || peer.connects_here).count();
         let mut known = self.known.lock();
-        (known.read_at, known.others) = (Some(Instant::now()), u32::try_from(others).unwrap_or(u32::MAX));
+        if known.read_at > Some(now) {
+            // Another shard has read later rows meanwhile.
+            return;
+        }
+        (known.read_at, known.state, known.others) = (Some(now), state, u32::try_from(others).unwrap_or(u32::MAX));
         match limits {
             Ok(limits) => known.limits = limits,
             Err(error) => tracing::warn!(%error, "limits of outgoing mail could not be read"),

@@ -9,8 +9,6 @@ use cluster::runtime::Instant;
 pub(super) struct Slot {
     running: usize,
     share: Share,
-    /// When the share was read.
-    pub(super) since: Instant,
     pace: Pace,
     waiters: Vec<Waiter>,
     /// Whether a task calls the waiters when the next delivery may begin.
@@ -18,12 +16,12 @@ pub(super) struct Slot {
 }
 
 impl Slot {
-    pub(super) fn new(share: Share, now: Instant) -> Slot {
-        Slot { running: 0, share, since: now, pace: Pace::default(), waiters: Vec::new(), is_timed: false }
+    pub(super) fn new(share: Share) -> Slot {
+        Slot { running: 0, share, pace: Pace::default(), waiters: Vec::new(), is_timed: false }
     }
 
-    pub(super) fn renew(&mut self, share: Share, now: Instant) {
-        (self.share, self.since) = (share, now);
+    pub(super) fn renew(&mut self, share: Share) {
+        self.share = share;
     }
 
     /// Whether it has no turn left. One that has not answered lately gets one delivery at a time: hosts that hang take few places.

@@ -68,6 +68,8 @@ pub struct Job {
     pub row: QueueRow,
     /// Until when it is to be delivered, if its sender said so.
     pub by: Option<DeliverBy>,
+    /// Its body, when that is small and on this node.
+    pub body: Option<Arc<BodyReader>>,
     /// When the claim ends.
     pub lease_until: u64,
     /// Its terms.
@@ -83,9 +85,12 @@ impl Worker {
         self.metrics.deliveries_deferred.add(of(Verdict::is_deferred));
     }
 
-    pub(super) async fn open(&self, job: &Job) -> io::Result<BodyReader> {
+    pub(super) async fn open(&self, job: &Job) -> io::Result<Arc<BodyReader>> {
+        if let Some(body) = &job.body {
+            return Ok(Arc::clone(body));
+        }
         let (bodies, hash) = (self.cluster.bodies(), job.row.hash);
-        blocking(move || bodies.open_body(&hash)).await?
+        blocking(move || bodies.open_body(&hash).map(Arc::new)).await?
     }
 
     pub(super) async fn deliver_locally(
@@ -122,7 +127,8 @@ impl Worker {
         let turn = match turn {
             Some(turn) => Some(turn),
             None => {
-                let waiting = timeout(TURN_PATIENCE, self.destinations.take(&group.destination));
+                let waiting =
+                    timeout(TURN_PATIENCE, self.destinations.take(&group.destination, errand.message.millis()));
                 while_brisk(waiting, SLOW_AFTER, || drop(place.take())).await.ok()
             }
         };

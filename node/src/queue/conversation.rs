@@ -348,8 +348,8 @@ impl<'a> Talk<'a> {
     async fn give_data(&mut self) -> io::Result<()> {
         let Some(content) = self.content.take() else { return Err(io::ErrorKind::NotConnected.into()) };
         let given = match content.next(self.parcel.body.clone()).await {
-            Ok((piece, _)) if piece.is_empty() => self.client.data_end(),
-            Ok((piece, rest)) => {
+            Ok((piece, None)) => self.client.data_end(&piece),
+            Ok((piece, Some(rest))) => {
                 self.content = Some(rest);
                 self.client.data(&piece)
             }

@@ -5,7 +5,11 @@ use crate::sink::{Script, Sink, Tls};
 use crate::world::{ANN, BEN, Plan, World, quick, until};
 use mail::delivery::Resolved;
 use mail::queue::Retry;
-use model::directory::sending::CONNECTIONS_DEFAULT;
+use mail::queue::destinations::Destinations;
+use mail::queue::pace::Feedback;
+use mail::queue::shares::Shares;
+use model::directory::DirectoryCommand;
+use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, setting};
 use model::directory::view::Target;
 use protocols::address::Address;
 use protocols::smtp::{Notify, Recipient};
@@ -319,5 +323,20 @@ async fn more_messages_than_turns_all_arrive_and_no_more_connections_than_turns_
     world.drained().await;
     assert_eq!(sink.taken.lock().len(), 200);
     assert!(*sink.open_most.lock() <= CONNECTIONS_DEFAULT as usize);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_limit_counts_at_once_also_for_a_destination_in_use() {
+    let world = World::start(Plan::relay("127.0.0.1:9".parse().unwrap())).await;
+    let destinations = Destinations::limited(Shares::new(world.directory.clone(), world.cluster.clone()));
+    destinations.refresh_limits();
+    destinations.answered("example.net", Feedback::Taken);
+    let _turn = destinations.take("example.net", 0).await;
+    assert!(destinations.has_turn("example.net"));
+    let value = Some(SendingLimit { connections: Some(1), per_minute: None }.to_string().into());
+    world.change_directory(DirectoryCommand::SetSetting { name: setting(Some("example.net")), value }).await;
+    destinations.refresh_limits();
+    assert!(!destinations.has_turn("example.net"));
     world.stop().await;
 }

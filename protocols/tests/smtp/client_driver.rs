@@ -66,7 +66,7 @@ impl ClientDriver {
                     }
                     None => self.client.quit().unwrap(),
                 },
-                Event::NeedData if self.data.is_empty() => self.client.data_end().unwrap(),
+                Event::NeedData if self.data.is_empty() => self.client.data_end(&[]).unwrap(),
                 Event::NeedData => {
                     let rest = self.data.split_off(self.piece.min(self.data.len()));
                     let piece = std::mem::replace(&mut self.data, rest);

@@ -6,14 +6,39 @@ use std::io;
 
 /// An open body: stays readable even when its last name is removed meanwhile.
 pub struct BodyReader {
-    file: Box<dyn DiskFile>,
+    source: Source,
     size: u64,
+}
+
+enum Source {
+    File(Box<dyn DiskFile>),
+    Memory(Vec<u8>),
 }
 
 impl BodyReader {
     pub(super) fn new(file: Box<dyn DiskFile>) -> io::Result<Self> {
         let size = file.size()?;
-        Ok(BodyReader { file, size })
+        Ok(BodyReader { source: Source::File(file), size })
+    }
+
+    /// Reads all of a body that the caller knows to be small, and closes its file.
+    pub fn into_memory(self) -> io::Result<Self> {
+        let (mut bytes, mut filled) = (vec![0; usize::try_from(self.size).map_err(io::Error::other)?], 0);
+        while let Some(rest) = bytes.get_mut(filled..).filter(|rest| !rest.is_empty()) {
+            match self.read_at(filled as u64, rest)? {
+                0 => return Err(io::ErrorKind::UnexpectedEof.into()),
+                read => filled += read,
+            }
+        }
+        Ok(BodyReader { source: Source::Memory(bytes), size: self.size })
+    }
+
+    /// All its bytes, when it is in memory: no read blocks then.
+    pub fn in_memory(&self) -> Option<&[u8]> {
+        match &self.source {
+            Source::File(_) => None,
+            Source::Memory(bytes) => Some(bytes),
+        }
     }
 
     /// Length in bytes.
@@ -28,7 +53,13 @@ impl BodyReader {
 
     /// Reads up to `into.len()` bytes at `offset`; 0 at the end.
     pub fn read_at(&self, offset: u64, into: &mut [u8]) -> io::Result<usize> {
-        self.file.read_at(offset, into)
+        match &self.source {
+            Source::File(file) => file.read_at(offset, into),
+            Source::Memory(bytes) => {
+                let mut rest = usize::try_from(offset).ok().and_then(|at| bytes.get(at..)).unwrap_or_default();
+                io::Read::read(&mut rest, into)
+            }
+        }
     }
 
     /// Reads all of it and returns what its name should be.

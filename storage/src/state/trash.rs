@@ -41,6 +41,9 @@ pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, names_are_sure: &dyn F
         let hash = row.get(key::LOCAL_BYTES + 8..).and_then(|hash| hash.try_into().ok()).map(BodyHash);
         let removal = match hash {
             Some(hash) => {
+                // The file system frees the blocks of an open file when it is closed. That may wait for the disk, and happens
+                // after the lock that stops every apply is released.
+                let _open = shared.core.bodies.open_here(&hash);
                 // No apply is between finding a body there and giving it a name.
                 let _files = shared.core.files.write();
                 if !names_are_sure() {

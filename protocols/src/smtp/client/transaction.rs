@@ -143,16 +143,22 @@ impl Client {
         Ok(())
     }
 
-    /// Answers [`Event::NeedData`]: all bytes were given.
+    /// Answers [`Event::NeedData`] with the last bytes, which may be none. They leave in one write with the end of the data.
     ///
     /// # Errors
     /// [`NotAwaited`] when no data was asked for.
-    pub fn data_end(&mut self) -> Result<(), NotAwaited> {
+    pub fn data_end(&mut self, bytes: &[u8]) -> Result<(), NotAwaited> {
         let sending = content(&mut self.mode)?;
         sending.phase = Phase::DataEndReply;
         match sending.encoder.take() {
-            Some(encoder) => encoder.finish(&mut self.output),
-            None => self.output.extend_from_slice(b"BDAT 0 LAST\r\n"),
+            Some(mut encoder) => {
+                encoder.encode(bytes, &mut self.output);
+                encoder.finish(&mut self.output);
+            }
+            None => {
+                self.output.extend_from_slice(format!("BDAT {} LAST\r\n", bytes.len()).as_bytes());
+                self.output.extend_from_slice(bytes);
+            }
         }
         Ok(())
     }
