@@ -57,11 +57,13 @@ pub enum Refusal {
     SendingRate,
     /// The mailbox is full.
     Quota,
+    /// The message has too many junk points.
+    Score,
 }
 
 impl Refusal {
     /// All, in the order of their numbers.
-    pub const ALL: [Refusal; 7] = [
+    pub const ALL: [Refusal; 8] = [
         Refusal::Host,
         Refusal::Greylist,
         Refusal::Greeting,
@@ -69,6 +71,7 @@ impl Refusal {
         Refusal::Filter,
         Refusal::SendingRate,
         Refusal::Quota,
+        Refusal::Score,
     ];
 
     /// Its name on `/metrics`.
@@ -81,6 +84,7 @@ impl Refusal {
             Refusal::Filter => "filter",
             Refusal::SendingRate => "sending-rate",
             Refusal::Quota => "quota",
+            Refusal::Score => "score",
         }
     }
 }

@@ -3,6 +3,7 @@
 #![forbid(unsafe_code)]
 
 pub mod admin;
+mod autoconfig;
 pub mod boot;
 mod children;
 pub mod cli;
@@ -10,6 +11,7 @@ pub mod config;
 pub mod context;
 pub mod dkim;
 pub mod filters;
+mod gathering;
 pub mod http_client;
 pub mod imap;
 mod journal;

@@ -41,12 +41,23 @@ pub const DIRECTORY_WAIT: Duration = Duration::from_millis(500);
 
 // The full-text index.
 
+/// The time over which lines of the log and the trace are counted.
+pub const GATHERING_WINDOW: Duration = Duration::from_millis(250);
+/// From so many in that time they are written in batches: two or more share a write.
+pub const GATHERING_FROM_LINES: usize = 50;
+/// How long a batch gathers. A kill loses the lines of this time.
+pub const GATHERING_PAUSE: Duration = Duration::from_millis(10);
+
 /// Added to the niceness of the threads that index: a tenth of a processor that others need too.
 pub const INDEXING_NICENESS: i32 = 10;
 /// How often the index is committed while there are changes: a commit syncs some ten files, and searches read later messages.
 pub const INDEX_COMMIT_INTERVAL: Duration = Duration::from_secs(3);
 /// Changes that come this close together are looked at once.
 pub const INDEX_GATHER: Duration = Duration::from_millis(500);
+/// Applied log entries per second from which indexing waits: a mailing or a migration, not everyday mail.
+pub const BURST_ENTRIES_PER_S: f64 = 200.0;
+/// For so long at most; then it indexes all that has come. Searches read the messages that are not indexed yet.
+pub const INDEX_DELAY_MAX: Duration = Duration::from_secs(30);
 /// How long there is nothing to index before the memory for it is freed.
 pub const INDEX_IDLE_WAIT: Duration = Duration::from_secs(60);
 /// The pause after the index or an account could not be read or written.
@@ -197,6 +208,10 @@ pub const TRANSFER_PIECE_BYTES_MAX: usize = 128 * 1024;
 pub const TRANSFER_PAGE_UIDS: u32 = 10_000;
 /// Messages after which an import waits until all are stored: an import that is cut short repeats no more than these.
 pub const IMPORT_SETTLED_MESSAGES: u64 = 5_000;
+/// POP3 ids of another server in one object: 76 KB at most.
+pub const IMPORT_POP3_IDS_AT_ONCE: usize = 1_000;
+/// And in one inbox: a POP3 session holds some 100 bytes for each. Further messages get new ids.
+pub const IMPORT_POP3_IDS_MAX: usize = 200_000;
 /// The same in bytes.
 pub const IMPORT_SETTLED_BYTES: u64 = 256 * 1024 * 1024;
 /// Bytes of a message that an import reads at a time.
@@ -282,6 +297,10 @@ pub const IMAP_SLOW_WRITE: Duration = Duration::from_secs(1);
 pub const POP3_READ_AHEAD_LIFETIME: Duration = Duration::from_secs(5);
 /// How often the leader of the directory looks for local domains without DKIM keys, which `domain add` makes itself.
 pub const DKIM_LOOK_INTERVAL: Duration = Duration::from_secs(60);
+/// How often it looks for keys to rotate, and for the records of their successors.
+pub const DKIM_ROTATION_INTERVAL: Duration = Duration::from_secs(3600);
+/// A key signs so long after its record was found: secondary name servers and caches have it by then.
+pub const DKIM_OVERLAP_MS: u64 = 2 * 24 * 3600 * 1000;
 /// How long the DNS is asked about one incoming message (RFC 7208 section 4.6.4 asks for at least 20 s). What is not known then is a
 /// temporary error, and the message is taken.
 pub const AUTHENTICATION_PATIENCE: Duration = Duration::from_secs(20);

@@ -2,10 +2,12 @@
 //! never holds up a session; when it falls far behind, lines are dropped rather than memory filled.
 
 use crate::config::LogFormat;
+use crate::gathering::Gathering;
 use crate::printable::{PrintableLines, printable_json};
 use crate::trace;
 use chrono::{SecondsFormat, Utc};
 use serde_json::{Map, Value};
+use std::io::{self, BufWriter, Stderr, Write};
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::layer::{Layer, SubscriberExt};
 use tracing_subscriber::util::SubscriberInitExt;
@@ -13,6 +15,8 @@ use tracing_subscriber::{EnvFilter, fmt};
 
 /// Lines that may wait to be written.
 const LINES_WAITING_MAX: usize = 16 * 1024;
+/// Lines are written together up to `PIPE_BUF`, so that a pipe does not mix them with those of other processes.
+const WRITE_BYTES: usize = 4096;
 /// Logged by default; `MAILNODE_LOG` changes it in the notation of tracing's `EnvFilter`. What openraft calls errors is
 /// logged by `cluster` with the group it is about, and each group that stops as it should has some.
 const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn";
@@ -20,6 +24,25 @@ const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn";
 /// Writes what is left when dropped.
 pub struct Telemetry {
     _guard: WorkerGuard,
+}
+
+/// Standard error for the writing thread, which writes line by line and flushes when none is left.
+struct Output {
+    lines: BufWriter<Stderr>,
+    gathering: Gathering,
+}
+
+impl Write for Output {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        self.gathering.count();
+        self.lines.write(line)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.lines.flush()?;
+        self.gathering.pause();
+        Ok(())
+    }
 }
 
 /// A line in the form of the JSON log, for what does not go through it: the banner, and errors before it starts or
@@ -45,7 +68,8 @@ fn report_panics_as_json() {
 /// Starts logging. A second call in one process changes nothing.
 pub fn start(format: LogFormat) -> Telemetry {
     let builder = NonBlockingBuilder::default().buffered_lines_limit(LINES_WAITING_MAX).lossy(true);
-    let (writer, guard) = builder.finish(std::io::stderr());
+    let lines = BufWriter::with_capacity(WRITE_BYTES, io::stderr());
+    let (writer, guard) = builder.finish(Output { lines, gathering: Gathering::default() });
     let filter = EnvFilter::try_from_env("MAILNODE_LOG").unwrap_or_else(|_| EnvFilter::new(DEFAULT_FILTER));
     let is_json = format == LogFormat::Json;
     // Log lines repeat what remote servers and clients say.

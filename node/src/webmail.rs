@@ -59,11 +59,12 @@ pub struct WebMail {
     push_key: PushKey,
     foreign: Foreign,
     policy: OwnPolicy,
+    autoconfig: String,
 }
 
 impl WebMail {
     /// Over these mailboxes. `tls` has the certificate of the page. Push messages are signed with `push_key`; `foreign` asks the servers that messages name;
-    /// `policy` is for other mail hosts.
+    /// `policy` is for other mail hosts, `autoconfig` for mail programs.
     pub fn new(
         (passwords, tls): (Passwords, Tls),
         mailboxes: Mailboxes,
@@ -71,10 +72,11 @@ impl WebMail {
         push_key: PushKey,
         foreign: Foreign,
         policy: OwnPolicy,
+        autoconfig: String,
     ) -> WebMail {
         let (logins, uploads) = (AtomicU64::new(1 << 48), Uploads::default());
         let passkeys = Passkeys::new(passwords.clone(), mailboxes.clone());
-        WebMail { passwords, passkeys, tls, mailboxes, outbox, logins, uploads, push_key, foreign, policy }
+        WebMail { passwords, passkeys, tls, mailboxes, outbox, logins, uploads, push_key, foreign, policy, autoconfig }
     }
 }
 
@@ -207,6 +209,10 @@ impl MailService for WebMail {
 
     fn sts_policy(&self, host: &str) -> Option<String> {
         self.policy.at(host)
+    }
+
+    fn autoconfig(&self) -> String {
+        self.autoconfig.clone()
     }
 
     fn link_key(&self) -> [u8; 32] {

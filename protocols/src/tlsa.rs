@@ -56,11 +56,7 @@ impl TlsaRecords {
 
     /// The records as reports repeat them (RFC 8460 section 4.5).
     pub fn texts(&self) -> Vec<String> {
-        let text = |record: &Tlsa| {
-            let data: String = record.data.iter().map(|octet| format!("{octet:02x}")).collect();
-            format!("{} {} {} {data}", record.usage, record.selector, record.matching)
-        };
-        self.0.iter().map(text).collect()
+        self.0.iter().map(Tlsa::to_string).collect()
     }
 
     fn of(&self, usage: u8) -> impl Iterator<Item = &Tlsa> {
@@ -68,7 +64,21 @@ impl TlsaRecords {
     }
 }
 
+/// As in a zone file (RFC 6698 section 2.2).
+impl std::fmt::Display for Tlsa {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(out, "{} {} {} ", self.usage, self.selector, self.matching)?;
+        self.data.iter().try_for_each(|octet| write!(out, "{octet:02x}"))
+    }
+}
+
 impl Tlsa {
+    /// The record that RFC 7672 section 3.1 recommends for a server's certificate (DER): SHA-256 of its public key.
+    pub fn of_key(certificate: &[u8]) -> Option<Tlsa> {
+        let data = Sha256::digest(public_key_info(certificate)?).to_vec();
+        Some(Tlsa { usage: END_ENTITY, selector: 1, matching: 1, data })
+    }
+
     /// RFC 7672 section 3.1.3: usages 0 and 1 are not for SMTP.
     fn is_usable(&self) -> bool {
         let is_whole = match self.matching {

@@ -44,6 +44,7 @@ impl Driver {
             tls: true,
             starttls: false,
             insecure_login: false,
+            channel_binding: None,
             compress: false,
             append_bytes_max: 1 << 30,
             jmap_session: None,

@@ -113,6 +113,7 @@ fn config() -> Config {
         tls: false,
         starttls: true,
         insecure_login: true,
+        channel_binding: None,
         extensions: "fileinto vacation".into(),
         redirects_max: 4,
     }
@@ -214,7 +215,7 @@ impl Conversation for Driver {
     fn take_answers(&mut self) -> Vec<String> {
         if std::mem::take(&mut self.tls_begins) {
             self.did("TLS begins".into());
-            self.session.tls_started();
+            self.session.tls_started(None);
             self.pump();
         }
         self.collect();

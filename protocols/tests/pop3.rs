@@ -26,7 +26,13 @@ struct Driver {
 }
 
 fn config() -> Config {
-    Config { hostname: "mail.example.org".into(), tls: false, starttls: true, insecure_login: true }
+    Config {
+        hostname: "mail.example.org".into(),
+        tls: false,
+        starttls: true,
+        insecure_login: true,
+        channel_binding: None,
+    }
 }
 
 impl Driver {
@@ -175,7 +181,7 @@ impl Conversation for Driver {
     fn take_answers(&mut self) -> Vec<String> {
         if std::mem::take(&mut self.tls_begins) {
             self.did("TLS begins".into());
-            self.session.tls_started();
+            self.session.tls_started(None);
             self.pump();
         }
         self.collect();

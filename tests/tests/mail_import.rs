@@ -1,6 +1,7 @@
 //! Mail of another server: a Maildir, an mbox file and an IMAP server into a node, twice each, with what cannot be copied; and out again.
 
 use clients::imap::Imap;
+use clients::pop3::Pop3;
 use serde_json::Value;
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -130,6 +131,23 @@ fn mail_programs_may_keep_what_they_know() {
     let below = [&of_bob[..4], &["--below", "Restored"]].concat();
     assert_eq!(counts(&report(&node, &below).0), [6, 0, 3]);
     assert!(seen(&mut bob, "Restored/INBOX").contains("third"));
+}
+
+#[test]
+fn pop3_shows_the_ids_that_the_old_server_had_saved() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    for name in ["a", "b", "c"] {
+        write(&root, &format!("cur/1.{name}.host:2,"), format!("Subject: {name}\n\n"));
+    }
+    fs::create_dir(root.join("new")).unwrap();
+    write(&root, "dovecot-uidlist", "3 V9 N8\n4 PUID4-1173 :1.a.host\n5 :1.b.host\n7 W14 Pseven :1.c.host\n");
+    report(&node, &["import", "maildir", "ann@example.org", root.to_str().unwrap(), "--keep-uids"]);
+    let mut pop3 = Pop3::connect(node.address("pop3")).unwrap();
+    pop3.login("ann@example.org", PASSWORD).unwrap();
+    assert_eq!(text(&pop3.lines("UIDL").unwrap()), "1 UID4-1173\r\n2 0000000500000009\r\n3 seven\r\n");
+    pop3.ok("RSET").unwrap();
+    assert_eq!(pop3.ok("UIDL 3").unwrap(), "+OK 3 seven");
 }
 
 /// What is exported can be imported again, in both forms.

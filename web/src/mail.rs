@@ -36,6 +36,8 @@ pub fn router(mail: Mail) -> Router {
         // RFC 8620 section 2.2: where clients look first.
         .route("/.well-known/jmap", get(session))
         .route("/.well-known/mta-sts.txt", get(sts_policy))
+        .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig))
+        .route("/mail/config-v1.1.xml", get(autoconfig))
         .route("/jmap/session", get(session))
         .route("/jmap/api", post(request))
         .route("/jmap/upload/{account}", post(upload))
@@ -99,6 +101,11 @@ async fn sts_policy(State(mail): State<Mail>, parts: Parts) -> Response {
     let server = server(&parts).unwrap_or_default();
     let host = server.trim_start_matches("https://").split(':').next().unwrap_or_default();
     mail.sts_policy(host).map_or_else(|| StatusCode::NOT_FOUND.into_response(), IntoResponse::into_response)
+}
+
+/// Mail programs ask for it before they have a password.
+async fn autoconfig(State(mail): State<Mail>) -> Response {
+    ([(header::CONTENT_TYPE, "text/xml; charset=utf-8")], mail.autoconfig()).into_response()
 }
 
 async fn request(User(account): User, headers: HeaderMap, body: Bytes) -> Response {
@@ -205,6 +212,16 @@ pub mod tests {
             ask_as(node().await, None, get("/.well-known/mta-sts.txt")(Request::builder())).await;
         assert_eq!((status, body.as_str()), (200, "version: STSv1\r\n"));
         assert_eq!(headers["content-type"], "text/plain; charset=utf-8");
+    }
+
+    #[tokio::test]
+    async fn mail_programs_find_their_settings_without_a_login() {
+        for path in ["/mail/config-v1.1.xml?emailaddress=a@example.org", "/.well-known/autoconfig/mail/config-v1.1.xml"]
+        {
+            let (status, headers, body) = ask_as(node().await, None, get(path)(Request::builder())).await;
+            assert_eq!((status, body.as_str()), (200, "<clientConfig/>"));
+            assert_eq!(headers["content-type"], "text/xml; charset=utf-8");
+        }
     }
 
     #[tokio::test]

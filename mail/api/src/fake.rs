@@ -109,6 +109,10 @@ impl MailService for FakeNode {
         (host == "mail.example.org").then(|| "version: STSv1\r\n".to_owned())
     }
 
+    fn autoconfig(&self) -> String {
+        "<clientConfig/>".to_owned()
+    }
+
     fn link_key(&self) -> [u8; 32] {
         LINK_KEY
     }

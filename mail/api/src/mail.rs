@@ -86,6 +86,9 @@ pub trait MailService: Send + Sync + 'static {
     /// The MTA-STS policy at this host name (RFC 8461 section 3.2), if one is to be found there.
     fn sts_policy(&self, host: &str) -> Option<String>;
 
+    /// The settings for mail programs, as the XML document of autoconfig.
+    fn autoconfig(&self) -> String;
+
     /// The key by which addresses are signed that any node honours without a login.
     fn link_key(&self) -> [u8; 32];
 

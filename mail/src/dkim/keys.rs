@@ -19,6 +19,9 @@ pub struct DomainKey {
     pub signs_from: UnixMillis,
 }
 
+/// [`DomainKey::signs_from`] of a key that gets its time once its record is found in the DNS.
+pub const UNPUBLISHED: UnixMillis = UnixMillis::MAX;
+
 /// Keeps the secret out of logs (invariant I14).
 impl std::fmt::Debug for DomainKey {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

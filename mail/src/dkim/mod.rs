@@ -5,6 +5,6 @@ mod keys;
 mod signatures;
 mod signing;
 
-pub use keys::{DomainKey, KeyState, kept, read, states, store};
+pub use keys::{DomainKey, KeyState, UNPUBLISHED, kept, read, states, store};
 pub use signatures::Signatures;
 pub use signing::SigningKeys;

@@ -4,17 +4,17 @@
 use super::download::Download;
 use super::pace::Pace;
 use super::parts::{self, PartOf};
-use super::{Mailboxes, on_blocking_thread, source, unread};
+use super::{Mailboxes, on_blocking_thread, pop3_ids, source, unread};
 use crate::accounts::Account;
 use crate::limits::{BODY_KEPT_BYTES_MAX, READ_AHEAD_BYTES, READ_AHEAD_MESSAGES};
 use cluster::runtime::{JoinHandle, spawn};
 use cluster::{Bodies, ReadView};
 use faults::Fault;
 use model::mailbox::{MailboxCommand, StoreMode, view};
-use model::{AccountId, Flags, FolderId, Read, ReadError, Reply, UidSet};
+use model::{AccountId, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::StoreError;
 use protocols::pop3::{Maildrop, Message};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::sync::Arc;
 
@@ -37,6 +37,7 @@ struct Contents {
     folder: FolderId,
     uidvalidity: u32,
     messages: Arc<Vec<Message>>,
+    kept_ids: Arc<BTreeMap<Uid, String>>,
 }
 
 /// Messages on their way from the disk.
@@ -87,13 +88,16 @@ fn contents(from: &dyn Read, account: AccountId) -> Result<Option<Contents>, Rea
         messages.push(Message { uid, size_bytes: u32::try_from(row.size).unwrap_or(u32::MAX) });
         Ok(())
     })?;
-    Ok(Some(Contents { folder: inbox.id, uidvalidity: inbox.row.uidvalidity, messages: Arc::new(messages) }))
+    let exists = |uid| messages.binary_search_by_key(&uid, |message| message.uid).is_ok();
+    let kept_ids = Arc::new(pop3_ids::read(from, account, (inbox.id, inbox.row.uidvalidity), exists)?);
+    Ok(Some(Contents { folder: inbox.id, uidvalidity: inbox.row.uidvalidity, messages: Arc::new(messages), kept_ids }))
 }
 
 impl Inbox {
     /// The messages, for the machine.
     pub fn maildrop(&self) -> Maildrop {
         Maildrop::new(self.contents.uidvalidity, Arc::clone(&self.contents.messages))
+            .keeping(self.contents.kept_ids.clone())
     }
 
     /// The octets of the message at a place in the maildrop.

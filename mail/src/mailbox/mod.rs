@@ -28,6 +28,7 @@ mod orders;
 mod pace;
 pub mod parts;
 mod pieces;
+mod pop3_ids;
 mod preferences;
 pub mod proposals;
 mod reaper;

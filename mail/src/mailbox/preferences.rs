@@ -27,11 +27,22 @@ impl Mailboxes {
     /// # Errors
     /// `Limit` when it is too large; else see [`Mailboxes::change`].
     pub async fn set_preferences(&self, owner: &Account, value: Vec<u8>) -> Result<(), StoreError> {
+        self.put_object(owner, Kind::SETTINGS, ID, value).await
+    }
+
+    /// Creates an object or replaces its value. Errors as [`Self::set_preferences`].
+    pub(super) async fn put_object(
+        &self,
+        owner: &Account,
+        kind: Kind,
+        id: &[u8],
+        value: Vec<u8>,
+    ) -> Result<(), StoreError> {
         let value = bytes::Bytes::from(value);
         let update = ObjectAction::Update { value: value.clone(), unchanged_since: None };
-        // Another page may make it first.
+        // Another client may make it first.
         for action in [update.clone(), ObjectAction::Create(value), update] {
-            match self.change_object(owner, Kind::SETTINGS, ID, action).await? {
+            match self.change_object(owner, kind, id, action).await? {
                 Some(ObjectResult::Done) => return Ok(()),
                 Some(ObjectResult::NotFound | ObjectResult::Exists) => {}
                 _ => return Err(StoreError::Limit),

@@ -7,6 +7,7 @@ mod changing;
 mod guest;
 mod listing;
 mod selected;
+mod selecting;
 
 use super::account_watch::AccountWatch;
 use super::behind::Behind;
@@ -367,47 +368,6 @@ impl MailboxSession {
 
     async fn done(&self, command: impl FnOnce(AccountId) -> MailboxCommand) -> Answer {
         self.change(command).await.map(|_| Reply::Done)
-    }
-
-    async fn select(&mut self, name: String, since: Option<(u32, u64)>, rights: Rights) -> Answer {
-        self.leave_folder();
-        let owner = self.owner()?;
-        let found = self.look_up_or_stale(&owner, |from| views::folder_id(from, owner.id, &name)).await?;
-        let folder = found.ok_or_else(|| self.missing())?;
-        // Listening begins before the snapshot is taken, so that nothing falls between them.
-        let folder_news = self.mailboxes.listen(owner.id, folder);
-        let seen_news = self.guest().map(|guest| self.mailboxes.listen_for_guest(owner.id, guest));
-        let snapshot = self.snapshot(name, since).await?.filter(|snapshot| snapshot.folder == folder);
-        let mut snapshot = snapshot.ok_or_else(|| self.missing())?;
-        if self.behind.has_old_rows() {
-            // The client knows of changes that have not come here: its cache is newer than these rows.
-            if since.is_some_and(|known| known > (snapshot.uidvalidity, snapshot.highest_modseq)) {
-                return Err(StoreError::Unavailable);
-            }
-            snapshot.stale = true;
-            self.behind.note_snapshot(true);
-            self.behind.tell_again();
-        }
-        (snapshot.folder, snapshot.rights) = (self.shown(folder), rights);
-        let (shown, keywords) = (snapshot.folder, snapshot.keywords.clone());
-        self.selected = Some(Selected { shown, keywords, folder: folder_news, seen: seen_news });
-        Ok(Reply::Selected(Box::new(snapshot)))
-    }
-
-    async fn snapshot(
-        &mut self,
-        name: String,
-        since: Option<(u32, u64)>,
-    ) -> Result<Option<protocols::imap::store::Selected>, StoreError> {
-        let (snapshots, guest) = (self.mailboxes.snapshots.clone(), self.guest());
-        let select = move |from: &dyn Read, account| {
-            let selected = views::select(from, &snapshots, account, &name, since)?;
-            match (guest, selected) {
-                (Some(guest), Some(selected)) => guest.selected(from, account, selected).map(Some),
-                (_, selected) => Ok(selected),
-            }
-        };
-        self.read_or_stale(select).await
     }
 
     async fn quotas(&mut self) -> Result<Quotas, StoreError> {

@@ -52,6 +52,8 @@ impl Kind {
     pub const SIEVE_FAILURE: Kind = Kind(40);
     /// Keys of mailboxes for URLs that others may use (RFC 4467), by the folder's id.
     pub const URL_KEY: Kind = Kind(41);
+    /// Unique ids that imported messages had for POP3 on another server.
+    pub const POP3_IDS: Kind = Kind(42);
     /// The first of 256 types for what users have read in mailboxes of others ([`super::seen`]).
     pub const FIRST_SEEN: Kind = Kind(256);
 }

@@ -3,12 +3,9 @@
 use super::accounts::time;
 use super::service::{NodeAdmin, domain, unreadable};
 use super::{AdminError, AdminReply, DkimChange, DkimKeyItem, DnsRecordItem};
-use crate::dkim::KeyMaker;
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use mail::dkim::{DomainKey, KeyState, states};
+use crate::dkim::{KeyMaker, Record};
+use mail::dkim::{DomainKey, KeyState, UNPUBLISHED, states};
 use model::UnixMillis;
-use protocols::dkim::{Algorithm, SigningKey};
 
 pub(super) async fn change(admin: &NodeAdmin, name: &str, change: DkimChange) -> Result<AdminReply, AdminError> {
     let domain = local(admin, name)?;
@@ -35,6 +32,7 @@ pub(super) fn items(domain: &str, keys: &[DomainKey], now: UnixMillis) -> Vec<Dk
     let with_state = keys.iter().zip(states(keys, now));
     let item = |(key, state): (&DomainKey, KeyState)| {
         let (state, until) = match state {
+            KeyState::Waiting if key.signs_from == UNPUBLISHED => ("unpublished", None),
             KeyState::Waiting => ("waiting", Some(key.signs_from)),
             KeyState::Signing => ("signing", None),
             KeyState::Retired(until) => ("retired", Some(until)),
@@ -51,13 +49,11 @@ pub(super) fn items(domain: &str, keys: &[DomainKey], now: UnixMillis) -> Vec<Dk
 }
 
 fn record(domain: &str, key: &DomainKey) -> Option<DnsRecordItem> {
-    let algorithm =
-        [Algorithm::RsaSha256, Algorithm::Ed25519Sha256].into_iter().find(|one| one.key_type() == key.kind)?;
-    let pair = SigningKey::new(algorithm, &STANDARD.decode(&key.secret).ok()?).ok()?;
+    let Record { name, text } = Record::of(domain, key)?;
     Some(DnsRecordItem {
-        name: format!("{}._domainkey.{}.", key.selector, idna::domain_to_ascii(domain).ok()?),
+        name: format!("{name}."),
         kind: "TXT".to_owned(),
-        value: strings(&pair.record()),
+        value: strings(&text),
         comment: String::new(),
         check: None,
     })

@@ -4,16 +4,19 @@ use super::dkim::{items, local, strings};
 use super::dns_check::check;
 use super::service::{NodeAdmin, unreadable};
 use super::{AdminError, AdminReply, DnsRecordItem, ListenerItem};
+use crate::autoconfig::port;
 use crate::boot::resolver;
+use crate::context::Services;
 use crate::dkim::KeyMaker;
 use crate::http_client::authorities;
 use crate::limits::DNS_HOSTS_PATIENCE;
 use crate::own_policy::{self, host_names};
 use crate::queue::dns::Dns;
+use crate::tls::tlsa;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
 use protocols::address::is_at_or_below;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::sync::Arc;
 use tokio::time::timeout;
 
@@ -58,6 +61,9 @@ pub(super) async fn records(admin: &NodeAdmin, name: &str, must_check: bool) -> 
         records.extend(sts_records(&ascii, &hosts));
     }
     records.extend(service_records(&ascii, &hosts, &admin.facts.listeners));
+    records.extend(hosts.first().map(|host| autoconfig_record(&ascii, host)));
+    records.extend(tlsa_records(services, &hosts).await);
+    records.push(caa_record(&ascii));
     records.extend(hosts.iter().flat_map(host_records));
     if must_check {
         let addresses: Vec<IpAddr> = hosts.iter().flat_map(|host| host.addresses.clone()).collect();
@@ -160,16 +166,38 @@ fn sts_records(domain: &str, hosts: &[Host]) -> Vec<DnsRecordItem> {
 }
 
 fn service_records(domain: &str, hosts: &[Host], listeners: &[ListenerItem]) -> Vec<DnsRecordItem> {
-    let port = |name: &str| {
-        let listener = listeners.iter().find(|listener| listener.name == name)?;
-        listener.address.parse::<SocketAddr>().ok().map(|address| address.port())
-    };
-    let served = FOUND_BY_SRV.iter().filter_map(|(listener, service)| Some((service, port(listener)?)));
+    let served = FOUND_BY_SRV.iter().filter_map(|(listener, service)| Some((service, port(listeners, listener)?)));
     let of_hosts = served.flat_map(|(service, port)| {
         hosts.iter().map(move |host| (format!("{service}._tcp.{domain}."), format!("0 1 {port} {}.", host.name)))
     });
     let mut comment = "Where mail programs find the servers";
     of_hosts.map(|(name, value)| record(name, "SRV", value, std::mem::take(&mut comment))).collect()
+}
+
+fn autoconfig_record(domain: &str, host: &Host) -> DnsRecordItem {
+    let comment = "Where Thunderbird and others find their settings: the certificate must be valid for this name too";
+    record(format!("autoconfig.{domain}."), "CNAME", format!("{}.", host.name), comment)
+}
+
+/// RFC 7672 section 2.2.3.
+async fn tlsa_records(services: &Services, hosts: &[Host]) -> Vec<DnsRecordItem> {
+    let (keys, mut comment) = match tlsa::of_all_nodes(&services.cluster, &services.config.hostname, &services.tls).await {
+        Ok(keys) => (keys, "Optional, for zones with DNSSEC (DANE): publish a new key before a certificate gets it, or no mail arrives".to_owned()),
+        Err(node) => {
+            let unknown = hosts.iter().map(|host| (host.name.clone(), String::new()));
+            (unknown.collect(), format!("The keys for DANE are unknown: {node} did not answer"))
+        }
+    };
+    let keys = keys.into_iter().filter(|(name, _)| hosts.iter().any(|host| host.name == *name));
+    keys.map(|(host, value)| record(format!("_25._tcp.{host}."), "TLSA", value, &std::mem::take(&mut comment)))
+        .collect()
+}
+
+/// RFC 8659 section 4.2.
+fn caa_record(domain: &str) -> DnsRecordItem {
+    let comment =
+        "Optional: one line for each authority that issues certificates in the domain, for web servers too (CAA)";
+    record(format!("{domain}."), "CAA", "0 issue \"letsencrypt.org\"".to_owned(), comment)
 }
 
 /// The names of a host's addresses, which belong to the zones of its network.

@@ -1,12 +1,14 @@
 //! Compares the records that a domain needs with what the DNS has. A record that serves its purpose is right, whatever else it says.
 
 use super::{DnsCheckItem, DnsRecordItem};
+use crate::dkim::public_key;
 use crate::limits::DNS_CHECK_PATIENCE;
 use crate::queue::dns::{Dns, DnsError};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
 use protocols::authentication::{Answer, Answers, Outcome, Question, check_host};
 use protocols::mta_sts::record_id;
+use protocols::tlsa::Tlsa;
 use std::net::IpAddr;
 use tokio::time::{Instant, timeout_at};
 
@@ -25,6 +27,9 @@ async fn compare(dns: &Dns, domain: &str, addresses: &[IpAddr], record: &DnsReco
         "MX" => named(dns.answer(&Question::Exchanges(name)).await, record, "mail for the domain goes to"),
         "PTR" => named(names_of(dns, &record.name).await, record, "the name of the address is"),
         "SRV" => service(dns.services(&name).await, &record.value),
+        "TLSA" if record.value.is_empty() => item("unknown", &record.comment),
+        "TLSA" => optional(dns.unvalidated_tlsa(&name).await, |found| certificate(found, &record.value)),
+        "CAA" => optional(dns.issuers(&name).await, issuers),
         "CNAME" => match dns.addresses(&name).await {
             Ok(found) if found.iter().any(|address| addresses.contains(address)) => item("ok", ""),
             Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
@@ -64,6 +69,33 @@ fn service(found: Result<Vec<(String, u16)>, DnsError>, expected: &str) -> DnsCh
     }
 }
 
+/// Records without which mail works, but which do harm when they are wrong.
+fn optional<T>(found: Result<Vec<T>, DnsError>, judge: impl FnOnce(&[T]) -> DnsCheckItem) -> DnsCheckItem {
+    match found {
+        Ok(found) if !found.is_empty() => judge(&found),
+        Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
+        _ => item("optional", "not published"),
+    }
+}
+
+fn certificate(found: &[Tlsa], expected: &str) -> DnsCheckItem {
+    if found.iter().any(|record| record.to_string() == expected) {
+        return item("ok", "");
+    }
+    if found.iter().all(|record| (record.usage, record.selector, record.matching) == (3, 1, 1)) {
+        return item("wrong", "other keys are published: hosts that use DANE send no mail until this one is added");
+    }
+    item("unknown", "records of another form than 3 1 1 are published, which are not compared")
+}
+
+fn issuers(found: &[String]) -> DnsCheckItem {
+    let allowed: Vec<&str> = found.iter().map(String::as_str).filter(|name| !name.is_empty()).collect();
+    if allowed.is_empty() {
+        return item("wrong", "no authority may issue certificates: name yours");
+    }
+    item("ok", &format!("certificates may come from {}", allowed.join(", ")))
+}
+
 /// The version at the start of a text says what it is for; other texts of the name do not matter.
 async fn text(dns: &Dns, domain: &str, addresses: &[IpAddr], expected: &str, found: &[Vec<u8>]) -> DnsCheckItem {
     let version = expected.split([' ', ';']).next().unwrap_or_default();
@@ -72,7 +104,7 @@ async fn text(dns: &Dns, domain: &str, addresses: &[IpAddr], expected: &str, fou
         texts.iter().filter(|text| text.split([' ', ';']).next().is_some_and(|word| word == version)).collect();
     match (version, same.as_slice()) {
         // RFC 6376 section 3.6.1: the version may be left out.
-        ("v=DKIM1", _) if texts.iter().any(|text| key(text) == key(expected)) => item("ok", ""),
+        ("v=DKIM1", _) if texts.iter().any(|text| public_key(text) == public_key(expected)) => item("ok", ""),
         ("v=DKIM1", _) => item("wrong", "another key is published: replace it"),
         (_, []) => item("missing", ""),
         ("v=spf1", [_]) => sources(dns, domain, addresses).await,
@@ -131,12 +163,6 @@ async fn names_of(dns: &Dns, reverse: &str) -> Answer {
 /// The address of a name below `in-addr.arpa` or `ip6.arpa`, which has its final dot.
 fn address(reverse: &str) -> Option<IpAddr> {
     Name::from_ascii(reverse).ok()?.parse_arpa_name().ok().map(|network| network.addr())
-}
-
-/// The public key of a DKIM record.
-fn key(text: &str) -> Option<String> {
-    let value = text.split(';').find_map(|tag| tag.trim().strip_prefix("p="))?;
-    Some(value.split_whitespace().collect())
 }
 
 /// The text of a TXT record in a zone file.

@@ -30,7 +30,7 @@ pub use sockets::Sockets;
 use crate::admin::{self, NodeAdmin, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
-use crate::dkim::KeyMaker;
+use crate::dkim::{KeyMaker, Rotation};
 use crate::limits::STOP_TIMEOUT;
 use crate::metrics::Page;
 use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkOptions, Permits};
@@ -107,7 +107,8 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootE
     raise_file_limit();
     let store = open_store(&config.data, config.block_cache_bytes).await?;
     let files = certificate_files(config)?;
-    let tls = Tls::load(&files)?;
+    let mut tls = Tls::load(&files)?;
+    tls.offers_channel_binding = config.channel_binding;
     let socket = admin::bind(&config.data)
         .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
     let cluster = start_cluster(config, &store, &mut sockets).await?;
@@ -305,6 +306,7 @@ async fn serve(
     }
     questions::answer(services);
     reports::start(services, delivery.clone())?;
+    start_key_rotation(services)?;
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
     let authorities = Arc::new(http_client::authorities());
@@ -320,6 +322,7 @@ async fn serve(
     let listeners = listeners::table(&network, &web, services.cluster.cluster_address());
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
+    let autoconfig = crate::autoconfig::document(&services.config.hostname, &listeners);
     let last = CancellationToken::new();
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
     let facts = NodeFacts { started, listeners: listeners.clone(), permits: permits.clone(), search, passkeys };
@@ -336,6 +339,7 @@ async fn serve(
         push_key,
         push::foreign(services)?,
         own_policy,
+        autoconfig,
     ));
     let acceptor = services.tls.speaking(&web::SPOKEN).acceptor();
     for (service, listener) in web {
@@ -385,6 +389,13 @@ fn start_background(services: &Services, files: &CertificateFiles, permits: Perm
     services.tasks.spawn(guesses::run(services.clone()));
     in_background(KeyMaker::of(services).run().boxed());
     in_background(reap_orphans(services.cluster.clone(), Arc::clone(&services.clock)).boxed());
+}
+
+fn start_key_rotation(services: &Services) -> Result<(), BootError> {
+    let Some(age) = services.config.dkim_rotation else { return Ok(()) };
+    let rotation = Rotation { maker: KeyMaker::of(services), dns: resolver(&services.config)?, age };
+    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(rotation.run()));
+    Ok(())
 }
 
 /// Takes away the mail of accounts whose removal was cut short, whenever this node begins to lead a shard.

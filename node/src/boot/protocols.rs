@@ -20,7 +20,7 @@ use crate::queue::sender::Sender;
 use crate::queue::sts::Policies;
 use crate::runtime::processors;
 use crate::search::SearchIndex;
-use crate::smtp::{Authenticator, DnsList, Screening, Smtp, SmtpServices};
+use crate::smtp::{Authenticator, DnsList, Screening, Smtp, SmtpServices, Thresholds};
 use crate::training::TrainingFolder;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
@@ -116,7 +116,11 @@ fn smtp(services: &Services, delivery: Delivery, pieces: Pieces) -> Result<SmtpS
             allow_lists: services.config.dnswl.iter().cloned().map(DnsList::new).collect(),
             requires_name: services.config.requires_reverse_dns,
             greylist: services.greylist.clone(),
-            junk_from: services.config.junk_score,
+            thresholds: services.config.junk_score.map(|junk| Thresholds {
+                junk,
+                quarantine: services.config.quarantine_score,
+                reject: services.config.reject_score,
+            }),
             greeting_delay: services.config.greeting_delay,
         },
         authenticator: Authenticator {

@@ -1,8 +1,9 @@
-//! Hands questions of other nodes to those who answer them, by their format: what happened to messages, and what is known for reports. A node
-//! of an earlier release answers the first alone.
+//! Hands questions of other nodes to those who answer them, by their format: what happened to messages, what is known for reports, the
+//! key of the certificate. A node of an earlier release answers the first alone.
 
 use crate::context::Services;
 use crate::reports;
+use crate::tls::tlsa;
 use crate::trace;
 use bytes::Bytes;
 use futures::FutureExt;
@@ -11,8 +12,10 @@ use std::sync::Arc;
 /// From now on questions are answered.
 pub fn answer(services: &Services) {
     let (data, reports) = (services.config.data.clone(), services.reports.clone());
+    let (hostname, tls) = (services.config.hostname.clone(), services.tls.clone());
     services.cluster.set_question_handler(Arc::new(move |question: Bytes| match question.first() {
         Some(&reports::QUESTION_FORMAT) => reports.clone().answer(question).boxed(),
+        Some(&tlsa::QUESTION_FORMAT) => std::future::ready(tlsa::answer(&hostname, &tls)).boxed(),
         _ => trace::answer(data.clone(), question).boxed(),
     }));
 }

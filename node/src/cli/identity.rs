@@ -67,8 +67,8 @@ fn zone(records: &[DnsRecordItem]) -> String {
         if !comment.is_empty() {
             text.push_str(&format!("; {comment}\n"));
         }
-        // What belongs to another zone, or is not known, is only shown.
-        let mark = if kind == "PTR" || value.is_empty() { "; " } else { "" };
+        // What belongs to another zone, needs a decision or is not known, is only shown.
+        let mark = if ["PTR", "TLSA", "CAA"].contains(&kind.as_str()) || value.is_empty() { "; " } else { "" };
         text.push_str(format!("{mark}{name} IN {kind} {value}").trim_end());
         text.push('\n');
     }

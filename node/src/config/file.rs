@@ -31,6 +31,7 @@ pub(super) const KEYS: &[&str] = &[
     "report-address",
     "dane",
     "arc-seal",
+    "channel-binding",
     "recipients-per-hour",
     "dns",
     "milter",
@@ -39,6 +40,9 @@ pub(super) const KEYS: &[&str] = &[
     "junk-training",
     "trusted-forwarder",
     "junk-score",
+    "quarantine-score",
+    "reject-score",
+    "dkim-rotation",
     "greylist",
     "require-reverse-dns",
     "greeting-delay",
@@ -130,6 +134,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "dmarc-reports" => settings.dmarc_reports = Some(one(name, value, parse::boolean)?),
         "report-address" => settings.report_address = Some(one(name, value, parse::mail_address)?),
         "dane" => settings.dane = one(name, value, parse::boolean)?,
+        "channel-binding" => settings.channel_binding = one(name, value, parse::boolean)?,
         "arc-seal" => settings.arc_seal = one(name, value, parse::boolean)?,
         "relay-login" => settings.relay_login = Some(one(name, value, path)?),
         "route" => settings.route = Some(many(name, value, str::parse)?),
@@ -143,6 +148,9 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "junk-training" => settings.junk_training = Some(one(name, value, path)?),
         "dnswl" => settings.dnswl = Some(many(name, value, parse::hostname)?),
         "junk-score" => settings.junk_score = Some(one(name, value, parse::points)?),
+        "quarantine-score" => settings.quarantine_score = Some(one(name, value, parse::points)?),
+        "reject-score" => settings.reject_score = Some(one(name, value, parse::points)?),
+        "dkim-rotation" => settings.dkim_rotation = Some(one(name, value, parse::key_days)?),
         "greylist" => settings.greylist = one(name, value, parse::boolean)?,
         "require-reverse-dns" => settings.require_reverse_dns = one(name, value, parse::boolean)?,
         "greeting-delay" => settings.greeting_delay = Some(one(name, value, parse::greeting_delay)?),
@@ -247,11 +255,15 @@ mod tests {
             report-address = "reports@example.org"
             dane = true
             arc-seal = true
+            channel-binding = true
             recipients-per-hour = 500
             dns = "127.0.0.1:53"
             milter = ["127.0.0.1:11332", "optional:unix:/run/clamav/clamav-milter.ctl"]
             dnsbl = ["zen.spamhaus.org", "bl.spamcop.net=3"]
             junk-score = 5
+            quarantine-score = 8
+            reject-score = 12
+            dkim-rotation = 180
             dnswl = ["list.dnswl.org"]
             junk-training = "/var/lib/mailnode-training"
             trusted-forwarder = ["lists.example.net"]

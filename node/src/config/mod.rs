@@ -60,6 +60,8 @@ pub struct Config {
     pub dane: bool,
     /// Whether mail that is led on gets an ARC set.
     pub arc_seal: bool,
+    /// Whether SCRAM-SHA-256-PLUS is offered.
+    pub channel_binding: bool,
     /// The resolver to ask; `None` is the system's.
     pub dns: Option<SocketAddr>,
     /// Content filters asked about arriving mail, in this order.
@@ -74,6 +76,12 @@ pub struct Config {
     pub junk_training: Option<PathBuf>,
     /// Points from which mail goes to Junk.
     pub junk_score: Option<u32>,
+    /// Points from which it is held for an operator.
+    pub quarantine_score: Option<u32>,
+    /// Points from which it is rejected.
+    pub reject_score: Option<u32>,
+    /// The age at which DKIM keys get successors.
+    pub dkim_rotation: Option<Duration>,
     /// Whether unknown hosts are asked to come back.
     pub greylist: bool,
     /// Whether the address of a host must have a name.
@@ -186,6 +194,9 @@ impl Config {
         if counts && settings.junk_score.is_none() {
             return Err(ConfigError::Contradiction("dnsbl with points needs a junk-score".to_owned()));
         }
+        if settings.junk_score.is_none() && settings.quarantine_score.or(settings.reject_score).is_some() {
+            return Err(ConfigError::Contradiction("quarantine-score and reject-score need a junk-score".to_owned()));
+        }
         Ok(Config {
             join,
             new_cluster: settings.new_cluster,
@@ -205,6 +216,7 @@ impl Config {
             report_address: settings.report_address,
             dane: settings.dane,
             arc_seal: settings.arc_seal,
+            channel_binding: settings.channel_binding,
             dns: settings.dns,
             filters: settings.milter.unwrap_or_default().into_iter().map(Arc::new).collect(),
             dnsbl: settings.dnsbl.unwrap_or_default(),
@@ -212,6 +224,9 @@ impl Config {
             junk_training: settings.junk_training,
             trusted_forwarders: settings.trusted_forwarder.unwrap_or_default(),
             junk_score: settings.junk_score,
+            quarantine_score: settings.quarantine_score,
+            reject_score: settings.reject_score,
+            dkim_rotation: settings.dkim_rotation,
             greylist: settings.greylist,
             requires_reverse_dns: settings.require_reverse_dns,
             greeting_delay: Duration::from_secs(settings.greeting_delay.unwrap_or_default()),

@@ -178,6 +178,12 @@ pub(super) fn points(text: &str) -> Result<u32, String> {
     points.ok_or_else(|| "a number of points from 1 to 100 is expected".to_owned())
 }
 
+pub(super) fn key_days(text: &str) -> Result<Duration, String> {
+    let days = text.parse().ok().filter(|days| (7..=3_650).contains(days));
+    let age = days.map(|days: u64| Duration::from_secs(days * 86_400));
+    age.ok_or_else(|| "a number of days from 7 to 3650 is expected".to_owned())
+}
+
 pub(super) fn block_list(text: &str) -> Result<BlockList, String> {
     let (zone, counted) = text.split_once('=').map_or((text, None), |(zone, counted)| (zone, Some(counted)));
     Ok(BlockList { zone: hostname(zone)?, points: counted.map(points).transpose()? })

@@ -81,6 +81,9 @@ pub struct Settings {
     /// Seal mail that aliases lead on to other servers with what this cluster has found of its sender (ARC)
     #[arg(long, env = "MAILNODE_ARC_SEAL", hide_env = true)]
     pub arc_seal: bool,
+    /// Offer logins that are bound to the TLS connection (SCRAM-SHA-256-PLUS); clients that know only tls-unique fail then
+    #[arg(long, env = "MAILNODE_CHANNEL_BINDING", hide_env = true)]
+    pub channel_binding: bool,
     /// DNS list of hosts whose mail is refused, such as zen.spamhaus.org, or gets points; may be repeated
     #[arg(long, value_name = "ZONE[=POINTS]", env = "MAILNODE_DNSBL", hide_env = true, value_delimiter = ',', value_parser = parse::block_list)]
     pub dnsbl: Option<Vec<BlockList>>,
@@ -96,6 +99,15 @@ pub struct Settings {
     /// Points from which mail of other hosts goes to Junk, such as 5 [default: none are counted]
     #[arg(long, value_name = "POINTS", env = "MAILNODE_JUNK_SCORE", hide_env = true, value_parser = parse::points)]
     pub junk_score: Option<u32>,
+    /// Points from which such mail is held in the queue for an operator [default: never]
+    #[arg(long, value_name = "POINTS", env = "MAILNODE_QUARANTINE_SCORE", hide_env = true, value_parser = parse::points)]
+    pub quarantine_score: Option<u32>,
+    /// Points from which such mail is rejected [default: never]
+    #[arg(long, value_name = "POINTS", env = "MAILNODE_REJECT_SCORE", hide_env = true, value_parser = parse::points)]
+    pub reject_score: Option<u32>,
+    /// Make new DKIM keys after so many days; they sign once their records are published [default: never]
+    #[arg(long, value_name = "DAYS", env = "MAILNODE_DKIM_ROTATION", hide_env = true, value_parser = parse::key_days)]
+    pub dkim_rotation: Option<Duration>,
     /// Ask hosts that nobody has heard of to try again a minute later (greylisting)
     #[arg(long, env = "MAILNODE_GREYLIST", hide_env = true)]
     pub greylist: bool,
@@ -194,6 +206,7 @@ impl Settings {
             report_address: self.report_address.or(base.report_address),
             dane: self.dane || base.dane,
             arc_seal: self.arc_seal || base.arc_seal,
+            channel_binding: self.channel_binding || base.channel_binding,
             recipients_per_hour: self.recipients_per_hour.or(base.recipients_per_hour),
             dns: self.dns.or(base.dns),
             milter: self.milter.or(base.milter),
@@ -202,6 +215,9 @@ impl Settings {
             junk_training: self.junk_training.or(base.junk_training),
             trusted_forwarder: self.trusted_forwarder.or(base.trusted_forwarder),
             junk_score: self.junk_score.or(base.junk_score),
+            quarantine_score: self.quarantine_score.or(base.quarantine_score),
+            reject_score: self.reject_score.or(base.reject_score),
+            dkim_rotation: self.dkim_rotation.or(base.dkim_rotation),
             greylist: self.greylist || base.greylist,
             require_reverse_dns: self.require_reverse_dns || base.require_reverse_dns,
             greeting_delay: self.greeting_delay.or(base.greeting_delay),

@@ -15,9 +15,9 @@ use std::sync::Arc;
 /// What it takes. Cheap to clone.
 #[derive(Clone)]
 pub struct KeyMaker {
-    cluster: Cluster,
+    pub(super) cluster: Cluster,
     directory: Directory,
-    clock: Arc<dyn Clock>,
+    pub(super) clock: Arc<dyn Clock>,
 }
 
 impl KeyMaker {
@@ -83,7 +83,7 @@ impl KeyMaker {
 
     /// Gives keys to all local domains that have none.
     pub async fn fill(&self) {
-        for domain in self.without_keys().await {
+        for (domain, _) in self.domains(<[_]>::is_empty).await {
             match self.ensure(&domain).await {
                 Ok(_) => tracing::info!(domain, "DKIM keys made; publish their records: mailnode dns {domain}"),
                 Err(error) => tracing::warn!(domain, error, "DKIM keys were not made, will retry"),
@@ -91,20 +91,25 @@ impl KeyMaker {
         }
     }
 
-    async fn without_keys(&self) -> Vec<String> {
+    /// The local domains whose keys are `wanted`, with these keys.
+    pub(super) async fn domains(
+        &self,
+        wanted: impl Fn(&[DomainKey]) -> bool + Send + 'static,
+    ) -> Vec<(String, Vec<DomainKey>)> {
         let directory = self.directory.clone();
         let look = tokio::task::spawn_blocking(move || {
             let names = directory.with_rows(view::domains).unwrap_or_default().into_iter().map(|(name, _)| name);
-            names.filter(|name| dkim::read(&directory, name).is_ok_and(|keys| keys.is_empty())).collect()
+            let with_keys = names.filter_map(|name| dkim::read(&directory, &name).ok().map(|keys| (name, keys)));
+            with_keys.filter(|(_, keys)| wanted(keys)).collect()
         });
         look.await.unwrap_or_default()
     }
 
-    fn read(&self, domain: &str) -> Result<Vec<DomainKey>, String> {
+    pub(super) fn read(&self, domain: &str) -> Result<Vec<DomainKey>, String> {
         dkim::read(&self.directory, domain).map_err(|error| error.to_string())
     }
 
-    async fn write(&self, domain: &str, keys: Vec<DomainKey>) -> Result<Vec<DomainKey>, String> {
+    pub(super) async fn write(&self, domain: &str, keys: Vec<DomainKey>) -> Result<Vec<DomainKey>, String> {
         let command = dkim::store(domain, &keys).map_err(|error| error.to_string())?;
         let (operation, command) = (ids::operation(self.clock.now()), Command::Directory(command));
         let patience = ADMIN_PROPOSE_TIMEOUT;
@@ -116,7 +121,11 @@ impl KeyMaker {
     }
 }
 
-async fn generated(known: Vec<DomainKey>, now: UnixMillis, signs_from: UnixMillis) -> Result<Vec<DomainKey>, String> {
+pub(super) async fn generated(
+    known: Vec<DomainKey>,
+    now: UnixMillis,
+    signs_from: UnixMillis,
+) -> Result<Vec<DomainKey>, String> {
     let made = tokio::task::spawn_blocking(move || generate::keys(&known, now, signs_from)).await;
     made.map_err(|error| error.to_string())?.map_err(|_| "no random numbers for new keys".to_owned())
 }

@@ -2,7 +2,11 @@
 
 mod generate;
 mod maker;
+mod record;
+mod rotation;
 mod rsa;
 
 pub use generate::keys;
 pub use maker::KeyMaker;
+pub use record::{Record, public_key};
+pub use rotation::Rotation;

@@ -55,6 +55,7 @@ impl Imap {
             tls,
             starttls: !tls,
             insecure_login: connection.is_private(),
+            channel_binding: connection.channel_binding(),
             compress: true,
             append_bytes_max: MESSAGE_BYTES_MAX,
             jmap_session: self.jmap_session.as_deref().map(str::to_owned),

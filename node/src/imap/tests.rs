@@ -479,3 +479,18 @@ async fn a_copy_that_fails_half_way_leaves_the_destination_as_it_was() {
     }
     node.shut_down().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn select_needs_one_read_barrier() {
+    let node = Node::start().await;
+    let (mut client, mut barriers) = (node.login().await, Vec::new());
+    let reads = || node.mailboxes.proposer().cluster.metrics().reads;
+    // Background work reads too, now and then.
+    for _ in 0..20 {
+        let before = reads();
+        client.ok("SELECT INBOX").await;
+        barriers.push(reads() - before);
+    }
+    assert_eq!(barriers.iter().min(), Some(&1));
+    node.shut_down().await;
+}

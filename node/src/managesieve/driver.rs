@@ -83,7 +83,7 @@ impl Driver {
                     self.transport = transport;
                     // What came before the handshake was not protected by it.
                     self.input.clear();
-                    self.machine.tls_started();
+                    self.machine.tls_started(self.transport.connection().channel_binding());
                 }
                 Err(error) => {
                     self.summary.end = SessionEnd::of(&error);

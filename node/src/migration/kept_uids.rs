@@ -5,7 +5,10 @@ use super::intake::{Intake, Pass};
 use super::known::Known;
 use super::source::{Item, Source, Stop};
 use crate::admin::{AdminError, Adopt, ClientError, FolderItem, MessageItem, TransferRequest};
-use std::collections::HashMap;
+use crate::limits::{IMPORT_POP3_IDS_AT_ONCE, IMPORT_POP3_IDS_MAX};
+use model::mailbox::name::INBOX;
+use protocols::pop3::may_keep_id;
+use std::collections::{HashMap, HashSet};
 
 impl Intake {
     /// Copies messages under their UIDs and takes over the UIDVALIDITY. Returns the messages that are left.
@@ -37,6 +40,12 @@ impl Intake {
         };
         let folders = self.node.folders()?;
         let uidnext = folders.iter().find(|folder| folder.id == here.id).map_or(0, |folder| folder.uidnext);
+        // Before the UIDVALIDITY: a run that finds it adopted has nothing left to do.
+        if here.name == INBOX {
+            for ids in usable(source.pop3_ids(), uidvalidity, uidnext).chunks(IMPORT_POP3_IDS_AT_ONCE) {
+                self.node.call(&TransferRequest::KeepPop3Ids { folder: here.id, uidvalidity, ids: ids.to_vec() })?;
+            }
+        }
         let adopt = Adopt { folder: here.id, messages: earlier + copied, uidnext, uidvalidity, uidnext_there };
         match self.node.call(&TransferRequest::Adopt(adopt)) {
             Err(ClientError::Node(AdminError::Refused(_))) => self.say(here, "its UIDVALIDITY cannot be taken over"),
@@ -85,5 +94,24 @@ impl Intake {
             }
             done => done.map(|()| Some(self.report.copied - copied)),
         }
+    }
+}
+
+/// The POP3 ids that can be kept. A client skips a message whose id it knows, so no id may name a second message or a future one.
+fn usable(ids: &[(u32, String)], uidvalidity: u32, uidnext: u32) -> Vec<(u32, String)> {
+    let mut seen = HashSet::new();
+    let usable = ids.iter().filter(|(uid, id)| *uid < uidnext && may_keep_id(id, uidvalidity) && seen.insert(id));
+    usable.take(IMPORT_POP3_IDS_MAX).cloned().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pop3_id_is_kept_when_it_is_valid_and_can_name_no_other_message() {
+        let ids = ["UID1-77", "UID1-77", "", "a\rb", &"x".repeat(71), "0001870900000009", "0000000900000007", "future"];
+        let ids: Vec<(u32, String)> = (1..).zip(ids.map(str::to_owned)).collect();
+        assert_eq!(usable(&ids, 9, 8), [ids[0].clone(), ids[6].clone()]);
     }
 }

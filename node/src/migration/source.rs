@@ -82,6 +82,11 @@ pub trait Source {
         None
     }
 
+    /// UIDs in that folder, ascending, with the unique ids that were saved for POP3.
+    fn pop3_ids(&self) -> &[(u32, String)] {
+        &[]
+    }
+
     /// Offers the named messages of a folder in order.
     ///
     /// # Errors

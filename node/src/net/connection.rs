@@ -5,6 +5,7 @@ use super::Origin;
 use crate::limits::TLS_HANDSHAKE_TIMEOUT;
 use crate::tls::Tls;
 use futures::FutureExt;
+use protocols::sasl::ChannelBinding;
 use rustls::CipherSuite;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -24,6 +25,7 @@ pub struct Connection {
     traffic: Traffic,
     /// Something was read and nothing written since.
     unanswered: bool,
+    offers_channel_binding: bool,
 }
 
 enum Stream {
@@ -58,7 +60,15 @@ impl Connection {
         stream.set_nodelay(true)?;
         let (peer, local) = (canonical(stream.peer_addr()?), canonical(stream.local_addr()?));
         let (stream, traffic) = (Stream::Plain(stream), Traffic::default());
-        Ok(Connection { stream, peer, local, relayed: false, traffic, unanswered: false })
+        Ok(Connection {
+            stream,
+            peer,
+            local,
+            relayed: false,
+            traffic,
+            unanswered: false,
+            offers_channel_binding: false,
+        })
     }
 
     /// As [`Self::accept`], for a balancer that said for whom it speaks.
@@ -96,6 +106,16 @@ impl Connection {
         Some(TlsInfo { version, cipher: suite.map_or("unknown", iana_name) })
     }
 
+    /// What logins can be bound to, where that is offered. Under TLS 1.2 the value need not be unique (RFC 9266 section 4.2).
+    pub fn channel_binding(&self) -> Option<ChannelBinding> {
+        let Stream::Tls(stream) = &self.stream else { return None };
+        let (_, session) = stream.get_ref();
+        if !self.offers_channel_binding || session.protocol_version() != Some(rustls::ProtocolVersion::TLSv1_3) {
+            return None;
+        }
+        session.export_keying_material([0; 32], ChannelBinding::LABEL, Some(&[])).ok().map(ChannelBinding)
+    }
+
     /// Whether a password may cross it readable: under TLS, or to a peer on this machine.
     pub fn is_private(&self) -> bool {
         matches!(self.stream, Stream::Tls(_)) || self.is_from_here()
@@ -128,7 +148,11 @@ impl Connection {
         };
         let handshake = tokio::time::timeout(TLS_HANDSHAKE_TIMEOUT, tls.acceptor().accept(stream));
         let stream = handshake.await.map_err(|_| io::ErrorKind::TimedOut)??;
-        Ok(Connection { stream: Stream::Tls(Box::new(stream)), ..self })
+        Ok(Connection {
+            stream: Stream::Tls(Box::new(stream)),
+            offers_channel_binding: tls.offers_channel_binding,
+            ..self
+        })
     }
 
     /// Has the system acknowledge what was read at once, not within 40 ms. A client that writes a command in small pieces

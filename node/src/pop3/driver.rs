@@ -81,7 +81,7 @@ impl Driver {
                             self.transport = transport;
                             // RFC 2595 section 4: what came before the handshake was not protected by it.
                             self.input = BytesMut::new();
-                            self.machine.tls_started();
+                            self.machine.tls_started(self.transport.connection().channel_binding());
                             Ok(true)
                         }
                         Err(_) => {

@@ -211,6 +211,28 @@ impl Dns {
         Ok(records.iter().filter_map(service).collect())
     }
 
+    /// The TLSA records at a name, signed or not: for display, never to trust a host.
+    ///
+    /// # Errors
+    /// As [`Self::addresses`].
+    pub async fn unvalidated_tlsa(&self, at: &str) -> Result<Vec<Tlsa>, DnsError> {
+        Ok(self.records(&name(at)?, RecordType::TLSA).await?.iter().filter_map(super::dnssec::tlsa).collect())
+    }
+
+    /// The authorities in the `issue` properties of a domain's CAA records; an empty name allows none (RFC 8659 section 4.2).
+    ///
+    /// # Errors
+    /// As [`Self::addresses`].
+    pub async fn issuers(&self, domain: &str) -> Result<Vec<String>, DnsError> {
+        let issuer = |data: &RData| match data {
+            RData::CAA(caa) if caa.tag.eq_ignore_ascii_case("issue") => {
+                Some(caa.value_as_issue().ok().and_then(|(name, _)| name).as_ref().map(plain).unwrap_or_default())
+            }
+            _ => None,
+        };
+        Ok(self.records(&name(domain)?, RecordType::CAA).await?.iter().filter_map(issuer).collect())
+    }
+
     async fn records(&self, name: &Name, kind: RecordType) -> Result<Vec<RData>, DnsError> {
         let answer = self.resolver.lookup(name.clone(), kind).await.map_err(|error| classify(&error))?;
         Ok(answer.answers().iter().map(|record| record.data.clone()).collect())

@@ -184,7 +184,7 @@ impl Validator {
     }
 }
 
-fn tlsa(data: &RData) -> Option<Tlsa> {
+pub(super) fn tlsa(data: &RData) -> Option<Tlsa> {
     let RData::TLSA(tlsa) = data else { return None };
     let (usage, selector, matching) = (tlsa.cert_usage.into(), tlsa.selector.into(), tlsa.matching.into());
     Some(Tlsa { usage, selector, matching, data: tlsa.cert_data.clone() })

@@ -1,5 +1,6 @@
 //! The indexing thread: takes what changed, brings the index up to date account by account, and commits now and then.
 
+use super::burst::Pause;
 use super::news::Changed;
 use super::{Backlog, Shared};
 use crate::limits::{
@@ -98,10 +99,21 @@ impl Feeder {
                 let failed = std::mem::take(&mut self.failed);
                 failed.into_iter().for_each(|(account, shard)| self.shared.news.account(account, shard));
             }
-            // Changes that come close together are looked at once.
-            self.shared.news.rest(INDEX_GATHER);
+            self.pause();
         }
         self.commit()
+    }
+
+    /// Changes that come close together are looked at once.
+    fn pause(&self) {
+        let (mut pause, applied) = (Pause::default(), || self.cluster.metrics().applied_entries);
+        loop {
+            let before = applied();
+            self.shared.news.rest(INDEX_GATHER);
+            if !pause.goes_on(INDEX_GATHER, applied() - before) {
+                return;
+            }
+        }
     }
 
     fn catch_up(&mut self, changed: Changed) -> Result<(), Trouble> {

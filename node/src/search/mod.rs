@@ -2,6 +2,7 @@
 //! `mail` asks what it has found. Derived data: when the index is missing, searches read messages (I13).
 
 mod account;
+mod burst;
 mod feeder;
 mod news;
 mod watch;

@@ -8,9 +8,11 @@ mod reception;
 mod score;
 mod screening;
 mod session;
+mod tarpit;
 mod top;
 
 pub use authentication::Authenticator;
+pub use score::Thresholds;
 pub use screening::{DnsList, Greylist, NEWS_FORMAT, Screening};
 
 use crate::config::FilterAddress;

@@ -1,9 +1,20 @@
-//! Points against a message of another host, each with its reason. From a configured sum on the message goes to Junk, and a field of its header
-//! names the reasons. Pure.
+//! Points against a message of another host, each with its reason. Their sum decides between inbox, Junk, quarantine and
+//! rejection, and a header field names the reasons. Pure.
 
 use protocols::authentication::{Outcome, Results};
 use protocols::dkim::Word;
 use protocols::smtp::header_peek::HeaderFacts;
+
+/// The sums from which a message is treated differently. The strictest one that is reached applies.
+#[derive(Clone, Copy, Debug)]
+pub struct Thresholds {
+    /// It goes to Junk.
+    pub junk: u32,
+    /// It is held in the queue for an operator.
+    pub quarantine: Option<u32>,
+    /// It is rejected.
+    pub reject: Option<u32>,
+}
 
 /// The points of a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,12 +73,21 @@ impl Score {
         self.0.iter().fold(0, |sum, (_, points)| sum.saturating_add(*points))
     }
 
+    /// The sum and its reasons in one line.
+    pub fn summary(&self) -> String {
+        format!("junk score {}: {}", self.points(), self.reasons().join(" "))
+    }
+
+    fn reasons(&self) -> Vec<String> {
+        self.0.iter().map(|(reason, points)| format!("{reason}={points}")).collect()
+    }
+
     /// The field that names the reasons; `junk_from` is the sum from which a message is junk. Empty without a reason.
     pub fn field(&self, junk_from: u32) -> String {
         if self.0.is_empty() {
             return String::new();
         }
-        let reasons: Vec<String> = self.0.iter().map(|(reason, points)| format!("{reason}={points}")).collect();
+        let reasons = self.reasons();
         let is_junk = if self.points() >= junk_from { "yes" } else { "no" };
         format!("X-Junk-Score: {is_junk}, {} of {junk_from};\r\n\t{}\r\n", self.points(), reasons.join("\r\n\t"))
     }

@@ -1,16 +1,17 @@
 //! One session: owns the socket and the machine, does what the machine asks, answers it, and reads when it wants input.
 //! Back-pressure is that nothing is read while something is done.
 
+mod content;
 mod envelope;
 mod greeting;
 mod login;
 
-use super::authentication::refusal;
 use super::pace::Pace;
 use super::reception::Reception;
 use super::screening::Host;
+use super::tarpit::Tarpit;
 use super::{SmtpServices, policy};
-use crate::filters::{Filters, Findings};
+use crate::filters::Filters;
 use crate::limits::{SMTP_READ_BYTES, SMTP_WRITE_TIMEOUT};
 use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, TlsInfo as Negotiated};
 use mail::accounts::Account;
@@ -18,10 +19,8 @@ use mail::delivery::{Answers, Resolved, listed};
 use mail::ids;
 use mail::limits::MESSAGE_BYTES_MAX;
 use mail::logins::Attempt;
-use mail::metrics::Refusal;
 use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
-use protocols::authentication::Policy;
 use protocols::limits::smtp::SERVER_TIMEOUT;
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::server::{
@@ -32,7 +31,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::WaitForCancellationFutureOwned;
 
 /// A session from greeting to close.
@@ -52,6 +51,7 @@ pub(super) struct Session {
     /// The failure that the machine is about to state is logged already.
     failure_noted: bool,
     pace: Pace,
+    tarpit: Tarpit,
     /// Recipients of the transaction that were accepted, and what all their addresses lead to.
     recipients: Vec<Resolved>,
     targets: usize,
@@ -83,6 +83,7 @@ impl Session {
             service,
             message_bytes_max: MESSAGE_BYTES_MAX,
             tls: connection.tls().map_or(Tls::Offered, |info| Tls::Active(told(info))),
+            channel_binding: connection.channel_binding(),
             peer_is_loopback: connection.is_from_here(),
             auth: (service == Service::Submission)
                 .then(|| AuthMaterial::new(ids::random(), shared.passwords.fake_salt_key())),
@@ -102,6 +103,7 @@ impl Session {
             attempt: None,
             failure_noted: false,
             pace: Pace::new(service != Service::Lmtp),
+            tarpit: Tarpit::default(),
             recipients: Vec::new(),
             targets: 0,
             announced_bytes: None,
@@ -241,6 +243,13 @@ impl Session {
     }
 
     async fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        if self.host.is_some()
+            && let Some(delay) = self.tarpit.delay(self.machine.mistakes())
+        {
+            let (session, peer) = (self.context.id, self.context.peer);
+            tracing::debug!(%session, %peer, ?delay, "tarpit: reply delayed after many errors");
+            self.context.stop.run_until_cancelled(sleep(delay)).await;
+        }
         timeout(SMTP_WRITE_TIMEOUT, self.connection.write_all(bytes)).await.map_err(|_| io::ErrorKind::TimedOut)??;
         // Plain sockets have nothing to flush; TLS records leave here.
         self.connection.flush().await
@@ -252,12 +261,12 @@ impl Session {
         let traffic = session.connection.traffic();
         match session.connection.start_tls(&session.shared.tls).await {
             Ok(connection) => {
-                let negotiated = connection.tls();
+                let (negotiated, binding) = (connection.tls(), connection.channel_binding());
                 session.connection = connection;
                 // RFC 3207 section 4.2: what was said before is forgotten.
                 (session.user, session.candidate) = (None, None);
                 session.recipients.clear();
-                match negotiated.map(|info| session.machine.tls_started(told(info))) {
+                match negotiated.map(|info| session.machine.tls_started(told(info), binding)) {
                     Some(Ok(())) => Next::Go(Box::new(session)),
                     _ => Next::End(session.summary(SessionEnd::Refused("TLS at the wrong time"))),
                 }
@@ -386,52 +395,6 @@ impl Session {
         let verdicts = results.into_iter().map(|result| result.map_or_else(Verdict::Refuse, |()| accepted(id)));
         let verdicts = verdicts.collect();
         self.machine.answer_data_end(verdicts)
-    }
-
-    /// What content filters say of the whole message, unless its author's domain asks to refuse it.
-    ///
-    /// # Errors
-    /// The reply with which it is refused.
-    async fn judge(&mut self, reception: &mut Reception) -> Result<Findings, Reply> {
-        self.authenticate(reception).await?;
-        self.weigh(reception).await;
-        let findings = self.shared.metrics.count(Refusal::Filter, self.filters.end().await)?;
-        if findings.is_junk {
-            reception.deliver_to_junk();
-        }
-        Ok(findings)
-    }
-
-    /// Finds out whether a message of another host comes from where it says.
-    ///
-    /// # Errors
-    /// The reply when its author's domain asks to refuse it.
-    async fn authenticate(&self, reception: &mut Reception) -> Result<(), Reply> {
-        let (id, by) = (reception.id(), &self.shared.authenticator);
-        let judged = reception.judge(by, self.shared.clock.now()).await.map_err(|error| not_stored(&error))?;
-        let Some(results) = judged else { return Ok(()) };
-        let (session, spf, dmarc) = (self.context.id, results.spf.outcome.name(), results.dmarc.outcome.name());
-        let dkim: Vec<&str> = results.dkim.iter().map(|signature| signature.verdict.word.name()).collect();
-        let (author, policy) = (&results.dmarc.domain, by.policy(results));
-        let voucher = results.voucher();
-        tracing::info!(%id, %session, spf, dkim = dkim.join(" "), dmarc, author, voucher, ?policy, "sender checked");
-        self.shared.counts.iter().for_each(|counts| counts.add_message(self.context.peer.ip(), results, policy));
-        if policy != Policy::Reject {
-            return Ok(());
-        }
-        self.shared.metrics.count(Refusal::Dmarc, Err(refusal(results)))
-    }
-
-    /// Counts what speaks against a message of another host, where that is wanted.
-    async fn weigh(&mut self, reception: &mut Reception) {
-        let (Some(junk_from), Some(host)) = (self.shared.screening.junk_from, &mut self.host) else { return };
-        let Some(score) = host.score(reception.results()).await else { return };
-        let (id, points) = (reception.id(), score.points());
-        tracing::info!(%id, session = %self.context.id, points, junk_from, "message scored");
-        if points >= junk_from {
-            reception.deliver_to_junk();
-        }
-        reception.add_score(score.field(junk_from));
     }
 
     fn note(&self, fact: &Fact) {

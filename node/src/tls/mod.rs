@@ -4,6 +4,7 @@ mod expiry;
 mod files;
 mod reload;
 mod self_signed;
+pub mod tlsa;
 
 pub use expiry::not_after;
 pub use files::{CertificateFiles, TlsError};
@@ -11,6 +12,7 @@ pub use reload::reload_when_changed;
 pub use self_signed::write_self_signed;
 
 use parking_lot::RwLock;
+use protocols::tlsa::Tlsa;
 use rustls::client::danger::ServerCertVerifier;
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
 use rustls::crypto::ring;
@@ -26,6 +28,8 @@ use tokio_rustls::TlsAcceptor;
 pub struct Tls {
     config: Arc<ServerConfig>,
     certificate: Arc<CurrentCertificate>,
+    /// Whether logins can be bound to the connection.
+    pub offers_channel_binding: bool,
 }
 
 #[derive(Debug)]
@@ -53,7 +57,7 @@ impl Tls {
         // Sealed tickets instead of a session cache: nothing to keep per client.
         config.ticketer = ring::Ticketer::new().map_err(TlsError::Rustls)?;
         config.send_tls13_tickets = 1;
-        Ok(Tls { config: Arc::new(config), certificate })
+        Ok(Tls { config: Arc::new(config), certificate, offers_channel_binding: false })
     }
 
     /// The same for a protocol with these names in ALPN. A client that offers others only is refused with the alert
@@ -62,7 +66,7 @@ impl Tls {
     pub fn speaking(&self, names: &[&str]) -> Tls {
         let mut config = ServerConfig::clone(&self.config);
         config.alpn_protocols = names.iter().map(|name| name.as_bytes().to_vec()).collect();
-        Tls { config: Arc::new(config), certificate: Arc::clone(&self.certificate) }
+        Tls { config: Arc::new(config), ..self.clone() }
     }
 
     /// For one handshake.
@@ -73,6 +77,11 @@ impl Tls {
     /// When the certificate that is shown now ends; see [`not_after`].
     pub fn not_after(&self) -> Option<i64> {
         self.certificate.0.read().end_entity_cert().ok().and_then(not_after)
+    }
+
+    /// The TLSA record for the certificate that is shown now.
+    pub fn tlsa(&self) -> Option<Tlsa> {
+        Tlsa::of_key(self.certificate.0.read().end_entity_cert().ok()?)
     }
 
     /// Whether the certificate that is shown now is for this host name.

@@ -1,5 +1,6 @@
 //! Takes the events that name a message from the log and hands them to the thread that writes them.
 
+use crate::gathering::Gathering;
 use crate::journal::Journal;
 use crate::limits::TRACE_EVENTS_WAITING_MAX;
 use mail::TRACE;
@@ -40,9 +41,9 @@ pub fn record_into(journal: Journal) -> io::Result<()> {
 }
 
 fn write(mut journal: Journal, lines: &Receiver<String>) {
-    let mut is_failing = false;
+    let (mut is_failing, mut gathering) = (false, Gathering::default());
     while let Ok(first) = lines.recv() {
-        let mut waiting = iter::once(first).chain(lines.try_iter());
+        let mut waiting = iter::once(first).chain(lines.try_iter()).inspect(|_| gathering.count());
         let written = waiting.try_for_each(|line| journal.write(&line)).and_then(|()| journal.flush());
         match written {
             Err(error) if !is_failing => {
@@ -52,6 +53,7 @@ fn write(mut journal: Journal, lines: &Receiver<String>) {
             Err(_) => {}
             Ok(()) => is_failing = false,
         }
+        gathering.pause();
     }
 }
 

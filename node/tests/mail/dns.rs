@@ -3,7 +3,7 @@
 use crate::signing::Signing;
 use hickory_resolver::proto::dnssec::TrustAnchors;
 use hickory_resolver::proto::op::{Message, MessageType, ResponseCode};
-use hickory_resolver::proto::rr::rdata::{A, MX, NS, PTR, SRV, TLSA, TXT};
+use hickory_resolver::proto::rr::rdata::{A, CAA, MX, NS, PTR, SRV, TLSA, TXT};
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -49,6 +49,13 @@ impl Zone {
 
     pub fn service(mut self, name: &str, port: u16, host: &str) -> Self {
         self.0.entry(absolute(name)).or_default().push(RData::SRV(SRV::new(0, 1, port, absolute(host))));
+        self
+    }
+
+    /// A CAA record that allows this authority, or none.
+    pub fn issuer(mut self, name: &str, authority: Option<&str>) -> Self {
+        let authority = authority.map(|name| Name::from_ascii(name).unwrap());
+        self.0.entry(absolute(name)).or_default().push(RData::CAA(CAA::new_issue(false, authority, Vec::new())));
         self
     }
 

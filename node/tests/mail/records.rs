@@ -76,3 +76,19 @@ async fn what_is_missing_or_wrong_is_said_with_the_remedy() {
     ];
     assert_eq!(compared(zone, &RECORDS).await, expected.map(|(result, remark)| (result.into(), remark.into())));
 }
+
+#[tokio::test]
+async fn tlsa_and_caa_may_be_absent_but_not_wrong() {
+    let key = format!("3 1 1 {}", "07".repeat(32));
+    let records = [("_25._tcp.a.x.example", "TLSA", key.as_str()), ("x.example", "CAA", "0 issue \"ca.example\"")];
+    let tlsa = |form, octet| Zone::default().tlsa("a.x.example", 25, form, &[octet; 32]);
+    for (zone, expected) in [
+        (Zone::default(), ["optional", "optional"]),
+        (tlsa((3, 1, 1), 7).issuer("x.example", Some("other.example")), ["ok", "ok"]),
+        (tlsa((3, 1, 1), 8).issuer("x.example", None), ["wrong", "wrong"]),
+        (tlsa((2, 1, 1), 8), ["unknown", "optional"]),
+    ] {
+        let results: Vec<String> = compared(zone, &records).await.into_iter().map(|(result, _)| result).collect();
+        assert_eq!(results, expected);
+    }
+}

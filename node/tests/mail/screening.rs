@@ -3,6 +3,7 @@
 use crate::dns::Zone;
 use crate::sessions::{Node, hand_over};
 use crate::world::{ANN, BEN, Plan};
+use node::smtp::Thresholds;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 use tokio::io::AsyncReadExt;
@@ -120,11 +121,18 @@ async fn what_speaks_against_a_message_is_counted_and_named() {
         .host("9.9.9.9.points.test", LISTED);
     let plan = Plan { dns: Some(zone.serve().await), ..Plan::relay("127.0.0.1:9".parse().unwrap()) };
     let dnsbl = vec![("points.test".to_owned(), Some(1))];
-    let node = Node::start(Plan { junk_from: Some(4), dnsbl, ..plan }).await;
+    let thresholds = Some(Thresholds { junk: 4, quarantine: Some(7), reject: Some(8) });
+    let node = Node::start(Plan { thresholds, dnsbl, ..plan }).await;
     let content = "From: a@sender.example\r\nDate: Sun, 20 Dec 2026 12:00:00 +0000\r\n\r\nhello";
     for host in ["9.9.9.9", "8.8.8.8"] {
         assert!(hand_over(&node, host, ANN.0, content).await.starts_with("250"));
     }
+    let held = hand_over(&node, "8.8.8.8", ANN.0, "From: a@sender.example\r\n\r\nhello").await;
+    assert!(held.starts_with("250"), "{held}");
+    let rejected = hand_over(&node, "8.8.8.8", ANN.0, "Subject: bare\r\n\r\nhello").await;
+    assert!(rejected.starts_with("550 5.7.1 Rejected with junk score 8: no-date=1 no-from=1"), "{rejected}");
+    let (_, reason) = &node.world.recipients()[ANN.0];
+    assert!(node.world.queued() == 1 && reason.starts_with("quarantined: junk score 7: no-date=1"), "{reason}");
     let [inbox, junk] = ["INBOX", "Junk"].map(|folder| node.world.folder(0, folder));
     let scored = |messages: &[String], score: &str| {
         let top = format!("Return-Path: <alice@sender.example>\r\nX-Junk-Score: {score}\r\nAuthentication-Results: ");

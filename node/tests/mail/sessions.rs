@@ -42,7 +42,7 @@ impl Node {
         let filters = plan.filters.iter().map(|filter| Arc::new(filter.parse().unwrap())).collect();
         // A closed port.
         let dns = Dns::at(plan.dns.unwrap_or(([127, 0, 0, 1], 9).into())).unwrap();
-        let Plan { dnsbl, dnswl, requires_name, greylists, junk_from, greeting_delay, .. } = plan.clone();
+        let Plan { dnsbl, dnswl, requires_name, greylists, thresholds, greeting_delay, .. } = plan.clone();
         let world = World::start(plan).await;
         let certificate = tempfile::tempdir().unwrap();
         let files = CertificateFiles {
@@ -76,7 +76,7 @@ impl Node {
                 allow_lists: dnswl.into_iter().map(DnsList::new).collect(),
                 requires_name,
                 greylist: greylists.then(|| Greylist::new(&[7; 32]).waiting(0)),
-                junk_from,
+                thresholds,
                 greeting_delay,
             },
             counts: Some(world.counts.clone()),

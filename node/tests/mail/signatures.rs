@@ -1,13 +1,16 @@
 //! DKIM signatures of what goes out: on mail of owners and on reports, in the form in which the next host gets it.
 
+use crate::dns::Zone;
 use crate::sink::{Script, Sink};
 use crate::world::{Plan, World};
 use cluster::{Clock, SystemClock};
 use mail::dkim::{DomainKey, KeyState, read, states, store};
-use node::dkim::KeyMaker;
+use node::dkim::{KeyMaker, Record, Rotation};
+use node::queue::dns::Dns;
 use protocols::dkim::{KeyRecord, SigningKey, Verifier, Word};
 use protocols::smtp::{Body, Mail};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// How many good signatures of `example.org` a message has; others fail the test.
 fn signatures(message: &str, keys: &[DomainKey]) -> usize {
@@ -105,5 +108,35 @@ async fn domains_without_keys_get_them_and_new_ones_take_over_after_the_overlap(
     signed_by(&new[2..]).await;
     maker.forget("example.org").await.unwrap();
     assert_eq!(read(&world.directory, "example.org").unwrap(), []);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_of_a_scheduled_rotation_sign_only_after_their_records_are_published() {
+    const DAY_MS: u64 = 24 * 3600 * 1000;
+    let world = World::start(Plan::relay("127.0.0.1:9".parse().unwrap())).await;
+    let maker = KeyMaker::new(world.cluster.clone(), world.directory.clone(), Arc::new(SystemClock));
+    let first = maker.ensure("example.org").await.unwrap();
+    let day = |number: u64| first[0].signs_from + number * DAY_MS;
+    let round = async |number, published: &[DomainKey]| {
+        let records = published.iter().map(|key| Record::of("example.org", key).unwrap());
+        let zone = records.fold(Zone::default(), |zone, record| zone.text(&record.name, &record.text));
+        let (dns, age) = (Dns::at(zone.serve().await).unwrap(), Duration::from_millis(30 * DAY_MS));
+        Rotation { maker: maker.clone(), dns, age }.round(day(number)).await;
+        read(&world.directory, "example.org").unwrap()
+    };
+    let signing = |keys: &[DomainKey], number| -> Vec<bool> {
+        states(keys, day(number)).into_iter().map(|state| state == KeyState::Signing).collect()
+    };
+    assert_eq!(round(29, &[]).await, first);
+    let made = round(30, &[]).await;
+    assert_eq!(signing(&made, 1_000), [true, true, false, false]);
+    assert_eq!(round(90, &made[..3]).await, made, "one record is missing");
+    let another = DomainKey { secret: made[1].secret.clone(), ..made[3].clone() };
+    assert_eq!(round(90, &[made[2].clone(), another]).await, made, "one record has another key");
+    let published = round(90, &made).await;
+    assert_eq!(signing(&published, 91), [true, true, false, false]);
+    assert_eq!(signing(&published, 92), [false, false, true, true]);
+    assert_eq!(round(121, &made).await, published);
     world.stop().await;
 }

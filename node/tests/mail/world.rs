@@ -85,7 +85,7 @@ pub struct Plan {
     pub requires_name: bool,
     pub greylists: bool,
     /// Points from which a message is junk.
-    pub junk_from: Option<u32>,
+    pub thresholds: Option<node::smtp::Thresholds>,
     /// How long hosts wait for the greeting.
     pub greeting_delay: Duration,
     /// Where policy hosts listen, if policies of other domains are to be heeded.
@@ -117,7 +117,7 @@ impl Plan {
             dnswl: Vec::new(),
             requires_name: false,
             greylists: false,
-            junk_from: None,
+            thresholds: None,
             greeting_delay: Duration::ZERO,
             login: None,
             policies: None,

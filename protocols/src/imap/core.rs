@@ -7,6 +7,7 @@ use super::snapshot::Snapshot;
 use super::types::{Rights, Uid};
 use super::watch::Watch;
 use crate::limits::imap::{NOTIFY_OWN_NAMES_MAX, OUTPUT_BYTES_PAUSE};
+use crate::sasl::ChannelBinding;
 
 /// What a listener knows before a connection speaks.
 #[derive(Clone, Debug)]
@@ -19,6 +20,8 @@ pub struct Config {
     pub starttls: bool,
     /// Readable passwords are taken without TLS (the peer is a loopback address).
     pub insecure_login: bool,
+    /// That of the TLS layer, where SCRAM-SHA-256-PLUS is offered.
+    pub channel_binding: Option<ChannelBinding>,
     /// COMPRESS=DEFLATE is offered.
     pub compress: bool,
     /// Greatest message APPEND takes, bytes.

@@ -1,7 +1,7 @@
 //! What a session is told at its start, and the capabilities that follow from it (RFC 5804 section 1.7).
 
 use super::response::string;
-use crate::sasl::Mechanism;
+use crate::sasl::{ChannelBinding, Mechanism};
 
 /// Configuration of one session.
 #[derive(Debug, Clone)]
@@ -14,6 +14,8 @@ pub struct Config {
     pub starttls: bool,
     /// Whether readable passwords are safe without TLS, because the peer is near.
     pub insecure_login: bool,
+    /// That of the TLS layer, where SCRAM-SHA-256-PLUS is offered.
+    pub channel_binding: Option<ChannelBinding>,
     /// The extensions of Sieve that scripts may require, separated by spaces.
     pub extensions: String,
     /// The "redirect" actions that one message may cause.
@@ -28,7 +30,7 @@ impl Config {
     /// The mechanisms to offer now: readable passwords only under TLS, or from near (section 5).
     pub(super) fn mechanisms(&self) -> impl Iterator<Item = Mechanism> {
         let readable = self.tls || self.insecure_login;
-        Mechanism::ALL.into_iter().filter(move |mechanism| readable || !mechanism.reveals_password())
+        Mechanism::supported(self.channel_binding).filter(move |mechanism| readable || !mechanism.reveals_password())
     }
 
     /// The capability lines; `owner` has logged in.

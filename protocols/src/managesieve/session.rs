@@ -12,7 +12,7 @@ use crate::limits::managesieve::{
     BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX,
 };
 use crate::sasl::exchange::{self, Answer, Exchange, Turn};
-use crate::sasl::{Denial, Failure, Mechanism, wire};
+use crate::sasl::{ChannelBinding, Denial, Failure, Mechanism, wire};
 use bytes::{Buf, BytesMut};
 use zeroize::Zeroizing;
 
@@ -107,9 +107,9 @@ impl Session {
     }
 
     /// Answers [`Event::StartTls`]: the handshake is done.
-    pub fn tls_started(&mut self) {
+    pub fn tls_started(&mut self, binding: Option<ChannelBinding>) {
         if let Mode::StartTls = self.mode {
-            self.config.tls = true;
+            (self.config.tls, self.config.channel_binding) = (true, binding);
             self.mode = Mode::Command;
             // RFC 5804 section 2.2: without being asked, so that nobody can have changed them.
             self.greet();
@@ -281,7 +281,7 @@ impl Session {
         if self.owner.is_some() {
             return self.fault("Already logged in");
         }
-        let Some(mechanism) = Mechanism::from_name(mechanism) else {
+        let Some(mechanism) = Mechanism::from_name(mechanism, self.config.channel_binding) else {
             return self.fault("Mechanism not supported");
         };
         if !self.config.mechanisms().any(|offered| offered == mechanism) {
@@ -289,7 +289,7 @@ impl Session {
         }
         match initial.map(|initial| wire::decode(&initial)).transpose() {
             Ok(initial) => {
-                let (exchange, turn) = Exchange::start(mechanism, initial);
+                let (exchange, turn) = Exchange::start(mechanism, initial, self.config.channel_binding);
                 self.turn(Box::new(exchange), turn);
             }
             Err(_) => self.fault("Invalid base64 data"),

@@ -61,6 +61,15 @@ pub fn nstring(text: Option<&[u8]>, utf8: bool, into: &mut Vec<u8>) {
 /// `string = quoted / literal`: quoted when it may be and is short, else a literal. NUL, which neither form can
 /// carry, is left out.
 pub fn string(text: &[u8], utf8: bool, into: &mut Vec<u8>) {
+    // Nearly all texts. Without an early exit the compiler checks many octets at once.
+    let is_plain =
+        text.iter().fold(true, |all, octet| all & matches!(octet, b' '..=b'~') & !matches!(octet, b'"' | b'\\'));
+    if is_plain && text.len() <= IMAP_QUOTED_BYTES_MAX {
+        into.push(b'"');
+        into.extend_from_slice(text);
+        into.push(b'"');
+        return;
+    }
     let is_one_line = !text.iter().any(|octet| matches!(octet, 0 | b'\r' | b'\n'));
     let may_be_quoted = text.is_ascii() || (utf8 && std::str::from_utf8(text).is_ok());
     if is_one_line && may_be_quoted && text.len() <= IMAP_QUOTED_BYTES_MAX {

@@ -76,7 +76,7 @@ impl Serialize for RawText {
 
 impl<'de> Deserialize<'de> for RawText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_byte_buf(OctetVisitor)
+        deserializer.deserialize_bytes(OctetVisitor)
     }
 }
 

@@ -1,6 +1,6 @@
 //! What a session is told at its start.
 
-use crate::sasl::Mechanism;
+use crate::sasl::{ChannelBinding, Mechanism};
 
 /// Configuration of one session.
 #[derive(Debug, Clone)]
@@ -13,6 +13,8 @@ pub struct Config {
     pub starttls: bool,
     /// Whether readable passwords are safe without TLS, because the peer is near.
     pub insecure_login: bool,
+    /// That of the TLS layer, where SCRAM-SHA-256-PLUS is offered.
+    pub channel_binding: Option<ChannelBinding>,
 }
 
 impl Config {
@@ -24,6 +26,6 @@ impl Config {
     /// The mechanisms to offer now, the strongest first.
     pub(super) fn mechanisms(&self) -> impl Iterator<Item = Mechanism> {
         let readable = self.allows_readable_passwords();
-        Mechanism::ALL.into_iter().filter(move |mechanism| readable || !mechanism.reveals_password())
+        Mechanism::supported(self.channel_binding).filter(move |mechanism| readable || !mechanism.reveals_password())
     }
 }

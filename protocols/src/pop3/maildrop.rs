@@ -1,7 +1,8 @@
 //! The maildrop of a session: its messages as they were at login, and what the client has marked. Eight bytes for each message and
-//! two bits.
+//! two bits, and the ids of imported ones.
 
 use model::{Uid, UidSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// One message.
@@ -18,6 +19,8 @@ pub struct Message {
 pub struct Maildrop {
     uidvalidity: u32,
     messages: Arc<Vec<Message>>,
+    /// Unique ids that messages had on another server.
+    kept_ids: Arc<BTreeMap<Uid, String>>,
     deleted: Marks,
     retrieved: Marks,
     /// Messages that are not deleted, and their octets.
@@ -30,6 +33,11 @@ impl Maildrop {
     pub fn new(uidvalidity: u32, messages: Arc<Vec<Message>>) -> Maildrop {
         let bytes = messages.iter().map(|message| u64::from(message.size_bytes)).sum();
         Maildrop { uidvalidity, count: messages.len(), bytes, messages, ..Maildrop::default() }
+    }
+
+    /// Some messages keep the unique ids that another server gave them.
+    pub fn keeping(self, kept_ids: Arc<BTreeMap<Uid, String>>) -> Maildrop {
+        Maildrop { kept_ids, ..self }
     }
 
     /// Messages that are not deleted, and the sum of their octets.
@@ -57,7 +65,10 @@ impl Maildrop {
     /// The unique id of a message. Dovecot's default form (`%08Xu%08Xv`): programs that leave mail on the server do not fetch it
     /// again after a move from there, and each node gives the same.
     pub(super) fn unique_id(&self, message: Message) -> String {
-        format!("{:08x}{:08x}", message.uid, self.uidvalidity)
+        self.kept_ids
+            .get(&message.uid)
+            .cloned()
+            .unwrap_or_else(|| format!("{:08x}{:08x}", message.uid, self.uidvalidity))
     }
 
     /// Marks a message that [`Self::find`] found.
@@ -74,7 +85,7 @@ impl Maildrop {
 
     /// Takes all marks back.
     pub(super) fn reset(&mut self) {
-        *self = Maildrop::new(self.uidvalidity, std::mem::take(&mut self.messages));
+        *self = Maildrop::new(self.uidvalidity, std::mem::take(&mut self.messages)).keeping(self.kept_ids.clone());
     }
 
     /// The messages marked as deleted.
@@ -96,6 +107,13 @@ impl Maildrop {
         let wanted = self.messages.iter().enumerate().filter(|(index, _)| is_wanted(*index));
         wanted.map(|(_, message)| message.uid).collect()
     }
+}
+
+/// Whether another server's unique id can be kept in a maildrop with this UIDVALIDITY: it is valid (RFC 1939 section 7), and no
+/// other message can get it here.
+pub fn may_keep_id(id: &str, uidvalidity: u32) -> bool {
+    let has_own_form = id.len() == 16 && id.ends_with(&format!("{uidvalidity:08x}"));
+    (1..=70).contains(&id.len()) && id.bytes().all(|octet| octet.is_ascii_graphic()) && !has_own_form
 }
 
 /// A set of places in the maildrop, without memory while it is empty.

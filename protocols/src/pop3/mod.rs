@@ -13,5 +13,5 @@ mod text;
 
 pub use config::Config;
 pub use event::{CloseReason, Event, Refusal, Retrieval};
-pub use maildrop::{Maildrop, Message};
+pub use maildrop::{Maildrop, Message, may_keep_id};
 pub use session::Session;

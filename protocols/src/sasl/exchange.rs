@@ -2,8 +2,8 @@
 //! caller frames the messages (see [`super::wire`]) and words the replies.
 
 use super::{
-    Denial, Failure, Material, Mechanism, Password, PasswordVerdict, ScramVerdict, Server, Step, prepare_name,
-    prepare_password,
+    ChannelBinding, Denial, Failure, Material, Mechanism, Password, PasswordVerdict, ScramVerdict, Server, Step,
+    prepare_name, prepare_password,
 };
 
 /// What the driver has to find out, or to do, for a login.
@@ -84,6 +84,7 @@ enum State {
     Material {
         mechanism: Mechanism,
         initial: Option<Vec<u8>>,
+        binding: Option<ChannelBinding>,
     },
     Sasl {
         server: Box<Server>,
@@ -101,8 +102,8 @@ enum State {
 
 impl Exchange {
     /// Begins by a SASL mechanism. `initial` is the decoded initial response.
-    pub fn start(mechanism: Mechanism, initial: Option<Vec<u8>>) -> (Exchange, Turn) {
-        (Exchange { state: State::Material { mechanism, initial } }, Turn::Ask(Question::Material))
+    pub fn start(mechanism: Mechanism, initial: Option<Vec<u8>>, binding: Option<ChannelBinding>) -> (Exchange, Turn) {
+        (Exchange { state: State::Material { mechanism, initial, binding } }, Turn::Ask(Question::Material))
     }
 
     /// Begins with a name and a password that came by other commands, as POP3's USER and PASS.
@@ -134,8 +135,8 @@ impl Exchange {
     /// Takes the driver's answer. One to another question ends the exchange.
     pub fn answer(&mut self, answer: Answer) -> Turn {
         match (&mut self.state, answer) {
-            (State::Material { mechanism, initial }, Answer::Material(material)) => {
-                let (server, step) = Server::start(*mechanism, material, initial.take().as_deref());
+            (State::Material { mechanism, initial, binding }, Answer::Material(material)) => {
+                let (server, step) = Server::start(*mechanism, material.bound_to(*binding), initial.take().as_deref());
                 self.state = State::Sasl { server: Box::new(server), denial: None };
                 self.turn(step)
             }
@@ -237,7 +238,7 @@ mod tests {
             let (mut exchange, turn) = Exchange::with_password("ann", "secret");
             assert_eq!(asked_for_password(turn), "ann");
             assert_eq!(exchange.answer(Answer::Password(verdict)), outcome);
-            let (mut exchange, _) = Exchange::start(Mechanism::Plain, Some(b"\0ann\0secret".to_vec()));
+            let (mut exchange, _) = Exchange::start(Mechanism::Plain, Some(b"\0ann\0secret".to_vec()), None);
             let turn = exchange.answer(Answer::Material(Material::new(&[7; 18], [1; 32])));
             assert_eq!(asked_for_password(turn), "ann");
             assert_eq!(exchange.answer(Answer::Password(verdict)), outcome);
@@ -254,7 +255,7 @@ mod tests {
         };
         assert_eq!(turn, Turn::Ask(failure));
         assert_eq!(exchange.answer(Answer::Noted), Turn::Refused(Refusal::Credentials));
-        let (mut exchange, _) = Exchange::start(Mechanism::Plain, Some(b"boss\0ann\0secret".to_vec()));
+        let (mut exchange, _) = Exchange::start(Mechanism::Plain, Some(b"boss\0ann\0secret".to_vec()), None);
         let turn = exchange.answer(Answer::Material(Material::new(&[7; 18], [1; 32])));
         assert!(matches!(turn, Turn::Ask(Question::Failure { failure: Failure::BadCredentials, .. })), "{turn:?}");
     }
@@ -262,7 +263,7 @@ mod tests {
     #[test]
     fn a_refused_token_is_counted_once_and_its_client_hears_why() {
         let message = b"user=ann\x01auth=Bearer abc\x01\x01".to_vec();
-        let (mut exchange, _) = Exchange::start(Mechanism::XOauth2, Some(message));
+        let (mut exchange, _) = Exchange::start(Mechanism::XOauth2, Some(message), None);
         let turn = exchange.answer(Answer::Material(Material::new(&[7; 18], [1; 32])));
         assert_eq!(asked_for_password(turn), "ann");
         let turn = exchange.answer(Answer::Password(PasswordVerdict::Wrong));
@@ -272,7 +273,7 @@ mod tests {
 
     #[test]
     fn an_answer_to_another_question_logs_nobody_in() {
-        let (mut exchange, _) = Exchange::start(Mechanism::ScramSha256, None);
+        let (mut exchange, _) = Exchange::start(Mechanism::ScramSha256, None, None);
         assert_eq!(exchange.answer(Answer::Password(PasswordVerdict::Correct)), Turn::Refused(Refusal::Credentials));
         exchange.answer(Answer::Material(Material::new(&[7; 18], [1; 32])));
         exchange.respond(Ok(b"n,,n=ann,r=abc".to_vec()));

@@ -12,8 +12,8 @@ pub enum Failure {
     /// The password or proof is wrong, or the account is unknown.
     #[error("wrong credentials")]
     BadCredentials,
-    /// The client demands channel binding, which is not offered.
-    #[error("channel binding is not offered")]
+    /// The client binds to another connection, or does not bind in the way that is offered.
+    #[error("channel binding does not match")]
     ChannelBinding,
     /// The client demands a mandatory extension of SCRAM (RFC 5802 section 5.1, attribute `m`).
     #[error("unknown mandatory extension")]

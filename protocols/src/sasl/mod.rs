@@ -4,6 +4,7 @@
 //! Call order: [`Server::start`], then whatever the returned [`Step`] asks for, until `Done` or `Failed`.
 
 mod bearer;
+mod binding;
 pub mod client;
 pub mod exchange;
 mod failure;
@@ -15,6 +16,7 @@ mod secret;
 mod verdict;
 pub mod wire;
 
+pub use binding::ChannelBinding;
 pub use failure::Failure;
 pub use name::prepare_name;
 pub use scram::ScramKeys;
@@ -35,6 +37,8 @@ pub enum Mechanism {
     Login,
     /// RFC 5802 and RFC 7677, without channel binding.
     ScramSha256,
+    /// The same with channel binding (RFC 9266).
+    ScramSha256Plus,
     /// RFC 7628.
     OauthBearer,
     /// The same in the form of Google and Microsoft.
@@ -43,12 +47,25 @@ pub enum Mechanism {
 
 impl Mechanism {
     /// Every mechanism, the strongest first; last those for which a client needs a token.
-    pub const ALL: [Mechanism; 5] =
-        [Mechanism::ScramSha256, Mechanism::Plain, Mechanism::Login, Mechanism::OauthBearer, Mechanism::XOauth2];
+    pub const ALL: [Mechanism; 6] = [
+        Mechanism::ScramSha256Plus,
+        Mechanism::ScramSha256,
+        Mechanism::Plain,
+        Mechanism::Login,
+        Mechanism::OauthBearer,
+        Mechanism::XOauth2,
+    ];
 
-    /// Finds a mechanism by its registered name, case-insensitively.
-    pub fn from_name(name: &str) -> Option<Mechanism> {
-        Mechanism::ALL.into_iter().find(|mechanism| mechanism.name().eq_ignore_ascii_case(name))
+    /// Those that a connection with this binding, or without one, supports.
+    pub fn supported(binding: Option<ChannelBinding>) -> impl Iterator<Item = Mechanism> {
+        Mechanism::ALL
+            .into_iter()
+            .filter(move |mechanism| binding.is_some() || *mechanism != Mechanism::ScramSha256Plus)
+    }
+
+    /// Finds a supported mechanism by its registered name, case-insensitively.
+    pub fn from_name(name: &str, binding: Option<ChannelBinding>) -> Option<Mechanism> {
+        Mechanism::supported(binding).find(|mechanism| mechanism.name().eq_ignore_ascii_case(name))
     }
 
     /// The registered name.
@@ -57,6 +74,7 @@ impl Mechanism {
             Mechanism::Plain => "PLAIN",
             Mechanism::Login => "LOGIN",
             Mechanism::ScramSha256 => "SCRAM-SHA-256",
+            Mechanism::ScramSha256Plus => "SCRAM-SHA-256-PLUS",
             Mechanism::OauthBearer => "OAUTHBEARER",
             Mechanism::XOauth2 => "XOAUTH2",
         }
@@ -64,7 +82,7 @@ impl Mechanism {
 
     /// Whether the password or token crosses the wire readable, so that TLS or a loopback peer is needed.
     pub fn reveals_password(self) -> bool {
-        self != Mechanism::ScramSha256
+        !matches!(self, Mechanism::ScramSha256 | Mechanism::ScramSha256Plus)
     }
 
     /// Whether what it calls a password is a token, which must not be the account's own password.
@@ -79,13 +97,19 @@ pub struct Material {
     nonce: String,
     fake_salt_key: [u8; 32],
     fake_iterations: u32,
+    binding: Option<ChannelBinding>,
 }
 
 impl Material {
     /// `random` must be fresh for every exchange; `fake_salt_key` must stay the same, on all nodes, for as long as
     /// unknown users should keep the same made-up salt.
     pub fn new(random: &[u8; 18], fake_salt_key: [u8; 32]) -> Material {
-        Material { nonce: STANDARD.encode(random), fake_salt_key, fake_iterations: SCRAM_ITERATIONS }
+        Material { nonce: STANDARD.encode(random), fake_salt_key, fake_iterations: SCRAM_ITERATIONS, binding: None }
+    }
+
+    /// For a connection on which channel binding is offered, or is not.
+    pub fn bound_to(self, binding: Option<ChannelBinding>) -> Material {
+        Material { binding, ..self }
     }
 
     /// The iteration count shown for unknown users, when existing accounts do not use the default one.
@@ -155,7 +179,7 @@ impl Server {
         let state = match mechanism {
             Mechanism::Plain => State::Plain,
             Mechanism::Login => State::LoginName,
-            Mechanism::ScramSha256 => State::ScramFirst(material),
+            Mechanism::ScramSha256 | Mechanism::ScramSha256Plus => State::ScramFirst(material),
             Mechanism::OauthBearer | Mechanism::XOauth2 => State::Bearer,
         };
         let mut server = Server { mechanism, username: None, state };
@@ -234,7 +258,7 @@ impl Server {
                 Ok(self.check_password(None, username, password))
             }
             State::ScramFirst(material) => {
-                let waiting = scram::client_first(message, material)?;
+                let waiting = scram::client_first(self.mechanism, message, material)?;
                 let username = waiting.username().to_owned();
                 self.username = Some(username.clone());
                 self.state = State::ScramKeys(Box::new(waiting));

@@ -1,8 +1,8 @@
-//! Server side of SCRAM-SHA-256 (RFC 5802, RFC 7677) without channel binding, and the keys an account keeps for it.
+//! Server side of SCRAM-SHA-256 (RFC 5802, RFC 7677) with and without channel binding, and the keys an account keeps for it.
 //! One type per waiting state, so that a message cannot be taken in the wrong one.
 
 use super::name::{comparable, is_same};
-use super::{Failure, Material, Password, prepare_name, text};
+use super::{Failure, Material, Mechanism, Password, prepare_name, text};
 use crate::limits::sasl::{NONCE_BYTES_MAX, SCRAM_ITERATIONS_MAX, SCRAM_SALT_BYTES};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -72,7 +72,8 @@ impl ScramKeys {
 pub(super) struct AwaitKeys {
     username: String,
     authzid: Option<String>,
-    gs2_header: String,
+    /// `cbind-input`: the GS2 header and the data of the channel.
+    binding: Vec<u8>,
     client_first_bare: String,
     client_nonce: String,
     material: Material,
@@ -82,7 +83,7 @@ pub(super) struct AwaitKeys {
 pub(super) struct AwaitFinal {
     username: String,
     authzid: Option<String>,
-    gs2_header: String,
+    binding: Vec<u8>,
     nonce: String,
     /// `client-first-message-bare "," server-first-message`, the beginning of AuthMessage.
     exchanged: String,
@@ -104,18 +105,20 @@ pub(super) struct Verified {
 /// gs2-cbind-flag            = ("p=" cb-name) / "n" / "y"
 /// client-first-message-bare = [reserved-mext ","] username "," nonce ["," extensions]   ; RFC 5802 section 7
 /// ```
-pub(super) fn client_first(message: &[u8], material: Material) -> Result<AwaitKeys, Failure> {
+pub(super) fn client_first(mechanism: Mechanism, message: &[u8], material: Material) -> Result<AwaitKeys, Failure> {
     let message = text(message)?;
     let mut parts = message.splitn(3, ',');
     let (Some(flag), Some(authzid), Some(bare)) = (parts.next(), parts.next(), parts.next()) else {
         return Err(Failure::Malformed);
     };
-    match flag {
-        // "y": the client could bind but thinks the server cannot, which is true here.
-        "n" | "y" => {}
-        _ if flag.starts_with("p=") => return Err(Failure::ChannelBinding),
+    // RFC 5802 section 6.
+    let bound: &[u8] = match (flag, mechanism == Mechanism::ScramSha256Plus, &material.binding) {
+        ("p=tls-exporter", true, Some(binding)) => &binding.0,
+        // "y": the client could bind and has seen no offer. If there was one, it was removed on the way.
+        ("n", false, _) | ("y", false, None) => &[],
+        _ if flag == "n" || flag == "y" || flag.starts_with("p=") => return Err(Failure::ChannelBinding),
         _ => return Err(Failure::Malformed),
-    }
+    };
     let authzid = match authzid.strip_prefix("a=") {
         Some(name) => Some(prepare_name(&unescape(name)?)?),
         None if authzid.is_empty() => None,
@@ -137,7 +140,7 @@ pub(super) fn client_first(message: &[u8], material: Material) -> Result<AwaitKe
     Ok(AwaitKeys {
         authzid: authzid.filter(|identity| !is_same(identity, &username)),
         username,
-        gs2_header: message.strip_suffix(bare).unwrap_or_default().to_owned(),
+        binding: [message.strip_suffix(bare).unwrap_or_default().as_bytes(), bound].concat(),
         client_first_bare: bare.to_owned(),
         client_nonce: nonce.to_owned(),
         material,
@@ -159,7 +162,7 @@ impl AwaitKeys {
         let next = AwaitFinal {
             username: self.username,
             authzid: self.authzid,
-            gs2_header: self.gs2_header,
+            binding: self.binding,
             exchanged: format!("{},{server_first}", self.client_first_bare),
             nonce,
             keys,
@@ -181,7 +184,10 @@ impl AwaitFinal {
         let binding = attributes.next().and_then(|field| field.strip_prefix("c=")).ok_or(Failure::Malformed)?;
         let nonce = attributes.next().and_then(|field| field.strip_prefix("r=")).ok_or(Failure::Malformed)?;
         // RFC 5802 section 6: the binding repeats the GS2 header, so that it cannot be changed on the way.
-        if STANDARD.decode(binding).ok().as_deref() != Some(self.gs2_header.as_bytes()) || nonce != self.nonce {
+        if STANDARD.decode(binding).ok() != Some(self.binding) {
+            return Err(Failure::ChannelBinding);
+        }
+        if nonce != self.nonce {
             return Err(Failure::Malformed);
         }
         let proof: [u8; 32] =
@@ -231,7 +237,7 @@ fn hmac(key: &[u8], parts: &[&[u8]]) -> [u8; 32] {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Mechanism, Server, Step};
+    use super::super::{ChannelBinding, Server, Step};
     use super::*;
 
     /// The example of RFC 7677 section 3.
@@ -243,7 +249,12 @@ mod tests {
     const SERVER_FINAL: &[u8] = b"v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=";
 
     fn material() -> Material {
-        Material { nonce: "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0".into(), fake_salt_key: [9; 32], fake_iterations: 4096 }
+        Material {
+            nonce: "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0".into(),
+            fake_salt_key: [9; 32],
+            fake_iterations: 4096,
+            binding: None,
+        }
     }
 
     fn keys() -> ScramKeys {
@@ -266,7 +277,7 @@ mod tests {
         for (bad, failure) in [
             (good.replace("p=dHz", "p=dHy"), Failure::BadCredentials),
             (good.replace("r=rO", "r=rP"), Failure::Malformed),
-            (good.replace("c=biws", "c=eSws"), Failure::Malformed),
+            (good.replace("c=biws", "c=eSws"), Failure::ChannelBinding),
             (good.replace(",p=", ",q="), Failure::Malformed),
         ] {
             let (mut server, _) = Server::start(Mechanism::ScramSha256, material(), Some(CLIENT_FIRST));
@@ -312,5 +323,40 @@ mod tests {
         ] {
             assert_eq!(start(bad), Step::Failed(Failure::Malformed), "{bad:?}");
         }
+    }
+
+    #[test]
+    fn a_right_proof_counts_only_on_the_connection_that_it_is_bound_to() {
+        const HEADER: &str = "p=tls-exporter,,";
+        const BARE: &str = "n=user,r=rOprNGfwEbeRWgbNEkqO";
+        let log_in = |seen_by_client: [u8; 32]| {
+            let (material, first) = (material().bound_to(Some(ChannelBinding([1; 32]))), format!("{HEADER}{BARE}"));
+            let (mut server, _) = Server::start(Mechanism::ScramSha256Plus, material, Some(first.as_bytes()));
+            server.scram_keys(Some(keys()));
+            let nonce = text(SERVER_FIRST).unwrap().split(',').next().unwrap();
+            let last = format!("c={},{nonce}", STANDARD.encode([HEADER.as_bytes(), &seen_by_client].concat()));
+            let salted = pbkdf2::pbkdf2_hmac_array::<Sha256, 32>(b"pencil", &keys().salt, 4096);
+            let signature = hmac(&keys().stored_key, &[BARE.as_bytes(), b",", SERVER_FIRST, b",", last.as_bytes()]);
+            let proof: Vec<u8> =
+                hmac(&salted, &[b"Client Key"]).iter().zip(signature).map(|(key, mask)| key ^ mask).collect();
+            server.respond(format!("{last},p={}", STANDARD.encode(proof)).as_bytes())
+        };
+        assert!(matches!(log_in([1; 32]), Step::Challenge(_)));
+        assert_eq!(log_in([2; 32]), Step::Failed(Failure::ChannelBinding));
+    }
+
+    #[test]
+    fn an_offer_of_channel_binding_cannot_be_removed_on_the_way() {
+        let accepted = |mechanism, binding| {
+            ["n", "y", "p=tls-exporter", "p=tls-unique"].map(|flag| {
+                let first = format!("{flag},,n=user,r=abc");
+                Server::start(mechanism, material().bound_to(binding), Some(first.as_bytes())).1
+                    != Step::Failed(Failure::ChannelBinding)
+            })
+        };
+        let offer = Some(ChannelBinding([1; 32]));
+        assert_eq!(accepted(Mechanism::ScramSha256, offer), [true, false, false, false]);
+        assert_eq!(accepted(Mechanism::ScramSha256Plus, offer), [false, false, true, false]);
+        assert_eq!(accepted(Mechanism::ScramSha256Plus, None), [false; 4]);
     }
 }

@@ -44,6 +44,7 @@ pub fn config() -> Config {
         tls: false,
         starttls: true,
         insecure_login: true,
+        channel_binding: None,
         compress: true,
         append_bytes_max: 2_000_000,
         jmap_session: None,
@@ -141,7 +142,7 @@ impl Connection {
             Output::LoginFailed { .. } => self.session.login_refused(),
             Output::StartTls => {
                 self.input.clear();
-                self.session.tls_started();
+                self.session.tls_started(None);
             }
             Output::StartCompress => self.session.compress_started(),
             Output::StopCompress => self.session.compress_stopped(),

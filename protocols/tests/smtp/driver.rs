@@ -37,6 +37,7 @@ pub fn config(service: Service, tls: Tls) -> Config {
         message_bytes_max: 100_000,
         tls,
         peer_is_loopback: false,
+        channel_binding: None,
         auth: Some(AuthMaterial::new([1; 32], [2; 32])),
     }
 }
@@ -80,7 +81,7 @@ impl Driver {
     /// Completes a pending TLS handshake.
     pub fn finish_tls(&mut self) {
         if std::mem::take(&mut self.tls_pending) {
-            self.server.tls_started(tls_info()).unwrap();
+            self.server.tls_started(tls_info(), None).unwrap();
             self.pump();
         }
     }

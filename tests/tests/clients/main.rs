@@ -4,6 +4,7 @@
 
 mod curl;
 mod dkimpy;
+mod gsasl;
 mod jmap;
 mod jmap_clients;
 mod logins;

@@ -22,7 +22,7 @@ pub struct DkimKeyItem {
     pub selector: String,
     /// `rsa` or `ed25519`.
     pub kind: String,
-    /// `waiting`, `signing` or `retired`.
+    /// `unpublished`, `waiting`, `signing` or `retired`.
     pub state: String,
     /// When one that waits begins to sign, and when the record of a retired one may be removed; RFC 3339.
     pub until: Option<String>,
@@ -50,7 +50,7 @@ pub struct DnsRecordItem {
 /// How a record compares with what the DNS has.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DnsCheckItem {
-    /// `ok`, `missing`, `wrong`, or `unknown` when the DNS gave no answer.
+    /// `ok`, `missing`, `wrong`, `optional` (absent and not needed), or `unknown` (the DNS gave no answer that can be compared).
     pub result: String,
     /// What is wrong and what to do; may be empty.
     pub remark: String,

@@ -42,6 +42,15 @@ pub enum TransferRequest {
     },
     /// Takes over the UIDVALIDITY of another server. Refused when the folder has other messages than those with kept UIDs.
     Adopt(Adopt),
+    /// Keeps the unique ids that messages had for POP3. They count once the folder has adopted this UIDVALIDITY.
+    KeepPop3Ids {
+        /// The folder's id.
+        folder: u64,
+        /// UIDVALIDITY there.
+        uidvalidity: u32,
+        /// UIDs with their ids.
+        ids: Vec<(u32, String)>,
+    },
     /// Replies when all appended messages are stored, or with what prevented it.
     Settle,
     /// Adds flags to messages.

@@ -124,6 +124,10 @@ impl Session {
                 let adoption = Adoption { folder: FolderId(folder), messages, uidnext, uidvalidity, uidnext_there };
                 self.change(MailboxCommand::Adopt { account, adoption }).await
             }
+            TransferRequest::KeepPop3Ids { folder, uidvalidity, ids } => {
+                let kept = self.mailboxes.keep_pop3_ids(&self.owner, (FolderId(folder), uidvalidity), &ids).await;
+                kept.map(|()| TransferReply::Done)
+            }
             TransferRequest::Settle => {
                 let settled = match self.filling.take() {
                     Some(mut filling) => filling.settle().await,

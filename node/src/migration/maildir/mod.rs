@@ -28,6 +28,7 @@ pub struct MaildirSource {
     files: Vec<Listed>,
     /// UIDVALIDITY and UIDNEXT of that folder.
     uids: Option<(u32, u32)>,
+    pop3_ids: Vec<(u32, String)>,
 }
 
 /// A message before it is read.
@@ -43,7 +44,14 @@ impl MaildirSource {
     /// When it cannot be opened.
     pub fn open(root: &Path) -> Result<MaildirSource, Stop> {
         let top = Beneath::open(root).map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
-        Ok(MaildirSource { root: root.to_owned(), top, folders: Vec::new(), files: Vec::new(), uids: None })
+        Ok(MaildirSource {
+            root: root.to_owned(),
+            top,
+            folders: Vec::new(),
+            files: Vec::new(),
+            uids: None,
+            pop3_ids: Vec::new(),
+        })
     }
 
     fn path(&self, folder: &Found, rest: &[&OsString]) -> String {
@@ -127,7 +135,12 @@ impl Source for MaildirSource {
         let (items, files) = all.into_iter().enumerate().map(|(at, it)| (Item { at, ..it.item }, it.file)).unzip();
         self.files = files;
         self.uids = uids.uidvalidity.map(|uidvalidity| (uidvalidity, uids.uidnext));
+        self.pop3_ids = uids.pop3_ids;
         Ok(items)
+    }
+
+    fn pop3_ids(&self) -> &[(u32, String)] {
+        &self.pop3_ids
     }
 
     fn uids(&self) -> Option<(u32, u32)> {

@@ -16,6 +16,8 @@ pub struct UidList {
     pub uidvalidity: Option<u32>,
     /// UIDNEXT.
     pub uidnext: u32,
+    /// UIDs with their field `P`: a UIDL that Dovecot has saved, or has taken over from an earlier server.
+    pub pop3_ids: Vec<(u32, String)>,
     by_name: HashMap<Vec<u8>, Known>,
 }
 
@@ -60,6 +62,7 @@ impl UidList {
             let fields = String::from_utf8_lossy(fields);
             let mut fields = fields.split(' ');
             let Some(uid) = fields.next().and_then(|uid| uid.parse().ok()) else { continue };
+            list.pop3_ids.extend(fields.clone().find_map(|field| Some((uid, field.strip_prefix('P')?.to_owned()))));
             let size = fields.find_map(|field| field.strip_prefix('W')?.parse().ok());
             let name = name.strip_prefix(b" :").or_else(|| name.strip_prefix(b" ")).unwrap_or(name);
             let unique = name.split(|byte| *byte == b':').next().unwrap_or(name);

@@ -8,7 +8,7 @@ pub use dns_list::DnsList;
 pub use greylist::{Greylist, NEWS_FORMAT};
 
 use super::SmtpServices;
-use super::score::Score;
+use super::score::{Score, Thresholds};
 use crate::http_client::is_public;
 use crate::limits::{DNS_LIST_PATIENCE, HOST_NAMES_MAX};
 use crate::queue::dns::Dns;
@@ -37,8 +37,8 @@ pub struct Screening {
     pub requires_name: bool,
     /// Delays hosts that nobody has heard of.
     pub greylist: Option<Greylist>,
-    /// Points from which a message is junk; without it none are counted.
-    pub junk_from: Option<u32>,
+    /// What points lead to; without it none are counted.
+    pub thresholds: Option<Thresholds>,
     /// How long the greeting is held back, to see whether a host waits for it.
     pub greeting_delay: Duration,
 }
@@ -78,7 +78,7 @@ impl Screening {
     }
 
     fn needs_name(&self) -> bool {
-        self.requires_name || self.junk_from.is_some()
+        self.requires_name || self.thresholds.is_some()
     }
 
     /// The lists that have an address.

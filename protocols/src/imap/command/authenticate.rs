@@ -9,7 +9,7 @@ use crate::imap::store::{Request, StoreError};
 use crate::sasl::{self, Failure, Material, Mechanism, Password, ScramKeys, wire};
 
 pub(super) fn start(core: &mut Core, mechanism: String, initial: Option<Vec<u8>>) -> Step {
-    match Mechanism::from_name(&mechanism) {
+    match Mechanism::from_name(&mechanism, core.config.channel_binding) {
         None => Finish::no("[CANNOT]", "Unsupported authentication mechanism").news(News::Hold).into(),
         Some(known) if known.reveals_password() && !readable_passwords_allowed(core) => privacy_required(),
         Some(_) => Step::Authenticate { mechanism, initial },
@@ -80,7 +80,7 @@ impl Exchange {
             Ok(initial) => initial,
             Err(_) => return Err(Finish::bad("Invalid base64 data").into()),
         };
-        match Mechanism::from_name(mechanism) {
+        match Mechanism::from_name(mechanism, core.config.channel_binding) {
             Some(mechanism) => {
                 Ok((Self { state: State::Material { mechanism, initial } }, Turn::Driver(Output::NeedSaslMaterial)))
             }
@@ -93,6 +93,7 @@ impl Exchange {
         let State::Material { mechanism, initial } = &mut self.state else {
             return Turn::Over(failed(core));
         };
+        let material = material.bound_to(core.config.channel_binding);
         let (server, step) = sasl::Server::start(*mechanism, material, initial.take().as_deref());
         self.state = State::Sasl(Box::new(server));
         self.turn(step)

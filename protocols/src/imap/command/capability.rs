@@ -39,6 +39,9 @@ pub(crate) fn capabilities(core: &Core) -> String {
     if core.config.starttls && !core.tls {
         list.push_str(" STARTTLS");
     }
+    if core.config.channel_binding.is_some() {
+        list.push_str(" AUTH=SCRAM-SHA-256-PLUS");
+    }
     if readable_passwords_allowed(core) {
         list.push_str(" AUTH=PLAIN AUTH=LOGIN AUTH=SCRAM-SHA-256 AUTH=OAUTHBEARER AUTH=XOAUTH2");
     } else {

@@ -70,9 +70,8 @@ pub(super) fn tree(mailboxes: Vec<MailboxInfo>) -> BTreeMap<String, Line> {
                 }
             }
         }
-        let name = info.name.clone();
-        let children = tree.get(&name).is_some_and(|line| line.has_children);
-        tree.insert(name.clone(), Line::new(name, Some(info), children));
+        let line = tree.entry(info.name.clone()).or_insert_with_key(|name| Line::new(name.clone(), None, false));
+        line.info = Some(info);
     }
     tree
 }
@@ -80,7 +79,8 @@ pub(super) fn tree(mailboxes: Vec<MailboxInfo>) -> BTreeMap<String, Line> {
 /// Finds out which names the patterns name, a slice at a time.
 struct Choosing {
     tree: BTreeMap<String, Line>,
-    names: std::vec::IntoIter<String>,
+    /// The name to go on with.
+    next: String,
     patterns: Vec<Pattern>,
     arguments: ListArguments,
 }
@@ -88,7 +88,6 @@ struct Choosing {
 impl Choosing {
     fn new(mailboxes: Vec<MailboxInfo>, arguments: ListArguments) -> Self {
         let tree = tree(mailboxes);
-        let names: Vec<String> = tree.keys().cloned().collect();
         // RFC 5258 section 3: an empty one among several patterns is ignored, whatever the reference.
         let is_single = arguments.patterns.len() == 1;
         let pattern = |pattern: &Option<String>| {
@@ -96,7 +95,7 @@ impl Choosing {
             Some(Pattern::new(arguments.reference.as_deref()?, pattern))
         };
         let patterns = arguments.patterns.iter().filter_map(pattern).collect();
-        Self { tree, names: names.into_iter(), patterns, arguments }
+        Self { tree, next: String::new(), patterns, arguments }
     }
 
     /// The lines to tell, INBOX first, then by name.
@@ -120,15 +119,13 @@ impl Running for Choosing {
 
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         let mut steps = 0;
-        while let Some(name) = self.names.next() {
-            steps += self.patterns.iter().map(|pattern| pattern.steps(&name)).sum::<usize>();
-            let matches = self.patterns.iter().any(|pattern| pattern.matches(&name));
-            if let Some(line) = self.tree.get_mut(&name) {
-                line.matches = matches;
-            }
+        for (name, line) in self.tree.range_mut(std::mem::take(&mut self.next)..) {
             if steps > LIST_SLICE_STEPS {
+                self.next.clone_from(name);
                 return Step::Yield(self);
             }
+            steps += self.patterns.iter().map(|pattern| pattern.steps(name)).sum::<usize>();
+            line.matches = self.patterns.iter().any(|pattern| pattern.matches(name));
         }
         let lines = self.lines();
         if self.arguments.returning.status.is_empty() {

@@ -42,6 +42,10 @@ impl Pattern {
 
     /// Whether `name` matches: `*` stands for anything, `%` for anything without a delimiter.
     pub fn matches(&self, name: &str) -> bool {
+        // What nearly all clients ask for.
+        if self.symbols == b"*" {
+            return true;
+        }
         let name = name.as_bytes();
         // reachable[i]: the symbols so far can match name[..i].
         let mut reachable = vec![false; name.len() + 1];

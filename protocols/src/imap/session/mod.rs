@@ -16,7 +16,7 @@ use super::output::Output;
 use super::parser::framing::Framer;
 use super::store::{Reply, StoreError};
 use crate::limits::imap::{BAD_COMMANDS_MAX, WRITE_BYTES_MAX};
-use crate::sasl::{Material, ScramKeys};
+use crate::sasl::{ChannelBinding, Material, ScramKeys};
 
 /// One IMAP connection. See the module's documentation for how to drive it.
 pub struct Session {
@@ -154,9 +154,9 @@ impl Session {
     }
 
     /// Answers [`Output::StartTls`]. What was left of plaintext input must not be handed in again.
-    pub fn tls_started(&mut self) {
+    pub fn tls_started(&mut self, binding: Option<ChannelBinding>) {
         if matches!(self.phase, Phase::StartTls) {
-            self.core.tls = true;
+            (self.core.tls, self.core.config.channel_binding) = (true, binding);
             self.framer.clear();
             self.phase = Phase::Line;
         }

@@ -5,7 +5,7 @@ use crate::limits::pop3::{AUTH_LINE_BYTES_MAX, LOGIN_FAILURES_MAX};
 use crate::pop3::event::{CloseReason, Event, Refusal};
 use crate::pop3::maildrop::Maildrop;
 use crate::sasl::exchange::{self, Answer, Exchange, Turn};
-use crate::sasl::{Denial, Mechanism, wire};
+use crate::sasl::{ChannelBinding, Denial, Mechanism, wire};
 
 /// RFC 3206 section 5: a policy keeps the client out.
 const PRIVACY_REQUIRED: &str = "[AUTH] Plaintext authentication is not allowed without TLS";
@@ -30,7 +30,7 @@ impl Session {
     }
 
     pub(super) fn auth(&mut self, mechanism: &str, initial: Option<&str>) {
-        let Some(mechanism) = Mechanism::from_name(mechanism) else {
+        let Some(mechanism) = Mechanism::from_name(mechanism, self.config.channel_binding) else {
             return self.fault("Mechanism not supported");
         };
         if !self.config.mechanisms().any(|offered| offered == mechanism) {
@@ -38,7 +38,7 @@ impl Session {
         }
         match initial.map(|initial| wire::decode_initial(initial.as_bytes())).transpose() {
             Ok(initial) => {
-                let (exchange, turn) = Exchange::start(mechanism, initial);
+                let (exchange, turn) = Exchange::start(mechanism, initial, self.config.channel_binding);
                 self.turn(Box::new(exchange), turn);
             }
             Err(_) => self.fault("Invalid base64 data"),
@@ -64,9 +64,9 @@ impl Session {
     }
 
     /// Answers [`Event::StartTls`]: the handshake is done, and what the client said before counts no more.
-    pub fn tls_started(&mut self) {
+    pub fn tls_started(&mut self, binding: Option<ChannelBinding>) {
         if matches!(self.mode, Mode::StartTls) {
-            self.config.tls = true;
+            (self.config.tls, self.config.channel_binding) = (true, binding);
             (self.mode, self.state) = (Mode::Command, State::Authorization(None));
         }
     }

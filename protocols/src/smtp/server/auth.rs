@@ -63,7 +63,7 @@ impl Server {
         if let Some(reply) = self.auth_refusal() {
             return self.fault(&reply);
         }
-        let mechanism = Mechanism::from_name(mechanism);
+        let mechanism = Mechanism::from_name(mechanism, self.config.channel_binding);
         let (Some(mechanism), Some(material)) = (mechanism, self.config.auth.as_ref()) else {
             let text = "Mechanism not supported";
             return self.fault(&Reply::new(504, EnhancedCode::new(5, 5, 4), text));
@@ -78,7 +78,7 @@ impl Server {
             Err(failure) => return self.sasl_failed(mechanism, None, failure),
         };
         self.session.auth_exchanges += 1;
-        let material = material.exchange(self.session.auth_exchanges);
+        let material = material.exchange(self.session.auth_exchanges).bound_to(self.config.channel_binding);
         let (exchange, step) = sasl::Server::start(mechanism, material, initial.as_deref());
         self.sasl_step(Box::new(exchange), step);
     }

@@ -2,7 +2,7 @@
 
 use super::super::envelope::TlsInfo;
 use crate::limits::sasl::SCRAM_ITERATIONS;
-use crate::sasl::{Material, Mechanism};
+use crate::sasl::{ChannelBinding, Material, Mechanism};
 use hmac::{Hmac, Mac as _};
 use sha2::Sha256;
 
@@ -76,6 +76,8 @@ pub struct Config {
     pub message_bytes_max: u64,
     /// The TLS layer at the start.
     pub tls: Tls,
+    /// That of the TLS layer, where SCRAM-SHA-256-PLUS is offered.
+    pub channel_binding: Option<ChannelBinding>,
     /// Whether the peer is this machine, so that readable passwords are safe without TLS.
     pub peer_is_loopback: bool,
     /// Needed for AUTH on `Submission`; without it AUTH is not offered there and nobody can send.
@@ -87,6 +89,7 @@ impl Config {
     pub(super) fn mechanisms(&self, tls_active: bool) -> impl Iterator<Item = Mechanism> {
         let offered = self.service == Service::Submission && self.auth.is_some();
         let safe = tls_active || self.peer_is_loopback;
-        Mechanism::ALL.into_iter().filter(move |mechanism| offered && (safe || !mechanism.reveals_password()))
+        Mechanism::supported(self.channel_binding)
+            .filter(move |mechanism| offered && (safe || !mechanism.reveals_password()))
     }
 }

@@ -194,14 +194,14 @@ impl Server {
     ///
     /// # Errors
     /// [`NotAwaited`] unless `StartTls` was the last event.
-    pub fn tls_started(&mut self, info: TlsInfo) -> Result<(), NotAwaited> {
+    pub fn tls_started(&mut self, info: TlsInfo, binding: Option<sasl::ChannelBinding>) -> Result<(), NotAwaited> {
         let Mode::StartTls { discarded } = self.mode else {
             return Err(NotAwaited);
         };
         if discarded > 0 {
             self.fact(Fact::PlaintextDiscarded { bytes: discarded });
         }
-        self.config.tls = Tls::Active(info);
+        (self.config.tls, self.config.channel_binding) = (Tls::Active(info), binding);
         self.input.clear();
         let Session { errors, refused_recipients, auth_exchanges, auth_failures, .. } = self.session;
         self.session = Session { errors, refused_recipients, auth_exchanges, auth_failures, ..Session::default() };
@@ -274,6 +274,11 @@ impl Server {
     /// What the client called itself, once it did.
     pub fn helo(&self) -> Option<&str> {
         self.session.helo.as_deref()
+    }
+
+    /// Protocol errors and refused recipients of this session.
+    pub fn mistakes(&self) -> u32 {
+        self.session.errors + self.session.refused_recipients
     }
 
     /// The user name proven by AUTH.

@@ -24,6 +24,7 @@ pub async fn serve(line: Line, mailboxes: Mailboxes) {
         tls: false,
         starttls: false,
         insecure_login: true,
+        channel_binding: None,
         compress: false,
         append_bytes_max: APPEND_BYTES_MAX,
         jmap_session: None,

@@ -12,7 +12,13 @@ use protocols::sasl::exchange::{Answer, Question};
 
 /// Talks until the client is gone.
 pub async fn serve(line: Line, mailboxes: Mailboxes) {
-    let config = Config { hostname: "mail.example.org".into(), tls: false, starttls: false, insecure_login: true };
+    let config = Config {
+        hostname: "mail.example.org".into(),
+        tls: false,
+        starttls: false,
+        insecure_login: true,
+        channel_binding: None,
+    };
     Driver { line, mailboxes, machine: Session::new(config), inbox: None }.run().await;
 }
 

@@ -30,6 +30,7 @@ pub async fn serve(line: Line, proposer: Proposer) {
         message_bytes_max: MESSAGE_BYTES_MAX,
         tls: Tls::Absent,
         peer_is_loopback: false,
+        channel_binding: None,
         auth: None,
     };
     Driver { line, proposer, machine: Server::new(config), recipients: BTreeSet::new(), coming: None }.run().await;

@@ -1,0 +1,32 @@
+//! The TLSA records of all nodes. Each node has a certificate of its own, which is not replicated: the others ask it.
+
+use super::Tls;
+use bytes::Bytes;
+use cluster::Cluster;
+use model::codec;
+use std::collections::BTreeSet;
+
+/// The question for a node's record consists of this byte.
+pub const QUESTION_FORMAT: u8 = b'K';
+
+/// This node's answer: its host name and the value of its record.
+///
+/// # Errors
+/// When its certificate cannot be parsed.
+pub fn answer(hostname: &str, tls: &Tls) -> Result<Bytes, String> {
+    let record = tls.tlsa().ok_or("the certificate cannot be parsed")?;
+    Ok(codec::encode(&(hostname.to_ascii_lowercase(), record.to_string())).into())
+}
+
+/// Host names with the values of their records; nodes may share a name.
+///
+/// # Errors
+/// The node that gave no answer. An incomplete set of records would make others refuse its certificate.
+pub async fn of_all_nodes(cluster: &Cluster, hostname: &str, tls: &Tls) -> Result<BTreeSet<(String, String)>, String> {
+    let mut answers = cluster.ask_members(Bytes::from_static(&[QUESTION_FORMAT])).await;
+    answers.push((hostname.to_owned(), answer(hostname, tls)));
+    answers
+        .into_iter()
+        .map(|(node, answer)| answer.ok().and_then(|answer| codec::decode(&answer).ok()).ok_or(node))
+        .collect()
+}
