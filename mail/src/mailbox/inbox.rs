@@ -1,5 +1,5 @@
 //! The inbox as POP3 serves it: its messages at one moment, their octets, and the changes at the end of a session. Holds no lock and,
-//! for a client that waits, eight bytes for each message.
+//! for a client that waits, eight bytes for each message and the ids that imported ones have kept.
 
 use super::download::Download;
 use super::pace::Pace;

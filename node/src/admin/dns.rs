@@ -181,8 +181,11 @@ fn autoconfig_record(domain: &str, host: &Host) -> DnsRecordItem {
 
 /// RFC 7672 section 2.2.3.
 async fn tlsa_records(services: &Services, hosts: &[Host]) -> Vec<DnsRecordItem> {
-    let (keys, mut comment) = match tlsa::of_all_nodes(&services.cluster, &services.config.hostname, &services.tls).await {
-        Ok(keys) => (keys, "Optional, for zones with DNSSEC (DANE): publish a new key before a certificate gets it, or no mail arrives".to_owned()),
+    let advice =
+        "Optional, for zones with DNSSEC (DANE): publish a new key before a certificate gets it, or no mail arrives";
+    let answers = tlsa::of_all_nodes(&services.cluster, &services.config.hostname, &services.tls).await;
+    let (keys, mut comment) = match answers {
+        Ok(keys) => (keys, advice.to_owned()),
         Err(node) => {
             let unknown = hosts.iter().map(|host| (host.name.clone(), String::new()));
             (unknown.collect(), format!("The keys for DANE are unknown: {node} did not answer"))
