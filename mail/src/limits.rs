@@ -86,6 +86,8 @@ pub const FORMAT_OF_INDEX: u32 = 5;
 pub const FORMAT_OF_UPLOADS: u32 = 6;
 /// The format whose entries file mail as scripts decided.
 pub const FORMAT_OF_FILING: u32 = 8;
+/// The format whose folders hold 120 keywords, whose entries append messages in parts, and whose accounts may have keys for SCRAM-SHA-1.
+pub const FORMAT_OF_KEYWORDS: u32 = 9;
 
 // Sieve scripts.
 
@@ -101,6 +103,10 @@ pub const MESSAGE_BYTES_MAX: u64 = 80 * 1024 * 1024;
 /// Bytes of small bodies inside one APPEND entry; the messages of a MULTIAPPEND beyond it go to staging, so that the
 /// entry stays below what a log entry may have.
 pub const APPEND_INLINE_BYTES_MAX: u64 = 1024 * 1024;
+/// Messages of a MULTIAPPEND that are one entry, which holds the shard for 40 ms. More go in parts.
+pub const APPENDED_AT_ONCE_MAX: usize = 1_000;
+/// Memory for the keywords of all messages of a MULTIAPPEND, in bytes: ten usual ones for each of the most messages.
+pub const APPEND_KEYWORD_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Bytes of a large message gathered before a blocking thread writes them: few thread switches, little memory.
 pub const STAGING_PIECE_BYTES: usize = 256 * 1024;
 /// The same for messages beyond [`LARGE_PIECES_MAX`] at a time: slower, but a crowd of them stays within memory.

@@ -69,7 +69,9 @@ impl Mailboxes {
         command: &MailboxCommand,
     ) -> Result<(), StoreError> {
         let added = match command {
-            MailboxCommand::Append { messages, .. } | MailboxCommand::AppendAt { messages, .. } => {
+            MailboxCommand::Append { messages, .. }
+            | MailboxCommand::AppendAt { messages, .. }
+            | MailboxCommand::AppendPart { messages, .. } => {
                 Added::Known(sum(messages.iter().map(|new| new.body.size)))
             }
             MailboxCommand::Emails { changes, .. } => {

@@ -1,7 +1,7 @@
 //! By which rules a mailbox command is carried out: the latest that every node knows, as the active format says
 //! (docs/decisions/2026-11-22-versions.md).
 
-use crate::limits::{FORMAT_OF_FILING, FORMAT_OF_INDEX, FORMAT_OF_RULES, FORMAT_OF_UPLOADS};
+use crate::limits::{FORMAT_OF_FILING, FORMAT_OF_INDEX, FORMAT_OF_KEYWORDS, FORMAT_OF_RULES, FORMAT_OF_UPLOADS};
 use crate::threads;
 use cluster::{Cluster, ProposeError};
 use model::Command;
@@ -18,6 +18,7 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         MailboxCommand::File { .. } | MailboxCommand::AppendAt { .. } | MailboxCommand::Adopt { .. } => {
             FORMAT_OF_FILING
         }
+        MailboxCommand::AppendPart { .. } => FORMAT_OF_KEYWORDS,
         _ => 0,
     };
     if format < needed {
@@ -29,10 +30,11 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
                 tracing::warn!(%error, "the header of a new message cannot be read");
                 ProposeError::Unavailable
             })?;
+            let rules = if format >= FORMAT_OF_KEYWORDS { Rules::Format9 } else { Rules::Format5 };
             Ok(if keys.is_empty() {
-                Command::MailboxBy(Rules::Format5, command)
+                Command::MailboxBy(rules, command)
             } else {
-                Command::Threaded(Rules::Format5, keys, command)
+                Command::Threaded(rules, keys, command)
             })
         }
         FORMAT_OF_RULES.. if command.depends_on_rules() => Ok(Command::MailboxBy(Rules::Format4, command)),

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 use std::ops::{BitAnd, BitOr, BitOrAssign, Not};
 
 /// Bits 0 to 4 are the system flags (RFC 9051 section 2.3.2), bits 5 to 7 are zero, bit `8 + n` is the folder's keyword
-/// number `n`.
+/// number `n`. Values below 2^64 are encoded as they were when this had 64 bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Flags(pub u64);
+pub struct Flags(pub u128);
 
 impl Flags {
     /// None.
@@ -97,10 +97,19 @@ mod tests {
 
     #[test]
     fn keywords_have_the_bits_behind_the_system_flags() {
-        assert_eq!((Flags::keyword(0), Flags::keyword(55)), (Flags(1 << 8), Flags(1 << 63)));
-        assert_eq!(Flags::keyword(56), Flags::NONE);
+        assert_eq!((Flags::keyword(0), Flags::keyword(119)), (Flags(1 << 8), Flags(1 << 127)));
+        assert_eq!(Flags::keyword(120), Flags::NONE);
         let all: Flags = (0..KEYWORDS_PER_FOLDER_MAX).map(Flags::keyword).collect();
         assert_eq!(all, Flags::KEYWORDS);
-        assert!(!all.intersects(Flags::SYSTEM) && all.has_keyword(3) && !all.has_keyword(56));
+        assert!(!all.intersects(Flags::SYSTEM) && all.has_keyword(3) && !all.has_keyword(120));
+    }
+
+    #[test]
+    fn the_first_64_bits_keep_their_encoding() {
+        for bits in [0, 250, 251, 1 << 16, 1 << 32, u64::MAX] {
+            let before = crate::codec::encode(&bits);
+            assert_eq!(crate::codec::encode(&Flags(bits.into())), before);
+            assert_eq!(crate::codec::decode::<Flags>(&before).unwrap(), Flags(bits.into()));
+        }
     }
 }

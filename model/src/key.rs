@@ -8,7 +8,7 @@
 //! | `F` | account, folder | folder row |
 //! | `B` | account, name | subscription (empty) |
 //! | `M` | account, folder, uid | message row |
-//! | `U` | account, folder, uid | modseq and flags, 16 bytes |
+//! | `U` | account, folder, uid | modseq and flags, 16 or 24 bytes |
 //! | `C` | account, folder, modseq, uid | latest change of a message (empty) |
 //! | `X` | account, folder, modseq, uid | expunged (empty, or its Email from format 5 on; folder 0: of removed folders) |
 //! | `G` | account, folder | folder being removed (empty, or the first UID not reaped yet) |
@@ -29,6 +29,7 @@
 //! | `Q` | message id | queue message |
 //! | `q` | due ms, message id | schedule (empty) |
 //! | `D` | message id | until when a queue message is to be delivered (format 8) |
+//! | `Z` | message id | body of a small queue message (format 9) |
 //! | `d` `a` `i` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
@@ -286,6 +287,11 @@ pub fn due(at: UnixMillis, message: MessageId) -> Vec<u8> {
 /// `D`: until when a queue message is to be delivered.
 pub fn deliver_by(message: MessageId) -> Vec<u8> {
     Key::table(b'D').bytes(&message.0).done()
+}
+
+/// `Z`: the body of a small queue message.
+pub fn small_body(message: MessageId) -> Vec<u8> {
+    Key::table(b'Z').bytes(&message.0).done()
 }
 
 /// The last four bytes of a key as a UID.

@@ -4,10 +4,14 @@
 pub const SHARDS: u32 = 32;
 /// Bodies up to this size ride inside the Raft entry: one round trip and one shared sync.
 pub const INLINE_BODY_BYTES_MAX: usize = 32 * 1024;
+/// A queue message up to this size may be a row instead of a file. An attempt holds it in memory: 18 MiB if all deliveries hang.
+pub const SMALL_BODY_BYTES_MAX: usize = 16 * 1024;
 /// A decoded entry or row; several times the largest legitimate one.
 pub const ENCODED_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// Keywords a folder can hold: bits 8 to 63 of its messages' flags.
-pub const KEYWORDS_PER_FOLDER_MAX: usize = 56;
+/// Keywords a folder can hold: bits 8 to 127 of its messages' flags.
+pub const KEYWORDS_PER_FOLDER_MAX: usize = 120;
+/// The same by rules before [`crate::mailbox::Rules::Format9`].
+pub const KEYWORDS_PER_FOLDER_MAX_AT_FIRST: usize = 56;
 /// A keyword's length in bytes.
 pub const KEYWORD_BYTES_MAX: usize = 100;
 /// A folder's full name in bytes: one level of the longest characters fits. On disk it is cut when it does not fit a file

@@ -305,7 +305,7 @@ proptest! {
         for (n, flags, is_inbox) in inbox.into_iter().chain(archive) {
             let folder = old.folder(if is_inbox { "INBOX" } else { "Archive" });
             let (body, keywords) = (common::body(n), Vec::new());
-            let message = NewMessage { body, flags: Flags(flags), keywords, internal_date: Some(n.into()), internal_zone: 0 };
+            let message = NewMessage { body, flags: Flags(flags.into()), keywords, internal_date: Some(n.into()), internal_zone: 0 };
             let command = MailboxCommand::Append { account: ANN, folder, messages: vec![message] };
             old.mailbox(command.clone());
             new.mailbox_5(command);

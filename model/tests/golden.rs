@@ -7,7 +7,7 @@ mod common;
 use common::{ANN, Group, LOG_START_MS, body, keys, queued, threaded, to};
 use model::Flags;
 use model::directory::DirectoryCommand;
-use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
+use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor, Sha1Keys};
 use model::directory::members::MemberCommand;
 use model::directory::row::Credentials;
 use model::mailbox::email::EmailId;
@@ -304,6 +304,20 @@ fn commands_of_format_7_keep_their_bytes() {
     assert_eq!(schedule, [&[1, 6][..], &[7; 16], &[9]].concat());
     let redirect = codec::encode(&QueueCommand::Redirect { message, from: "a".into(), to: "b".into() });
     assert_eq!(redirect, [&[1, 7][..], &[7; 16], &[1, b'a', 1, b'b']].concat());
+}
+
+#[test]
+fn commands_of_format_9_keep_their_bytes() {
+    let (account, folder, whole) = (AccountId(3), FolderId(1), OperationId([7; 16]));
+    let order = model::mailbox::copy_part::PartOrder::Last;
+    let part = MailboxCommand::AppendPart { account, folder, whole, order, messages: Vec::new() };
+    let expected = [&[1, 3, 3, 24, 3, 1][..], &[7; 16], &[2, 0]].concat();
+    assert_eq!(codec::encode(&Command::MailboxBy(Rules::Format9, part)), expected);
+    let keys = Sha1Keys { salt: vec![4], stored_key: [5; 20], server_key: [6; 20] };
+    assert_eq!(codec::encode(&AccessCommand::SetSha1Keys(keys)), [&[1, 7, 1, 4][..], &[5; 20], &[6; 20]].concat());
+    assert_eq!(codec::encode(&QueueCommand::EnqueueSmall(Vec::new())), [1, 9, 0]);
+    let state = model::mailbox::row::MessageState { uid: 1, modseq: 2, flags: Flags::SEEN | Flags::keyword(58) };
+    assert_eq!(state.to_bytes(), [2_u64, 1, 4].map(u64::to_be_bytes).concat());
 }
 
 #[test]

@@ -5,7 +5,7 @@ mod common;
 use common::{Group, body};
 use model::queue::deliver_by::{self, ByMode, DeliverBy};
 use model::queue::row::{Content, DsnEnvelope, Lease, Notify, Progress, QueueRecipient, QueueRow};
-use model::queue::{Attempt, HELD, NewQueued, QueueCommand, view};
+use model::queue::{Attempt, HELD, NewQueued, QueueCommand, body_of, small_body, view};
 use model::{BodyHash, Command, GroupId, MessageId, NodeId, OperationId, Refusal, Reply};
 
 const ID: MessageId = OperationId([1; 16]);
@@ -199,6 +199,32 @@ fn the_time_of_a_message_is_there_as_long_as_the_message() {
         assert_eq!((deliver_by::of(&shard.rows, ID).unwrap(), due(&shard, 100).0), (Some(by), vec![ID]));
         assert_eq!(end(&mut shard), Reply::Done);
         assert_eq!(deliver_by::of(&shard.rows, ID).unwrap(), None);
+    }
+}
+
+#[test]
+fn a_small_body_is_a_row_as_long_as_its_message_is_and_no_file() {
+    let mut shard = Group::new(GroupId(1));
+    let small = QueueCommand::EnqueueSmall(vec![queued(ID, &["a@x", "b@y"])]);
+    assert!(small.bodies().is_empty());
+    assert_eq!(queue(&mut shard, small), Reply::Done);
+    claim(&mut shard, 1, 1_900_000_000_000);
+    report(&mut shard, 1, vec![(0, Progress::Delivered)]);
+    assert_eq!(small_body::of(&shard.rows, ID).unwrap(), Some(vec![1; 3]));
+    assert_eq!(body_of(&shard.rows, ID).unwrap(), None);
+    claim(&mut shard, 1, 1_900_000_000_000);
+    report(&mut shard, 1, vec![(1, Progress::Delivered)]);
+    assert_eq!(small_body::of(&shard.rows, ID).unwrap(), None);
+}
+
+#[test]
+fn a_body_that_is_large_or_not_in_the_entry_cannot_be_a_row() {
+    for inline in [None, Some(vec![0; model::limits::SMALL_BODY_BYTES_MAX + 1].into())] {
+        let (mut shard, mut other) = (Group::new(GroupId(1)), queued(OperationId([2; 16]), &["a@x"]));
+        other.body.inline = inline;
+        let both = QueueCommand::EnqueueSmall(vec![queued(ID, &["a@x"]), other]);
+        assert_eq!(queue(&mut shard, both), Reply::Refused(Refusal::Limit));
+        assert_eq!((small_body::of(&shard.rows, ID).unwrap(), view::message(&shard.rows, ID).unwrap()), (None, None));
     }
 }
 

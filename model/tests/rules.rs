@@ -77,6 +77,24 @@ fn a_keyword_that_no_message_has_makes_room_for_another() {
 }
 
 #[test]
+fn a_folder_that_was_full_before_format_9_takes_more_keywords() {
+    let mut shard = Group::shard();
+    let (inbox, sent) = (shard.folder("INBOX"), shard.folder("Sent"));
+    shard.mailbox_4(append(inbox, &keywords(0..56)));
+    assert_eq!(shard.mailbox_4(store(inbox, 1, StoreMode::Add, &one("other"))), Reply::Refused(Refusal::Limit));
+    let mut apply = |command| shard.apply(model::Command::MailboxBy(model::mailbox::Rules::Format9, command)).reply;
+    apply(store(inbox, 1, StoreMode::Add, &keywords(56..120)));
+    // The mark of 56 keywords in use says nothing of 120.
+    apply(store(inbox, 1, StoreMode::Remove, &one("k100")));
+    assert!(matches!(apply(store(inbox, 1, StoreMode::Add, &one("other"))), Reply::Stored { .. }));
+    assert_eq!(apply(store(inbox, 1, StoreMode::Add, &one("k100"))), Reply::Refused(Refusal::Limit));
+    apply(store(inbox, 1, StoreMode::Remove, &one("other")));
+    apply(store(inbox, 1, StoreMode::Add, &one("k100")));
+    apply(copy(inbox, sent, (1, 1), false));
+    assert_eq!((keywords_of(&shard, "INBOX", 1), keywords_of(&shard, "Sent", 1)), (keywords(0..120), keywords(0..120)));
+}
+
+#[test]
 fn a_message_is_copied_and_moved_without_the_keywords_that_find_no_room() {
     let mut shard = Group::shard();
     let (inbox, sent) = (shard.folder("INBOX"), shard.folder("Sent"));

@@ -6,7 +6,8 @@
 //! the user these rights, `! later SECONDS` moves the store's clock, `! stranger` connects from afar, `! jmap URL`
 //! connects to a server with JMAP, `! fail` makes the next request fail, `! alone` takes the store's quorum away and `!
 //! together` gives it back, `! shutdown`, `! timeout` and `! silence` are events. A file that begins with `! login`
-//! starts logged in. With UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
+//! starts logged in, one with `! sha1` on a server that offers SCRAM-SHA-1. With
+//! UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
 
 mod imap_store;
 
@@ -87,6 +88,10 @@ impl Run {
             }
             "stranger" => {
                 let config = Config { insecure_login: false, ..config() };
+                self.connections.push(Connection::new(config, self.account.clone()));
+            }
+            "sha1" => {
+                let config = Config { scram_sha1: true, ..config() };
                 self.connections.push(Connection::new(config, self.account.clone()));
             }
             "jmap" => {
@@ -240,10 +245,10 @@ macro_rules! transcripts {
 }
 
 transcripts! {
-    acl append append_binary atoms authenticate binary body_structure catenate charsets close comments contexts condstore
+    acl append append_binary atoms authenticate binary body_structure catenate charsets client_id close comments contexts condstore
     condstore_enabling copy_move create_delete_rename enable envelope errors esearch expunge expunged_elsewhere
     extended_syntax fetch filters fresh http identify idle invalid internationalisation jmap_access keywords language lenient lifecycle list list_extended list_metadata list_status metadata
-    login logout message_limit moving multisearch names news nil no_quorum no_select notify notify_metadata nul object_id pipelining preview privacy qresync quota replace save_date
+    login logout message_limit moving multisearch names news nil no_quorum no_select notify notify_metadata nul object_id pipelining preview privacy qresync quota replace save_date scram_sha1
     partial search search_fuzzy search_header search_keys searchres sections select sent_dates sort special_use store store_overtaken subscribe
     thread timeout transport uid_commands uid_only uidvalidity unauthenticate url_auth utf8
 }

@@ -34,7 +34,7 @@ struct Driver {
 }
 
 fn state(uid: u32) -> MessageState {
-    MessageState { uid, modseq: u64::from(uid), flags: Flags(u64::from(uid % 7) & 3) }
+    MessageState { uid, modseq: u64::from(uid), flags: Flags(u128::from(uid % 7) & 3) }
 }
 
 impl Driver {
@@ -45,6 +45,7 @@ impl Driver {
             starttls: false,
             insecure_login: false,
             channel_binding: None,
+            scram_sha1: false,
             compress: false,
             append_bytes_max: 1 << 30,
             jmap_session: None,

@@ -1,4 +1,4 @@
-//! *mail-copies*: COPY of a whole folder that is cut into several entries; each new folder has all copies or none.
+//! *mail-copies*: COPY of a whole folder, or MULTIAPPEND of the same, which are cut into several entries; each new folder has all copies or none.
 
 use super::{Worker, Workload, insist, read_everywhere};
 use crate::check::copies::{self, is_settled};
@@ -21,8 +21,8 @@ use std::time::Instant;
 const USER: &str = "copies0@example.org";
 /// Where the messages are.
 const SOURCE: &str = "source";
-/// How many: more than two entries copy, so that there is a first, a middle and a last part.
-const MESSAGES: i64 = 600;
+/// How many: more than one entry appends, so that there is a first, a middle and a last part.
+const MESSAGES: i64 = 1_001;
 /// Messages of one APPEND.
 const APPENDED_AT_ONCE: i64 = 200;
 /// What names a copy, before its number.
@@ -88,8 +88,8 @@ fn told(answer: &Answer) -> Folders {
 }
 
 /// Small messages in one APPEND (RFC 3502).
-fn append(numbers: impl Iterator<Item = i64>) -> String {
-    let mut command = format!("APPEND {SOURCE}");
+fn append(folder: &str, numbers: impl Iterator<Item = i64>) -> String {
+    let mut command = format!("APPEND {folder}");
     for number in numbers {
         // Every fourth number is a large message.
         let text = message(number * 4 + 1);
@@ -98,11 +98,11 @@ fn append(numbers: impl Iterator<Item = i64>) -> String {
     command
 }
 
-/// How many messages a COPYUID names (RFC 4315 section 3); 0 without one.
+/// How many messages a COPYUID or APPENDUID names (RFC 4315 section 3); 0 without one.
 fn copied(status: &str) -> i64 {
-    let Some((_, rest)) = status.split_once("[COPYUID ") else { return 0 };
+    let Some((_, rest)) = status.split_once("[COPYUID ").or_else(|| status.split_once("[APPENDUID ")) else { return 0 };
     let inner = rest.split(']').next().unwrap_or_default();
-    let ranges = inner.split_whitespace().nth(2).unwrap_or_default().split(',');
+    let ranges = inner.split_whitespace().last().unwrap_or_default().split(',');
     let ends = ranges.filter_map(|range| {
         let (from, to) = range.split_once(':').unwrap_or((range, range));
         Some((from.parse::<i64>().ok()?, to.parse::<i64>().ok()?))
@@ -124,7 +124,7 @@ impl Workload for MailCopies {
             worker.mailbox(USER).and_then(|session| session.change(&format!("CREATE {SOURCE}")))
         })?;
         for first in (0..MESSAGES).step_by(APPENDED_AT_ONCE as usize) {
-            let command = append(first..(first + APPENDED_AT_ONCE).min(MESSAGES));
+            let command = append(SOURCE, first..(first + APPENDED_AT_ONCE).min(MESSAGES));
             insist("first messages", worker, |worker| {
                 worker.mailbox(USER).and_then(|session| session.change(&command))
             })?;
@@ -139,7 +139,11 @@ impl Workload for MailCopies {
     fn turn(&self, worker: &mut Worker) {
         let number = self.next.fetch_add(1, Ordering::Relaxed);
         self.unsettled(|unsettled| unsettled.insert(number));
-        let command = if worker.random.bool() { "COPY" } else { "UID COPY" };
+        let command = match worker.random.u8(..3) {
+            0 => format!("COPY 1:* {COPY}{number}"),
+            1 => format!("UID COPY 1:* {COPY}{number}"),
+            _ => append(&format!("{COPY}{number}"), 0..MESSAGES),
+        };
         let done = worker.record("copy", Value::map([("folder", number.into())]), |worker| {
             let ready = worker.mailbox(USER).and_then(|session| {
                 let selected = session.select(SOURCE, "").and_then(|_| Outcome::Ok(()));
@@ -147,7 +151,7 @@ impl Workload for MailCopies {
                 selected.and_then(|()| session.change(&format!("CREATE {COPY}{number}"))).harmless()
             });
             ready.and_then(|_| worker.mailbox(USER)).and_then(|session| {
-                let answer = session.change(&format!("{command} 1:* {COPY}{number}"));
+                let answer = session.change(&command);
                 answer.and_then(|answer| {
                     let copied = copied(&answer.status).into();
                     Outcome::Ok(Value::map([("folder", number.into()), ("copied", copied)]))
@@ -198,12 +202,13 @@ mod tests {
     fn copies_are_counted_as_copyuid_names_them() {
         assert_eq!(copied("OK [COPYUID 9 1:3,5:7 11:12,14:15,10,9] Done"), 6);
         assert_eq!(copied("OK [COPYUID 9 1:600 1:600] Done"), 600);
+        assert_eq!(copied("OK [APPENDUID 9 1:600] Done"), 600);
         assert_eq!(copied("OK Done"), 0);
     }
 
     #[test]
     fn an_append_holds_all_messages() {
-        let command = append(0..3);
+        let command = append(SOURCE, 0..3);
         assert!(command.starts_with("APPEND source {") && command.matches("+}\r\n").count() == 3);
         assert!(command.len() < 3_000);
     }

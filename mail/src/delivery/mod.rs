@@ -18,7 +18,7 @@ pub use policy::Policy;
 
 use crate::TRACE;
 use crate::ids;
-use crate::limits::queue::QUEUE_SHARD_TURN_MS;
+use crate::limits::queue::{FORMAT_OF_SMALL_BODIES, QUEUE_SHARD_TURN_MS};
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::metrics::Metrics;
 use crate::propose::propose_until;
@@ -28,7 +28,7 @@ use crate::scripts::{Arrival, Filters};
 use cluster::{Clock, Cluster, ProposeError, Push};
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
-use model::queue::{NewQueued, QueueCommand};
+use model::queue::{NewQueued, QueueCommand, small_body};
 use model::{BodyRef, Command, GroupId, MessageId, Reply as Applied, UnixMillis};
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
 use std::sync::Arc;
@@ -187,7 +187,9 @@ impl Delivery {
         let queued = enqueue::rows(message, wanted, &self.retry);
         let whole = queued.iter().map(|new| new.row.recipients.len()).sum::<usize>() >= message.recipients.len();
         let operation = if whole { message.id } else { ids::operation(self.clock.now()) };
-        let command = Command::Queue(QueueCommand::Enqueue(queued));
+        let is_small = small_body::fit(&queued) && self.cluster.active_format().await >= FORMAT_OF_SMALL_BODIES;
+        let command =
+            Command::Queue(if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) });
         let shard = self.queue_shard(message.id);
         match propose_until(&self.cluster, shard, operation, command, ACCEPT_PATIENCE).await {
             Ok(Applied::Done) => {

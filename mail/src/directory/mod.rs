@@ -4,6 +4,7 @@
 //! Answers are positive-cached: an address found is remembered until the directory changes; an unknown one is looked up
 //! each time, so that an account is known from the moment it was made.
 
+mod known;
 mod names;
 
 pub use names::{
@@ -15,6 +16,7 @@ use crate::limits::{DIRECTORY_CATCH_UP_TIMEOUT, RESOLUTIONS_REMEMBERED_MAX};
 use cluster::DirectoryState;
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use known::Known;
 use model::directory::row::AccountRow;
 use model::directory::view::{self, NoTarget, Target};
 use model::{AccountId, ReadError};
@@ -52,6 +54,9 @@ pub struct Directory {
 struct Shared {
     source: Box<dyn DirectorySource>,
     found: Mutex<Found>,
+    is_local: Known<DirectoryState, bool>,
+    settings: Known<DirectoryState, Option<String>>,
+    hostnames: Known<DirectoryState, Arc<[String]>>,
 }
 
 #[derive(Default)]
@@ -73,7 +78,14 @@ pub enum Resolution {
 impl Directory {
     /// A directory over `source`.
     pub fn new(source: impl DirectorySource) -> Directory {
-        Directory { shared: Arc::new(Shared { source: Box::new(source), found: Mutex::default() }) }
+        let shared = Shared {
+            source: Box::new(source),
+            found: Mutex::default(),
+            is_local: Known::default(),
+            settings: Known::default(),
+            hostnames: Known::default(),
+        };
+        Directory { shared: Arc::new(shared) }
     }
 
     /// Where mail for `address` (as it came, not yet normalised) goes. An impossible address is [`NoTarget::NotLocal`]
@@ -91,6 +103,9 @@ impl Directory {
             }
             found.generation
         };
+        if !self.has_domain(address.rsplit_once('@').map_or("", |(_, domain)| domain))? {
+            return Ok(Resolution::Nowhere(NoTarget::NotLocal));
+        }
         let rows = self.shared.source.rows()?;
         let resolved = match (view::resolve(&*rows, &address)?, older) {
             (Err(NoTarget::Unknown), Some(older)) => view::resolve(&*rows, &older)?,
@@ -143,8 +158,21 @@ impl Directory {
     /// # Errors
     /// When the rows cannot be read.
     pub fn is_local_domain(&self, domain: &str) -> Result<bool, ReadError> {
-        let Ok(domain) = normalise_domain(domain) else { return Ok(false) };
-        Ok(view::domain(&*self.shared.source.rows()?, &domain)?.is_some())
+        normalise_domain(domain).map_or(Ok(false), |domain| self.has_domain(&domain))
+    }
+
+    fn has_domain(&self, normalised: &str) -> Result<bool, ReadError> {
+        let read = || Ok(view::domain(&*self.shared.source.rows()?, normalised)?.is_some());
+        self.shared.is_local.get(self.state(), normalised, read)
+    }
+
+    /// The host names of all nodes that have ever been members; some may be empty.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn hostnames(&self) -> Result<Arc<[String]>, ReadError> {
+        let read = || Ok(self.with_rows(view::nodes)?.into_values().map(|row| row.facts.hostname).collect());
+        self.shared.hostnames.get(self.state(), "", read)
     }
 
     /// The state of the rows, to be asked for before they are read: what was read then holds until there is another one.
@@ -157,7 +185,7 @@ impl Directory {
     /// # Errors
     /// When the rows cannot be read.
     pub fn setting(&self, name: &str) -> Result<Option<String>, ReadError> {
-        view::setting(&*self.shared.source.rows()?, name)
+        self.shared.settings.get(self.state(), name, || view::setting(&*self.shared.source.rows()?, name))
     }
 
     /// To be asked before a "no" that cannot be taken back: this node's copy may be some milliseconds behind an account

@@ -61,6 +61,8 @@ pub const COMPLAINT_REMEMBERED: Duration = Duration::from_secs(600);
 pub const COMPLAINTS_COUNT_ONCE: Duration = Duration::from_secs(10);
 /// How long a node counts on its share of the limits while the directory does not change: nodes come and go.
 pub const LIMITS_REMEMBERED: Duration = Duration::from_secs(1);
+/// How often deliveries that wait for the limit of a source address are looked at: one that was called may not have needed its turn.
+pub const SOURCE_LOOK_INTERVAL: Duration = Duration::from_millis(20);
 /// Idle destinations whose pace is remembered: about 200 bytes each. Beyond it those that may be forgotten are looked for.
 pub const PACES_REMEMBERED_MAX: usize = 10_000;
 /// Deliveries to local mailboxes from the queue at a time: they share the log's syncs.
@@ -92,8 +94,10 @@ pub const FORMAT_OF_RESULTS: u32 = 4;
 pub const REPORT_PATIENCE: Duration = Duration::from_secs(3600);
 /// The pause before results are proposed again that a full disk refused.
 pub const DISK_FULL_WAIT: Duration = Duration::from_secs(1);
-/// A body up to this size is read when it is claimed, which saves three thread switches: 18 MiB if all deliveries hang.
-pub const PRELOADED_BYTES_MAX: u64 = 16 * 1024;
+/// Shard queues of a node that read their rows at once. A read takes a few milliseconds at most.
+pub const QUEUE_READERS_MAX: usize = 4;
+/// The format whose small queue messages have no files.
+pub const FORMAT_OF_SMALL_BODIES: u32 = 9;
 /// What is read of a body at a time while it is sent.
 pub const SEND_PIECE_BYTES: usize = 64 * 1024;
 /// How far `TLS-Required` is looked for when a host does not meet what a domain demands: header sections have some kilobytes.

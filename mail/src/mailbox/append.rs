@@ -1,8 +1,8 @@
 //! APPEND: new messages on their way from a session to the log, until the command that adds them all.
 
 use crate::body::{BodyWriter, Pieces};
-use crate::limits::{APPEND_INLINE_BYTES_MAX, FILES_PER_ENTRY};
-use cluster::Cluster;
+use crate::limits::{APPEND_INLINE_BYTES_MAX, APPEND_KEYWORD_BYTES_MAX, FILES_PER_ENTRY};
+use cluster::{Cluster, Push};
 use model::limits::INLINE_BODY_BYTES_MAX;
 use model::mailbox::NewMessage;
 use model::{FolderId, GroupId};
@@ -18,6 +18,7 @@ pub struct Appends {
     current: Option<Arriving>,
     complete: Vec<NewMessage>,
     inline_bytes: u64,
+    keyword_bytes: usize,
     failed: Option<StoreError>,
 }
 
@@ -30,7 +31,17 @@ struct Arriving {
 impl Appends {
     /// Nothing appended yet to `folder`, which lives in `shard`.
     pub fn new(cluster: Cluster, pieces: Pieces, shard: GroupId, folder: FolderId) -> Self {
-        Appends { cluster, pieces, shard, folder, current: None, complete: Vec::new(), inline_bytes: 0, failed: None }
+        Appends {
+            cluster,
+            pieces,
+            shard,
+            folder,
+            current: None,
+            complete: Vec::new(),
+            inline_bytes: 0,
+            keyword_bytes: 0,
+            failed: None,
+        }
     }
 
     /// Where the messages go: the folder that had the name when the command began, whatever it is called by now.
@@ -55,12 +66,21 @@ impl Appends {
     /// The message begun is complete.
     pub async fn end(&mut self) {
         let Some(Arriving { flags, internal_date, body }) = self.current.take() else { return };
+        self.keyword_bytes += flags.keywords.iter().map(|name| size_of::<String>() + name.len()).sum::<usize>();
+        if self.keyword_bytes > APPEND_KEYWORD_BYTES_MAX {
+            self.failed.get_or_insert(StoreError::Limit);
+        }
         if self.failed.is_some() {
             return;
         }
         let push = || self.cluster.push(self.shard);
         let fits_in_entry = self.inline_bytes + body.size() <= APPEND_INLINE_BYTES_MAX;
-        let finished = if fits_in_entry { body.finish(push).await } else { body.finish_as_file(push).await };
+        let finished = match (fits_in_entry, body.size() <= INLINE_BODY_BYTES_MAX as u64) {
+            (true, _) => body.finish(push).await,
+            // Replicas fetch the small bodies of an entry in one request; a push takes a round trip for each.
+            (false, true) => body.finish_as_file(|| std::future::ready(Push::empty())).await,
+            (false, false) => body.finish_as_file(push).await,
+        };
         match finished {
             Ok(body) => {
                 self.inline_bytes += body.inline.as_ref().map_or(0, |bytes| bytes.len() as u64);
@@ -102,7 +122,7 @@ impl Appends {
     pub fn abort(&mut self) {
         self.current = None;
         self.complete = Vec::new();
-        self.inline_bytes = 0;
+        (self.inline_bytes, self.keyword_bytes) = (0, 0);
         self.failed = None;
     }
 

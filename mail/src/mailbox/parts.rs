@@ -1,17 +1,18 @@
 //! Large changes of one account, cut into entries that each occupy the shard for a few milliseconds: between two of them
 //! the mail of everybody else in the shard gets its turn.
 //!
-//! STORE, MOVE and EXPUNGE act message by message, so their parts stand alone (RFC 6851 section 3.3). A COPY is all or
+//! STORE, MOVE and EXPUNGE act message by message, so their parts stand alone (RFC 6851 section 3.3). A COPY or MULTIAPPEND is all or
 //! nothing: its parts are remembered until the last, and undone when one fails ([`model::mailbox::copy_part`]).
 
 use super::pace::Pace;
 use super::proposals::Proposer;
 use super::{Mailboxes, reaper};
 use crate::accounts::Account;
-use crate::limits::{FILES_PER_ENTRY, FLAGS_PER_ENTRY, FORMAT_OF_PARTS};
+use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY, FORMAT_OF_KEYWORDS, FORMAT_OF_PARTS};
+use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
-use model::mailbox::{MailboxCommand, view};
-use model::{AccountId, FolderId, OperationId, Read, ReadError, Reply, UidSet};
+use model::mailbox::{MailboxCommand, NewMessage, view};
+use model::{AccountId, FolderId, OperationId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::{Copied, StoreError};
 
 /// What a part may hold.
@@ -125,6 +126,52 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
         }
     }
     Ok(all)
+}
+
+/// Appends all messages or none; returns the folder's UIDVALIDITY and their UIDs in order.
+///
+/// # Errors
+/// As [`Mailboxes::change`]; `Limit` for more than one entry while a node has a release that does not know parts.
+pub async fn append(
+    mailboxes: &Mailboxes,
+    owner: &Account,
+    folder: FolderId,
+    messages: Vec<NewMessage>,
+) -> Result<(u32, Vec<Uid>), StoreError> {
+    let (account, proposer) = (owner.id, &mailboxes.proposer);
+    if messages.len() <= APPENDED_AT_ONCE_MAX {
+        return appended(
+            mailboxes.change_unordered(owner, MailboxCommand::Append { account, folder, messages }).await?,
+        );
+    }
+    if proposer.cluster.active_format().await < FORMAT_OF_KEYWORDS {
+        return Err(StoreError::Limit);
+    }
+    let more = Usage { bytes: messages.iter().map(|new| new.body.size).sum(), messages: messages.len() as u64 };
+    mailboxes.check_room(owner, more).await?;
+    // An applied part releases its staged bodies, and a later one may name the same.
+    let staged: Vec<_> = messages.iter().filter(|new| new.body.inline.is_none()).map(|new| new.body.hash).collect();
+    let _hold = proposer.cluster.bodies().hold(&staged);
+    let (whole, last) = (proposer.operation(), (messages.len() - 1) / FILES_PER_ENTRY);
+    let (mut uidvalidity, mut all, mut pace) = (0, Vec::with_capacity(messages.len()), Pace::default());
+    for (at, part) in messages.chunks(FILES_PER_ENTRY).enumerate() {
+        pace.next().await;
+        let (order, messages) = (order(at, last), part.to_vec());
+        let command = MailboxCommand::AppendPart { account, folder, whole, order, messages };
+        let done = mailboxes.change_unordered(owner, command).await.and_then(appended);
+        let uids;
+        (uidvalidity, uids) =
+            done.inspect_err(|_| reaper::start_undo(proposer.clone(), owner.shard, account, whole))?;
+        all.extend(uids);
+    }
+    Ok((uidvalidity, all))
+}
+
+fn appended(reply: Reply) -> Result<(u32, Vec<Uid>), StoreError> {
+    match reply {
+        Reply::Appended { uidvalidity, uids, .. } => Ok((uidvalidity, uids.iter().collect())),
+        _ => Err(StoreError::Internal),
+    }
 }
 
 fn order(at: usize, last: usize) -> PartOrder {

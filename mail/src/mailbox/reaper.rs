@@ -77,7 +77,7 @@ async fn undo_in(proposer: &Proposer, shard: GroupId) {
                 repeat(proposer, shard, MailboxCommand::ForgetUploads).await;
             }
             for (account, copy) in copies {
-                tracing::info!(%shard, ?account, %copy, "a COPY lost its session and is undone");
+                tracing::info!(%shard, ?account, %copy, "a COPY or MULTIAPPEND lost its session and is undone");
                 repeat(proposer, shard, MailboxCommand::UndoCopy { account, copy }).await;
             }
         }

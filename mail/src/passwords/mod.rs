@@ -17,6 +17,7 @@ mod owner;
 mod owner_tests;
 mod replacement;
 mod second_factor;
+mod sha1;
 pub mod strength;
 mod temporary;
 #[cfg(test)]
@@ -60,6 +61,7 @@ pub const FAKE_SALT_SETTING: &str = "sasl-fake-salt-key";
 #[derive(Clone)]
 pub struct Passwords {
     shared: Arc<Shared>,
+    offers_sha1: bool,
 }
 
 struct Shared {
@@ -164,7 +166,7 @@ impl Passwords {
             noted: Mutex::default(),
             temporary: temporary::Temporary::new(),
         };
-        Ok(Passwords { shared: Arc::new(shared) })
+        Ok(Passwords { shared: Arc::new(shared), offers_sha1: false })
     }
 
     /// Checks a password that SASLprep has prepared ([`prepare_password`]; the SASL machines do). A wrong one is logged and
@@ -314,11 +316,13 @@ impl Passwords {
         self.remember(self.memory_of(hash, password));
         if row.credentials.is_foreign() {
             self.replace_foreign(row, password);
+        } else {
+            self.complete_sha1_keys((*id, &row.address), password);
         }
         Ok(Some(account(*id, row.clone())))
     }
 
-    /// The SCRAM keys of an account. One whose hash came from another server has none: SCRAM works after its first
+    /// The SCRAM keys of an account for the client's mechanism. One whose hash came from another server has none: SCRAM works after its first
     /// login by PLAIN or LOGIN.
     ///
     /// # Errors
@@ -339,9 +343,12 @@ impl Passwords {
             Some((id, _)) => self.for_programs(*id).err(),
             None => None,
         };
-        let keys = known.filter(|(_, row)| !row.credentials.is_foreign()).map(|(_, row)| {
+        let keys = known.filter(|(_, row)| !row.credentials.is_foreign()).and_then(|(id, row)| {
+            if client.mechanism.is_sha1() {
+                return self.sha1_keys(id, row.credentials.scram);
+            }
             let KeptKeys { salt, iterations, stored_key, server_key } = row.credentials.scram;
-            ScramKeys { salt, iterations, stored_key, server_key }
+            Some(ScramKeys { salt, iterations, stored_key, server_key })
         });
         let reason = if keys.is_some() { Reason::WrongPassword } else { Reason::NoAccount };
         Ok(ScramStart { keys, denied, attempt: attempt.wrong_means(reason) })

@@ -86,7 +86,8 @@ impl Passwords {
         self.confirm(client, owner, present).await?;
         let address = owner.account.address.clone();
         strength::check(&address, new)?;
-        let credentials = self.derive_in_turn(prepared(new)?).await?;
+        let new = prepared(new)?;
+        let credentials = self.derive_in_turn(new.clone()).await?;
         let written = self.shared.writer.write(DirectoryCommand::SetCredentials { address, credentials }).await;
         match written {
             Ok(Reply::Done) => {}
@@ -96,6 +97,7 @@ impl Passwords {
                 return Err(AuthError::Unavailable.into());
             }
         }
+        self.keep_sha1_keys(&owner.account.address, &new).await;
         tracing::info!(account = owner.account.address, address = %client.peer, "the owner has changed the password");
         Ok(self.open_session(owner.account.id, name).await?)
     }

@@ -45,9 +45,13 @@ impl Passwords {
     }
 
     async fn replace_now(&self, address: String, expected: String, password: Password) -> Result<bool, String> {
-        let credentials = self.derive_in_turn(password).await.map_err(|error| error.to_string())?;
-        match self.shared.writer.write(DirectoryCommand::ReplaceHash { address, expected, credentials }).await? {
-            Reply::Done => Ok(true),
+        let credentials = self.derive_in_turn(password.clone()).await.map_err(|error| error.to_string())?;
+        let command = DirectoryCommand::ReplaceHash { address: address.clone(), expected, credentials };
+        match self.shared.writer.write(command).await? {
+            Reply::Done => {
+                self.keep_sha1_keys(&address, &password).await;
+                Ok(true)
+            }
             Reply::Refused(Refusal::Stale | Refusal::NotFound) => Ok(false),
             reply => Err(format!("an unexpected reply: {reply:?}")),
         }

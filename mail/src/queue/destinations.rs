@@ -3,15 +3,17 @@
 //!
 //! Each destination has this node's share of its limits ([`super::shares`]), and all together have [`DELIVERIES_MAX`] places. A
 //! delivery that became slow gives its place to others, as long as there are not too many slow ones, and some places are kept for
-//! destinations that answered lately: hosts that hang do not hold up those that answer.
+//! destinations that answered lately: hosts that hang do not hold up those that answer. Source addresses may have a limit
+//! over all destinations ([`super::source`]).
 
 use super::pace::Feedback;
 use super::places::Places;
 use super::shares::{Share, Shares};
 use super::slot::Slot;
+use super::source::Source;
 use crate::limits::queue::{
     ANSWER_REMEMBERED, ANSWERS_REMEMBERED_MAX, LOCAL_DELIVERIES_MAX, PACES_REMEMBERED_MAX, SLOW_AFTER,
-    SLOW_AFTER_FOR_STRANGERS,
+    SLOW_AFTER_FOR_STRANGERS, SOURCE_LOOK_INTERVAL,
 };
 use cluster::runtime::{Instant, sleep_until, spawn};
 use model::UnixMillis;
@@ -38,6 +40,7 @@ pub struct Destinations {
 struct Inner {
     slots: HashMap<String, Slot>,
     places: Places,
+    source: Source,
     answered: HashMap<String, Instant>,
 }
 
@@ -46,6 +49,7 @@ pub struct Turn {
     destination: String,
     is_slow: bool,
     inner: Arc<Mutex<Inner>>,
+    shares: Shares,
 }
 
 impl Destinations {
@@ -69,14 +73,36 @@ impl Destinations {
         let now = Instant::now();
         let mut inner = self.inner.lock();
         let waiter = self.wait_in(&mut inner, destination, Box::new(waiter), now)?;
+        let (leaves, of_sources) = (destination != LOCAL, self.shares.of_sources());
+        if leaves && inner.source.free(of_sources, now) == 0 {
+            if inner.source.wait(waiter) {
+                spawn(self.clone().call_for_source());
+            }
+            return None;
+        }
         let answers = inner.answers(destination);
         if !inner.places.take(answers) {
             inner.places.wait(answers, accepted_at, waiter);
             return None;
         }
+        if leaves {
+            inner.source.begin(of_sources, now);
+        }
         let slot = inner.slots.entry(destination.to_owned());
         slot.or_insert_with(|| Slot::new(self.share(destination))).begin(now);
-        Some(Turn { destination: destination.to_owned(), is_slow: false, inner: self.inner.clone() })
+        let Destinations { inner, shares } = self.clone();
+        Some(Turn { destination: destination.to_owned(), is_slow: false, inner, shares })
+    }
+
+    /// Calls those that wait for the limit of the source addresses, as long as there are any.
+    async fn call_for_source(self) {
+        loop {
+            let now = Instant::now();
+            let Some(next) = self.inner.lock().source.next_look(now, now + SOURCE_LOOK_INTERVAL) else { return };
+            sleep_until(next).await;
+            let called = self.inner.lock().source.next(self.shares.of_sources(), Instant::now());
+            call(&self.inner, called);
+        }
     }
 
     /// Gives the waiter back when the destination has a turn.
@@ -172,6 +198,10 @@ impl Drop for Turn {
         let mut inner = self.inner.lock();
         inner.places.leave(self.is_slow);
         let mut called = inner.places.next();
+        if self.destination != LOCAL {
+            inner.source.end();
+            called.append(&mut inner.source.next(self.shares.of_sources(), Instant::now()));
+        }
         if let Some(slot) = inner.slots.get_mut(&self.destination) {
             called.append(&mut slot.end());
             let now = Instant::now();
@@ -208,7 +238,7 @@ fn call(inner: &Arc<Mutex<Inner>>, waiters: Vec<Waiter>) {
 mod tests {
     use super::*;
     use crate::limits::queue::{DELIVERIES_KEPT_FOR_ANSWERING, DELIVERIES_MAX, SLOW_DELIVERIES_MAX};
-    use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, SendingLimits};
+    use model::directory::sending::{ALL_SOURCES, CONNECTIONS_DEFAULT, SendingLimit, SendingLimits};
     use std::sync::atomic::{AtomicUsize, Ordering};
 
     /// All turns that destinations may have of which nothing is known, each at a name of its own.
@@ -335,5 +365,32 @@ mod tests {
         destinations.answered("a.example", Feedback::TooFast);
         drop(turn);
         assert_eq!(take_all(&destinations, "a.example").len(), CONNECTIONS_DEFAULT as usize / 2);
+    }
+
+    fn with_source_limit(connections: Option<u32>, per_minute: Option<u32>) -> Destinations {
+        let mut limits = SendingLimits::default();
+        limits.set(Some(ALL_SOURCES), SendingLimit { connections, per_minute });
+        Destinations::limited(Shares::fixed(limits))
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn connections_of_a_source_count_over_all_destinations_but_not_for_mailboxes_here() {
+        let destinations = with_source_limit(Some(2), None);
+        let (one, _two) = (destinations.take("a.example", 0).await, destinations.take("b.example", 0).await);
+        // It is called first and takes no turn.
+        assert!(destinations.take_or_wait("c.example", 0, || true).is_none());
+        let mut third = Box::pin(destinations.take("d.example", 0));
+        assert!(futures::poll!(&mut third).is_pending());
+        assert!(destinations.take_or_wait(LOCAL, 0, || true).is_some());
+        drop(one);
+        third.await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_rate_of_a_source_sets_deliveries_to_different_destinations_apart() {
+        let (destinations, began) = (with_source_limit(None, Some(20)), Instant::now());
+        let take = |name| destinations.take(name, 0);
+        let _turns = futures::join!(take("a.example"), take("b.example"), take("c.example"));
+        assert_eq!(began.elapsed().as_secs(), 6);
     }
 }

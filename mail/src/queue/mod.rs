@@ -17,15 +17,18 @@ pub mod parcel;
 mod parked;
 mod places;
 pub mod plan;
+mod readers;
 pub mod result;
 pub mod retry;
 pub mod shard;
 pub mod shares;
 mod slot;
 pub mod sorting;
+mod source;
 pub mod worker;
 
 pub use claims::ClaimTerms;
 pub use outside::Outside;
+pub use readers::Readers;
 pub use retry::Retry;
 pub use worker::Worker;

@@ -9,15 +9,13 @@ use super::sorting::first_destination;
 use super::worker::{Job, Worker};
 use crate::following::follow;
 use crate::ids;
-use crate::limits::queue::{
-    CLAIMED_AT_ONCE_MAX, PRELOADED_BYTES_MAX, QUEUE_SLEEP_MAX, QUEUE_SLEEP_MIN, QUEUE_TROUBLE_WAIT, SCHEDULE_AGAIN,
-};
-use cluster::runtime::{Instant, blocking, spawn};
+use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, QUEUE_SLEEP_MAX, QUEUE_SLEEP_MIN, QUEUE_TROUBLE_WAIT, SCHEDULE_AGAIN};
+use cluster::runtime::{Instant, spawn};
 use cluster::{BodyReader, Notice};
 use faults::Fault;
 use model::queue::deliver_by::{self, DeliverBy};
 use model::queue::row::{Lease, QueueRow};
-use model::queue::{QueueCommand, view};
+use model::queue::{QueueCommand, small_body, view};
 use model::{Change, Command, GroupId, MessageId, ReadError, Reply as Applied, UnixMillis};
 use parking_lot::Mutex;
 use std::collections::{HashMap, HashSet, VecDeque};
@@ -42,7 +40,7 @@ pub struct ShardStart {
     pub cut: Cut,
 }
 
-/// The row of a claimed message, until when it is to be delivered, and its body if that is small.
+/// The row of a claimed message, until when it is to be delivered, and its body if that is a row too.
 type Claimed = (QueueRow, Option<DeliverBy>, Option<Arc<BodyReader>>);
 
 /// What a shard's queue hears.
@@ -235,7 +233,7 @@ impl ShardQueue {
         let (since, next, left) = (self.schedule.since, self.schedule.next, self.schedule.left.clone());
         let (running, parked) = (self.start.running.clone(), self.parked.clone());
         let reserved: HashSet<String> = self.reserved.iter().map(|turn| turn.destination().to_owned()).collect();
-        let looked = blocking(move || {
+        let looked = self.start.worker.readers.run(move || {
             worker.destinations.refresh_limits();
             let asked = Asked {
                 now: worker.clock.now(),
@@ -254,7 +252,7 @@ impl ShardQueue {
                     .unwrap_or_else(|| LOCAL.to_owned())
             })
         });
-        let found = looked.await.map_err(|error| ReadError(error.to_string()))??;
+        let found = looked.await?;
         Arc::make_mut(&mut self.schedule.left).extend(found.left.iter().cloned());
         (self.schedule.since, self.schedule.next) = (found.seen_until, found.next);
         Ok(found)
@@ -363,23 +361,21 @@ impl ShardQueue {
     /// The claimed rows as they are under this claim. What was looked at before may be older than the last results of another
     /// node, and their recipients would get a second copy.
     async fn reread(&self, claimed: Vec<MessageId>, lease: Lease) -> Result<HashMap<MessageId, Claimed>, ReadError> {
-        let (cluster, shard) = (self.start.worker.cluster.clone(), self.start.shard);
-        let view = cluster.read_stale(shard).map_err(|error| ReadError(error.to_string()))?;
+        let view = self.start.worker.cluster.read_stale(self.start.shard);
+        let view = view.map_err(|error| ReadError(error.to_string()))?;
         let is_ours =
             move |row: &QueueRow| row.lease.as_ref() == Some(&lease) || faults::planted(Fault::StaleLeaderSends);
-        let read = blocking(move || {
+        let read = self.start.worker.readers.run(move || {
             let mut rows = HashMap::new();
             for message in claimed {
                 if let Some(row) = view::message(&view, message)?.filter(&is_ours) {
-                    // After an error the attempt opens it, perhaps on another node, and reports what fails.
-                    let preload = || cluster.bodies().open_here(&row.hash).and_then(BodyReader::into_memory).ok();
-                    let body = (row.size <= PRELOADED_BYTES_MAX).then(preload).flatten().map(Arc::new);
+                    let body = small_body::of(&view, message)?.map(|bytes| Arc::new(BodyReader::from(bytes)));
                     rows.insert(message, (row, deliver_by::of(&view, message)?, body));
                 }
             }
             Ok(rows)
         });
-        read.await.map_err(|error| ReadError(error.to_string()))?
+        read.await
     }
 
     fn begin(&self, job: Job) {
@@ -419,7 +415,7 @@ async fn orphans(start: &ShardStart) -> Option<Vec<MessageId>> {
     let (cluster, shard) = (start.worker.cluster.clone(), start.shard);
     let rows = cluster.read_stale(shard).ok()?;
     let holder = cluster.node();
-    blocking(move || look::claimed_by(&rows, holder)).await.ok()?.ok()
+    start.worker.readers.run(move || look::claimed_by(&rows, holder)).await.ok()
 }
 
 /// Turns the changes of a shard into one [`Event::Look`] at a time.

@@ -56,6 +56,8 @@ pub struct Worker {
     pub claims: ClaimTerms,
     /// Counts what came of attempts.
     pub metrics: Arc<Metrics>,
+    /// Turns at reading rows.
+    pub readers: super::Readers,
 }
 
 /// A claimed message.
@@ -68,7 +70,7 @@ pub struct Job {
     pub row: QueueRow,
     /// Until when it is to be delivered, if its sender said so.
     pub by: Option<DeliverBy>,
-    /// Its body, when that is small and on this node.
+    /// Its body, when that is a row and no file.
     pub body: Option<Arc<BodyReader>>,
     /// When the claim ends.
     pub lease_until: u64,
@@ -212,7 +214,7 @@ impl Worker {
     pub(super) async fn compose(&self, job: &Job, plan: &mut Plan, now: u64) -> Vec<model::queue::NewQueued> {
         let mut queued = Vec::new();
         for notice in std::mem::take(&mut plan.notices) {
-            match self.compose_one((job.row.clone(), job.by), notice.clone(), now).await {
+            match self.compose_one(job, notice.clone(), now).await {
                 Ok(new) => {
                     if new.is_some() && notice.kind == NoticeKind::Failed {
                         self.metrics.bounces.add(notice.results.len() as u64);
@@ -228,16 +230,11 @@ impl Worker {
         queued
     }
 
-    async fn compose_one(
-        &self,
-        (row, by): (QueueRow, Option<DeliverBy>),
-        notice: Notice,
-        now: u64,
-    ) -> io::Result<Option<model::queue::NewQueued>> {
+    async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {
+        let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
         let sender_is_local = matches!(self.directory.resolve(&row.sender), Ok(Resolution::Targets(_)));
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry);
         let composed = blocking(move || {
-            let body = bodies.open_body(&row.hash)?;
             let occasion = Occasion { hostname: &hostname, row: &row, by, body: &body, sender_is_local, now, retry };
             notice::compose(&bodies, &occasion, &notice)
         });

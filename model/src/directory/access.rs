@@ -66,6 +66,23 @@ impl fmt::Debug for SecondFactor {
     }
 }
 
+/// What a server keeps for SCRAM-SHA-1 (RFC 5802 section 3). Salt and iterations are those of the account's keys for SCRAM-SHA-256.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Sha1Keys {
+    /// Names the password that they were derived from: each has a salt of its own.
+    pub salt: Vec<u8>,
+    /// StoredKey.
+    pub stored_key: [u8; 20],
+    /// ServerKey.
+    pub server_key: [u8; 20],
+}
+
+impl fmt::Debug for Sha1Keys {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str("Sha1Keys(not shown)")
+    }
+}
+
 /// A decision about accesses.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum AccessCommand {
@@ -83,6 +100,8 @@ pub enum AccessCommand {
     UseStep(u64),
     /// Uses up a recovery code, by its hash.
     UseRecovery([u8; 32]),
+    /// Keeps keys until the password changes; refused as stale when it has changed already. From format 9 on.
+    SetSha1Keys(Sha1Keys),
 }
 
 /// An access of an account.
@@ -108,6 +127,11 @@ pub fn second_factor(from: &dyn Read, account: AccountId) -> Result<Option<Secon
     from.get(&key::factor(account))?.map(|value| codec::decode(&value)).transpose()
 }
 
+/// The keys of an account's password for SCRAM-SHA-1.
+pub fn sha1_keys(from: &dyn Read, account: AccountId) -> Result<Option<Sha1Keys>, ReadError> {
+    from.get(&key::sha1_keys(account))?.map(|value| codec::decode(&value)).transpose()
+}
+
 /// Carries out a decision.
 pub fn apply(
     txn: &mut dyn Txn,
@@ -115,10 +139,14 @@ pub fn apply(
     account: AccountId,
     command: &AccessCommand,
 ) -> Result<Reply, ReadError> {
-    if view::account(txn, account)?.is_none() {
-        return Ok(Reply::Refused(Refusal::NoAccount));
-    }
+    let Some(owner) = view::account(txn, account)? else { return Ok(Reply::Refused(Refusal::NoAccount)) };
     match command {
+        AccessCommand::SetSha1Keys(keys)
+            if owner.credentials.is_foreign() || keys.salt != owner.credentials.scram.salt =>
+        {
+            return Ok(Reply::Refused(Refusal::Stale));
+        }
+        AccessCommand::SetSha1Keys(keys) => txn.put(&key::sha1_keys(account), &codec::encode(keys)),
         AccessCommand::Add(row) => return add(txn, now, account, row),
         AccessCommand::Remove(id) => {
             if access(txn, account, *id)?.is_none() {
@@ -205,6 +233,7 @@ pub(super) fn remove_all(txn: &mut dyn Txn, account: AccountId) -> Result<(), Re
         txn.delete(&key::access(account, id));
     }
     txn.delete(&key::factor(account));
+    txn.delete(&key::sha1_keys(account));
     Ok(())
 }
 

@@ -281,6 +281,7 @@ fn set_credentials(txn: &mut dyn Txn, address: &str, credentials: &Credentials) 
     txn.put(&row::key::account(account), &row.encode());
     // Before format 6 there are none.
     access::remove_sessions(txn, account)?;
+    txn.delete(&row::key::sha1_keys(account));
     Ok(Reply::Done)
 }
 

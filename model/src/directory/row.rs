@@ -339,6 +339,11 @@ pub mod key {
         Key::table(b'o').number(account.0).done()
     }
 
+    /// `h`: an account's keys for SCRAM-SHA-1.
+    pub fn sha1_keys(account: AccountId) -> Vec<u8> {
+        Key::table(b'h').number(account.0).done()
+    }
+
     /// `l`: an alias.
     pub fn alias(address: &str) -> Vec<u8> {
         by_domain(b'l', address)

@@ -1,15 +1,21 @@
 //! Limits on mail to other servers: connections and messages per minute to one destination, for all nodes together. They are settings
-//! of the cluster. What a destination has no limit for is as in the default.
+//! of the cluster. What a destination has no limit for is as in the default. A source has limits over all destinations, and no default.
 
 use super::row::key;
 use crate::txn::{Read, ReadError, scan_prefix};
 use std::collections::HashMap;
 use std::fmt;
+use std::net::IpAddr;
 use std::ops::ControlFlow;
 
 /// Connections with one destination at a time, unless an operator sets another number: as many as Postfix opens
 /// (`default_destination_concurrency_limit`).
 pub const CONNECTIONS_DEFAULT: u32 = 20;
+
+/// Begins the name of a source: an address follows, or `all`. No relay is named so: its port is a number.
+const SOURCE_PREFIX: &str = "source:";
+/// The source that stands for all nodes together, as when they send through one NAT.
+pub const ALL_SOURCES: &str = "source:all";
 
 /// What is set for one destination or for the default; `None`: nothing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -54,6 +60,11 @@ impl SendingLimits {
             per_minute: own.per_minute.or(self.default.per_minute).or(Some(0)),
         }
     }
+
+    /// What is set for a source: [`ALL_SOURCES`], or an address as [`source`] names it.
+    pub fn of_source(&self, source: &str) -> Option<SendingLimit> {
+        self.of_destinations.get(source).copied()
+    }
 }
 
 impl SendingLimit {
@@ -62,6 +73,16 @@ impl SendingLimit {
         let (connections, per_minute) = text.split_once(' ')?;
         Some(SendingLimit { connections: limit(connections)?, per_minute: limit(per_minute)? })
     }
+}
+
+/// The name of a source address.
+pub fn source(address: IpAddr) -> String {
+    format!("{SOURCE_PREFIX}{address}")
+}
+
+/// The canonical name, when `name` is that of a source.
+pub fn as_source(name: &str) -> Option<String> {
+    if name == ALL_SOURCES { Some(name.to_owned()) } else { name.strip_prefix(SOURCE_PREFIX)?.parse().ok().map(source) }
 }
 
 /// The name of the setting for a destination, or for the default.

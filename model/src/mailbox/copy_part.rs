@@ -1,6 +1,6 @@
 //! A COPY of many messages in several entries, so that none holds the shard for long. Until the last one a row remembers
 //! what was copied; when the command fails or its session is lost, the copies are removed again (RFC 9051 section 6.4.7:
-//! a COPY that fails leaves the destination as it was).
+//! a COPY that fails leaves the destination as it was). A large MULTIAPPEND takes the same way (RFC 3502 section 6.3.11).
 
 use super::copy::{copy, open_live};
 use super::owner::Owner;
@@ -62,24 +62,34 @@ pub fn copy_part(
     part: &CopyPart,
     outcome: &mut Outcome,
 ) -> Result<Reply, ReadError> {
-    let row = key::unfinished_copy(account, part.copy);
+    as_part(txn, place, (account, part.destination), (part.copy, part.order), |txn| {
+        copy(txn, place, account, (part.source, part.destination), &part.uids, false, outcome)
+    })
+}
+
+/// Has `add` put messages into `destination` as one part of the command `whole`, and remembers them until its last part.
+pub(super) fn as_part(
+    txn: &mut dyn Txn,
+    place: Place,
+    (account, destination): (AccountId, FolderId),
+    (whole, order): (OperationId, PartOrder),
+    add: impl FnOnce(&mut dyn Txn) -> Result<Reply, ReadError>,
+) -> Result<Reply, ReadError> {
+    let row = key::unfinished_copy(account, whole);
     let before: Option<UnfinishedCopy> = txn.get(&row)?.map(|value| codec::decode(&value)).transpose()?;
-    let before = match (before, part.order) {
+    let before = match (before, order) {
         (None, PartOrder::First) => Some(UidSet::new()),
-        (Some(before), PartOrder::Middle | PartOrder::Last) if before.destination == part.destination => {
-            Some(before.uids)
-        }
+        (Some(before), PartOrder::Middle | PartOrder::Last) if before.destination == destination => Some(before.uids),
         _ => None,
     };
     let Some(before) = before else { return Ok(Reply::Refused(Refusal::Stale)) };
-    let reply = copy(txn, place, account, (part.source, part.destination), &part.uids, false, outcome)?;
-    let Reply::Copied { to, .. } = &reply else { return Ok(reply) };
-    if part.order == PartOrder::Last {
+    let reply = add(txn)?;
+    let (Reply::Copied { to: added, .. } | Reply::Appended { uids: added, .. }) = &reply else { return Ok(reply) };
+    if order == PartOrder::Last {
         txn.delete(&row);
     } else {
-        let uids = UidSet::from_ranges(before.ranges().iter().chain(to.ranges()).copied());
-        let unfinished = UnfinishedCopy { destination: part.destination, uids, at: place.now };
-        txn.put(&row, &codec::encode(&unfinished));
+        let uids = UidSet::from_ranges(before.ranges().iter().chain(added.ranges()).copied());
+        txn.put(&row, &codec::encode(&UnfinishedCopy { destination, uids, at: place.now }));
     }
     Ok(reply)
 }

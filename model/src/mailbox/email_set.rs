@@ -324,7 +324,7 @@ impl Changing<'_> {
         for folder in folders {
             let Some(writer) = self.folders.get_mut(folder) else { return Ok(Err(EmailResult::NoMailbox)) };
             writer.make_room(self.txn, self.place.rules, names)?;
-            match writer.keyword_bits(names) {
+            match writer.keyword_bits(self.place.rules, names) {
                 Ok(bits) => drop(all.insert(*folder, bits)),
                 Err(_) => return Ok(Err(EmailResult::Keywords)),
             }

@@ -38,7 +38,7 @@ use crate::ids::{AccountId, FolderId, GroupId, MessageId, ModSeq, OperationId, U
 use crate::reply::Reply;
 use crate::txn::{ReadError, Txn};
 use crate::uidset::UidSet;
-use copy_part::CopyPart;
+use copy_part::{CopyPart, PartOrder};
 use email_set::{EmailChange, EmailChanges};
 use kept_uids::Adoption;
 use object::ObjectChanges;
@@ -60,6 +60,8 @@ pub enum Rules {
     /// New accounts have an index: one MODSEQ, Emails, threads and more counters ([`index`]). What commands do to an account
     /// with one depends on its rows alone.
     Format5,
+    /// A folder holds 120 keywords instead of 56.
+    Format9,
 }
 
 /// Where, when and how an entry is applied.
@@ -330,6 +332,19 @@ pub enum MailboxCommand {
         /// Which.
         adoption: Adoption,
     },
+    /// A part of a large MULTIAPPEND (format 9). `UndoCopy` removes the messages of an unfinished one.
+    AppendPart {
+        /// Owner.
+        account: AccountId,
+        /// Where; the same in every part.
+        folder: FolderId,
+        /// Names the whole command.
+        whole: OperationId,
+        /// Where in the command this part is.
+        order: PartOrder,
+        /// What, at least one.
+        messages: Vec<NewMessage>,
+    },
 }
 
 impl MailboxCommand {
@@ -353,9 +368,9 @@ impl MailboxCommand {
         match self {
             MailboxCommand::Deliver { body, .. } => vec![body],
             MailboxCommand::File { bodies, .. } => bodies.iter().collect(),
-            MailboxCommand::Append { messages, .. } | MailboxCommand::AppendAt { messages, .. } => {
-                messages.iter().map(|message| &message.body).collect()
-            }
+            MailboxCommand::Append { messages, .. }
+            | MailboxCommand::AppendAt { messages, .. }
+            | MailboxCommand::AppendPart { messages, .. } => messages.iter().map(|message| &message.body).collect(),
             MailboxCommand::Emails { changes, .. } => {
                 let new = changes.changes.iter().filter_map(|change| match change {
                     EmailChange::Create { message, .. } => Some(&message.body),
@@ -431,5 +446,10 @@ pub fn apply(
             append::append(txn, place, (*account, *folder), (messages, Some(uids)), keys, outcome)
         }
         Adopt { account, adoption } => kept_uids::adopt(txn, *account, adoption, outcome),
+        AppendPart { account, folder, whole, order, messages } => {
+            copy_part::as_part(txn, place, (*account, *folder), (*whole, *order), |txn| {
+                append::append(txn, place, (*account, *folder), (messages, None), keys, outcome)
+            })
+        }
     }
 }

@@ -114,21 +114,28 @@ pub struct MessageState {
 }
 
 impl MessageState {
-    /// The value of its row: 16 bytes, fixed, since mailboxes are read whole.
-    pub fn to_bytes(&self) -> [u8; 16] {
-        let mut bytes = [0; 16];
-        bytes[..8].copy_from_slice(&self.modseq.to_be_bytes());
-        bytes[8..].copy_from_slice(&self.flags.0.to_be_bytes());
+    /// The value of its row: MODSEQ and the lower 64 flags, then the upper 64 if any is set (format 9). The fields are fixed, since
+    /// mailboxes are read whole.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        let (lower, upper) = (self.flags.0 as u64, (self.flags.0 >> 64) as u64);
+        let mut bytes = [self.modseq, lower, upper].map(u64::to_be_bytes).concat();
+        bytes.truncate(if upper == 0 { 16 } else { 24 });
         bytes
     }
 
     /// Reads a row.
     pub fn from_row(uid: Uid, value: &[u8]) -> Result<Self, ReadError> {
-        match (value.len(), key::number_at(value, 0), key::number_at(value, 8)) {
-            (16, Some(modseq), Some(flags)) => Ok(MessageState { uid, modseq, flags: Flags(flags) }),
-            _ => Err(ReadError("a message state row is not 16 bytes".into())),
+        match (value.len(), key::number_at(value, 0)) {
+            (16 | 24, Some(modseq)) => Ok(MessageState { uid, modseq, flags: flags_in(value) }),
+            _ => Err(ReadError("a message state row is neither 16 nor 24 bytes".into())),
         }
     }
+}
+
+/// The flags in the value of a message's state.
+pub(super) fn flags_in(value: &[u8]) -> Flags {
+    let half = |at| u128::from(key::number_at(value, at).unwrap_or(0));
+    Flags(half(16) << 64 | half(8))
 }
 
 /// The format of rows with an index; without one they keep their bytes.

@@ -3,7 +3,7 @@
 use super::folder::client_flags;
 use super::owner::Owner;
 use super::writer::FolderWriter;
-use super::{Place, StoreMode, view};
+use super::{Place, Rules, StoreMode, view};
 use crate::apply::Outcome;
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId, ModSeq};
@@ -25,10 +25,10 @@ pub struct StoreRequest<'a> {
 }
 
 impl StoreRequest<'_> {
-    fn bits(&self, writer: &mut FolderWriter) -> Result<Flags, Refusal> {
+    fn bits(&self, rules: Rules, writer: &mut FolderWriter) -> Result<Flags, Refusal> {
         let keywords = match self.mode {
             StoreMode::Remove => writer.known_keyword_bits(self.keywords),
-            StoreMode::Add | StoreMode::Replace => writer.keyword_bits(self.keywords)?,
+            StoreMode::Add | StoreMode::Replace => writer.keyword_bits(rules, self.keywords)?,
         };
         Ok(client_flags(self.flags) | keywords)
     }
@@ -58,7 +58,7 @@ pub fn store(
     if request.mode != StoreMode::Remove {
         writer.make_room(txn, place.rules, request.keywords)?;
     }
-    let bits = match request.bits(&mut writer) {
+    let bits = match request.bits(place.rules, &mut writer) {
         Ok(bits) => bits,
         Err(refusal) => return Ok(Reply::Refused(refusal)),
     };

@@ -104,7 +104,7 @@ pub fn states(from: &dyn Read, account: AccountId, folder: FolderId) -> Result<V
 pub fn flags_in_use(from: &dyn Read, account: AccountId, folder: FolderId, wanted: Flags) -> Result<Flags, ReadError> {
     let mut flags = Flags::NONE;
     scan_prefix(from, &key::in_folder(b'U', account, folder), &mut |_, value| {
-        flags |= Flags(key::number_at(value, 8).unwrap_or(0));
+        flags |= row::flags_in(value);
         if flags.contains(wanted) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })?;
     Ok(flags)

@@ -4,6 +4,7 @@
 
 pub mod deliver_by;
 pub mod row;
+pub mod small_body;
 pub mod view;
 
 use crate::apply::{Change, Outcome, Touch};
@@ -113,13 +114,15 @@ pub enum QueueCommand {
         /// All or none.
         messages: Vec<NewQueued>,
     },
+    /// As `Enqueue`, for messages whose bodies become rows: see [`small_body`]. Format 9.
+    EnqueueSmall(Vec<NewQueued>),
 }
 
 /// The next attempt of a message that is on hold.
 pub const HELD: UnixMillis = UnixMillis::MAX;
 
 impl QueueCommand {
-    /// The bodies this command names.
+    /// The bodies that this command needs as files.
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {
             QueueCommand::Enqueue(new) | QueueCommand::EnqueueBy { messages: new, .. } => {
@@ -133,10 +136,10 @@ impl QueueCommand {
     }
 }
 
-/// The body that a queue message or an upload holds on to; `None` when it is done.
+/// The body file that a queue message or an upload holds on to; `None` when it is done, or its body is a row.
 pub fn body_of(from: &dyn Read, message: MessageId) -> Result<Option<(BodyHash, u64)>, ReadError> {
     match view::message(from, message)? {
-        Some(row) => Ok(Some((row.hash, row.size))),
+        Some(row) => Ok(small_body::of(from, message)?.is_none().then_some((row.hash, row.size))),
         None => Ok(upload::by_id(from, message)?.map(|upload| (upload.hash, upload.size))),
     }
 }
@@ -192,6 +195,11 @@ pub fn apply(
             }
             Ok(reply)
         }
+        QueueCommand::EnqueueSmall(new) if fits(new) && small_body::fit(new) => {
+            small_body::put(txn, new);
+            Ok(enqueue_all(txn, new, outcome))
+        }
+        QueueCommand::EnqueueSmall(_) => Ok(Reply::Refused(Refusal::Limit)),
     }
 }
 
@@ -335,6 +343,7 @@ pub fn remove(txn: &mut dyn Txn, message: MessageId, outcome: &mut Outcome) -> R
 fn forget(txn: &mut dyn Txn, message: MessageId, outcome: &mut Outcome) {
     txn.delete(&key::queued(message));
     txn.delete(&key::deliver_by(message));
+    txn.delete(&key::small_body(message));
     outcome.touched.push(Touch::Queue(message));
 }
 

@@ -35,7 +35,7 @@ fn order() -> impl Strategy<Value = PartOrder> {
 pub fn command() -> impl Strategy<Value = MailboxCommand> {
     let account = ANN;
     let mode = prop::sample::select(vec![StoreMode::Add, StoreMode::Remove, StoreMode::Replace]);
-    let new = (0u8..4, 0u64..64, keywords()).prop_map(|(n, flags, keywords)| NewMessage {
+    let new = (0u8..4, 0u128..64, keywords()).prop_map(|(n, flags, keywords)| NewMessage {
         body: body(n),
         flags: Flags(flags),
         keywords,
@@ -48,7 +48,7 @@ pub fn command() -> impl Strategy<Value = MailboxCommand> {
             message: OperationId([id; 16]), body: body(id), recipients: vec![recipient, to(AccountId(99))] }),
         4 => (folder(), prop::collection::vec(new, 1..4))
             .prop_map(move |(folder, messages)| MailboxCommand::Append { account, folder, messages }),
-        4 => (folder(), uids(), mode, 0u64..64, keywords(), prop::option::of(0u64..9)).prop_map(
+        4 => (folder(), uids(), mode, 0u128..64, keywords(), prop::option::of(0u64..9)).prop_map(
             move |(folder, uids, mode, flags, keywords, unchanged_since)| MailboxCommand::Store {
                 account, folder, uids, mode, flags: Flags(flags), keywords, unchanged_since }),
         4 => (folder(), folder(), uids(), any::<bool>()).prop_map(move |(source, destination, uids, remove)|

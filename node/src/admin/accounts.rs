@@ -29,13 +29,14 @@ pub(super) async fn add(
     may_administer: bool,
 ) -> Result<AdminReply, AdminError> {
     let address = new_address(name)?;
-    let (credentials, generated) = derive(&address, password).await?;
+    let (credentials, generated) = derive(&address, password.clone()).await?;
     let placed = admin.shard_counts.place(&admin.services.directory, 1).await?;
     let shard = placed.first().copied().unwrap_or(GroupId(1));
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
     let Reply::Account(account) = admin.change_directory(add).await.map_err(about(name))? else {
         return Err(AdminError::Unavailable("the directory gave an unexpected reply".to_owned()));
     };
+    keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
     admin.make_in_shard(&Account { id: account, shard, address }).await?;
     Ok(done(generated))
 }
@@ -46,10 +47,17 @@ pub(super) async fn set_password(
     password: Option<String>,
 ) -> Result<AdminReply, AdminError> {
     let address = existing_address(admin, name)?;
-    let (credentials, generated) = derive(&address, password).await?;
-    let command = DirectoryCommand::SetCredentials { address, credentials };
+    let (credentials, generated) = derive(&address, password.clone()).await?;
+    let command = DirectoryCommand::SetCredentials { address: address.clone(), credentials };
     admin.change_directory(command).await.map_err(about(name))?;
+    keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
     Ok(done(generated))
+}
+
+async fn keep_sha1_keys(admin: &NodeAdmin, address: &str, password: Option<&String>) {
+    if let Some(password) = password.and_then(|password| protocols::sasl::prepare_password(password).ok()) {
+        admin.services.passwords.keep_sha1_keys(address, &password).await;
+    }
 }
 
 /// A password that opens the mailbox by IMAP on this node for a while, to copy mail.

@@ -1,11 +1,11 @@
-//! Limits on mail to destinations, for operators.
+//! Limits on mail to destinations and from source addresses, for operators.
 
 use super::service::{NodeAdmin, domain};
 use super::{AdminError, AdminReply, SendingLimitChange, SendingLimitItem};
 use crate::queue::relay::Route;
 use model::directory::DirectoryCommand;
 use model::directory::row::SettingValue;
-use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, setting, visit};
+use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, setting, visit};
 
 /// What the default is called.
 const DEFAULT: &str = "default";
@@ -30,8 +30,11 @@ pub(super) async fn change(
     Ok(AdminReply::Done)
 }
 
-/// As the queue names it: a domain in A-labels, or a relay in the form of `--route`.
+/// As the queue names it: a domain in A-labels, a relay in the form of `--route`, or a source.
 fn destination(name: &str) -> Result<String, AdminError> {
+    if let Some(source) = as_source(name) {
+        return Ok(source);
+    }
     if name.contains(':') {
         let route: Route = format!("x={name}").parse().map_err(AdminError::Refused)?;
         return Ok(route.relay.to_string());
@@ -46,6 +49,11 @@ pub(super) async fn list(admin: &NodeAdmin) -> Result<AdminReply, AdminError> {
         let mut default = SendingLimit::default();
         let mut items = Vec::new();
         visit(rows, &mut |name, limit| match name {
+            Some(name) if as_source(name).is_some() => {
+                // A source has no default: 0 is listed as unlimited.
+                let (connections, per_minute) = (limit.connections.or(Some(0)), limit.per_minute.or(Some(0)));
+                items.push(item(name, SendingLimit { connections, per_minute }));
+            }
             Some(name) => items.push(item(name, limit)),
             None => default = limit,
         })?;
@@ -72,6 +80,8 @@ mod tests {
         assert_eq!(named("bücher.example"), Some("xn--bcher-kva.example".into()));
         assert_eq!(named("[mx.example.net]:25"), Some("mx.example.net:25".into()));
         assert_eq!(named("lmtp:127.0.0.1:24"), Some("lmtp:127.0.0.1:24".into()));
+        assert_eq!(named("source:2001:DB8:0::7"), Some("source:2001:db8::7".into()));
+        assert_eq!((named("source:all"), named("source:some")), (Some("source:all".into()), None));
         assert_eq!((named("bob@example.net"), named("mx:smtp")), (None, None));
     }
 }

@@ -5,10 +5,11 @@ use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::ids;
-use mail::limits::FORMAT_OF_UPLOADS;
+use mail::limits::{FORMAT_OF_KEYWORDS, FORMAT_OF_UPLOADS};
 use mail::passwords::Writer;
 use mail::propose::propose_until;
 use model::directory::DirectoryCommand;
+use model::directory::access::AccessCommand;
 use model::{Command, GroupId, Reply};
 use std::sync::Arc;
 
@@ -24,8 +25,12 @@ impl Writer for ByProposal {
     fn write(&self, command: DirectoryCommand) -> BoxFuture<'static, Result<Reply, String>> {
         let (cluster, operation) = (self.cluster.clone(), ids::operation(self.clock.now()));
         async move {
-            let is_access = matches!(command, DirectoryCommand::Access { .. });
-            if is_access && cluster.active_format().await < FORMAT_OF_UPLOADS {
+            let needed = match &command {
+                DirectoryCommand::Access { command: AccessCommand::SetSha1Keys(_), .. } => FORMAT_OF_KEYWORDS,
+                DirectoryCommand::Access { .. } => FORMAT_OF_UPLOADS,
+                _ => 0,
+            };
+            if cluster.active_format().await < needed {
                 return Err("a node runs an earlier release, which does not know this; see: mailnode node list".into());
             }
             let command = Command::Directory(command);

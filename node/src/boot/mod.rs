@@ -246,7 +246,7 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, tls: Tls) -> Res
     let at_once = (runtime::processors() / 2).max(1);
     let logins = Logins::new(fake_salt_key, at_once, Arc::clone(&clock), Arc::clone(&metrics));
     let passwords = Passwords::counted(directory.clone(), fake_salt_key, logins, Arc::clone(&metrics), writer);
-    let passwords = passwords.map_err(|error| BootError::Other(error.to_string()))?;
+    let passwords = passwords.map_err(|error| BootError::Other(error.to_string()))?.offering_sha1(config.scram_sha1);
     let greylist = config.greylist.then(|| Greylist::new(&passwords.derived_key(b"greylist")));
     let reports = Reports {
         counts: Counts::new(Arc::clone(&clock)),

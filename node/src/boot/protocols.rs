@@ -194,8 +194,10 @@ pub async fn start_queue(
     let (authorities, policies) = trust;
     let dns = resolver(config)?;
     let dns = if config.dane { dns.validating(None).map_err(not_started)? } else { dns };
-    let shares = Shares::new(services.directory.clone(), services.cluster.clone());
+    let shares =
+        Shares::new(services.directory.clone(), services.cluster.clone()).coming_from(&config.source_addresses);
     let worker = Worker {
+        readers: Default::default(),
         cluster: services.cluster.clone(),
         directory: services.directory.clone(),
         delivery,

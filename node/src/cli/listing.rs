@@ -48,8 +48,8 @@ pub fn quotas(items: &[QuotaItem], how: Listing) -> Result<Exit, Failure> {
 /// Limits on mail to destinations.
 pub fn sending_limits(items: &[SendingLimitItem], how: Listing) -> Result<Exit, Failure> {
     let word = |limit: Option<u32>| limit.map_or_else(|| "default".to_owned(), |limit| limit.to_string());
-    let rate = |limit| if limit == Some(0) { "unlimited".to_owned() } else { word(limit) };
-    let row = |item: &SendingLimitItem| vec![item.of.clone(), word(item.connections), rate(item.per_minute)];
+    let bound = |limit| if limit == Some(0) { "unlimited".to_owned() } else { word(limit) };
+    let row = |item: &SendingLimitItem| vec![item.of.clone(), bound(item.connections), bound(item.per_minute)];
     show(items, how, &["DESTINATION", "CONNECTIONS", "PER MINUTE"], row)
 }
 

@@ -32,6 +32,7 @@ pub(super) const KEYS: &[&str] = &[
     "dane",
     "arc-seal",
     "channel-binding",
+    "scram-sha1",
     "recipients-per-hour",
     "dns",
     "milter",
@@ -134,6 +135,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "dmarc-reports" => settings.dmarc_reports = Some(one(name, value, parse::boolean)?),
         "report-address" => settings.report_address = Some(one(name, value, parse::mail_address)?),
         "dane" => settings.dane = one(name, value, parse::boolean)?,
+        "scram-sha1" => settings.scram_sha1 = one(name, value, parse::boolean)?,
         "channel-binding" => settings.channel_binding = one(name, value, parse::boolean)?,
         "arc-seal" => settings.arc_seal = one(name, value, parse::boolean)?,
         "relay-login" => settings.relay_login = Some(one(name, value, path)?),
@@ -256,6 +258,7 @@ mod tests {
             dane = true
             arc-seal = true
             channel-binding = true
+            scram-sha1 = true
             recipients-per-hour = 500
             dns = "127.0.0.1:53"
             milter = ["127.0.0.1:11332", "optional:unix:/run/clamav/clamav-milter.ctl"]

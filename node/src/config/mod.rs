@@ -62,6 +62,8 @@ pub struct Config {
     pub arc_seal: bool,
     /// Whether SCRAM-SHA-256-PLUS is offered.
     pub channel_binding: bool,
+    /// Whether IMAP offers SCRAM-SHA-1.
+    pub scram_sha1: bool,
     /// The resolver to ask; `None` is the system's.
     pub dns: Option<SocketAddr>,
     /// Content filters asked about arriving mail, in this order.
@@ -217,6 +219,7 @@ impl Config {
             dane: settings.dane,
             arc_seal: settings.arc_seal,
             channel_binding: settings.channel_binding,
+            scram_sha1: settings.scram_sha1,
             dns: settings.dns,
             filters: settings.milter.unwrap_or_default().into_iter().map(Arc::new).collect(),
             dnsbl: settings.dnsbl.unwrap_or_default(),

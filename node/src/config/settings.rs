@@ -84,6 +84,9 @@ pub struct Settings {
     /// Offer logins that are bound to the TLS connection (SCRAM-SHA-256-PLUS); clients that know only tls-unique fail then
     #[arg(long, env = "MAILNODE_CHANNEL_BINDING", hide_env = true)]
     pub channel_binding: bool,
+    /// Offer SCRAM-SHA-1 in IMAP, for old clients; a password works with it once it was set or used by PLAIN with this option
+    #[arg(long, env = "MAILNODE_SCRAM_SHA1", hide_env = true)]
+    pub scram_sha1: bool,
     /// DNS list of hosts whose mail is refused, such as zen.spamhaus.org, or gets points; may be repeated
     #[arg(long, value_name = "ZONE[=POINTS]", env = "MAILNODE_DNSBL", hide_env = true, value_delimiter = ',', value_parser = parse::block_list)]
     pub dnsbl: Option<Vec<BlockList>>,
@@ -207,6 +210,7 @@ impl Settings {
             dane: self.dane || base.dane,
             arc_seal: self.arc_seal || base.arc_seal,
             channel_binding: self.channel_binding || base.channel_binding,
+            scram_sha1: self.scram_sha1 || base.scram_sha1,
             recipients_per_hour: self.recipients_per_hour.or(base.recipients_per_hour),
             dns: self.dns.or(base.dns),
             milter: self.milter.or(base.milter),

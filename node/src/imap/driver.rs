@@ -223,7 +223,7 @@ impl Driver {
             Output::CheckPassword { mechanism, username, password, .. } => {
                 self.check_password(mechanism, &username, &password).await?;
             }
-            Output::NeedScram { username } => self.scram_keys(&username).await?,
+            Output::NeedScram { mechanism, username } => self.scram_keys(mechanism, &username).await?,
             Output::LoginFailed { mechanism, username, failure } => {
                 self.login_failed(mechanism, username.as_deref(), failure).await?;
             }
@@ -344,15 +344,18 @@ impl Driver {
             attempt.succeeded(username);
         }
         let account = login_name(username);
+        if let Some(client) = self.machine.client_id() {
+            tracing::info!(session = %self.context.id, address = %self.context.peer.ip(), account, client, "login with CLIENTID");
+        }
         self.context.permit.logged_in(&account).map_err(|reason| {
             tracing::info!(session = %self.context.id, account, ?reason, "a session of an account was refused");
             StoreError::Limit
         })
     }
 
-    async fn scram_keys(&mut self, username: &str) -> io::Result<()> {
+    async fn scram_keys(&mut self, mechanism: Mechanism, username: &str) -> io::Result<()> {
         self.transport.flush().await?;
-        let asked = self.passwords.scram_keys(&self.client(Mechanism::ScramSha256), username).await;
+        let asked = self.passwords.scram_keys(&self.client(mechanism), username).await;
         self.machine.scram_keys(match asked {
             // Whether the account is disabled or needs an app password is said when it is opened.
             Ok(ScramStart { keys, attempt, denied }) => {

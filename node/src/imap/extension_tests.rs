@@ -197,3 +197,17 @@ async fn administrators_set_their_quota_and_others_do_not() {
     assert!(result.starts_with("NO [NOPERM]"), "{result}");
     node.shut_down().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_multiappend_beyond_one_entry_keeps_the_order_of_its_messages() {
+    let node = Node::start().await;
+    let mut client = node.login().await;
+    // Those behind the first megabyte are staged; the last one has the body of one before it.
+    let texts = (0..1_100).chain([1_000]).map(|number| message(&format!("n{number}"), &"x".repeat(1_200)));
+    let literals: String = texts.map(|text| format!(" {{{}+}}\r\n{text}", text.len())).collect();
+    let (_, result) = client.command(&format!("APPEND INBOX{literals}")).await;
+    assert!(result.starts_with("OK [APPENDUID ") && result.contains(" 1:1101]"), "{result}");
+    client.ok("SELECT INBOX").await;
+    assert!(client.ok("SEARCH SUBJECT n1000").await[0].starts_with("* SEARCH 1001 1101"));
+    node.shut_down().await;
+}

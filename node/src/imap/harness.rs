@@ -11,7 +11,7 @@ use mail::accounts::Account;
 use mail::body::Pieces;
 use mail::directory::{Directory, DirectorySource};
 use mail::ids::SessionId;
-use mail::limits::FORMAT_OF_INDEX;
+use mail::limits::FORMAT_OF_KEYWORDS;
 use mail::mailbox::Mailboxes;
 use mail::mailbox::proposals::Proposer;
 use mail::passwords::Passwords;
@@ -103,7 +103,7 @@ impl Node {
         let store = Store::open(options).unwrap();
         let options = StartOptions::alone(store.clone(), "test");
         let cluster = Cluster::start(options).await.unwrap();
-        while cluster.active_format().await < FORMAT_OF_INDEX {
+        while cluster.active_format().await < FORMAT_OF_KEYWORDS {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };

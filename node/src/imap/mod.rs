@@ -56,6 +56,7 @@ impl Imap {
             starttls: !tls,
             insecure_login: connection.is_private(),
             channel_binding: connection.channel_binding(),
+            scram_sha1: self.passwords.offers_sha1(),
             compress: true,
             append_bytes_max: MESSAGE_BYTES_MAX,
             jmap_session: self.jmap_session.as_deref().map(str::to_owned),

@@ -351,10 +351,10 @@ async fn a_deleted_folder_leaves_its_children_and_their_mail() {
 async fn a_folder_takes_any_message_however_many_keywords_it_has() {
     let node = Node::start().await;
     let (mut client, mut other) = (node.login().await, node.login().await);
-    let keywords: Vec<String> = (0..56).map(|number| format!("k{number}")).collect();
+    let keywords: Vec<String> = (0..120).map(|number| format!("k{number}")).collect();
     client.append("INBOX", &keywords.join(" "), &message("full", "text")).await;
     let selected = client.ok("SELECT INBOX").await;
-    assert!(has(&selected, "k55)] Flags permitted"), "no \\* while all are in use: {selected:?}");
+    assert!(has(&selected, "k119)] Flags permitted"), "no \\* while all are in use: {selected:?}");
     client.append("INBOX", "another", &message("without", "text")).await;
     assert!(has(&client.ok("FETCH 2 FLAGS").await, "FLAGS ())"));
     let (_, result) = client.command("STORE 2 +FLAGS (another)").await;

@@ -6,7 +6,6 @@ use crate::limits::AUTHENTICATION_PATIENCE;
 use crate::queue::dns::Dns;
 use futures::future::join_all;
 use mail::directory::Directory;
-use model::directory::view;
 use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
 use protocols::dkim::Verifier;
 use protocols::smtp::server::Service;
@@ -46,8 +45,8 @@ impl Authenticator {
         let address = peer.to_canonical();
         let client = || Client { address, helo: envelope.helo.clone(), sender: envelope.mail.sender.clone() };
         let is_checked = service == Service::Mx && is_public(address);
-        let nodes = self.directory.with_rows(|rows| view::nodes(rows)).unwrap_or_default();
-        let names = nodes.into_values().map(|row| row.facts.hostname).chain([self.hostname.clone()]);
+        let nodes = self.directory.hostnames().unwrap_or_default();
+        let names = nodes.iter().chain([&self.hostname]).cloned();
         Some(Arriving {
             checked: is_checked.then(|| (client(), Verifier::default())),
             stripper: Stripper::new(names.filter(|name| !name.is_empty())),

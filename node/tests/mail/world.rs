@@ -190,6 +190,7 @@ impl World {
         routes.extend(relay.map(Route::of_all));
         let shares = Shares::new(self.directory.clone(), self.cluster.clone());
         let worker = Worker {
+            readers: Default::default(),
             cluster: self.cluster.clone(),
             directory: self.directory.clone(),
             delivery: self.delivery.clone(),

@@ -22,6 +22,8 @@ pub struct Config {
     pub insecure_login: bool,
     /// That of the TLS layer, where SCRAM-SHA-256-PLUS is offered.
     pub channel_binding: Option<ChannelBinding>,
+    /// SCRAM-SHA-1 is offered.
+    pub scram_sha1: bool,
     /// COMPRESS=DEFLATE is offered.
     pub compress: bool,
     /// Greatest message APPEND takes, bytes.
@@ -53,6 +55,8 @@ pub(crate) struct Core {
     pub tls: bool,
     pub compressed: bool,
     pub authenticated: bool,
+    /// What the client has said by CLIENTID.
+    pub client_id: Option<Box<str>>,
     pub selected: Option<Snapshot>,
     /// The selected mailbox has news.
     pub changed: bool,
@@ -80,6 +84,7 @@ impl Core {
             features: Features::default(),
             compressed: false,
             authenticated: false,
+            client_id: None,
             selected: None,
             changed: false,
             unheard: false,

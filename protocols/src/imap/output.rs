@@ -32,6 +32,8 @@ pub enum Output {
     },
     /// SCRAM needs the user's keys; answer with `Session::scram_keys` (`None`: no such user).
     NeedScram {
+        /// Which keys.
+        mechanism: Mechanism,
         /// Who.
         username: String,
     },

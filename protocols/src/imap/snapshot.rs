@@ -409,7 +409,7 @@ mod tests {
     #[test]
     fn changes_are_applied_once() {
         let mut snapshot = snapshot(&[2, 4, 8]);
-        let state = |uid, modseq| MessageState { uid, modseq, flags: Flags(modseq) };
+        let state = |uid, modseq| MessageState { uid, modseq, flags: Flags(modseq.into()) };
         let changes = Changes {
             changed: vec![state(4, 5), state(9, 6)],
             vanished: UidSet::range(1, 3),

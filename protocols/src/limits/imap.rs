@@ -10,6 +10,10 @@ pub const CONTINUATION_BYTES_MAX: usize = 16 * 1024;
 pub const SKIPPED_LINE_BYTES_MAX: usize = 256 * 1024;
 /// Bytes of a tag: no client needs more, and it is echoed in every reply.
 pub const TAG_BYTES_MAX: usize = 128;
+/// Bytes of the type in CLIENTID, as its draft has it.
+pub const CLIENT_ID_TYPE_BYTES_MAX: usize = 16;
+/// Bytes of its token.
+pub const CLIENT_ID_TOKEN_BYTES_MAX: usize = 128;
 /// Bytes of one `Output::Write`.
 pub const WRITE_BYTES_MAX: usize = 64 * 1024;
 /// Production of untagged responses pauses when this much waits to be written; with one response on top it stays
@@ -19,8 +23,8 @@ pub const OUTPUT_BYTES_PAUSE: usize = 32 * 1024;
 pub const APPEND_CHUNK_BYTES_MAX: usize = 64 * 1024;
 /// Bytes of a refused message that are taken and thrown away so that the connection can live on.
 pub const APPEND_DRAIN_BYTES_MAX: u64 = 1 << 30;
-/// Messages of one MULTIAPPEND: all are one atomic step of the store.
-pub const APPEND_MESSAGES_MAX: usize = 1000;
+/// Messages of one MULTIAPPEND: the store keeps some 130 bytes of each until it takes all or none.
+pub const APPEND_MESSAGES_MAX: usize = 10_000;
 /// URLs of one APPEND (RFC 4469): each is a look at the store. With the greatest message they bound what a command copies.
 pub const APPEND_URLS_MAX: usize = 1000;
 /// Keywords named in one command: each is compared with the others. A folder can have fewer, which is for the store to say.

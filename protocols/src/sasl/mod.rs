@@ -8,6 +8,7 @@ mod binding;
 pub mod client;
 pub mod exchange;
 mod failure;
+mod hash;
 mod login;
 mod name;
 mod plain;
@@ -39,6 +40,10 @@ pub enum Mechanism {
     ScramSha256,
     /// The same with channel binding (RFC 9266).
     ScramSha256Plus,
+    /// RFC 5802 with SHA-1, for clients that know no other hash. IMAP offers it on request.
+    ScramSha1,
+    /// The same with channel binding.
+    ScramSha1Plus,
     /// RFC 7628.
     OauthBearer,
     /// The same in the form of Google and Microsoft.
@@ -46,7 +51,7 @@ pub enum Mechanism {
 }
 
 impl Mechanism {
-    /// Every mechanism, the strongest first; last those for which a client needs a token.
+    /// Every mechanism of all protocols, the strongest first; last those for which a client needs a token.
     pub const ALL: [Mechanism; 6] = [
         Mechanism::ScramSha256Plus,
         Mechanism::ScramSha256,
@@ -58,9 +63,21 @@ impl Mechanism {
 
     /// Those that a connection with this binding, or without one, supports.
     pub fn supported(binding: Option<ChannelBinding>) -> impl Iterator<Item = Mechanism> {
-        Mechanism::ALL
-            .into_iter()
-            .filter(move |mechanism| binding.is_some() || *mechanism != Mechanism::ScramSha256Plus)
+        Mechanism::ALL.into_iter().filter(move |mechanism| binding.is_some() || !mechanism.binds_channel())
+    }
+
+    /// Those by SHA-1 that such a connection can support.
+    pub fn by_sha1(binding: Option<ChannelBinding>) -> impl Iterator<Item = Mechanism> {
+        binding.map(|_| Mechanism::ScramSha1Plus).into_iter().chain([Mechanism::ScramSha1])
+    }
+
+    /// Whether it needs the keys of [`ScramKeys::derive_sha1`].
+    pub fn is_sha1(self) -> bool {
+        matches!(self, Mechanism::ScramSha1 | Mechanism::ScramSha1Plus)
+    }
+
+    fn binds_channel(self) -> bool {
+        matches!(self, Mechanism::ScramSha256Plus | Mechanism::ScramSha1Plus)
     }
 
     /// Finds a supported mechanism by its registered name, case-insensitively.
@@ -75,6 +92,8 @@ impl Mechanism {
             Mechanism::Login => "LOGIN",
             Mechanism::ScramSha256 => "SCRAM-SHA-256",
             Mechanism::ScramSha256Plus => "SCRAM-SHA-256-PLUS",
+            Mechanism::ScramSha1 => "SCRAM-SHA-1",
+            Mechanism::ScramSha1Plus => "SCRAM-SHA-1-PLUS",
             Mechanism::OauthBearer => "OAUTHBEARER",
             Mechanism::XOauth2 => "XOAUTH2",
         }
@@ -82,7 +101,7 @@ impl Mechanism {
 
     /// Whether the password or token crosses the wire readable, so that TLS or a loopback peer is needed.
     pub fn reveals_password(self) -> bool {
-        !matches!(self, Mechanism::ScramSha256 | Mechanism::ScramSha256Plus)
+        !matches!(self, Mechanism::ScramSha256 | Mechanism::ScramSha256Plus) && !self.is_sha1()
     }
 
     /// Whether what it calls a password is a token, which must not be the account's own password.
@@ -179,7 +198,9 @@ impl Server {
         let state = match mechanism {
             Mechanism::Plain => State::Plain,
             Mechanism::Login => State::LoginName,
-            Mechanism::ScramSha256 | Mechanism::ScramSha256Plus => State::ScramFirst(material),
+            Mechanism::ScramSha256 | Mechanism::ScramSha256Plus | Mechanism::ScramSha1 | Mechanism::ScramSha1Plus => {
+                State::ScramFirst(material)
+            }
             Mechanism::OauthBearer | Mechanism::XOauth2 => State::Bearer,
         };
         let mut server = Server { mechanism, username: None, state };

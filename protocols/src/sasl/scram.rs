@@ -1,17 +1,17 @@
-//! Server side of SCRAM-SHA-256 (RFC 5802, RFC 7677) with and without channel binding, and the keys an account keeps for it.
+//! Server side of SCRAM-SHA-1 and SCRAM-SHA-256 (RFC 5802, RFC 7677) with and without channel binding, and the keys an account keeps for it.
 //! One type per waiting state, so that a message cannot be taken in the wrong one.
 
+use super::hash::{Hash, Output};
 use super::name::{comparable, is_same};
 use super::{Failure, Material, Mechanism, Password, prepare_name, text};
 use crate::limits::sasl::{NONCE_BYTES_MAX, SCRAM_ITERATIONS_MAX, SCRAM_SALT_BYTES};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use hmac::{Hmac, Mac as _};
-use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
-/// What an account keeps so that its owner can prove to know the password: nothing that can log in elsewhere.
+/// What an account keeps so that its owner can prove to know the password: nothing that can log in elsewhere. Keys by SHA-1 have
+/// 20 bytes, then zeroes.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ScramKeys {
     /// Random bytes of this account, [`SCRAM_SALT_BYTES`] long when made by this code.
@@ -36,20 +36,31 @@ impl ScramKeys {
     /// # Errors
     /// `TooLong` when `iterations` is above the bound, `Malformed` when it is zero.
     pub fn derive(password: &Password, salt: &[u8], iterations: u32) -> Result<ScramKeys, Failure> {
+        ScramKeys::derive_by(Hash::Sha256, password, salt, iterations)
+    }
+
+    /// As [`Self::derive`], for SCRAM-SHA-1.
+    ///
+    /// # Errors
+    /// As [`Self::derive`].
+    pub fn derive_sha1(password: &Password, salt: &[u8], iterations: u32) -> Result<ScramKeys, Failure> {
+        ScramKeys::derive_by(Hash::Sha1, password, salt, iterations)
+    }
+
+    fn derive_by(hash: Hash, password: &Password, salt: &[u8], iterations: u32) -> Result<ScramKeys, Failure> {
         if iterations > SCRAM_ITERATIONS_MAX {
             return Err(Failure::TooLong);
         }
         if iterations == 0 {
             return Err(Failure::Malformed);
         }
-        let mut salted = Zeroizing::new([0_u8; 32]);
-        pbkdf2::pbkdf2_hmac::<Sha256>(password.as_bytes(), salt, iterations, salted.as_mut());
-        let client_key = Zeroizing::new(hmac(salted.as_ref(), &[b"Client Key"]));
+        let salted = Zeroizing::new(hash.salted(password.as_bytes(), salt, iterations));
+        let client_key = Zeroizing::new(hash.hmac(&salted, &[b"Client Key"]));
         Ok(ScramKeys {
             salt: salt.to_vec(),
             iterations,
-            stored_key: Sha256::digest(client_key.as_ref()).into(),
-            server_key: hmac(salted.as_ref(), &[b"Server Key"]),
+            stored_key: hash.digest(&client_key),
+            server_key: hash.hmac(&salted, &[b"Server Key"]),
         })
     }
 
@@ -70,6 +81,7 @@ impl ScramKeys {
 
 /// The client's first message is here; the keys of the account are awaited.
 pub(super) struct AwaitKeys {
+    hash: Hash,
     username: String,
     authzid: Option<String>,
     /// `cbind-input`: the GS2 header and the data of the channel.
@@ -81,6 +93,7 @@ pub(super) struct AwaitKeys {
 
 /// The server's first message is sent; the client's proof is awaited.
 pub(super) struct AwaitFinal {
+    hash: Hash,
     username: String,
     authzid: Option<String>,
     binding: Vec<u8>,
@@ -112,7 +125,7 @@ pub(super) fn client_first(mechanism: Mechanism, message: &[u8], material: Mater
         return Err(Failure::Malformed);
     };
     // RFC 5802 section 6.
-    let bound: &[u8] = match (flag, mechanism == Mechanism::ScramSha256Plus, &material.binding) {
+    let bound: &[u8] = match (flag, mechanism.binds_channel(), &material.binding) {
         ("p=tls-exporter", true, Some(binding)) => &binding.0,
         // "y": the client could bind and has seen no offer. If there was one, it was removed on the way.
         ("n", false, _) | ("y", false, None) => &[],
@@ -138,6 +151,7 @@ pub(super) fn client_first(mechanism: Mechanism, message: &[u8], material: Mater
     }
     let username = prepare_name(&unescape(username)?)?;
     Ok(AwaitKeys {
+        hash: if mechanism.is_sha1() { Hash::Sha1 } else { Hash::Sha256 },
         authzid: authzid.filter(|identity| !is_same(identity, &username)),
         username,
         binding: [message.strip_suffix(bare).unwrap_or_default().as_bytes(), bound].concat(),
@@ -160,6 +174,7 @@ impl AwaitKeys {
         let nonce = format!("{}{}", self.client_nonce, self.material.nonce);
         let server_first = format!("r={nonce},s={},i={}", STANDARD.encode(&keys.salt), keys.iterations);
         let next = AwaitFinal {
+            hash: self.hash,
             username: self.username,
             authzid: self.authzid,
             binding: self.binding,
@@ -190,20 +205,20 @@ impl AwaitFinal {
         if nonce != self.nonce {
             return Err(Failure::Malformed);
         }
-        let proof: [u8; 32] =
-            STANDARD.decode(proof).ok().and_then(|bytes| bytes.try_into().ok()).ok_or(Failure::Malformed)?;
+        let proof = STANDARD.decode(proof).ok().filter(|proof| proof.len() == self.hash.bytes());
+        let proof = proof.ok_or(Failure::Malformed)?;
         let auth_message: [&[u8]; 3] = [self.exchanged.as_bytes(), b",", without_proof.as_bytes()];
         // RFC 5802 section 3: ClientKey is ClientProof xor ClientSignature, and its hash must be the stored key.
-        let mut client_key = hmac(&self.keys.stored_key, &auth_message);
+        let mut client_key = self.hash.hmac(&self.keys.stored_key, &auth_message);
         for (byte, proven) in client_key.iter_mut().zip(proof) {
             *byte ^= proven;
         }
-        let proven = Sha256::digest(client_key).ct_eq(&self.keys.stored_key);
+        let proven = self.hash.digest(&client_key).ct_eq(&self.keys.stored_key);
         if !bool::from(proven) || !self.known {
             return Err(Failure::BadCredentials);
         }
-        let signature = hmac(&self.keys.server_key, &auth_message);
-        let server_final = format!("v={}", STANDARD.encode(signature)).into_bytes();
+        let signature = self.hash.hmac(&self.keys.server_key, &auth_message);
+        let server_final = format!("v={}", STANDARD.encode(self.hash.significant(&signature))).into_bytes();
         Ok(Verified { username: self.username, authzid: self.authzid, server_final })
     }
 }
@@ -224,15 +239,8 @@ pub(super) fn unescape(name: &str) -> Result<String, Failure> {
     Ok(plain)
 }
 
-fn hmac(key: &[u8], parts: &[&[u8]]) -> [u8; 32] {
-    // HMAC takes a key of any length, so the error arm is never taken; an all-zero key would match no stored one.
-    let Ok(mut mac) = Hmac::<Sha256>::new_from_slice(key) else {
-        return [0; 32];
-    };
-    for part in parts {
-        mac.update(part);
-    }
-    mac.finalize().into_bytes().into()
+fn hmac(key: &Output, parts: &[&[u8]]) -> Output {
+    Hash::Sha256.hmac(key, parts)
 }
 
 #[cfg(test)]
@@ -269,6 +277,22 @@ mod tests {
         assert_eq!(server.scram_keys(Some(keys())), Step::Challenge(SERVER_FIRST.to_vec()));
         assert_eq!(server.respond(CLIENT_FINAL), Step::Challenge(SERVER_FINAL.to_vec()));
         assert_eq!(server.respond(b""), Step::Done { username: "user".into(), authzid: None });
+    }
+
+    #[test]
+    fn the_example_of_rfc_5802_works_with_the_keys_of_sha_1_only() {
+        const NONCE: &str = "r=fyko+d2lbbFgONRv9qkxdawL3rfcNHYJY1ZVvWVs7j";
+        let (password, salt) = (Password::new("pencil".into()), STANDARD.decode("QSXCR+Q6sek8bf92").unwrap());
+        let log_in = |keys: Result<ScramKeys, Failure>| {
+            let material = Material { nonce: "3rfcNHYJY1ZVvWVs7j".into(), ..material() };
+            let first = b"n,,n=user,r=fyko+d2lbbFgONRv9qkxdawL";
+            let (mut server, _) = Server::start(Mechanism::ScramSha1, material, Some(first));
+            server.scram_keys(keys.ok());
+            server.respond(format!("c=biws,{NONCE},p=v0X8v3Bz2T0CJGbJQyF0X+HI4Ts=").as_bytes())
+        };
+        let server_final = b"v=rmF9pqV8S7suAoZWja4dJRkFsKQ=".to_vec();
+        assert_eq!(log_in(ScramKeys::derive_sha1(&password, &salt, 4096)), Step::Challenge(server_final));
+        assert_eq!(log_in(ScramKeys::derive(&password, &salt, 4096)), Step::Failed(Failure::BadCredentials));
     }
 
     #[test]
@@ -335,7 +359,7 @@ mod tests {
             server.scram_keys(Some(keys()));
             let nonce = text(SERVER_FIRST).unwrap().split(',').next().unwrap();
             let last = format!("c={},{nonce}", STANDARD.encode([HEADER.as_bytes(), &seen_by_client].concat()));
-            let salted = pbkdf2::pbkdf2_hmac_array::<Sha256, 32>(b"pencil", &keys().salt, 4096);
+            let salted = Hash::Sha256.salted(b"pencil", &keys().salt, 4096);
             let signature = hmac(&keys().stored_key, &[BARE.as_bytes(), b",", SERVER_FIRST, b",", last.as_bytes()]);
             let proof: Vec<u8> =
                 hmac(&salted, &[b"Client Key"]).iter().zip(signature).map(|(key, mask)| key ^ mask).collect();

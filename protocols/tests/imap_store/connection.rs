@@ -45,6 +45,7 @@ pub fn config() -> Config {
         starttls: true,
         insecure_login: true,
         channel_binding: None,
+        scram_sha1: false,
         compress: true,
         append_bytes_max: 2_000_000,
         jmap_session: None,

@@ -15,22 +15,16 @@ enum Source {
     Memory(Vec<u8>),
 }
 
+impl From<Vec<u8>> for BodyReader {
+    fn from(bytes: Vec<u8>) -> Self {
+        BodyReader { size: bytes.len() as u64, source: Source::Memory(bytes) }
+    }
+}
+
 impl BodyReader {
     pub(super) fn new(file: Box<dyn DiskFile>) -> io::Result<Self> {
         let size = file.size()?;
         Ok(BodyReader { source: Source::File(file), size })
-    }
-
-    /// Reads all of a body that the caller knows to be small, and closes its file.
-    pub fn into_memory(self) -> io::Result<Self> {
-        let (mut bytes, mut filled) = (vec![0; usize::try_from(self.size).map_err(io::Error::other)?], 0);
-        while let Some(rest) = bytes.get_mut(filled..).filter(|rest| !rest.is_empty()) {
-            match self.read_at(filled as u64, rest)? {
-                0 => return Err(io::ErrorKind::UnexpectedEof.into()),
-                read => filled += read,
-            }
-        }
-        Ok(BodyReader { source: Source::Memory(bytes), size: self.size })
     }
 
     /// All its bytes, when it is in memory: no read blocks then.

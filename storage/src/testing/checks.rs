@@ -91,7 +91,10 @@ pub fn expected_files(view: &dyn Read) -> BTreeMap<String, BodyHash> {
         }
     }
     for (message, row) in model::queue::view::list(view, None, 1000).unwrap() {
-        files.insert(format!("queue/{}", message.to_hex()), row.hash);
+        match model::queue::small_body::of(view, message).unwrap() {
+            Some(bytes) => assert_eq!(blake3::hash(&bytes).as_bytes(), &row.hash.0),
+            None => drop(files.insert(format!("queue/{}", message.to_hex()), row.hash)),
+        }
     }
     files
 }

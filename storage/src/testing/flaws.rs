@@ -267,7 +267,7 @@ fn absurd_command(at: u64, dice: &dyn Fn(u64) -> u64) -> MailboxCommand {
         6 | 7 => {
             let message = NewMessage {
                 body: body(dice(4), false),
-                flags: Flags([0, u64::MAX][dice(2) as usize]),
+                flags: Flags([0, u128::MAX][dice(2) as usize]),
                 keywords: (0..dice(60)).map(|_| absurd(dice)).take(dice(60) as usize).collect(),
                 internal_date: [None, Some(i64::MIN), Some(i64::MAX)][dice(3) as usize],
                 internal_zone: [0, i16::MIN, i16::MAX][dice(3) as usize],

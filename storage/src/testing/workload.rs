@@ -146,5 +146,7 @@ fn queue_command(at: u64, dice: &dyn Fn(u64) -> u64) -> QueueCommand {
             last_text: String::new(),
         }],
     };
-    QueueCommand::Enqueue(vec![NewQueued { message: operation(at), body, row }])
+    let new = vec![NewQueued { message: operation(at), body, row }];
+    let is_row = model::queue::small_body::fit(&new) && at.is_multiple_of(3);
+    if is_row { QueueCommand::EnqueueSmall(new) } else { QueueCommand::Enqueue(new) }
 }

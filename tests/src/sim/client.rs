@@ -151,11 +151,21 @@ impl Client {
 
     /// Appends a message, as IMAP does.
     pub async fn append(&mut self, account: AccountId, folder: FolderId, bytes: Vec<u8>) -> Reply {
+        self.append_by(account, bytes, move |messages| MailboxCommand::Append { account, folder, messages }).await
+    }
+
+    /// Carries out the command that `command` makes of a new message.
+    pub async fn append_by(
+        &mut self,
+        account: AccountId,
+        bytes: Vec<u8>,
+        command: impl Fn(Vec<NewMessage>) -> MailboxCommand + Clone + Send + 'static,
+    ) -> Reply {
         let make = move |cluster: &Cluster| {
             let body = stage(cluster, &bytes)?;
             let message =
                 NewMessage { body, flags: Flags::NONE, keywords: Vec::new(), internal_date: None, internal_zone: 0 };
-            Ok(Command::Mailbox(MailboxCommand::Append { account, folder, messages: vec![message] }))
+            Ok(Command::Mailbox(command(vec![message])))
         };
         self.carry_out(shard_of(account), make).await
     }
@@ -186,7 +196,10 @@ impl Client {
                 recipients: vec![recipient("somebody@example.net"), recipient("another@example.com")],
             };
             let new = NewQueued { message, body: stage(cluster, &bytes)?, row };
-            Ok(Command::Queue(QueueCommand::Enqueue(vec![new])))
+            // Half of the small ones, so that both kinds are in each queue.
+            let new = vec![new];
+            let is_row = model::queue::small_body::fit(&new) && new.iter().all(|new| new.body.hash.0[0] % 2 == 0);
+            Ok(Command::Queue(if is_row { QueueCommand::EnqueueSmall(new) } else { QueueCommand::Enqueue(new) }))
         };
         match self.carry_out(shard, make).await {
             Reply::Done => drop(self.world.elsewhere.lock().accepted.insert(message, shard)),

@@ -52,6 +52,7 @@ pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<
         let random = Mutex::new(world.random.lock().fork());
         let way = Way { world: world.clone(), machine, node: cluster.node(), shard, random };
         let worker = Worker {
+            readers: Default::default(),
             cluster: cluster.clone(),
             directory: Directory::new(NobodyHere),
             delivery: Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default()),

@@ -1,4 +1,4 @@
-//! Nodes share the connections that a destination gets.
+//! Nodes share the connections that a destination gets, and those that all may open together.
 //!
 //! It answers before the others are sent: a destination that has not answered gets one connection of each node.
 
@@ -7,6 +7,16 @@ use tests::sink::Sink;
 
 #[test]
 fn two_nodes_open_no_more_connections_than_one_destination_may_have() {
+    two_nodes_share_four_connections(str::to_owned);
+}
+
+#[test]
+fn two_nodes_open_no_more_connections_than_all_sources_may_have() {
+    two_nodes_share_four_connections(|_| "source:all".to_owned());
+}
+
+/// `limited` gives the name of what is limited, from that of the relay.
+fn two_nodes_share_four_connections(limited: fn(&str) -> String) {
     let sink = Sink::start().unwrap();
     let relay = sink.address.to_string();
     let mut cluster = Cluster::first(Shape { relays: false });
@@ -24,7 +34,7 @@ fn two_nodes_open_no_more_connections_than_one_destination_may_have() {
     });
     let done = |arguments: &[&str]| assert!(cluster.cli(0, arguments).status.success(), "{arguments:?}");
     done(&["queue", "limit", "default", "--connections", "10"]);
-    done(&["queue", "limit", &relay, "--connections", "4"]);
+    done(&["queue", "limit", &limited(&relay), "--connections", "4"]);
     done(&["alias", "add", "out@example.org", "bob@example.net"]);
     let send = |node| assert_eq!(cluster.deliver(node, "out@example.org", "to elsewhere").unwrap().code, 250);
     [0, second].into_iter().for_each(send);

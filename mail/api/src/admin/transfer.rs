@@ -163,5 +163,5 @@ pub struct MessageItem {
     /// INTERNALDATE in UTC seconds.
     pub internal_date: i64,
     /// System flags as in [`Labels`]; bit `8 + n` is the keyword number `n`.
-    pub flags: u64,
+    pub flags: u128,
 }

@@ -1,13 +1,12 @@
 //! APPEND of a session: messages that the client sends, or that it makes of parts of others, until all are stored together.
 
 use super::super::append::Appends;
-use super::super::catenate;
+use super::super::{catenate, parts};
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
 use crate::limits::MESSAGE_BYTES_MAX;
+use model::Flags;
 use model::directory::quota::Usage;
-use model::mailbox::MailboxCommand;
-use model::{Flags, UidSet};
 use protocols::imap::store::{FlagNames, PartSource, Reply, StoreError};
 use std::sync::Arc;
 
@@ -95,15 +94,9 @@ impl MailboxSession {
     pub(super) async fn append_commit(&mut self) -> Answer {
         let Appending { owner, mut appends, read } = self.appends.take().ok_or(StoreError::Internal)?;
         let (messages, folder) = (appends.take()?, appends.folder());
-        let command = MailboxCommand::Append { account: owner.id, folder, messages };
-        let appended = self.mailboxes.change_unordered(&owner, command).await?;
-        match appended {
-            model::Reply::Appended { uidvalidity, uids, .. } => {
-                let read = UidSet::iter(&uids).zip(read).filter(|(_, is_read)| *is_read).map(|(uid, _)| uid).collect();
-                self.keep_seen((&*owner, folder), &read).await;
-                Ok(Reply::Appended { uidvalidity, uids: UidSet::iter(&uids).collect() })
-            }
-            _ => Err(StoreError::Internal),
-        }
+        let (uidvalidity, uids) = parts::append(&self.mailboxes, &owner, folder, messages).await?;
+        let read = uids.iter().zip(read).filter(|(_, is_read)| *is_read).map(|(uid, _)| *uid).collect();
+        self.keep_seen((&*owner, folder), &read).await;
+        Ok(Reply::Appended { uidvalidity, uids })
     }
 }

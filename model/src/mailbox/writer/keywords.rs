@@ -3,18 +3,23 @@
 use super::FolderWriter;
 use crate::flags::Flags;
 use crate::key;
-use crate::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
+use crate::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX, KEYWORDS_PER_FOLDER_MAX_AT_FIRST};
 use crate::mailbox::{Rules, view};
 use crate::reply::Refusal;
 use crate::txn::{ReadError, Txn};
 use std::collections::BTreeSet;
 
+/// How many keywords a folder holds, and the value of the mark that so many are in use.
+fn capacity(rules: Rules) -> (usize, &'static [u8]) {
+    if rules >= Rules::Format9 { (KEYWORDS_PER_FOLDER_MAX, &[9]) } else { (KEYWORDS_PER_FOLDER_MAX_AT_FIRST, &[]) }
+}
+
 impl FolderWriter {
     /// The bits of keywords by name, adding unknown ones to the table.
-    pub fn keyword_bits(&mut self, names: &[String]) -> Result<Flags, Refusal> {
+    pub fn keyword_bits(&mut self, rules: Rules, names: &[String]) -> Result<Flags, Refusal> {
         let mut bits = Flags::NONE;
         for name in names {
-            bits |= Flags::keyword(self.keyword(name)?);
+            bits |= Flags::keyword(self.keyword(rules, name)?);
         }
         Ok(bits)
     }
@@ -24,7 +29,7 @@ impl FolderWriter {
     pub fn keyword_bits_of_new(&mut self, rules: Rules, names: &[String]) -> Result<Flags, Refusal> {
         let mut bits = Flags::NONE;
         for name in names {
-            match self.keyword(name) {
+            match self.keyword(rules, name) {
                 Ok(at) => bits |= Flags::keyword(at),
                 Err(Refusal::Limit) if rules >= Rules::Format4 => {}
                 Err(refusal) => return Err(refusal),
@@ -37,7 +42,7 @@ impl FolderWriter {
         self.row.keywords.iter().position(|known| !known.is_empty() && known.eq_ignore_ascii_case(name))
     }
 
-    fn keyword(&mut self, name: &str) -> Result<usize, Refusal> {
+    fn keyword(&mut self, rules: Rules, name: &str) -> Result<usize, Refusal> {
         if let Some(at) = self.position(name) {
             return Ok(at);
         }
@@ -47,7 +52,7 @@ impl FolderWriter {
         let free = self.row.keywords.iter().position(String::is_empty).unwrap_or(self.row.keywords.len());
         match self.row.keywords.get_mut(free) {
             Some(slot) => name.clone_into(slot),
-            None if free >= KEYWORDS_PER_FOLDER_MAX => return Err(Refusal::Limit),
+            None if free >= capacity(rules).0 => return Err(Refusal::Limit),
             None => self.row.keywords.push(name.to_owned()),
         }
         self.dirty = true;
@@ -59,13 +64,14 @@ impl FolderWriter {
     /// that the messages are not read again before one of them loses a keyword.
     pub fn make_room(&mut self, txn: &mut dyn Txn, rules: Rules, names: &[String]) -> Result<(), ReadError> {
         let taken = self.row.keywords.iter().filter(|keyword| !keyword.is_empty()).count();
-        if rules < Rules::Format4 || taken + names.len() <= KEYWORDS_PER_FOLDER_MAX {
+        let (keywords_max, full) = capacity(rules);
+        if rules < Rules::Format4 || taken + names.len() <= keywords_max {
             return Ok(());
         }
         let new = names.iter().filter(|name| self.position(name).is_none()).map(|name| name.to_ascii_lowercase());
         let new = new.collect::<BTreeSet<String>>().len();
         let mark = key::keywords_in_use(self.account, self.folder);
-        if taken + new <= KEYWORDS_PER_FOLDER_MAX || txn.get(&mark)?.is_some() {
+        if taken + new <= keywords_max || txn.get(&mark)?.is_some_and(|value| value == full) {
             return Ok(());
         }
         let in_use = view::flags_in_use(txn, self.account, self.folder, Flags::KEYWORDS)?;
@@ -77,15 +83,17 @@ impl FolderWriter {
         while self.row.keywords.pop_if(|keyword| keyword.is_empty()).is_some() {}
         let left = self.row.keywords.iter().filter(|keyword| !keyword.is_empty()).count();
         self.dirty |= left < taken;
-        if left == KEYWORDS_PER_FOLDER_MAX {
-            txn.put(&mark, &[]);
+        if left == keywords_max {
+            txn.put(&mark, full);
         }
         Ok(())
     }
 
     /// A message loses flags: if a keyword is among them, it may be in use no longer.
     pub(super) fn note_loss(&self, txn: &mut dyn Txn, flags: Flags) {
-        if self.row.keywords.len() == KEYWORDS_PER_FOLDER_MAX && flags.intersects(Flags::KEYWORDS) {
+        let may_be_marked =
+            matches!(self.row.keywords.len(), KEYWORDS_PER_FOLDER_MAX | KEYWORDS_PER_FOLDER_MAX_AT_FIRST);
+        if may_be_marked && flags.intersects(Flags::KEYWORDS) {
             txn.delete(&key::keywords_in_use(self.account, self.folder));
         }
     }

@@ -141,7 +141,7 @@ impl TransferClient {
 }
 
 /// The labels of a message by the bits of its flags.
-fn labels(flags: u64, names: &[String]) -> Labels {
+fn labels(flags: u128, names: &[String]) -> Labels {
     let has = |(at, name): (usize, &String)| (flags >> 8 >> at & 1 == 1).then(|| name.clone());
     Labels { flags: (flags & 0x1f) as u8, keywords: names.iter().enumerate().filter_map(has).collect() }
 }

@@ -223,7 +223,7 @@ impl Session {
 }
 
 fn names(labels: Labels) -> FlagNames {
-    FlagNames { system: Flags(u64::from(labels.flags)) & Flags::SYSTEM, keywords: labels.keywords }
+    FlagNames { system: Flags(labels.flags.into()) & Flags::SYSTEM, keywords: labels.keywords }
 }
 
 /// What prevents a transfer, for the operator.

@@ -7,8 +7,10 @@ const LIMIT_EXAMPLES: &str = "\
 Examples:
   mailnode queue limit example.net --connections 5 --per-minute 100
   mailnode queue limit default --connections 10
+  mailnode queue limit source:192.0.2.7 --per-minute 30
 
-What is not given is as in the default: 20 connections and no limit per minute.";
+What is not given for a destination is as in the default: 20 connections and no limit per minute.
+The limits of a source count over all destinations.";
 
 /// `queue …`
 #[derive(Debug, Subcommand)]
@@ -55,11 +57,11 @@ pub enum QueueCommand {
         /// The new address
         to: String,
     },
-    /// Limit how much mail goes to a destination, for all nodes together
+    /// Limit how much mail goes to a destination or leaves from an address, for all nodes together
     #[command(after_help = LIMIT_EXAMPLES)]
     #[command(group(ArgGroup::new("change").required(true).multiple(true).args(["connections", "per_minute", "remove"])))]
     Limit {
-        /// A domain, a relay such as mx.example.net:25, or `default`
+        /// A domain, a relay such as mx.example.net:25, `default`, `source:ADDRESS` as in --source-address, or `source:all`
         of: String,
         /// Connections at a time
         #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]

@@ -59,7 +59,7 @@ impl Writer {
         let (date, size) = (item.internal_date.max(0), item.size);
         // The UIDVALIDITY is in the list; a folder that is another one by now has other dates or sizes.
         let unique = format!("{date}.U{}H{}.mailnode,S={size},W={size}", item.uid, item.hash.get(..16).unwrap_or(""));
-        let mut letters = flag_letters(Flags(u64::from(labels.flags)));
+        let mut letters = flag_letters(Flags(labels.flags.into()));
         for keyword in &labels.keywords {
             let at = self.keywords.iter().position(|known| known == keyword).unwrap_or_else(|| {
                 self.keywords.push(keyword.clone());

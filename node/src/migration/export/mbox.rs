@@ -72,7 +72,7 @@ fn keywords(labels: &Labels) -> Map<String, Value> {
         (Flags::FLAGGED, "$flagged"),
         (Flags::DRAFT, "$draft"),
     ];
-    let flags = Flags(u64::from(labels.flags));
+    let flags = Flags(labels.flags.into());
     let names = system.iter().filter(|(flag, _)| flags.contains(*flag)).map(|(_, name)| (*name).to_owned());
     names.chain(labels.keywords.iter().cloned()).map(|name| (name, Value::Bool(true))).collect()
 }

@@ -1,7 +1,7 @@
 //! AUTHENTICATE (RFC 9051 section 6.2.2, RFC 4959) and LOGIN (section 6.2.3). The mechanisms are `crate::sasl`'s; here
 //! are their lines and what success means.
 
-use super::capability::{capabilities, readable_passwords_allowed};
+use super::capability::{capabilities, readable_passwords_allowed, sha1_mechanisms};
 use super::step::{Finish, News, Step, call};
 use crate::imap::core::Core;
 use crate::imap::output::Output;
@@ -9,11 +9,16 @@ use crate::imap::store::{Request, StoreError};
 use crate::sasl::{self, Failure, Material, Mechanism, Password, ScramKeys, wire};
 
 pub(super) fn start(core: &mut Core, mechanism: String, initial: Option<Vec<u8>>) -> Step {
-    match Mechanism::from_name(&mechanism, core.config.channel_binding) {
+    match offered(core, &mechanism) {
         None => Finish::no("[CANNOT]", "Unsupported authentication mechanism").news(News::Hold).into(),
         Some(known) if known.reveals_password() && !readable_passwords_allowed(core) => privacy_required(),
         Some(_) => Step::Authenticate { mechanism, initial },
     }
+}
+
+fn offered(core: &Core, name: &str) -> Option<Mechanism> {
+    let by_sha1 = || sha1_mechanisms(core).find(|mechanism| mechanism.name().eq_ignore_ascii_case(name));
+    Mechanism::from_name(name, core.config.channel_binding).or_else(by_sha1)
 }
 
 pub(super) fn login(core: &mut Core, username: String, password: Password) -> Step {
@@ -75,16 +80,16 @@ impl Exchange {
         (exchange, turn)
     }
 
-    pub fn authenticate(core: &mut Core, mechanism: &str, initial: Option<Vec<u8>>) -> Result<(Self, Turn), Step> {
+    pub fn authenticate(core: &mut Core, mechanism: &str, initial: Option<Vec<u8>>) -> Result<(Self, Turn), Box<Step>> {
         let initial = match initial.map(|initial| wire::decode_initial(&initial)).transpose() {
             Ok(initial) => initial,
-            Err(_) => return Err(Finish::bad("Invalid base64 data").into()),
+            Err(_) => return Err(Box::new(Finish::bad("Invalid base64 data").into())),
         };
-        match Mechanism::from_name(mechanism, core.config.channel_binding) {
+        match offered(core, mechanism) {
             Some(mechanism) => {
                 Ok((Self { state: State::Material { mechanism, initial } }, Turn::Driver(Output::NeedSaslMaterial)))
             }
-            None => Err(failed(core)),
+            None => Err(Box::new(failed(core))),
         }
     }
 
@@ -165,7 +170,9 @@ impl Exchange {
                 let mechanism = self.mechanism();
                 Turn::Driver(Output::CheckPassword { mechanism, authzid, username, password })
             }
-            sasl::Step::NeedScram { username } => Turn::Driver(Output::NeedScram { username }),
+            sasl::Step::NeedScram { username } => {
+                Turn::Driver(Output::NeedScram { mechanism: self.mechanism(), username })
+            }
             sasl::Step::Done { username, authzid } => Turn::Over(open_account(username, authzid)),
             sasl::Step::Failed(failure) => self.fail(failure),
         }

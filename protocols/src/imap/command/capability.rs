@@ -3,6 +3,7 @@
 use super::step::{Finish, Step};
 use crate::imap::core::Core;
 use crate::limits::imap::MESSAGES_ADVISED_MAX;
+use crate::sasl::Mechanism;
 
 /// What every client may use before it has logged in.
 const BEFORE_LOGIN: &str = "IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ID ENABLE IDLE LANGUAGE";
@@ -48,7 +49,16 @@ pub(crate) fn capabilities(core: &Core) -> String {
         // RFC 9051 section 6.2.3.
         list.push_str(" AUTH=SCRAM-SHA-256 LOGINDISABLED");
     }
+    list.extend(sha1_mechanisms(core).flat_map(|mechanism| [" AUTH=", mechanism.name()]));
+    if core.tls {
+        list.push_str(" CLIENTID");
+    }
     list
+}
+
+/// The mechanisms by SHA-1 that are offered.
+pub(super) fn sha1_mechanisms(core: &Core) -> impl Iterator<Item = Mechanism> {
+    Mechanism::by_sha1(core.config.channel_binding).filter(|_| core.config.scram_sha1)
 }
 
 /// Whether LOGIN, PLAIN and the like are allowed (RFC 9051 section 11.1).

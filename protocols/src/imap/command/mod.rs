@@ -5,6 +5,7 @@ mod acl;
 pub(crate) mod append;
 pub(crate) mod authenticate;
 pub(crate) mod capability;
+mod client_id;
 mod copy;
 mod create;
 mod delete;
@@ -63,7 +64,9 @@ enum Needs {
 fn needs(command: &Command) -> Needs {
     match command {
         Command::Capability | Command::Noop | Command::Logout | Command::Id(_) | Command::Language(_) => Needs::Nothing,
-        Command::StartTls | Command::Authenticate { .. } | Command::Login { .. } => Needs::NotAuthenticated,
+        Command::StartTls | Command::Authenticate { .. } | Command::Login { .. } | Command::ClientId(_) => {
+            Needs::NotAuthenticated
+        }
         // RFC 4978 section 3: COMPRESS is for authenticated clients too; before that it would help attackers only.
         Command::Compress
         | Command::Unauthenticate
@@ -157,6 +160,7 @@ fn dispatch(core: &mut Core, tag: &str, command: Command) -> Step {
         Command::Authenticate { mechanism, initial } => authenticate::start(core, mechanism, initial),
         Command::Login { username, password } => authenticate::login(core, username, password),
         Command::Id(_) => id::start(core),
+        Command::ClientId(id) => client_id::start(core, id),
         Command::Enable(names) => enable::start(core, &names),
         Command::Select(arguments) => select::start(core, arguments),
         Command::Create { name, special_use } => create::start(name, &special_use),

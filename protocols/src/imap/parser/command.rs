@@ -53,6 +53,8 @@ pub enum Command {
     },
     /// `ID` (RFC 2971); what the client says of itself.
     Id(Vec<String>),
+    /// `CLIENTID`: type and token, with a space between.
+    ClientId(String),
     /// `ENABLE`, in capitals.
     Enable(Vec<String>),
     /// `COMPRESS DEFLATE`
@@ -182,7 +184,7 @@ pub fn command(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<Command> {
                 }
                 "CANCELUPDATE" => Command::CancelUpdate(tags(cursor)?),
                 "UIDBATCHES" => uid_batches(cursor)?,
-                "AUTHENTICATE" | "LOGIN" | "ID" | "ENABLE" | "COMPRESS" => session_command(cursor, &name)?,
+                "AUTHENTICATE" | "LOGIN" | "ID" | "CLIENTID" | "ENABLE" | "COMPRESS" => session_command(cursor, &name)?,
                 _ => mailbox_command(cursor, &name, utf8)?,
             }
         }
@@ -209,10 +211,11 @@ fn plain_command(name: &str) -> Option<Command> {
     })
 }
 
-const ARGUMENT_COMMANDS: [&str; 40] = [
+const ARGUMENT_COMMANDS: [&str; 41] = [
     "APPEND",
     "AUTHENTICATE",
     "CANCELUPDATE",
+    "CLIENTID",
     "COMPRESS",
     "COPY",
     "CREATE",

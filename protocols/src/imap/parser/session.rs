@@ -2,10 +2,10 @@
 
 use super::command::Command;
 use super::cursor::{Cursor, Parsed, syntax};
-use crate::limits::imap::ID_STRINGS_MAX;
+use crate::limits::imap::{CLIENT_ID_TOKEN_BYTES_MAX, CLIENT_ID_TYPE_BYTES_MAX, ID_STRINGS_MAX};
 use crate::sasl::Password;
 
-/// What follows the name of one of `AUTHENTICATE`, `LOGIN`, `ID`, `ENABLE` and `COMPRESS`.
+/// What follows the name of one of `AUTHENTICATE`, `LOGIN`, `ID`, `CLIENTID`, `ENABLE` and `COMPRESS`.
 pub fn session_command(cursor: &mut Cursor<'_>, name: &str) -> Parsed<Command> {
     Ok(match name {
         "AUTHENTICATE" => authenticate(cursor)?,
@@ -17,6 +17,7 @@ pub fn session_command(cursor: &mut Cursor<'_>, name: &str) -> Parsed<Command> {
             Command::Login { username, password }
         }
         "ID" => Command::Id(id_parameters(cursor)?),
+        "CLIENTID" => Command::ClientId(client_id(cursor)?),
         "ENABLE" => {
             let mut names = vec![cursor.atom()?.to_ascii_uppercase()];
             while cursor.skip(b' ') && !cursor.at_end() {
@@ -77,4 +78,21 @@ fn id_parameters(cursor: &mut Cursor<'_>) -> Parsed<Vec<String>> {
         cursor.skip(b' ');
     }
     Ok(strings)
+}
+
+/// ```text
+/// client-id       = "CLIENTID" SP client-id-type SP client-id-token   ; draft-yu-imap-client-id
+/// client-id-type  = 1*16 (ALPHA / DIGIT / "-")
+/// client-id-token = 1*128 VCHAR
+/// ```
+fn client_id(cursor: &mut Cursor<'_>) -> Parsed<String> {
+    let kind =
+        String::from_utf8_lossy(cursor.take_while(|byte| byte.is_ascii_alphanumeric() || byte == b'-')).into_owned();
+    cursor.space()?;
+    let token = String::from_utf8_lossy(cursor.take_while(|byte| byte.is_ascii_graphic()));
+    if !(1..=CLIENT_ID_TYPE_BYTES_MAX).contains(&kind.len()) || !(1..=CLIENT_ID_TOKEN_BYTES_MAX).contains(&token.len())
+    {
+        return syntax("Invalid client identity");
+    }
+    Ok(format!("{kind} {token}"))
 }

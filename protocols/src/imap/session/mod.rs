@@ -106,6 +106,11 @@ impl Session {
         None
     }
 
+    /// Type and token of the client's CLIENTID, in printable ASCII.
+    pub fn client_id(&self) -> Option<&str> {
+        self.core.client_id.as_deref()
+    }
+
     /// Answers [`Output::Call`].
     pub fn reply(&mut self, reply: Result<Reply, StoreError>) {
         if let Phase::Append(append) = &mut self.phase {
@@ -317,7 +322,7 @@ impl Session {
             Step::Authenticate { mechanism, initial } => {
                 match Exchange::authenticate(&mut self.core, &mechanism, initial) {
                     Ok((exchange, turn)) => self.begin_exchange(exchange, turn),
-                    Err(step) => self.step(step),
+                    Err(step) => self.step(*step),
                 }
             }
             Step::Idle => {

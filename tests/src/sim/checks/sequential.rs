@@ -1,15 +1,16 @@
 //! A mailbox with a single client that sends one command at a time: every read, on any node, must return exactly the
-//! state that its commands produced. Messages are moved, copied in several entries and expunged; none may return, be
-//! duplicated or vanish, and a COPY that is undone leaves no message.
+//! state that its commands produced. Messages are moved, copied and appended in several entries and expunged; none may return, be
+//! duplicated or vanish, and a COPY or MULTIAPPEND that is undone leaves no message.
 
 use crate::sim::book::Mail;
 use crate::sim::client::{Client, Seen, hash_of};
 use cluster::runtime::sleep;
 use model::Flags;
+use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::StoreMode;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
-use model::{AccountId, BodyHash, FolderId, Reply, Uid, UidSet};
+use model::{AccountId, BodyHash, FolderId, OperationId, Refusal, Reply, Uid, UidSet};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -47,11 +48,13 @@ pub async fn run(mut client: Client, account: AccountId, steps: u64) {
 async fn step(client: &mut Client, expected: &mut Expected) {
     let uids: Vec<Uid> = expected.inbox.1.keys().copied().collect();
     let chosen = client.random().pick(&uids).copied();
-    match (client.random().below(10), chosen) {
+    match (client.random().below(12), chosen) {
         (0..2, Some(uid)) => flag(client, expected, uid).await,
         (2..4, Some(uid)) => file(client, expected, uid).await,
         (4, Some(uid)) => expunge(client, expected, uid).await,
         (5, Some(_)) => copy_in_parts(client, expected).await,
+        (6, _) => append_in_parts(client, expected).await,
+        (7, Some(uid)) => label(client, expected, uid).await,
         _ => append(client, expected).await,
     }
 }
@@ -88,6 +91,20 @@ async fn flag(client: &mut Client, expected: &mut Expected, uid: Uid) {
     match (&reply, expected.inbox.1.get_mut(&uid)) {
         (Reply::Stored { .. }, Some((_, flags))) => *flags |= bits,
         _ => unexpected(client, "a flag was set", &reply),
+    }
+}
+
+/// Always the same keywords in the same order, so that they have the same bits in both folders.
+async fn label(client: &mut Client, expected: &mut Expected, uid: Uid) {
+    let (account, folder, uids) = (expected.account, expected.inbox.0, UidSet::range(uid, uid));
+    let keywords = (0..KEYWORDS_PER_FOLDER_MAX).map(|number| format!("k{number}")).collect();
+    let (mode, flags) = (StoreMode::Add, Flags::NONE);
+    let store = MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None };
+    match (client.command(account, store).await, expected.inbox.1.get_mut(&uid)) {
+        (Reply::Stored { .. }, Some((_, flags))) => *flags |= Flags::KEYWORDS,
+        // The format is not active yet.
+        (Reply::Refused(Refusal::Limit), _) => {}
+        (reply, _) => unexpected(client, "keywords were set", &reply),
     }
 }
 
@@ -138,11 +155,36 @@ async fn copy_in_parts(client: &mut Client, expected: &mut Expected) {
     }
     // A single message is the first part and never the last.
     if is_undone || messages.len() < 2 {
-        while client.command(account, MailboxCommand::UndoCopy { account, copy }).await
-            != (Reply::Reaped { more: false })
-        {}
+        undo(client, account, copy).await;
     } else {
         expected.archive.1.extend(made);
+    }
+}
+
+/// The same for a MULTIAPPEND.
+async fn append_in_parts(client: &mut Client, expected: &mut Expected) {
+    let (account, folder) = (expected.account, expected.archive.0);
+    let (whole, is_undone) = (client.operation(), client.random().chance(50));
+    let mut made = Folder::new();
+    for order in [PartOrder::First, if is_undone { PartOrder::Middle } else { PartOrder::Last }] {
+        let bytes = client.write();
+        let hash = hash_of(&bytes);
+        client.world().book.lock().mail.insert((account, hash), Mail::Tried);
+        let part = move |messages| MailboxCommand::AppendPart { account, folder, whole, order, messages };
+        match client.append_by(account, bytes, part).await {
+            Reply::Appended { uids, .. } => made.extend(uids.iter().map(|uid| (uid, (hash, Flags::NONE)))),
+            reply => unexpected(client, "a part was appended", &reply),
+        }
+    }
+    if is_undone {
+        undo(client, account, whole).await;
+    } else {
+        expected.archive.1.extend(made);
+    }
+}
+
+async fn undo(client: &mut Client, account: AccountId, copy: OperationId) {
+    while client.command(account, MailboxCommand::UndoCopy { account, copy }).await != (Reply::Reaped { more: false }) {
     }
 }
 

@@ -25,6 +25,7 @@ pub async fn serve(line: Line, mailboxes: Mailboxes) {
         starttls: false,
         insecure_login: true,
         channel_binding: None,
+        scram_sha1: false,
         compress: false,
         append_bytes_max: APPEND_BYTES_MAX,
         jmap_session: None,
