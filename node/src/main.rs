@@ -9,6 +9,6 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 
 const _: () = assert!(!faults::ENABLED, "faults can be planted in this build: unset MAILNODE_FAULTS");
 
-fn main() -> node::cli::Exit {
-    node::cli::main()
+fn main() {
+    node::cli::main().end_process()
 }

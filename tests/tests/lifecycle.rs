@@ -155,3 +155,17 @@ fn health_is_told_over_http() {
     assert!(get("http", "/readyz").starts_with("HTTP/1.1 200"));
     assert!(get("metrics", "/metrics").contains("\nmailnode_sessions{service=\"imap\"} 0\n"));
 }
+
+/// RocksDB's threads run to the end. One that read a table after its destructor ended one stop of a hundred with SIGSEGV.
+#[test]
+#[cfg(target_env = "gnu")]
+fn a_node_ends_without_running_static_destructors() {
+    let directory = tempfile::tempdir().unwrap();
+    let flags = ["--ephemeral-ports", "--bind", "127.0.0.1"];
+    // ld.so(8) then logs both.
+    let mut node = Node::spawn_in(directory.path(), &flags, &[("LD_DEBUG", "files")]).unwrap();
+    node.ready().unwrap();
+    let (status, log) = node.stop();
+    assert!(status.success() && log.contains("calling init"), "{log}");
+    assert!(!log.contains("calling fini"), "{log}");
+}

@@ -6,7 +6,7 @@ use crate::printable::printable;
 use crate::telemetry;
 use serde_json::Map;
 use std::fmt::Display;
-use std::process::{ExitCode, Termination};
+use std::io::Write;
 
 /// How the program ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,11 +40,12 @@ impl Exit {
             Exit::Removed => 6,
         }
     }
-}
 
-impl Termination for Exit {
-    fn report(self) -> ExitCode {
-        ExitCode::from(self.code())
+    /// Ends the process by `_exit`. `exit` would destroy RocksDB's static tables while its threads still read them.
+    pub fn end_process(self) -> ! {
+        // A reader that is gone changes no exit code.
+        let _ = std::io::stdout().flush();
+        signal_hook::low_level::exit(self.code().into())
     }
 }
 
