@@ -9,6 +9,8 @@ for each measurement, and fails when a bar is missed.
 
 import argparse
 import base64
+import json
+import multiprocessing
 import os
 import socket
 import statistics
@@ -103,6 +105,24 @@ def retrieve(port, count, together):
         return taken
 
 
+def answer_from_memory(listener):
+    """No server is faster: this one parses nothing and reads nothing. What remains is the time of the client and the kernel."""
+    message = b"+OK\r\n" + (b"0" * 72 + b"\r\n") * 55 + b".\r\n"
+    while True:
+        with listener.accept()[0] as stream:
+            stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            stream.sendall(b"+OK\r\n")
+            while commands := stream.recv(1 << 16):
+                stream.sendall(message * commands.count(b"RETR") or b"+OK\r\n")
+
+
+def start_floor():
+    """The port of `answer_from_memory`, which ends with this process."""
+    listener = socket.create_server(("127.0.0.1", 0))
+    multiprocessing.Process(target=answer_from_memory, args=(listener,), daemon=True).start()
+    return listener.getsockname()[1]
+
+
 def deliver(port, pid, count):
     """Deliveries per second with two sessions for each receiver, and milliseconds of processor time for each."""
     each, used, begun = count // len(RECEIVERS), processor_ms(pid), time.perf_counter()
@@ -133,11 +153,14 @@ def main():
     node = Node(os.path.abspath(given.binary), directory, 1)
     try:
         prepare(node, given.messages)
-        bars, pop3 = Bars(), (node.port(110), PORTS["pop3"])
+        bars, pop3 = Bars(), (node.port(110), PORTS["pop3"], start_floor())
         for what, together in (("RETR, one after the other", 1), (f"RETR, {TOGETHER} at once", TOGETHER)):
             [retrieve(port, given.messages, together) for port in pop3]
             rounds = [[retrieve(port, given.messages, together) for port in pop3] for _ in range(given.rounds)]
-            bars.faster(what, *zip(*rounds), RETR_FACTOR)
+            ours, peer, floor = zip(*rounds)
+            bars.faster(what, ours, peer, RETR_FACTOR)
+            peer, floor = statistics.median(peer), statistics.median(floor)
+            print(json.dumps({"measured": f"{what}, from memory", "floor_ms": round(floor, 1), "figure": round(peer / floor, 2)}))
         servers = ((node.port(24), node.process.pid), (PORTS["lmtp"], dovecot.pid))
         imap = (node.port(143), PORTS["imap"])
         before = [sorted_messages(port) for port in imap]
