@@ -2,7 +2,8 @@
 //! Changes nothing: that is the admin service's duty.
 //!
 //! Answers are positive-cached: an address found is remembered until the directory changes; an unknown one is looked up
-//! each time, so that an account is known from the moment it was made.
+//! each time, so that an account is known from the moment it was made. Domains, settings and host names are kept for one state of the
+//! directory (`known.rs`).
 
 mod known;
 mod names;
@@ -17,6 +18,7 @@ use cluster::DirectoryState;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use known::Known;
+use model::directory::domain_of;
 use model::directory::row::AccountRow;
 use model::directory::view::{self, NoTarget, Target};
 use model::{AccountId, ReadError};
@@ -103,7 +105,7 @@ impl Directory {
             }
             found.generation
         };
-        if !self.has_domain(address.rsplit_once('@').map_or("", |(_, domain)| domain))? {
+        if !self.has_domain(domain_of(&address))? {
             return Ok(Resolution::Nowhere(NoTarget::NotLocal));
         }
         let rows = self.shared.source.rows()?;
