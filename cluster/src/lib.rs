@@ -26,6 +26,7 @@ mod handle;
 mod identity;
 mod lifecycle;
 pub mod limits;
+mod load;
 mod members;
 pub mod metrics;
 mod notices;

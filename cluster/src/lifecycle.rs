@@ -54,6 +54,7 @@ impl Cluster {
         if let Some(rate) = options.catch_up_bytes_per_second {
             shared.peer_client.catch_up.set(rate);
         }
+        shared.peer_client.load.set_busy_from(options.busy_proposals);
         let facts = NodeFacts { key: authority.node_key_hash(), ..facts };
         let peers = blocking_with(&options.store, load_peers).await?;
         let (stopping, tasks) = (CancellationToken::new(), TaskTracker::new());

@@ -241,6 +241,11 @@ pub const QUORUM_PROBE_INTERVAL: Duration = Duration::from_millis(1_500);
 pub const PAYLOAD_ENTRIES_MAX: u64 = 300;
 /// Bytes of unanswered appends to one replica: enough to fill a link, few enough for 33 groups at once.
 pub const UNANSWERED_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Proposals in flight from which a node is busy: more than one client and the work that follows its command.
+pub const BUSY_PROPOSALS: usize = 4;
+/// How long a busy leader waits for further entries before it sends a follower the commit index alone. Sessions that idle
+/// on that follower see a change so much later.
+pub const COMMIT_DELAY: Duration = Duration::from_millis(100);
 /// Delay after a replica has rejected entries because a body that they name is unavailable.
 pub const APPEND_REJECTED_DELAY: Duration = Duration::from_millis(200);
 /// Timeout of opening a stream to a peer.

@@ -1,6 +1,7 @@
 //! The options of a node's start.
 
 use crate::clock::{Clock, SystemClock};
+use crate::limits::BUSY_PROPOSALS;
 use crate::members::{FORMAT, Join};
 use crate::raft::LogBounds;
 use crate::transport::Network;
@@ -41,6 +42,8 @@ pub struct StartOptions {
     pub shards: u32,
     /// When logs are compacted.
     pub log_bounds: LogBounds,
+    /// Proposals in flight from which the node is busy and delays commit indexes. A simulation has too few for the default.
+    pub busy_proposals: usize,
     /// The network between nodes; QUIC when there is none.
     pub network: Option<Arc<dyn Network>>,
     /// Reports how far the replay of the logs is; not called when there is nothing to replay.
@@ -63,6 +66,7 @@ impl StartOptions {
             catch_up_bytes_per_second: None,
             shards: SHARDS,
             log_bounds: LogBounds::default(),
+            busy_proposals: BUSY_PROPOSALS,
             network: None,
             progress: Arc::new(|_, _| ()),
         }

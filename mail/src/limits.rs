@@ -88,6 +88,8 @@ pub const FORMAT_OF_UPLOADS: u32 = 6;
 pub const FORMAT_OF_FILING: u32 = 8;
 /// The format whose folders hold 120 keywords, whose entries append messages in parts, and whose accounts may have keys for SCRAM-SHA-1.
 pub const FORMAT_OF_KEYWORDS: u32 = 9;
+/// The format whose entries append to a folder by its name.
+pub const FORMAT_OF_APPEND_BY_NAME: u32 = 10;
 
 // Sieve scripts.
 

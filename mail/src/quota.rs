@@ -71,6 +71,7 @@ impl Mailboxes {
         let added = match command {
             MailboxCommand::Append { messages, .. }
             | MailboxCommand::AppendAt { messages, .. }
+            | MailboxCommand::AppendByName { messages, .. }
             | MailboxCommand::AppendPart { messages, .. } => {
                 Added::Known(sum(messages.iter().map(|new| new.body.size)))
             }

@@ -1,7 +1,9 @@
 //! By which rules a mailbox command is carried out: the latest that every node knows, as the active format says
 //! (docs/decisions/2026-11-22-versions.md).
 
-use crate::limits::{FORMAT_OF_FILING, FORMAT_OF_INDEX, FORMAT_OF_KEYWORDS, FORMAT_OF_RULES, FORMAT_OF_UPLOADS};
+use crate::limits::{
+    FORMAT_OF_APPEND_BY_NAME, FORMAT_OF_FILING, FORMAT_OF_INDEX, FORMAT_OF_KEYWORDS, FORMAT_OF_RULES, FORMAT_OF_UPLOADS,
+};
 use crate::threads;
 use cluster::{Cluster, ProposeError};
 use model::Command;
@@ -19,6 +21,7 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
             FORMAT_OF_FILING
         }
         MailboxCommand::AppendPart { .. } => FORMAT_OF_KEYWORDS,
+        MailboxCommand::AppendByName { .. } => FORMAT_OF_APPEND_BY_NAME,
         _ => 0,
     };
     if format < needed {

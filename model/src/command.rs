@@ -50,7 +50,17 @@ impl Command {
         }
     }
 
-    /// Those of them that are not inside it.
+    /// Whether it does nothing but deliver a message to local recipients.
+    pub fn is_delivery(&self) -> bool {
+        match self {
+            Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
+                matches!(command, MailboxCommand::Deliver { .. })
+            }
+            Command::Directory(_) | Command::Queue(_) => false,
+        }
+    }
+
+    /// Those of its bodies that are not inside it.
     pub fn staged_bodies(&self) -> Vec<BodyHash> {
         self.bodies().into_iter().filter(|body| body.inline.is_none()).map(|body| body.hash).collect()
     }

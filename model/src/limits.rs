@@ -105,7 +105,9 @@ pub const DOMAIN_BYTES_MAX: usize = 255;
 /// A remote server's last reply kept per recipient, in bytes.
 pub const REPLY_TEXT_BYTES_MAX: usize = 1_000;
 /// Nodes of a cluster: each holds the whole directory and a connection to every other.
-pub const NODES_MAX: usize = 64;
+pub const NODES_MAX: usize = 128;
+/// The same before format 10.
+pub const NODES_BEFORE_FORMAT_10_MAX: usize = 64;
 /// A node's name in bytes: a label of a host name (RFC 1035 section 2.3.4) fits.
 pub const NODE_NAME_BYTES_MAX: usize = 64;
 /// A node's host name, address and release in bytes each: a domain name (RFC 1035 section 2.3.4) and a port fit.

@@ -307,6 +307,12 @@ fn commands_of_format_7_keep_their_bytes() {
 }
 
 #[test]
+fn commands_of_format_10_keep_their_bytes() {
+    let append = MailboxCommand::AppendByName { account: AccountId(3), name: "a".into(), messages: Vec::new() };
+    assert_eq!(codec::encode(&Command::MailboxBy(Rules::Format9, append)), [1, 3, 3, 25, 3, 1, b'a', 0]);
+}
+
+#[test]
 fn commands_of_format_9_keep_their_bytes() {
     let (account, folder, whole) = (AccountId(3), FolderId(1), OperationId([7; 16]));
     let order = model::mailbox::copy_part::PartOrder::Last;

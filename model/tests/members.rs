@@ -8,7 +8,7 @@ use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand::{self, *};
 use model::directory::row::{NodeFacts, NodeNames, NodeRow, NodeState, ReplicaPlace, key};
 use model::directory::view;
-use model::limits::{NODES_MAX, OPERATION_MEMORY_MS, TOKEN_MEMORY_MS, TOKENS_MAX};
+use model::limits::{NODES_BEFORE_FORMAT_10_MAX, NODES_MAX, OPERATION_MEMORY_MS, TOKEN_MEMORY_MS, TOKENS_MAX};
 use model::{Command, Entry, GroupId, NodeId, OperationId, Refusal, Reply, Txn};
 
 const SHARD: GroupId = GroupId(4);
@@ -200,11 +200,21 @@ fn forming_again_changes_nothing() {
 #[test]
 fn nodes_are_bounded() {
     let mut directory = formed();
-    for key in 2..=NODES_MAX as u8 {
-        joined(&mut directory, &format!("n{key}"), key);
+    let upgraded = |name: &str, key| NodeFacts { format: 10, ..facts(name, key) };
+    assert_eq!(run(&mut directory, Announce { node: NodeId(1), facts: upgraded("one", 1) }), Reply::Done);
+    let mut key = 1;
+    for (format, nodes_max) in [(9, NODES_BEFORE_FORMAT_10_MAX), (10, NODES_MAX)] {
+        assert_eq!(run(&mut directory, Activate { format }), Reply::Done);
+        let refusal = loop {
+            key += 1;
+            invite(&mut directory, key);
+            let admit = Admit { token: [key; 8], facts: upgraded(&format!("n{key}"), key) };
+            if let Reply::Refused(refusal) = run(&mut directory, admit) {
+                break refusal;
+            }
+        };
+        assert_eq!((refusal, view::nodes(&directory.rows).unwrap().len()), (Refusal::Limit, nodes_max));
     }
-    invite(&mut directory, 200);
-    assert_eq!(admit(&mut directory, 200, "more", 200), Reply::Refused(Refusal::Limit));
 }
 
 #[test]

@@ -2,10 +2,14 @@
 
 use std::io;
 use std::thread::available_parallelism;
+use std::time::Duration;
 use tokio::runtime::{Builder, Runtime};
 
 /// Threads for blocking reads and hashing. They are made on demand and end when idle.
 const BLOCKING_THREADS_MAX: usize = 128;
+
+/// How often [`return_freed_memory`] acts.
+const RETURN_MEMORY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Processors this process may use.
 pub fn processors() -> usize {
@@ -17,6 +21,16 @@ pub fn processors() -> usize {
 pub fn refuse_huge_pages() {
     if let Err(error) = rustix::thread::disable_transparent_huge_pages(true) {
         tracing::debug!(%error, "transparent huge pages stay as the system has them");
+    }
+}
+
+/// Has the allocator return freed memory to the system; never returns. mimalloc does that a second after the memory was freed, but
+/// only when it frees another page: a node that comes to rest would keep the 19 MiB of its last password check for ever.
+pub async fn return_freed_memory() {
+    loop {
+        tokio::time::sleep(RETURN_MEMORY_INTERVAL).await;
+        // Large enough for a page of its own, and never touched.
+        drop(std::hint::black_box(Vec::<u8>::with_capacity(1024 * 1024)));
     }
 }
 

@@ -8,6 +8,7 @@
 
 use crate::limits::{LOG_CACHE_BYTES_MAX, READ_BYTES_MAX};
 use crate::raft::codec;
+use crate::raft::commit_delay::CommitDelay;
 use crate::raft::compaction_trigger::CompactionTrigger;
 use crate::raft::completion::{completed, completed_blocking};
 use crate::raft::log_cache::LogCache;
@@ -31,6 +32,7 @@ pub struct Log {
 struct Shared {
     log: GroupLog,
     compaction_trigger: Arc<CompactionTrigger>,
+    commit_delay: CommitDelay,
     state: Mutex<State>,
 }
 
@@ -51,7 +53,13 @@ impl Log {
         completed_blocking(move |done| failed.recover(done)).await?;
         let (log, state) = crate::runtime::blocking(move || State::load(&log).map(|state| (log, state))).await??;
         compaction_trigger.log_grown(log.size());
-        Ok(Log { shared: Arc::new(Shared { log, compaction_trigger, state: Mutex::new(state) }) })
+        let (commit_delay, state) = (CommitDelay::default(), Mutex::new(state));
+        Ok(Log { shared: Arc::new(Shared { log, compaction_trigger, commit_delay, state }) })
+    }
+
+    /// The delays of commit indexes, which every append ends.
+    pub fn commit_delay(&self) -> CommitDelay {
+        self.shared.commit_delay.clone()
     }
 
     /// The last entry.
@@ -194,6 +202,9 @@ impl RaftLogStorage<TypeConfig> for Log {
                 state.last = Some(entry.log_id);
                 state.cache.push(entry);
             }
+        }
+        if let Some(last) = records.last() {
+            self.shared.commit_delay.appended(last.index);
         }
         self.shared.log.append(records, Box::new(move |result| callback.io_completed(result)));
         self.shared.compaction_trigger.log_grown(self.shared.log.size());

@@ -4,13 +4,14 @@
 //! ```text
 //! traits of openraft  log, state_machine, snapshot, network, runtime
 //! one replica         replica, membership, read_index, compact
-//! sending             rpc, pipeline, heartbeat_batch, snapshot_sender
+//! sending             rpc, pipeline, commit_delay, heartbeat_batch, snapshot_sender
 //! receiving           service, append_receiver, snapshot_receiver
 //! both                message
 //! ```
 
 mod append_receiver;
 pub mod codec;
+mod commit_delay;
 mod compact;
 mod compaction_trigger;
 mod completion;

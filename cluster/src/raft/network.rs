@@ -5,6 +5,7 @@
 //! openraft's defaults are not neutral: the default `pre_vote` grants the vote.
 
 use crate::limits::{BACKOFF_MAX, BACKOFF_MIN, STREAM_OPEN_TIMEOUT};
+use crate::raft::commit_delay::{CommitDelay, FollowerDelay};
 use crate::raft::heartbeat_batch::HeartbeatBatches;
 use crate::raft::message::{Heartbeat, ReplicaAddress, TransferCall, TransferResponse, VoteCall, VoteResponse};
 use crate::raft::rpc::{PeerClient, rpc_error};
@@ -37,12 +38,18 @@ pub struct NetworkFactory {
     group: GroupId,
     peer_client: Arc<PeerClient>,
     heartbeat_batches: Arc<HeartbeatBatches>,
+    commit_delay: CommitDelay,
 }
 
 impl NetworkFactory {
     /// The network of `group`.
-    pub fn new(group: GroupId, peer_client: Arc<PeerClient>, heartbeat_batches: Arc<HeartbeatBatches>) -> Self {
-        NetworkFactory { group, peer_client, heartbeat_batches }
+    pub fn new(
+        group: GroupId,
+        peer_client: Arc<PeerClient>,
+        heartbeat_batches: Arc<HeartbeatBatches>,
+        commit_delay: CommitDelay,
+    ) -> Self {
+        NetworkFactory { group, peer_client, heartbeat_batches, commit_delay }
     }
 }
 
@@ -59,6 +66,7 @@ pub struct Connection {
     node: NodeId,
     peer_client: Arc<PeerClient>,
     heartbeat_batches: Arc<HeartbeatBatches>,
+    commit_delay: CommitDelay,
     purpose: Purpose,
 }
 
@@ -72,6 +80,7 @@ impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
             node: member.node,
             peer_client: self.peer_client.clone(),
             heartbeat_batches: self.heartbeat_batches.clone(),
+            commit_delay: self.commit_delay.clone(),
             purpose: Purpose::Anything,
         }
     }
@@ -150,7 +159,10 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 return Ok(requests.take(1).map(|request| Ok(Ok(lease_guard::end_of(&request)))).boxed());
             }
             let (peer_client, node) = (self.peer_client.clone(), self.node);
-            let answers = pipeline::run(requests, opened.map_err(rpc_error)?);
+            // Every node reads its copy of the directory without a barrier.
+            let delay = (!self.to.group.is_directory())
+                .then(|| FollowerDelay::new(&self.commit_delay, node, &peer_client.load));
+            let answers = pipeline::run(requests, opened.map_err(rpc_error)?, delay);
             Ok(answers.inspect(move |answer| answer.iter().for_each(|_| peer_client.liveness.responded(node))).boxed())
         })
     }
@@ -200,7 +212,7 @@ mod tests {
 
     #[tokio::test]
     async fn nobody_is_reachable_while_the_node_is_alone() {
-        let mut network = NetworkFactory::new(GroupId(1), Arc::default(), Arc::default());
+        let mut network = NetworkFactory::new(GroupId(1), Arc::default(), Arc::default(), CommitDelay::default());
         let option = || RPCOption::new(Duration::from_secs(1));
         let vote = Vote::new(1, 1);
         let append = || AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
@@ -225,7 +237,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_stream_is_tried_only_after_the_wait_that_openraft_puts_before_a_request() {
-        let mut network = NetworkFactory::new(GroupId(1), Arc::default(), Arc::default());
+        let mut network = NetworkFactory::new(GroupId(1), Arc::default(), Arc::default(), CommitDelay::default());
         let mut connection = network.new_client(2, &Member::default()).await;
         let waiting = connection.stream_append(stream::pending(), RPCOption::new(Duration::from_secs(1)));
         assert!(waiting.now_or_never().is_none(), "an unreachable peer is tried again and again without a wait");
@@ -238,6 +250,7 @@ mod tests {
             node: NodeId(1),
             peer_client: Arc::default(),
             heartbeat_batches: Arc::default(),
+            commit_delay: CommitDelay::default(),
             purpose: Purpose::Anything,
         };
         let waits: Vec<Duration> = connection.backoff().unwrap().take(20).collect();

@@ -3,10 +3,11 @@
 
 use crate::limits::UNANSWERED_BYTES_MAX;
 use crate::raft::codec;
-use crate::raft::lease_guard::LeaseGuard;
+use crate::raft::commit_delay::{FollowerDelay, Sent};
+use crate::raft::lease_guard::{LeaseGuard, end_of};
 use crate::raft::message::{AppendRequest, AppendResponse};
 use crate::raft::rpc::rpc_error;
-use crate::raft::types::TypeConfig;
+use crate::raft::types::{LogId, TypeConfig};
 use crate::runtime::JoinHandle;
 use crate::transport::{CallError, Duplex, FrameReceiver, FrameSender};
 use futures::{Stream, StreamExt};
@@ -20,6 +21,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 pub fn run<S>(
     requests: S,
     duplex: Duplex,
+    delay: Option<FollowerDelay>,
 ) -> impl Stream<Item = Result<AppendResponse, RPCError<TypeConfig>>> + Send + 'static
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
@@ -27,7 +29,7 @@ where
     let Duplex { sender, receiver } = duplex;
     let (sent, room) = mpsc::unbounded_channel();
     let lease_guard = LeaseGuard::default();
-    let pump = Pump(crate::runtime::spawn(pump(lease_guard.track(requests), sender, sent)));
+    let pump = Pump(crate::runtime::spawn(pump(lease_guard.track(requests), sender, sent, delay)));
     let answers = Answers { receiver, lease_guard, room, _pump: pump };
     futures::stream::unfold(Some(answers), |answers| async move {
         let mut answers = answers?;
@@ -78,8 +80,12 @@ impl Drop for Pump {
     }
 }
 
-async fn pump<S>(mut requests: S, mut sender: FrameSender, sent: mpsc::UnboundedSender<OwnedSemaphorePermit>)
-where
+async fn pump<S>(
+    mut requests: S,
+    mut sender: FrameSender,
+    sent: mpsc::UnboundedSender<OwnedSemaphorePermit>,
+    delay: Option<FollowerDelay>,
+) where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Unpin,
 {
     let room = Arc::new(Semaphore::new(UNANSWERED_BYTES_MAX));
@@ -89,6 +95,10 @@ where
         let Ok(taken) = room.clone().acquire_many_owned(bytes).await else { return };
         if sent.send(taken).is_err() || sender.send(frame).await.is_err() {
             return;
+        }
+        let index = |log_id: Option<LogId>| log_id.map_or(0, |log_id| log_id.index);
+        if let Some(delay) = &delay {
+            delay.wait(Sent { last: index(end_of(&request)), commit: index(request.leader_commit) }).await;
         }
     }
     // Before the other side sees the end of the stream: then no response is missing.

@@ -3,6 +3,7 @@
 
 use crate::error::{ProposeError, StartError};
 use crate::limits::{ELECTION_TIMEOUT_MAX, LEADER_SILENCE_MAX, LEADER_STEADY_AFTER, RECOVERY_TIMEOUT};
+use crate::raft::commit_delay::CommitDelay;
 use crate::raft::config;
 use crate::raft::context::{Origin, ReplicaContext};
 use crate::raft::heartbeat_ticker::Ticked;
@@ -35,6 +36,7 @@ struct Inner {
     raft: Raft<TypeConfig, StateMachine>,
     metrics: MetricsWatch,
     context: ReplicaContext,
+    commit_delay: CommitDelay,
     leader_contact: Mutex<Option<LeaderContact>>,
 }
 
@@ -62,8 +64,9 @@ impl Replica {
             sleep_until(context.opened + ELECTION_TIMEOUT_MAX).await;
         }
         let config = Arc::new(config::replica().map_err(|error| context.failed(error))?);
+        let (peer_client, commit_delay) = (context.peer_client.clone(), log.commit_delay());
         let network =
-            NetworkFactory::new(context.group, context.peer_client.clone(), context.heartbeat_batches.clone());
+            NetworkFactory::new(context.group, peer_client, context.heartbeat_batches.clone(), commit_delay.clone());
         let raft = Raft::new(context.replica, config, network, log, StateMachine::new(context)).await;
         let raft = raft.map_err(|error| context.failed(error))?;
         let replica = Replica {
@@ -71,6 +74,7 @@ impl Replica {
                 metrics: raft.metrics(),
                 raft,
                 context: context.clone(),
+                commit_delay,
                 leader_contact: Mutex::default(),
             }),
         };
@@ -126,6 +130,11 @@ impl Replica {
             // The entry may have reached the log, or another leader's log, before this replica stopped or stepped down.
             Err(_) => Err(ProposeError::Unknown),
         }
+    }
+
+    /// The follower on `node` waits for the committed entry at `index`: it is sent the commit index without delay.
+    pub fn awaited_by(&self, node: NodeId, index: u64) {
+        self.inner.commit_delay.awaited(node, index);
     }
 
     /// Whether this replica believes that it leads.

@@ -2,6 +2,7 @@
 
 use crate::body_transfer::{ActiveFetches, Pushes, RateLimit};
 use crate::limits::{SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
+use crate::load::Load;
 use crate::peer_liveness::PeerLiveness;
 use crate::raft::codec;
 use crate::raft::message::{Heartbeat, HeartbeatResponses};
@@ -20,6 +21,8 @@ pub struct PeerClient {
     transport: RwLock<Option<Transport>>,
     /// When each peer last responded.
     pub liveness: PeerLiveness,
+    /// The proposals that this node works on.
+    pub load: Arc<Load>,
     /// Bodies in transfer to replicas on other nodes.
     pub pushes: Pushes,
     /// Bodies that peers are fetching from this node.
@@ -37,6 +40,7 @@ impl Default for PeerClient {
         PeerClient {
             transport: RwLock::default(),
             liveness: PeerLiveness::default(),
+            load: Arc::default(),
             pushes: Pushes::default(),
             active_fetches: ActiveFetches::default(),
             catch_up: RateLimit::default(),

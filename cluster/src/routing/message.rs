@@ -23,7 +23,7 @@ pub struct ProposeRequest {
 pub enum ProposeResponse {
     /// The entry is committed and applied.
     Done {
-        /// The index that a replica must have applied to show it.
+        /// The index that a replica must have applied to show it; 0 when the proposer is not to wait for that.
         index: u64,
         /// The reply of the state machine.
         reply: Reply,

@@ -14,9 +14,11 @@ use model::{BodyHash, GroupId, NodeId, Reply};
 use std::time::Duration;
 
 impl Router {
-    /// Proposes and waits until the entry is applied: also by the local replica, when there is one that keeps up.
+    /// Proposes and waits until the entry is applied: also by the local replica, when there is one that keeps up, unless
+    /// it is a delivery and its leader is busy.
     pub async fn propose(&self, group: GroupId, proposal: Proposal, deadline: Instant) -> Result<Reply, ProposeError> {
         exists(group).map_err(|hint| ProposeError::NotLeader { hint })?;
+        let _in_flight = self.peer_client.load.enter();
         let mut attempts = Attempts::new(deadline);
         let mut outcome = ProposeError::Unavailable;
         loop {
@@ -135,7 +137,8 @@ impl Router {
         }
     }
 
-    /// Handles a proposal of another node: proposes to the local replica and does not forward it.
+    /// Handles a proposal of another node: proposes to the local replica and does not forward it. Returns the reply and the
+    /// index that the proposer waits for.
     pub(super) async fn handle_propose(
         &self,
         from: NodeId,
@@ -157,7 +160,15 @@ impl Router {
             // The proposer has retried already.
             return Err(ProposeError::Unavailable);
         }
-        replica.propose(proposal, deadline).await
+        let (load, is_delivery) = (&self.peer_client.load, proposal.entry().command.is_delivery());
+        let _in_flight = load.enter();
+        let (reply, index) = replica.propose(proposal, deadline).await?;
+        if is_delivery && load.is_busy() {
+            // No session reads what it has delivered, so the proposer need not have the commit index now.
+            return Ok((reply, 0));
+        }
+        replica.awaited_by(from, index);
+        Ok((reply, index))
     }
 
     /// An entry is proposed only when the bodies that it names are here (C3).

@@ -91,12 +91,12 @@ impl Router {
     }
 
     /// Handles a read-index request of another node.
-    pub(super) async fn handle_read_index(&self, request: ReadIndexRequest) -> Result<u64, ReadError> {
+    pub(super) async fn handle_read_index(&self, from: NodeId, request: ReadIndexRequest) -> Result<u64, ReadError> {
         let Some(replica) = self.replica(request.group) else { return Err(ReadError::NotLeader { hint: None }) };
         let leadership = replica.leadership();
         if !leadership.here {
             return Err(ReadError::NotLeader { hint: leadership.leader.map(|(_, node)| node) });
         }
-        replica.read_index().await
+        replica.read_index().await.inspect(|index| replica.awaited_by(from, *index))
     }
 }

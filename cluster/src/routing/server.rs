@@ -21,7 +21,7 @@ impl Router {
                 Ok(encode(&ProposeResponse::from(proposed)))
             }
             Service::ReadIndex => {
-                let index = self.handle_read_index(decode(&request)?).await;
+                let index = self.handle_read_index(from, decode(&request)?).await;
                 Ok(encode(&ReadIndexResponse::from(index)))
             }
             _ => Err(format!("{service:?} is no call about groups")),

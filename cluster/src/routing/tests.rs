@@ -242,6 +242,29 @@ async fn every_node_proposes_and_every_other_reads_what_was_acknowledged() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn what_a_busy_leader_acknowledges_is_read_everywhere_and_applied_without_being_asked_for() {
+    let nodes = four().await;
+    nodes[0].router.peer_client.load.set_busy_from(0);
+    let local = |node: &Node| node.router.replica(SHARD).unwrap().context().state.read().unwrap();
+    let held = |rows: &dyn Read| view::folder_by_name(rows, ACCOUNT, "INBOX").unwrap().unwrap().row.messages;
+    nodes[1].propose(1, create_account(ACCOUNT.0)).await.unwrap();
+    for number in 1..=6_u8 {
+        let mut staged = nodes[1].store.bodies().stage();
+        staged.write(&[number]).unwrap();
+        let (message, body) = (OperationId::new(1, [number; 10]), staged.finish().unwrap());
+        let recipients = vec![model::mailbox::LocalRecipient { account: ACCOUNT, folder: None }];
+        nodes[1].propose(u16::from(number) + 1, MailboxCommand::Deliver { message, body, recipients }).await.unwrap();
+        assert_eq!(held(&nodes[1].rows().await), u64::from(number));
+    }
+    let deadline = later();
+    while held(&local(&nodes[2])) < 6 {
+        assert!(Instant::now() < deadline, "the other follower applies them too");
+        tokio::task::yield_now().await;
+    }
+    kill_all(nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn rows_on_another_node_are_those_of_one_moment_and_all_of_them() {
     let nodes = four().await;
     for number in 0..200_u16 {

@@ -17,6 +17,7 @@ mod accept;
 mod backend;
 mod congestion;
 mod dial;
+mod drivers;
 mod duplicate_process;
 mod error;
 mod frame;
@@ -60,7 +61,7 @@ use model::NodeId;
 use parking_lot::Mutex;
 use protocol::VERSION;
 use quic::QuicTransport;
-use quinn::{Endpoint, TokioRuntime};
+use quinn::Endpoint;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
@@ -110,7 +111,7 @@ impl Transport {
         let socket = socket.map_or_else(|| UdpSocket::bind(bind), Ok);
         let socket = socket.map_err(|error| TransportError::Bind { address: bind, error })?;
         let endpoint = settings::endpoint(&authority);
-        let endpoint = Endpoint::new(endpoint, Some(server), socket, Arc::new(TokioRuntime));
+        let endpoint = Endpoint::new(endpoint, Some(server), socket, Arc::new(drivers::Drivers::default()));
         let endpoint = endpoint.map_err(|error| TransportError::Bind { address: bind, error })?;
         let (instance, rejections) = (Instance::draw().map_err(TransportError::Tls)?, Arc::<Rejections>::default());
         let quic = Arc::new(QuicTransport {

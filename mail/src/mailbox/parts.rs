@@ -174,6 +174,26 @@ fn appended(reply: Reply) -> Result<(u32, Vec<Uid>), StoreError> {
     }
 }
 
+/// As [`append`], to the folder that has this name by then.
+///
+/// # Errors
+/// As [`append`].
+pub async fn append_by_name(
+    mailboxes: &Mailboxes,
+    owner: &Account,
+    name: String,
+    messages: Vec<NewMessage>,
+) -> Result<(u32, Vec<Uid>), StoreError> {
+    let account = owner.id;
+    if messages.len() <= APPENDED_AT_ONCE_MAX {
+        let command = MailboxCommand::AppendByName { account, name, messages };
+        return appended(mailboxes.change_unordered(owner, command).await?);
+    }
+    // All parts go to one folder.
+    let folder = mailboxes.look_up(owner.shard, |from| model::mailbox::view::folder_id(from, account, &name)).await?;
+    append(mailboxes, owner, folder.ok_or(StoreError::NonExistent)?, messages).await
+}
+
 fn order(at: usize, last: usize) -> PartOrder {
     match at {
         0 => PartOrder::First,

@@ -22,7 +22,7 @@ use changing::Storing;
 use model::directory::quota::Quota;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::{MailboxCommand, row};
-use model::{AccountId, FolderId, Read, ReadError};
+use model::{AccountId, FolderId, ModSeq, Read, ReadError};
 use protocols::imap::fetch::FetchPlan;
 use protocols::imap::order::OrderPlan;
 use protocols::imap::rights::permitted;
@@ -194,7 +194,7 @@ impl MailboxSession {
                 self.leave_folder();
                 Ok(Reply::Done)
             }
-            Request::Changes { since, .. } => self.changes(folder, since).await,
+            Request::Changes { since, after_store, .. } => self.changes(folder, since, after_store).await,
             Request::Vanished { since, .. } => {
                 let vanished = move |from: &dyn Read, account| views::vanished(from, account, folder, since);
                 self.read_or_stale(vanished).await?.map(Reply::Vanished).ok_or_else(|| self.missing())
@@ -327,6 +327,28 @@ impl MailboxSession {
         self.mailboxes.read_within(owner.shard, patience, move |from| look(from, owner.id)).await
     }
 
+    /// As [`Self::read_within`], for the rows of a folder that had the MODSEQ `stored` behind an entry of the running command. That
+    /// entry is a read barrier for the folder, so local rows that show it save the round trip to the leader.
+    async fn read_after<T: Send + 'static>(
+        &self,
+        folder: FolderId,
+        stored: Option<ModSeq>,
+        patience: Duration,
+        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let owner = self.owner()?;
+        let local = stored.and_then(|stored| {
+            let view = self.mailboxes.proposer.cluster.read_stale(owner.shard).ok()?;
+            (row::folder(&view, owner.id, folder).ok()??.highest_modseq >= stored).then_some(view)
+        });
+        match local {
+            Some(view) => {
+                on_blocking_thread(move || look(&view, owner.id).map_err(|error| unread(&view, &error))).await
+            }
+            None => self.read_within(patience, look).await,
+        }
+    }
+
     /// As [`Self::read`], but without a quorum the rows are shown as they are here, and the client is told (I10).
     async fn read_or_stale<T: Send + 'static>(
         &mut self,
@@ -405,8 +427,11 @@ impl MailboxSession {
         self.behind.note_snapshot(false);
     }
 
-    async fn changes(&mut self, folder: FolderId, since: u64) -> Answer {
+    async fn changes(&mut self, folder: FolderId, since: u64, after_store: bool) -> Answer {
         let (known, guest) = (self.keywords_known(folder), self.guest());
+        // What a guest has read is not in the folder's rows.
+        let stored = self.selected.as_mut().and_then(|selected| selected.stored.take());
+        let stored = stored.filter(|_| after_store && guest.is_none());
         let changes = match self.behind.patience() {
             Some(patience) => {
                 let look = move |from: &dyn Read, account| {
@@ -418,7 +443,7 @@ impl MailboxSession {
                         (_, changes) => Ok(changes),
                     }
                 };
-                self.read_within(patience, look).await
+                self.read_after(folder, stored, patience, look).await
             }
             None => Err(StoreError::Unavailable),
         };

@@ -15,13 +15,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-/// The id of the folder with this name, any spelling of INBOX; `None` when there is none.
-pub fn folder_id(from: &dyn Read, account: AccountId, name: &str) -> Result<Option<FolderId>, ReadError> {
-    match model::mailbox::name::canonical(name) {
-        Some(name) => row::folder_id(from, account, &name),
-        None => Ok(None),
-    }
-}
+pub use model::mailbox::view::folder_id;
 
 /// Whether the parents of `name` that are missing can be made.
 pub fn has_room_for_parents(from: &dyn Read, account: AccountId, name: &str) -> Result<bool, ReadError> {

@@ -5,6 +5,9 @@
 //! destinations → results → note (after a moment, while others go on) → … → report (what is left, and when to try again)
 //! ```
 //! A node that stops, a lost claim and a destination that hangs lose no result: what is known is reported.
+//!
+//! A thousand attempts may wait for silent hosts at a time. Steps that are short or rare are boxed, so that they take no memory
+//! meanwhile.
 
 use super::destinations::{LOCAL, Turn};
 use super::plan::{attempt, plan};
@@ -143,7 +146,7 @@ impl Worker {
         if ending == Ending::Gone {
             return;
         }
-        let finish = self.finish(job, ending, known, noting);
+        let finish = self.finish(job, ending, known, noting).boxed();
         tokio::select! {
             biased;
             () = finish => {}
@@ -179,8 +182,8 @@ impl Worker {
         noting: &mut Option<Noting<'a>>,
     ) -> Ending {
         let at_once = Semaphore::new(DESTINATIONS_AT_ONCE);
-        let mut sending = self.begin(job, turn, &at_once, cut, known).await;
-        let notes = self.cluster.active_format().await >= FORMAT_OF_RESULTS;
+        let mut sending = self.begin(job, turn, &at_once, cut, known).boxed().await;
+        let notes = self.cluster.active_format().boxed().await >= FORMAT_OF_RESULTS;
         loop {
             let note_at = known.note_at().filter(|_| notes && noting.is_none() && !sending.is_empty());
             tokio::select! {

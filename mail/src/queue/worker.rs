@@ -20,6 +20,7 @@ use crate::metrics::Metrics;
 use crate::scripts::Arrival;
 use cluster::runtime::{blocking, sleep, timeout};
 use cluster::{BodyReader, Clock, Cluster};
+use futures::FutureExt as _;
 use model::queue::QueueCommand;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
@@ -131,7 +132,7 @@ impl Worker {
             None => {
                 let waiting =
                     timeout(TURN_PATIENCE, self.destinations.take(&group.destination, errand.message.millis()));
-                while_brisk(waiting, SLOW_AFTER, || drop(place.take())).await.ok()
+                while_brisk(waiting, SLOW_AFTER, || drop(place.take())).boxed().await.ok()
             }
         };
         let Some(mut turn) = turn else {
@@ -157,7 +158,7 @@ impl Worker {
         };
         // Such messages are accepted with RET=HDRS: the header of others need not be read here.
         if errand.row.dsn.return_full == Some(false) {
-            match parcel.header_facts().await {
+            match parcel.header_facts().boxed().await {
                 Ok(facts) => parcel.mail.requires_tls = facts.requires_tls,
                 Err(error) => {
                     tracing::error!(id = %parcel.message, %error, "the body of a queue message cannot be read");
@@ -200,7 +201,7 @@ impl Worker {
             }
             let lease = Lease { holder: self.cluster.node(), until: now + job.claims.length_ms };
             let command = Command::Queue(QueueCommand::Claim { messages: vec![job.message], lease: lease.clone() });
-            match timeout(left, self.cluster.propose(job.shard, ids::operation(now), command)).await {
+            match timeout(left, self.cluster.propose(job.shard, ids::operation(now), command).boxed()).await {
                 Ok(Ok(Applied::Claimed(claimed))) if claimed.contains(&job.message) => {
                     (until, wait) = (lease.until, job.claims.renewal);
                 }

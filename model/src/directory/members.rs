@@ -8,7 +8,8 @@ use super::row::{GroupRow, NodeFacts, NodeRow, NodeState, ReplicaPlace, TokenId,
 use super::{next, put, refused, view};
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::{
-    NODE_NAME_BYTES_MAX, NODE_TEXT_BYTES_MAX, NODES_MAX, SHARD_REPLICAS_MAX, SHARDS, TOKEN_MEMORY_MS, TOKENS_MAX,
+    NODE_NAME_BYTES_MAX, NODE_TEXT_BYTES_MAX, NODES_BEFORE_FORMAT_10_MAX, NODES_MAX, SHARD_REPLICAS_MAX, SHARDS,
+    TOKEN_MEMORY_MS, TOKENS_MAX,
 };
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
@@ -198,7 +199,7 @@ fn newcomer(txn: &mut dyn Txn, facts: &NodeFacts) -> Result<Result<NodeId, Refus
         return Ok(Err(Refusal::Outdated));
     }
     let members = view::nodes(txn)?.into_values().filter(NodeRow::is_member).count();
-    if members >= NODES_MAX {
+    if members >= nodes_max(txn)? {
         return Ok(Err(Refusal::Limit));
     }
     let node = NodeId(next(txn, NODE_COUNTER)?);
@@ -286,7 +287,7 @@ fn place(
         }
         row.replicas.retain(|place| place.node != node);
     }
-    if row.replicas.len() + usize::from(add.is_some()) > replicas_max(group) {
+    if row.replicas.len() + usize::from(add.is_some()) > replicas_max(txn, group)? {
         return refused(Refusal::Limit);
     }
     if let Some(node) = add {
@@ -299,6 +300,11 @@ fn place(
     Ok(put(txn, &key::group(group), &row))
 }
 
-fn replicas_max(group: GroupId) -> usize {
-    if group.is_directory() { NODES_MAX } else { SHARD_REPLICAS_MAX }
+fn replicas_max(txn: &dyn Txn, group: GroupId) -> Result<usize, ReadError> {
+    if group.is_directory() { nodes_max(txn) } else { Ok(SHARD_REPLICAS_MAX) }
+}
+
+/// The format in use is part of the state, so each replica gives the same verdict.
+fn nodes_max(txn: &dyn Txn) -> Result<usize, ReadError> {
+    Ok(if view::active_format(txn)? >= 10 { NODES_MAX } else { NODES_BEFORE_FORMAT_10_MAX })
 }

@@ -35,7 +35,7 @@ use crate::apply::Outcome;
 use crate::body::BodyRef;
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId, GroupId, MessageId, ModSeq, OperationId, UnixMillis};
-use crate::reply::Reply;
+use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use crate::uidset::UidSet;
 use copy_part::{CopyPart, PartOrder};
@@ -345,6 +345,15 @@ pub enum MailboxCommand {
         /// What, at least one.
         messages: Vec<NewMessage>,
     },
+    /// As `Append`, to the folder that has a name when the entry is applied (format 10). Its proposer needs no read barrier.
+    AppendByName {
+        /// Owner.
+        account: AccountId,
+        /// Where.
+        name: String,
+        /// What, at least one.
+        messages: Vec<NewMessage>,
+    },
 }
 
 impl MailboxCommand {
@@ -370,6 +379,7 @@ impl MailboxCommand {
             MailboxCommand::File { bodies, .. } => bodies.iter().collect(),
             MailboxCommand::Append { messages, .. }
             | MailboxCommand::AppendAt { messages, .. }
+            | MailboxCommand::AppendByName { messages, .. }
             | MailboxCommand::AppendPart { messages, .. } => messages.iter().map(|message| &message.body).collect(),
             MailboxCommand::Emails { changes, .. } => {
                 let new = changes.changes.iter().filter_map(|change| match change {
@@ -451,5 +461,9 @@ pub fn apply(
                 append::append(txn, place, (*account, *folder), (messages, None), keys, outcome)
             })
         }
+        AppendByName { account, name, messages } => match view::folder_id(txn, *account, name)? {
+            Some(folder) => append::append(txn, place, (*account, folder), (messages, None), keys, outcome),
+            None => Ok(Reply::Refused(Refusal::NoFolder)),
+        },
     }
 }

@@ -45,9 +45,16 @@ pub fn names_without_folder(from: &dyn Read, account: AccountId) -> Result<Vec<S
 
 /// The folder with this name (any spelling of INBOX).
 pub fn folder_by_name(from: &dyn Read, account: AccountId, name: &str) -> Result<Option<FolderView>, ReadError> {
-    let Some(name) = name::canonical(name) else { return Ok(None) };
-    let Some(id) = row::folder_id(from, account, &name)? else { return Ok(None) };
+    let Some(id) = folder_id(from, account, name)? else { return Ok(None) };
     Ok(row::folder(from, account, id)?.map(|row| FolderView { id, row }))
+}
+
+/// The id of the folder with this name, any spelling of INBOX; `None` when there is none.
+pub fn folder_id(from: &dyn Read, account: AccountId, name: &str) -> Result<Option<FolderId>, ReadError> {
+    match name::canonical(name) {
+        Some(name) => row::folder_id(from, account, &name),
+        None => Ok(None),
+    }
 }
 
 /// `name` and the names below it with their folders, ascending; [`row::NO_FOLDER`] where there is none.

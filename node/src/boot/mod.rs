@@ -226,6 +226,7 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
         catch_up_bytes_per_second: config.catch_up_bytes_per_second,
         shards: model::limits::SHARDS,
         log_bounds: cluster::LogBounds::default(),
+        busy_proposals: cluster::limits::BUSY_PROPOSALS,
         network: None,
         progress: Arc::new(|done, of| tracing::info!("log replay: {done} of {of}")),
     };

@@ -88,6 +88,7 @@ fn node(arguments: Arguments) -> Exit {
         Ok(runtime) => runtime,
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
+    runtime.spawn(runtime::return_freed_memory());
     let result = runtime.block_on(boot::run(config, sockets));
     // Work that was cut may still hold a thread; nothing depends on its end.
     runtime.shutdown_timeout(STRAGGLERS_TIMEOUT);

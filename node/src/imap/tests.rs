@@ -481,16 +481,44 @@ async fn a_copy_that_fails_half_way_leaves_the_destination_as_it_was() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn select_needs_one_read_barrier() {
+async fn select_needs_one_read_barrier_and_store_and_append_need_none() {
     let node = Node::start().await;
-    let (mut client, mut barriers) = (node.login().await, Vec::new());
+    let mut client = with_three(&node).await;
     let reads = || node.mailboxes.proposer().cluster.metrics().reads;
-    // Background work reads too, now and then.
-    for _ in 0..20 {
-        let before = reads();
-        client.ok("SELECT INBOX").await;
-        barriers.push(reads() - before);
+    let append = "APPEND INBOX {4+}\r\ntext";
+    // The third STORE changes nothing.
+    let stores = ["UID STORE 1 +FLAGS (\\Seen)", "UID STORE 1 -FLAGS (\\Seen)", "UID STORE 1 -FLAGS (\\Seen)"];
+    for (commands, barriers) in [(&["SELECT INBOX"][..], 1), (&stores, 0), (&["UNSELECT", append, "SELECT INBOX"], 1)] {
+        let mut fewest = u64::MAX;
+        // Background work reads too, now and then.
+        for _ in 0..20 {
+            let before = reads();
+            for command in commands {
+                client.ok(command).await;
+            }
+            fewest = fewest.min(reads() - before);
+        }
+        assert_eq!(fewest, barriers, "{commands:?}");
     }
-    assert_eq!(barriers.iter().min(), Some(&1));
+    node.shut_down().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_small_message_goes_to_the_folder_that_has_the_name_when_it_is_complete() {
+    let node = Node::start().await;
+    let (mut client, mut other) = (node.login().await, node.login().await);
+    for (meanwhile, result) in [(&["RENAME Work Old", "CREATE Work"][..], "OK "), (&["DELETE Work"], "NO [TRYCREATE]")]
+    {
+        other.command("CREATE Work").await;
+        client.send(b"t APPEND Work {4}\r\n").await;
+        assert!(client.line().await.starts_with('+'));
+        for command in meanwhile {
+            other.ok(command).await;
+        }
+        client.send(b"text\r\n").await;
+        let answer = client.line().await;
+        assert!(answer.starts_with(&format!("t {result}")), "{answer}");
+    }
+    assert!(has(&other.ok("STATUS Old (MESSAGES)").await, "MESSAGES 0"));
     node.shut_down().await;
 }

@@ -224,7 +224,7 @@ impl<'a> Talk<'a> {
     async fn run(mut self) -> Conversation {
         let mut buffer = vec![0; REPLY_READ_BYTES];
         let (mut taken, mut filled) = (0, 0);
-        if self.client.is_idle() && self.next_transaction().await.is_err() {
+        if self.client.is_idle() && self.next_transaction().boxed().await.is_err() {
             self.client.handle_end_of_input();
         }
         loop {
@@ -279,8 +279,8 @@ impl<'a> Talk<'a> {
                 self.pace.since = Instant::now();
                 written
             }
-            Event::StartTls => self.start_tls().await,
-            Event::Ready => self.next_transaction().await,
+            Event::StartTls => self.start_tls().boxed().await,
+            Event::Ready => self.next_transaction().boxed().await,
             Event::NeedData => self.give_data().await,
             Event::Done(outcomes) => {
                 self.note(outcomes);
@@ -426,4 +426,4 @@ fn silence() -> Outcome {
 }
 
 /// What is read of a host's replies at a time.
-const REPLY_READ_BYTES: usize = 4 * 1024;
+const REPLY_READ_BYTES: usize = 1024;

@@ -1,5 +1,7 @@
 //! Sending to one domain: its hosts in order, their addresses in order, until one takes the message or none is left.
 //! In: an envelope and a body; out: one result per recipient. It knows no queue.
+//!
+//! Each step is boxed, so that a delivery that waits for a silent host holds the memory of that step alone.
 
 use super::connection::{Connector, Stream};
 use super::conversation::{Conversation, Introduction, OpenSession, converse};
@@ -116,7 +118,7 @@ impl Outside for Sender {
 impl Sender {
     /// Sends a parcel towards a domain. `places` are those of its recipients in the queue row, pairwise.
     pub async fn send(&self, domain: &str, parcel: &Parcel, places: &[u32]) -> Vec<RecipientResult> {
-        let (hosts, policy) = futures::join!(self.router.hosts(domain), self.policy(domain));
+        let (hosts, policy) = futures::join!(self.router.hosts(domain).boxed(), self.policy(domain).boxed());
         let hosts = match hosts {
             Ok(hosts) => hosts,
             Err(obstacle) => return places.iter().map(|place| obstacle.result(*place)).collect(),
@@ -173,7 +175,7 @@ impl Sender {
     /// What the way to a host must be. TLSA records win over a policy (RFC 8461 section 2).
     async fn demand(&self, host: &NextHost, errand: Errand<'_>) -> Result<Demand, Obstacle> {
         let requires_tls = errand.parcel.mail.requires_tls;
-        let by_records = self.router.tlsa(errand.domain, host).await.map_err(|error| {
+        let by_records = self.router.tlsa(errand.domain, host).boxed().await.map_err(|error| {
             if let (DnsError::Bogus, Some(sessions)) = (&error, errand.sessions) {
                 sessions.records_failed(&host.name);
             }
@@ -205,7 +207,7 @@ impl Sender {
             Err(_) if waives_tls(errand.parcel).await => Demand::Opportunistic,
             demand => demand?,
         };
-        let addresses = self.router.addresses(errand.domain, host).await?;
+        let addresses = self.router.addresses(errand.domain, host).boxed().await?;
         // What was verified for one domain says nothing about another one that has the same host: the demand names its domain.
         let fits = |open: &OpenSession| {
             let demand = errand.demand_at(open.address, &demand);
@@ -215,11 +217,11 @@ impl Sender {
                 && open.relay.as_ref() == errand.relay
         };
         let share = self.shares.of(&self.router.destination(errand.domain));
-        let (place, open) = self.idle.enter(&self.hosts.allowing(share.deliveries), host, fits).await?;
+        let (place, open) = self.idle.enter(&self.hosts.allowing(share.deliveries), host, fits).boxed().await?;
         let began = Instant::now();
         if let Some(open) = open {
             let demand = open.demand.clone();
-            let conversation = open.send(errand.parcel, errand.deadline).await;
+            let conversation = open.send(errand.parcel, errand.deadline).boxed().await;
             if !conversation.needs_new_session() {
                 return Ok(self.leave(host, place, began, judge(host, &demand, conversation)?));
             }
@@ -298,7 +300,7 @@ impl Sender {
         let own_address = stream.local_addr().ok().map(|address| address.ip());
         let mut stream: Box<dyn Stream> = Box::new(stream);
         if address.port() == SUBMISSIONS_PORT {
-            let secured = self.connector.start_tls(&host.name, address, stream, demand).await;
+            let secured = self.connector.start_tls(&host.name, address, stream, demand).boxed().await;
             let secured = secured.map_err(|fault| Obstacle::later(4, 1, format!("TLS with {}: {fault}", host.name)));
             stream = secured?.stream;
             tls = TlsPolicy::Active;
@@ -312,7 +314,6 @@ impl Sender {
             relay: errand.relay,
             deadline: errand.deadline,
         };
-        // Boxed, so that a delivery that cannot connect holds little memory.
         Ok((converse(&self.connector, stream, introduction, errand.parcel).boxed().await, own_address))
     }
 }
@@ -391,7 +392,7 @@ async fn waives_tls(parcel: &Parcel) -> bool {
         // Section 4.1: then the field does not count. Section 5: a report is not lost for want of TLS.
         return parcel.mail.sender.is_none();
     }
-    parcel.header_facts().await.map(|facts| facts.waives_tls).unwrap_or_else(|error| {
+    parcel.header_facts().boxed().await.map(|facts| facts.waives_tls).unwrap_or_else(|error| {
         tracing::error!(%error, "a body cannot be read");
         false
     })

@@ -52,6 +52,8 @@ pub enum Request {
         folder: FolderId,
         /// The `highest_modseq` of the last `Selected` or `Changes`.
         since: ModSeq,
+        /// The same command has just made a [`Request::Store`] there: changes up to that one are enough.
+        after_store: bool,
     },
     /// UIDs expunged since `since`. → [`Reply::Vanished`].
     Vanished {

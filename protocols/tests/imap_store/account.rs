@@ -148,7 +148,7 @@ impl Account {
             Request::OpenAccount { authzid: Some(_), .. } => Err(StoreError::NotPermitted),
             Request::OpenAccount { .. } | Request::CloseAccount | Request::Deselect { .. } => Ok(Reply::Done),
             Request::Select { name, since, .. } => self.select(&name, since),
-            Request::Changes { folder, since } => self.folder(folder).map(|folder| folder.changes(since)),
+            Request::Changes { folder, since, .. } => self.folder(folder).map(|folder| folder.changes(since)),
             Request::Vanished { folder, since } => Ok(Reply::Vanished(self.folder(folder)?.vanished(since))),
             Request::Peek { name } => self.select(&name, None),
             Request::ForgetAccountChanges => Ok(Reply::Done),

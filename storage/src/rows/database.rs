@@ -233,7 +233,9 @@ impl Database {
 }
 
 fn open(path: &Path, options: &Options, cache: &Cache) -> io::Result<DB> {
-    let columns = Column::ALL.map(|column| ColumnFamilyDescriptor::new(column.name(), tuning::column(column, cache)));
+    let describe = |column: Column| Ok(ColumnFamilyDescriptor::new(column.name(), tuning::column(column, cache)?));
+    let columns: Result<Vec<_>, rocksdb::Error> = Column::ALL.into_iter().map(describe).collect();
+    let columns = columns.map_err(|error| broken(&error))?;
     DB::open_cf_descriptors(options, path, columns).map_err(|error| broken(&error))
 }
 

@@ -52,9 +52,9 @@ pub fn database(wal: WalKind) -> Options {
 }
 
 /// Settings of one column.
-pub fn column(column: Column, cache: &Cache) -> Options {
+pub fn column(column: Column, cache: &Cache) -> Result<Options, rocksdb::Error> {
     let mut table = BlockBasedOptions::default();
-    let mut options = Options::default();
+    let mut options = with_insert_hints(column)?;
     table.set_block_cache(cache);
     // Releases before this one read it as well: going back stays possible.
     table.set_format_version(5);
@@ -91,7 +91,22 @@ pub fn column(column: Column, cache: &Cache) -> Options {
         }
     }
     options.set_block_based_table_factory(&table);
-    options
+    Ok(options)
+}
+
+/// Rows of one group and kind are mostly written next to the one before. The write buffer remembers that place for each such
+/// prefix, and need not search from its top.
+fn with_insert_hints(column: Column) -> Result<Options, rocksdb::Error> {
+    let prefix_bytes = match column {
+        // Group.
+        Column::RaftLog => 4,
+        // Group and kind.
+        Column::RaftMeta | Column::Local => 5,
+        // Group, generation and kind.
+        Column::Index | Column::Cache => 9,
+    };
+    let setting = format!("memtable_insert_with_hint_prefix_extractor=rocksdb.FixedPrefix.{prefix_bytes}");
+    Options::default().get_options_from_string(setting)
 }
 
 /// Answers whether a row exists, without reading a block or walking through the write buffer. Whole keys only: scans are

@@ -182,6 +182,8 @@ impl Host {
             clock: self.clock.clone(),
             shards,
             log_bounds: self.log_bounds,
+            // Every other machine is always busy.
+            busy_proposals: if self.machine.is_multiple_of(2) { 0 } else { cluster::limits::BUSY_PROPOSALS },
             network: Some(links.of(self.machine)),
             ..StartOptions::alone(store.clone(), &format!("n{}", self.machine))
         };

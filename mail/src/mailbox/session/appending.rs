@@ -4,9 +4,10 @@ use super::super::append::Appends;
 use super::super::{catenate, parts};
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
-use crate::limits::MESSAGE_BYTES_MAX;
-use model::Flags;
+use crate::limits::{FORMAT_OF_APPEND_BY_NAME, MESSAGE_BYTES_MAX};
 use model::directory::quota::Usage;
+use model::limits::INLINE_BODY_BYTES_MAX;
+use model::{Flags, FolderId};
 use protocols::imap::store::{FlagNames, PartSource, Reply, StoreError};
 use std::sync::Arc;
 
@@ -14,6 +15,8 @@ use std::sync::Arc;
 pub(super) struct Appending {
     owner: Arc<Account>,
     appends: Box<Appends>,
+    /// The name of the mailbox, when only local rows say that it exists: the entry looks it up.
+    unconfirmed: Option<String>,
     /// Whether the user has read each, when the mailbox is another's: `\Seen` is not a flag of the message then.
     read: Vec<bool>,
 }
@@ -38,10 +41,14 @@ impl MailboxSession {
         let appending = match self.appends.take() {
             Some(begun) => begun,
             None => {
-                let (owner, folder) = (self.owner()?, self.folder(&mailbox).await?);
+                let owner = self.owner()?;
+                let (folder, unconfirmed) = match self.likely_target(&owner, &mailbox, size_bytes).await {
+                    Some(folder) => (folder, Some(mailbox)),
+                    None => (self.folder(&mailbox).await?, None),
+                };
                 let (cluster, pieces) = (self.mailboxes.proposer.cluster.clone(), self.mailboxes.pieces.clone());
                 let appends = Box::new(Appends::new(cluster, pieces, owner.shard, folder));
-                Appending { owner, appends, read: Vec::new() }
+                Appending { owner, appends, unconfirmed, read: Vec::new() }
             }
         };
         let is_read = self.guest().is_some() && flags.system.contains(Flags::SEEN);
@@ -52,6 +59,14 @@ impl MailboxSession {
         appending.read.push(is_read);
         appending.appends.start(flags, internal_date);
         Ok(Reply::Done)
+    }
+
+    /// The user's own folder of this name in local rows, which save a round trip to the leader. A large message is worth the round
+    /// trip: the client need not send it in vain.
+    async fn likely_target(&self, owner: &Account, name: &str, size_bytes: u64) -> Option<FolderId> {
+        let is_plain = size_bytes <= INLINE_BODY_BYTES_MAX as u64 && self.works_on_own() && !self.has_lost_quorum();
+        let is_known = self.mailboxes.proposer.cluster.active_format().await >= FORMAT_OF_APPEND_BY_NAME;
+        (is_plain && is_known).then(|| self.local_folder(owner, name))?
     }
 
     pub(super) async fn append_part(&mut self, source: PartSource) -> Answer {
@@ -92,9 +107,12 @@ impl MailboxSession {
     }
 
     pub(super) async fn append_commit(&mut self) -> Answer {
-        let Appending { owner, mut appends, read } = self.appends.take().ok_or(StoreError::Internal)?;
+        let Appending { owner, mut appends, unconfirmed, read } = self.appends.take().ok_or(StoreError::Internal)?;
         let (messages, folder) = (appends.take()?, appends.folder());
-        let (uidvalidity, uids) = parts::append(&self.mailboxes, &owner, folder, messages).await?;
+        let (uidvalidity, uids) = match unconfirmed {
+            Some(name) => parts::append_by_name(&self.mailboxes, &owner, name, messages).await?,
+            None => parts::append(&self.mailboxes, &owner, folder, messages).await?,
+        };
         let read = uids.iter().zip(read).filter(|(_, is_read)| *is_read).map(|(uid, _)| *uid).collect();
         self.keep_seen((&*owner, folder), &read).await;
         Ok(Reply::Appended { uidvalidity, uids })

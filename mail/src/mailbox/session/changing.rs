@@ -6,6 +6,7 @@ use super::super::pace::Pace;
 use super::super::parts::{self, PartOf, Transfer};
 use super::access::Needs;
 use super::{Answer, MailboxSession, views};
+use crate::limits::READ_PATIENCE;
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::{MailboxCommand, row};
 use model::{FolderId, ModSeq, Read, UidSet};
@@ -132,10 +133,15 @@ impl MailboxSession {
             table = keywords;
             done.push(views::StoreDone { uids, changed, modified, modseq });
         }
+        let modseq = done.last().map(|done| done.modseq);
         let mut stored = match views::stored_as_replied(&done) {
             Some(stored) => stored,
-            None => self.read(move |from, account| views::stored(from, account, folder, &done)).await?,
+            None => {
+                let look = move |from: &dyn Read, account| views::stored(from, account, folder, &done);
+                self.read_after(folder, modseq, READ_PATIENCE, look).await?
+            }
         };
+        self.selected.iter_mut().for_each(|selected| selected.stored = modseq);
         stored.keywords = views::if_other(table, &self.keywords_known(folder));
         self.note_keywords(folder, stored.keywords.as_ref());
         Ok(stored)

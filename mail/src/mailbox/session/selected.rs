@@ -2,7 +2,7 @@
 
 use super::super::Listener;
 use super::MailboxSession;
-use model::FolderId;
+use model::{FolderId, ModSeq};
 use std::sync::Arc;
 
 /// See the module.
@@ -11,6 +11,8 @@ pub(super) struct Selected {
     pub shown: FolderId,
     /// The keyword table that the machine knows.
     pub keywords: Arc<Vec<String>>,
+    /// Its HIGHESTMODSEQ behind the session's last STORE.
+    pub stored: Option<ModSeq>,
     pub folder: Listener,
     /// News of what the user has read, when it is a mailbox of another.
     pub seen: Option<Listener>,

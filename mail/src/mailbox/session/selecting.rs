@@ -31,18 +31,23 @@ impl MailboxSession {
         }
         (snapshot.folder, snapshot.rights) = (self.shown(folder), rights);
         let (shown, keywords) = (snapshot.folder, snapshot.keywords.clone());
-        self.selected = Some(Selected { shown, keywords, folder: folder_news, seen: seen_news });
+        self.selected = Some(Selected { shown, keywords, stored: None, folder: folder_news, seen: seen_news });
         Ok(Reply::Selected(Box::new(snapshot)))
     }
 
     /// The folder that has this name unless it has just passed to another one. Local rows save a round trip to the leader.
     async fn likely_folder(&mut self, owner: &Account, name: &str) -> Result<FolderId, StoreError> {
         let look = |from: &dyn Read| views::folder_id(from, owner.id, name);
-        let local = self.mailboxes.proposer.cluster.read_stale(owner.shard).ok().and_then(|rows| look(&rows).ok()?);
-        match local {
+        match self.local_folder(owner, name) {
             Some(folder) => Ok(folder),
             None => self.look_up_or_stale(owner, look).await?.ok_or_else(|| self.missing()),
         }
+    }
+
+    /// The folder that has this name in the rows of this node, which may be out of date.
+    pub(super) fn local_folder(&self, owner: &Account, name: &str) -> Option<FolderId> {
+        let rows = self.mailboxes.proposer.cluster.read_stale(owner.shard).ok()?;
+        views::folder_id(&rows, owner.id, name).ok()?
     }
 
     pub(super) async fn snapshot(

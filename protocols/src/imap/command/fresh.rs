@@ -72,7 +72,7 @@ fn names_unknown(snapshot: &Snapshot, set: &SequenceSet, addressing: Addressing)
 /// Brings the snapshot up to date; `then` begins the command.
 pub(super) fn start(core: &mut Core, wanted: Wanted, then: sync::Then) -> Step {
     let Some(snapshot) = &core.selected else { return Finish::internal().into() };
-    let request = sync::changes_of(snapshot);
+    let request = sync::changes_of(snapshot, false);
     (core.changed, core.stale) = (false, false);
     call(request, move |core, reply| match (reply, &mut core.selected) {
         (Ok(Reply::Changes(changes)), Some(snapshot)) => {

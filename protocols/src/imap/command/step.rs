@@ -54,6 +54,8 @@ pub(crate) enum News {
     Hold,
     /// If there are any.
     IfAny,
+    /// If there are any, and the command has just stored flags.
+    AfterStore,
     /// Ask the store in any case.
     Ask,
     /// Ask, and put HIGHESTMODSEQ into the tagged response if the client tracks it (RFC 7162 section 3.1.2.2).

@@ -23,7 +23,7 @@ pub(super) fn start(core: &mut Core, arguments: StoreArguments, addressing: Addr
     };
     let uids = snapshot.uids(&selection);
     if uids.is_empty() {
-        return Finish::ok("STORE completed").news(news(addressing)).into();
+        return Finish::ok("STORE completed").news(news(addressing, News::IfAny)).into();
     }
     let expected = selection.positions().count();
     let request = Request::Store { folder: snapshot.folder, uids, action, flags, unchanged_since };
@@ -56,8 +56,8 @@ pub(super) fn start(core: &mut Core, arguments: StoreArguments, addressing: Addr
 }
 
 /// RFC 9051 section 7.5.1: EXPUNGE is not told during STORE, but may be during UID STORE.
-fn news(addressing: Addressing) -> News {
-    if addressing == Addressing::Uid { News::IfAny } else { News::Hold }
+fn news(addressing: Addressing, by_uid: News) -> News {
+    if addressing == Addressing::Uid { by_uid } else { News::Hold }
 }
 
 fn take(snapshot: &mut crate::imap::snapshot::Snapshot, stored: &Stored) -> Vec<u32> {
@@ -68,7 +68,7 @@ fn take(snapshot: &mut crate::imap::snapshot::Snapshot, stored: &Stored) -> Vec<
 }
 
 fn finish(core: &Core, stored: &Stored, addressing: Addressing, missing: bool) -> Finish {
-    let news = news(addressing);
+    let news = news(addressing, News::AfterStore);
     if !stored.modified.is_empty() {
         let numbers: UidSet = match (addressing, &core.selected) {
             (Addressing::Sequence, Some(snapshot)) => {

@@ -17,7 +17,7 @@ pub(super) fn is_due(core: &Core, finish: &Finish) -> bool {
     core.selected.is_some()
         && match finish.news {
             News::Hold => false,
-            News::IfAny => (core.changed || core.stale) && !core.is_frozen(),
+            News::IfAny | News::AfterStore => (core.changed || core.stale) && !core.is_frozen(),
             News::Ask => !core.is_frozen(),
             // The command has removed messages.
             News::AskWithModSeq => true,
@@ -29,7 +29,7 @@ pub(super) fn start(core: &mut Core, finish: Finish) -> Step {
     let Some(snapshot) = &core.selected else {
         return Finish { news: News::Hold, ..finish }.into();
     };
-    let request = changes_of(snapshot);
+    let request = changes_of(snapshot, finish.news == News::AfterStore);
     (core.changed, core.stale) = (false, false);
     call(request, move |core, reply| match (reply, &mut core.selected) {
         (Ok(Reply::Changes(changes)), Some(snapshot)) => {
@@ -46,8 +46,8 @@ pub(super) fn start(core: &mut Core, finish: Finish) -> Step {
 }
 
 /// The question what changed since the snapshot.
-pub(super) fn changes_of(snapshot: &Snapshot) -> Request {
-    Request::Changes { folder: snapshot.folder, since: snapshot.highest_modseq }
+pub(super) fn changes_of(snapshot: &Snapshot, after_store: bool) -> Request {
+    Request::Changes { folder: snapshot.folder, since: snapshot.highest_modseq, after_store }
 }
 
 /// The mailbox was deleted under the session; RFC 2180 section 3.3: the way clients cope with best.
