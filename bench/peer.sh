@@ -2,6 +2,7 @@
 # Starts Debian's Postfix + Dovecot for comparison, apart from any configuration of the machine:
 #   peer.sh start DIR USERS   prints SMTP port, IMAP port, the two master pids and the POP3 port
 #   peer.sh stop DIR
+# PEER_MAILBOX=mdbox chooses that format of mailboxes instead of Maildir.
 # Needs root and the packages postfix, dovecot-imapd, dovecot-lmtpd, dovecot-pop3d. Settings are Debian's but for addresses, users and
 # concurrency; fsync stays on (Postfix always, Dovecot mail_fsync=optimized, its default).
 set -euo pipefail
@@ -58,7 +59,7 @@ listen = 127.0.0.1
 ssl = no
 disable_plaintext_auth = no
 first_valid_uid = 1
-mail_location = maildir:$dir/mail/%u
+mail_location = ${PEER_MAILBOX:-maildir}:$dir/mail/%u
 mail_max_userip_connections = 2000
 auth_username_format = %u
 passdb {

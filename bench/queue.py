@@ -6,7 +6,8 @@
 Starts the binary MAILNODE in a temporary directory, with a name server and mail hosts on port 25 of addresses in 127.77.0.0/16
 and 127.78.0.0/16. Of the dead hosts a third refuses connections, a third accepts them and says nothing, and a third does not
 accept them. While their mail waits, single messages go to a host that has answered before and to names that are new. Then the
-node is killed and started again: the new leader of all shards finds the whole queue. Prints JSON; exits 1 when a bar is missed.
+node is killed and started again: the new leader of all shards finds the whole queue. The memory of the scheduler is measured after a
+further, clean restart. Prints JSON; exits 1 when a bar is missed.
 Needs root for port 25.
 """
 import argparse, asyncio, base64, json, os, signal, socket, subprocess, sys, tempfile, threading, time, urllib.request
@@ -165,6 +166,12 @@ async def probe(node, world, recipients, patience=60):
     return took
 
 
+def peak_mb(node, seconds):
+    """The most memory in the second half of so many seconds, without RocksDB's buffers and cache."""
+    time.sleep(seconds / 2)
+    return max(time.sleep(1) or node.memory_mb()[1] for _ in range(seconds // 2))
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("binary")
@@ -186,6 +193,8 @@ def main():
 
 
 def measure(node, world, options):
+    # What the start has freed goes back to the system first.
+    time.sleep(5)
     empty = node.memory_mb()
     added = node.cli("account", "import", "-", text="address,password\n" + "".join(f"u{user}@bench.test,{PASSWORD}\n" for user in range(ACCOUNTS)))
     assert added.returncode == 0, added.stderr
@@ -209,15 +218,20 @@ def measure(node, world, options):
     node.start()
     started = time.time() - began
     again = asyncio.run(probe(node, world, ["again@l0.test", "again@l999999.test"]))
-    # This process has accepted none of the mail: what it takes beyond an empty node is for scheduling and deliveries.
-    time.sleep(options.seconds)
-    scheduler = node.memory_mb()[1] - empty[1]
+    after_kill = peak_mb(node, options.seconds) - empty[1]
+    # The next process accepts no mail, replays no log and checks no password: what it takes beyond an empty node is for scheduling
+    # and deliveries. It has work: the attempts that the stop cuts are due at once, and so is the mail that waits behind them.
+    node.process.terminate()
+    node.process.wait()
+    node.start()
+    scheduler = peak_mb(node, options.seconds) - empty[1]
+    sockets = len(os.listdir(f"/proc/{node.process.pid}/fd"))
     middle = lambda values: sorted(values)[len(values) // 2]
     return {
         "messages": options.messages, "destinations": options.destinations, "filled_per_s": round(options.messages / filled),
         "memory_before_mb": round(before[0]), "memory_growth_mb": round(max(one[0] for one in memory) - before[0]),
         "growth_without_rocksdb_mb": round(max(one[1] for one in memory) - before[1]), "scheduler_mb": round(scheduler),
-        "cpu_share": round(cpu, 2),
+        "open_files": sockets, "after_kill_mb": round(after_kill), "cpu_share": round(cpu, 2),
         "known_median_s": middle(known), "known_worst_s": max(known), "new_median_s": middle(new), "new_worst_s": max(new),
         "start_s": round(started, 2), "served_again_s": max(again),
     }

@@ -14,18 +14,24 @@ use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoo
 use super::world::{SHARDS, World, shard_of};
 use cluster::Join;
 use cluster::runtime::{sleep, spawn};
+use model::directory::DirectoryCommand;
 use model::reply::Delivered;
-use model::{AccountId, GroupId, Reply};
+use model::{AccountId, Command, GroupId, OperationId, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
+
+/// Domains that are proposed together.
+const DOMAINS_AT_ONCE: u32 = 100;
 
 /// How long and how much.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
     /// Machines of the cluster.
     pub machines: Machine,
+    /// Local domains that no client uses: they make the directory large.
+    pub domains: u32,
     /// How long things go wrong, in simulated time.
     pub length: Duration,
     /// Steps of each client.
@@ -45,6 +51,7 @@ impl Default for Settings {
     fn default() -> Self {
         Settings {
             machines: 3,
+            domains: 0,
             length: Duration::from_secs(8),
             steps: 12,
             changes_percent: 40,
@@ -121,6 +128,7 @@ async fn live(
         world.violation("liveness: the cluster does not form".into());
         return;
     }
+    add_domains(world, settings.domains).await;
     world.book.lock().has_jmap = has_jmap;
     let exchanges = plan.chance(settings.changes_percent);
     let times = if exchanges { 2 } else { 1 };
@@ -231,6 +239,20 @@ pub async fn form(world: &Arc<World>, machines: Machine) -> bool {
         }
     }
     world.until(patience, || liveness::is_whole(world)).await
+}
+
+async fn add_domains(world: &Arc<World>, count: u32) {
+    let add = |number: u32| {
+        let command = Command::Directory(DirectoryCommand::AddDomain { name: format!("d{number}.example") });
+        let operation = OperationId::new(1_700_000_000_000 + u64::from(number), [0; 10]);
+        world.ask(1, move |cluster| async move { cluster.propose(GroupId::DIRECTORY, operation, command).await })
+    };
+    for first in (0..count).step_by(DOMAINS_AT_ONCE as usize) {
+        let replies = futures::future::join_all((first..count.min(first + DOMAINS_AT_ONCE)).map(add)).await;
+        if let Some(reply) = replies.iter().find(|reply| !matches!(reply, Some(Ok(Reply::Done)))) {
+            return world.violation(format!("a domain was added and the answer was {reply:?}"));
+        }
+    }
 }
 
 /// Sends mail to accounts that others send to as well, and reads them.

@@ -1,0 +1,129 @@
+#!/usr/bin/env python3
+"""One node or three against one Postfix + Dovecot: medians of alternating pairs, and their bars.
+
+    bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL]
+
+BIN is the directory with `mailnode` and `bench`. Needs root and the packages that peer.sh names. Prints one line of JSON for each
+bar, and fails when one is missed. The peer has no full-text index, so by default the nodes keep none either.
+"""
+
+import argparse
+import collections
+import json
+import os
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+from beside import Bars
+from jmap_bench import Node
+
+PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
+USERS, LARGE = 50, 100_000
+CPU = "server_cpu_ms_per_message"
+
+
+def start_peer(directory, mailbox, first_port):
+    """The arguments of `bench` for a Postfix + Dovecot with this format of mailboxes."""
+    ports = {f"PEER_{name}_PORT": str(first_port + at) for at, name in enumerate(["SMTP", "IMAP", "LMTP", "POP3"])}
+    environment = {**os.environ, **ports, "PEER_MAILBOX": mailbox}
+    started = subprocess.run([PEER, "start", f"{directory}/{mailbox}", str(USERS)], env=environment, stdout=subprocess.PIPE, text=True, check=True)
+    smtp, imap, postfix, dovecot, _ = started.stdout.split()
+    return ["--smtp", f"127.0.0.1:{smtp}", "--imap", f"127.0.0.1:{imap}", "--pid", f"{postfix},{dovecot}"]
+
+
+def start_nodes(nodes, options, directory):
+    """Fills `nodes`; the arguments of `bench` for them, once each has its replicas and its share of the leaders."""
+    for number in range(1, options.nodes + 1):
+        flags = ["--search-index", options.search_index]
+        if nodes:
+            flags += ["--join", f"127.0.0.1:{nodes[0].port(7025)}", "--token", json.loads(nodes[0].cli("token", "create", "--json"))["token"]]
+        nodes.append(Node(f"{options.bin}/mailnode", directory, number, *flags))
+    nodes[0].cli("account", "import", "-", text="address,password\n" + "".join(f"u{n}@bench.test,benchmark-secret\n" for n in range(USERS)))
+    while not is_even(json.loads(nodes[0].cli("status", "--json"))["shards"], len(nodes)):
+        time.sleep(0.3)
+    addresses = lambda service: ",".join(f"127.0.0.1:{node.port(service)}" for node in nodes)
+    return ["--smtp", addresses(25), "--imap", addresses(143), "--pid", ",".join(str(node.process.pid) for node in nodes)]
+
+
+def is_even(shards, nodes):
+    is_whole = all(sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) == nodes for shard in shards)
+    return is_whole and max(collections.Counter(str(shard["leader"]) for shard in shards).values()) <= len(shards) // nodes + 1
+
+
+class Pairs:
+    """Runs workloads against servers in turns, and judges ratios."""
+
+    def __init__(self, options, servers):
+        self.options, self.servers, self.bars = options, servers, Bars()
+
+    def run(self, server, *workload):
+        command = [f"{self.options.bin}/bench", *self.servers[server], *map(str, workload)]
+        return json.loads(subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout)
+
+    def rounds(self, servers, *workload):
+        return [{server: self.run(server, *workload) for server in servers} for _ in range(self.options.rounds)]
+
+    def faster(self, what, rounds, peer, figure, bound):
+        ratios = sorted(one["mailnode"][figure] / one[peer][figure] for one in rounds)
+        ratios = sorted(1 / ratio for ratio in ratios) if figure.endswith("_ms") else ratios
+        medians = {server: round(median(rounds, server, figure), 1) for server in ("mailnode", peer)}
+        self.bars.at_least(what, statistics.median(ratios), bound, **medians, pairs=[round(ratio, 2) for ratio in ratios])
+
+    def cheap(self, what, rounds, bound):
+        self.bars.at_most(f"{what}, CPU ms", median(rounds, "mailnode", CPU), bound, peer=round(median(rounds, "maildir", CPU), 2))
+
+
+def median(rounds, server, figure):
+    return statistics.median(one[server][figure] for one in rounds)
+
+
+def measure(pairs, options):
+    is_one = options.nodes == 1
+    pairs.run("mailnode", "smtp", "--reuse")
+    for what, flags, cpu_of_one in [("new connections", [], 0.35), ("kept connections", ["--reuse"], 0.22)]:
+        rounds = pairs.rounds(["maildir", "mailnode"], "smtp", "--messages", options.messages, *flags)
+        pairs.faster(f"accepted, {what}", rounds, "maildir", "accepted_per_s", 3)
+        pairs.faster(f"visible, {what}", rounds, "maildir", "visible_per_s", 5)
+        pairs.cheap(what, rounds, cpu_of_one if is_one else 1.0)
+    rounds = pairs.rounds(pairs.servers, "append", "--messages", options.messages, "--warm", 500)
+    pairs.faster("APPEND against Maildir", rounds, "maildir", "appended_per_s", 5 if is_one else 1.5)
+    pairs.faster("APPEND against mdbox", rounds, "mdbox", "appended_per_s", 1)
+    if not is_one:
+        return pairs.cheap("APPEND", rounds, 1.0)
+    for server in ("maildir", "mailnode"):
+        pairs.run(server, "fill", "--messages", LARGE)
+    rounds = pairs.rounds(["maildir", "mailnode"], "mailbox", "--runs", 1)
+    pairs.faster("FETCH ENVELOPE", rounds, "maildir", "fetch_envelope_ms", 8)
+    pairs.faster("SEARCH SUBJECT", rounds, "maildir", "search_subject_ms", 9)
+    pairs.bars.at_most("idle IMAP connection, kB", pairs.run("mailnode", "idle-memory")["kb_per_connection"], 8)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("bin")
+    parser.add_argument("--nodes", type=int, choices=[1, 3], default=3)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--messages", type=int, default=3000)
+    parser.add_argument("--search-index", choices=["true", "false"], default="false")
+    parser.add_argument("--dir")
+    options, nodes = parser.parse_args(), []
+    with tempfile.TemporaryDirectory(dir=options.dir, ignore_cleanup_errors=True) as directory:
+        os.chmod(directory, 0o755)
+        try:
+            servers = {mailbox: start_peer(directory, mailbox, port) for mailbox, port in [("maildir", 12520), ("mdbox", 12530)]}
+            pairs = Pairs(options, {**servers, "mailnode": start_nodes(nodes, options, directory)})
+            measure(pairs, options)
+        finally:
+            for mailbox in ("maildir", "mdbox"):
+                subprocess.run([PEER, "stop", f"{directory}/{mailbox}"], check=False)
+            for node in nodes:
+                node.process.kill()
+                node.process.wait()
+    return pairs.bars.exit_code()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
