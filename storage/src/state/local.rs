@@ -258,9 +258,17 @@ fn broken() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "a row of what is on disk is broken")
 }
 
-/// Encodes the redo row of one batch: how many entries it ends with, and what it changed.
+/// Encodes the redo row of one batch. Each name is listed once: the recovery from a crash writes the names of all earlier rows
+/// into a new one, so they would double with every further crash.
 pub fn encode_redo(redo: &[Redo]) -> Vec<u8> {
-    codec::encode(&redo.to_vec())
+    let mut redo = redo.to_vec();
+    for redo in &mut redo {
+        if let Redo::Account(_, names) | Redo::Folder(_, _, names) | Redo::Message(_, _, _, names) = redo {
+            names.sort();
+            names.dedup();
+        }
+    }
+    codec::encode(&redo)
 }
 
 /// Reads what [`encode_redo`] wrote.

@@ -167,6 +167,12 @@ impl GroupState {
         self.shared.meta.lock().has_names_due()
     }
 
+    /// One round of bringing names in line after a crash, without the sync that follows.
+    #[cfg(test)]
+    pub(crate) fn settle_once(&self) -> io::Result<bool> {
+        settle::round(&self.shared)
+    }
+
     /// Names on this node's disk that an error keeps from being in line with the group's rows.
     pub fn deferred(&self) -> io::Result<DeferredNames> {
         defer::look(&self.shared)

@@ -6,6 +6,8 @@ use super::flaws::{World, append, propose};
 use super::workload::{Step, body, body_bytes, script};
 use super::{checks, crash};
 use crate::disk::{Disk, Errno, Failure};
+use crate::key;
+use crate::rows::Column;
 use model::Flags;
 use model::mailbox::{MailboxCommand, StoreMode};
 use model::{AccountId, FolderId, UidSet};
@@ -74,6 +76,22 @@ fn a_start_does_not_look_at_every_name_that_waits() {
         operations
     });
     assert_eq!(operations[0], operations[1], "operations of a start with 16 messages and with 1,024");
+}
+
+#[test]
+fn each_kill_before_a_sync_leaves_as_much_to_do_as_the_one_before() {
+    let world = World::new(1);
+    world.open().unwrap().play(&[script(1, 2).as_slice(), &[Step::Apply]].concat()).unwrap();
+    let work = MailboxCommand::CreateFolder { account: ACCOUNT, name: "Work".into(), special_use: None };
+    command(&world.open().unwrap(), 90, [work]).unwrap();
+    let redo = key::under(key::local(GROUP, key::Local::Redo));
+    let written_bytes = [(); 8].map(|()| {
+        let state = world.open().unwrap().store.state(GROUP).unwrap();
+        state.settle_once().unwrap();
+        state.shared().core.rows.last(Column::Local, &redo.start..&redo.end).unwrap().unwrap().1.len()
+    });
+    assert_eq!(written_bytes, [written_bytes[0]; 8]);
+    world.check(&world.open().unwrap()).unwrap();
 }
 
 /// Changes of messages whose names are not in line, of their folders, and a snapshot.

@@ -80,10 +80,11 @@ pub async fn members(world: &Arc<World>) {
 pub fn is_whole(world: &World) -> bool {
     let clusters: Vec<_> = world.machines().into_iter().filter_map(|machine| world.cluster(machine)).collect();
     let nodes: BTreeSet<_> = clusters.iter().map(|cluster| cluster.node()).collect();
-    let voters = nodes.len().min(3);
+    let voters = |group: GroupId| if group.is_directory() && nodes.len() >= 5 { 5 } else { nodes.len().min(3) };
     let is_as_it_shall_be = |group: &GroupStatus| {
         group.role == Role::Leader
-            && group.replicas.iter().filter(|replica| replica.voter && nodes.contains(&replica.node)).count() == voters
+            && group.replicas.iter().filter(|replica| replica.voter && nodes.contains(&replica.node)).count()
+                == voters(group.group)
             && group.replicas.iter().all(|replica| nodes.contains(&replica.node))
     };
     let led = clusters.iter().flat_map(|cluster| cluster.status().groups).filter(is_as_it_shall_be);
