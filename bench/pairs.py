@@ -18,7 +18,7 @@ import tempfile
 import time
 
 from beside import Bars
-from jmap_bench import Node
+from jmap_bench import Node, wait_for_index
 
 PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
 USERS, LARGE = 50, 100_000
@@ -80,7 +80,7 @@ def median(rounds, server, figure):
     return statistics.median(one[server][figure] for one in rounds)
 
 
-def measure(pairs, options):
+def measure(pairs, nodes, options):
     is_one = options.nodes == 1
     pairs.run("mailnode", "smtp", "--reuse")
     for what, flags, cpu_of_one in [("new connections", [], 0.35), ("kept connections", ["--reuse"], 0.22)]:
@@ -95,6 +95,8 @@ def measure(pairs, options):
         return pairs.cheap("APPEND", rounds, 1.0)
     for server in ("maildir", "mailnode"):
         pairs.run(server, "fill", "--messages", LARGE)
+    if options.search_index == "true":
+        wait_for_index(nodes[0])
     rounds = pairs.rounds(["maildir", "mailnode"], "mailbox", "--runs", 1)
     pairs.faster("FETCH ENVELOPE", rounds, "maildir", "fetch_envelope_ms", 8)
     pairs.faster("SEARCH SUBJECT", rounds, "maildir", "search_subject_ms", 9)
@@ -115,7 +117,7 @@ def main():
         try:
             servers = {mailbox: start_peer(directory, mailbox, port) for mailbox, port in [("maildir", 12520), ("mdbox", 12530)]}
             pairs = Pairs(options, {**servers, "mailnode": start_nodes(nodes, options, directory)})
-            measure(pairs, options)
+            measure(pairs, nodes, options)
         finally:
             for mailbox in ("maildir", "mdbox"):
                 subprocess.run([PEER, "stop", f"{directory}/{mailbox}"], check=False)

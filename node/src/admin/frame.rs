@@ -17,6 +17,18 @@ pub fn encode(value: &impl Serialize) -> io::Result<Vec<u8>> {
     Ok([&length.to_be_bytes(), json.as_slice()].concat())
 }
 
+/// The first items of a page that fit into one frame, at least one. For items whose size varies widely; the client asks for the rest.
+pub fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    // The other half is room for the item that passes this one.
+    let mut room = ADMIN_FRAME_BYTES_MAX as usize / 2;
+    let fits = |item: &T| {
+        let (had_room, bytes) = (room > 0, serde_json::to_vec(item).map_or(0, |json| json.len() + 1));
+        room = room.saturating_sub(bytes);
+        had_room
+    };
+    items.into_iter().take_while(fits).collect()
+}
+
 /// Reads one frame; `None` at the end of the stream.
 ///
 /// # Errors
@@ -52,4 +64,18 @@ fn checked(length: [u8; 4]) -> io::Result<usize> {
 
 fn too_long(length: usize) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("a frame of {length} bytes is over the bound"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_page_of_large_items_is_cut_to_fit_a_frame() {
+        let page = vec!["x".repeat(10_000); 1_000];
+        assert!(encode(&page).is_err());
+        let some = fitting(&page);
+        assert!(some.len() > 100 && encode(&some).is_ok());
+        assert_eq!(fitting(0..1_000).len(), 1_000);
+    }
 }

@@ -66,7 +66,7 @@ pub(super) fn list_aliases(admin: &NodeAdmin, page: &Page) -> Result<AdminReply,
     let look = |rows: &dyn Read| view::aliases_after(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX);
     let aliases = admin.services.directory.with_rows(look).map_err(unreadable)?;
     let items = aliases.into_iter().map(|(address, row)| AliasItem { address, targets: row.targets });
-    Ok(AdminReply::Aliases(items.collect()))
+    Ok(AdminReply::Aliases(super::frame::fitting(items)))
 }
 
 /// The items after the page's mark, sorted by name, up to the bound.

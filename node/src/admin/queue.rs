@@ -29,7 +29,7 @@ pub(super) async fn list(admin: &NodeAdmin, page: &Page, filter: QueueFilter) ->
         // Ids begin with the time of acceptance.
         all.sort_by_key(|(message, _)| *message);
         all.truncate(ADMIN_PAGE_ITEMS_MAX);
-        Ok(all.into_iter().map(|(message, row)| item(message, row)).collect::<Vec<_>>())
+        Ok(super::frame::fitting(all.into_iter().map(|(message, row)| item(message, row))))
     });
     Ok(AdminReply::Queue(items.await?))
 }

@@ -49,6 +49,8 @@ pub struct Life {
     pub owner: Owner,
     /// Its store.
     pub store: Store,
+    /// The disk below it.
+    pub disk: FlawedDisk,
     /// The node, once it has started.
     pub cluster: Arc<Mutex<Started>>,
     /// What its mail sessions use, once the node has started.
@@ -188,7 +190,13 @@ impl Host {
             ..StartOptions::alone(store.clone(), &format!("n{}", self.machine))
         };
         let started = Arc::new(Mutex::new(Started::Starting));
-        self.life = Some(Life { owner, store: store.clone(), cluster: started.clone(), mailboxes: Arc::default() });
+        self.life = Some(Life {
+            owner,
+            store: store.clone(),
+            disk: self.flawed.clone(),
+            cluster: started.clone(),
+            mailboxes: Arc::default(),
+        });
         let executor = executor::current();
         let start = async move {
             let now = match Cluster::start(options).await {

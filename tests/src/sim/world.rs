@@ -163,7 +163,10 @@ impl World {
                 cluster.shutdown().await;
                 *life.cluster.lock() = Started::Starting;
             }
-            drop(told.send(life.store.close()));
+            let failed = life.disk.failed();
+            let closed = life.store.close();
+            // The store is right to report what its disk refuses; the next start recovers as after a kill.
+            drop(told.send(if life.disk.failed() > failed { Ok(()) } else { closed }));
         };
         let Some(owner) = self.life(machine).map(|life| life.owner) else { return };
         executor::current().spawn_for(owner, Box::pin(stop));
