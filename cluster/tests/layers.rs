@@ -6,18 +6,18 @@ use std::path::Path;
 /// The modules of the crate, from the lowest layer to the highest.
 const CRATE: &str = "
     limits hex runtime clock status metrics notices questions quorum files watch peer_liveness shard_cache authority
-    transport error body_transfer raft group group_figures identity routing replicas compaction
+    load transport error body_transfer raft group group_figures identity routing replicas compaction
     context handle members recover rpc_handler options lifecycle";
 
 /// The files of `transport`.
 const TRANSPORT: &str = "
     protocol service error handshake_limit log_throttle peer duplicate_process congestion settings stream frame handler
-    backend outgoing dial peer_table quic join_handshake accept";
+    backend drivers outgoing dial peer_table quic join_handshake accept";
 
 /// The files of `raft`.
 const RAFT: &str = "
-    runtime config completion types codec compaction_trigger heartbeat_ticker log_cache log message rpc heartbeat_batch
-    snapshot context state_machine lease_guard pipeline snapshot_sender network replica membership read_index compact
+    runtime config completion types codec commit_delay compaction_trigger heartbeat_ticker log_cache log message rpc
+    heartbeat_batch snapshot context state_machine lease_guard pipeline snapshot_sender network replica membership read_index compact
     append_receiver snapshot_receiver service recover";
 
 #[test]
