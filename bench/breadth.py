@@ -5,6 +5,7 @@
 
 BIN is the directory with `mailnode` and `bench`. Prints one line of JSON for each step, and fails when a bar is missed. The nodes keep no
 full-text index: it would take a processor for long after each step. `growth.sh` measures few accounts with much mail each.
+The part `mail` has not been run to its end yet.
 """
 
 import argparse

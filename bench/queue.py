@@ -225,13 +225,13 @@ def measure(node, world, options):
     node.process.wait()
     node.start()
     scheduler = peak_mb(node, options.seconds) - empty[1]
-    sockets = len(os.listdir(f"/proc/{node.process.pid}/fd"))
+    open_files = len(os.listdir(f"/proc/{node.process.pid}/fd"))
     middle = lambda values: sorted(values)[len(values) // 2]
     return {
         "messages": options.messages, "destinations": options.destinations, "filled_per_s": round(options.messages / filled),
         "memory_before_mb": round(before[0]), "memory_growth_mb": round(max(one[0] for one in memory) - before[0]),
         "growth_without_rocksdb_mb": round(max(one[1] for one in memory) - before[1]), "scheduler_mb": round(scheduler),
-        "open_files": sockets, "after_kill_mb": round(after_kill), "cpu_share": round(cpu, 2),
+        "open_files": open_files, "after_kill_mb": round(after_kill), "cpu_share": round(cpu, 2),
         "known_median_s": middle(known), "known_worst_s": max(known), "new_median_s": middle(new), "new_worst_s": max(new),
         "start_s": round(started, 2), "served_again_s": max(again),
     }

@@ -44,7 +44,8 @@ impl Appends {
         }
     }
 
-    /// Where the messages go: the folder that had the name when the command began, whatever it is called by now.
+    /// Where the messages go: the folder that had the name when the command began, whatever it is called by now, unless the entry
+    /// looks the name up ([`super::parts::append_by_name`]).
     pub fn folder(&self) -> FolderId {
         self.folder
     }

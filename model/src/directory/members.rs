@@ -15,6 +15,9 @@ use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use serde::{Deserialize, Serialize};
 
+/// The first format in which a cluster may have [`NODES_MAX`] nodes.
+const FORMAT_OF_MORE_NODES: u32 = 10;
+
 pub(super) const NODE_COUNTER: &str = "node";
 pub(super) const REPLICA_COUNTER: &str = "replica";
 
@@ -306,5 +309,5 @@ fn replicas_max(txn: &dyn Txn, group: GroupId) -> Result<usize, ReadError> {
 
 /// The format in use is part of the state, so each replica gives the same verdict.
 fn nodes_max(txn: &dyn Txn) -> Result<usize, ReadError> {
-    Ok(if view::active_format(txn)? >= 10 { NODES_MAX } else { NODES_BEFORE_FORMAT_10_MAX })
+    Ok(if view::active_format(txn)? >= FORMAT_OF_MORE_NODES { NODES_MAX } else { NODES_BEFORE_FORMAT_10_MAX })
 }
