@@ -203,7 +203,6 @@ async fn live(
         snoozes::check(world, snoozer::ACCOUNT).await;
         submissions::check(world, shared);
         same_mail::check(world, shared).await;
-        filed::check(world);
     }
     outside::check(world).await;
     index::check(world).await;
@@ -211,6 +210,10 @@ async fn live(
     watch.abort();
     replicas::check(world);
     acknowledged::check(world);
+    if has_jmap {
+        // It reads any replica without a barrier, so all must have caught up.
+        filed::check(world);
+    }
     bodies::check(world);
 }
 

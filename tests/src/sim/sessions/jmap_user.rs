@@ -86,7 +86,10 @@ impl JmapUser {
             None => self.world.book.lock().unknown += 1,
             Some(answer) => {
                 self.world.book.lock().commands += 1;
-                if answer.is_ok() && method.ends_with("/set") {
+                // A call that only refuses has written nothing: a leader answers it while its lease lasts.
+                let has_done =
+                    |answer: &Value| ["created", "updated", "destroyed"].iter().any(|done| !answer[done].is_null());
+                if answer.as_ref().is_ok_and(has_done) && method.ends_with("/set") {
                     alone.check_acknowledged(&self.world, &Reply::Done);
                 }
             }
