@@ -1,17 +1,18 @@
 #!/usr/bin/env python3
 """What grows with the number of accounts and folders, and with mail that is spread over many accounts. One node.
 
-    bench/breadth.py BIN [--dir DIR] [--parts accounts folders mail] [--messages 2000000] [--large 1000000]
+    bench/breadth.py BIN [--dir DIR] [--parts accounts folders mail] [--messages 2000000] [--large 1000000] [--keep]
 
 BIN is the directory with `mailnode` and `bench`. Prints one line of JSON for each step, and fails when a bar is missed. The nodes keep no
 full-text index: it would take a processor for long after each step. `growth.sh` measures few accounts with much mail each.
-The part `mail` has not been run to its end yet.
+Removing millions of files takes long: give `--keep` and a file system of its own.
 """
 
 import argparse
 import base64
 import hashlib
 import json
+import shutil
 import smtplib
 import statistics
 import subprocess
@@ -31,9 +32,9 @@ RECIPIENTS, SENDERS, ROUNDS, REST_S = 100, 4, 5, 25
 class Server:
     """A node that can be started again."""
 
-    def __init__(self, options, number):
+    def __init__(self, options, number, *flags):
         self.bench, self.arguments = f"{options.bin}/bench", (f"{options.bin}/mailnode", options.dir, number, "--search-index", "false")
-        self.node = Node(*self.arguments)
+        self.node = Node(*self.arguments, *flags)
 
     def add(self, addresses):
         """Imports accounts; the seconds that it takes."""
@@ -123,8 +124,20 @@ def spread(server, numbers, account_count):
     senders = [threading.Thread(target=send) for _ in range(SENDERS)]
     [sender.start() for sender in senders]
     [sender.join() for sender in senders]
-    while json.loads(server.node.cli("queue", "list", "--json"))["messages"]:
+    while json.loads(server.node.cli("queue", "list", "--json")):
         time.sleep(1)
+
+
+def join(server, options):
+    """Starts a second node, and stops it once it is a voter of every group and lacks nothing."""
+    token = json.loads(server.node.cli("token", "create", "--json"))["token"]
+    second = Server(options, 3, "--join", f"127.0.0.1:{server.node.port(7025)}", "--token", token)
+    is_level = lambda shard: sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) == 2
+    try:
+        while not all(map(is_level, json.loads(server.node.cli("status", "--json"))["shards"])):
+            time.sleep(1)
+    finally:
+        second.stop()
 
 
 def mail(server, empty, options, bars):
@@ -134,7 +147,8 @@ def mail(server, empty, options, bars):
         one.run("fill", "--messages", 20_000, "--folder", "some")
     for step in (options.messages // 8, options.messages // 2, options.messages):
         took = seconds(lambda: spread(server, iter(range(held // RECIPIENTS, step // RECIPIENTS)), account_count))
-        say(messages=step, accounts=account_count, delivered_per_s=round((step - held) / took))
+        say(messages=step, accounts=account_count, delivered_per_s=round((step - held) / took),
+            resident_mb=server.resident_mb(), status_ms=server.command_ms("status"))
         held = step
     time.sleep(REST_S)
     bars.at_most("idle memory, MB", server.resident_mb(), 150)
@@ -145,6 +159,7 @@ def mail(server, empty, options, bars):
     if options.large:
         say(**server.run("fill", "--messages", options.large, "--size", 400, "--connections", 2, "--first", 20_000))
         say(**server.run("mailbox", "--runs", 1), start_s=server.restart())
+    say(join_s=seconds(lambda: join(server, options)))
 
 
 PARTS = {part.__name__: part for part in (accounts, folders, mail)}
@@ -157,19 +172,21 @@ def main():
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
     parser.add_argument("--messages", type=int, default=2_000_000)
     parser.add_argument("--large", type=int, default=1_000_000)
+    parser.add_argument("--keep", action="store_true")
     options, bars = parser.parse_args(), Bars()
     parent = options.dir
     for part in options.parts:
-        with tempfile.TemporaryDirectory(dir=parent, ignore_cleanup_errors=True) as options.dir:
-            servers = []
-            try:
-                for number in (1, 2):
-                    servers.append(Server(options, number))
-                    servers[-1].add(users(0, 50))
-                PARTS[part](*servers, options, bars)
-            finally:
-                for server in servers:
-                    server.stop()
+        options.dir, servers = tempfile.mkdtemp(dir=parent), []
+        try:
+            for number in (1, 2):
+                servers.append(Server(options, number))
+                servers[-1].add(users(0, 50))
+            PARTS[part](*servers, options, bars)
+        finally:
+            for server in servers:
+                server.stop()
+            if not options.keep:
+                shutil.rmtree(options.dir, ignore_errors=True)
     return bars.exit_code()
 
 

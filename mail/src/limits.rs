@@ -198,8 +198,14 @@ pub const LOOKUP_MESSAGES: usize = 256;
 pub const LOOKUP_BODIES: usize = 64;
 /// Bytes of digests looked up together; those of hostile messages (512 kB each) beyond it are read one by one.
 pub const DIGESTS_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Bytes of the longest ENVELOPE whose text a digest's record has; FETCH renders a longer one each time.
+pub const ENVELOPE_TEXT_BYTES_MAX: usize = 2048;
 /// UIDs between two wanted ones that a scan reads over instead of ending.
 pub const LOOKUP_GAP_MAX: u32 = 32;
+/// Emails found by the full-text index whose places a SEARCH looks up, in one turn; with more it scans the folder's rows.
+pub const SHORTLIST_EMAILS_MAX: usize = 4_000;
+/// Rows that a scan reads in the time that the places of one Email take.
+pub const SHORTLIST_ROWS_PER_EMAIL: usize = 8;
 
 // DKIM.
 

@@ -3,7 +3,7 @@
 use crate::Error;
 use crate::hits::Hits;
 use crate::limits::{GRAMS_COMPARED_MAX, GRAMS_SEARCHED_MAX};
-use crate::schema::{Columns, Progress, short_id};
+use crate::schema::{Columns, Progress};
 use model::AccountId;
 use model::mailbox::email::EmailId;
 use std::collections::BTreeSet;
@@ -25,7 +25,8 @@ pub struct Reader {
 pub struct Found {
     /// How far the account is indexed: of later Emails nothing is known.
     pub progress: Progress,
-    emails: Vec<u64>,
+    /// Their [`EmailId::short`], ascending.
+    pub emails: Vec<u64>,
 }
 
 impl Found {
@@ -41,7 +42,7 @@ impl Found {
 
     /// Whether an Email is among them.
     pub fn has(&self, email: EmailId) -> bool {
-        self.emails.binary_search(&short_id(email)).is_ok()
+        self.emails.binary_search(&email.short()).is_ok()
     }
 }
 

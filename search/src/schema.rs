@@ -78,8 +78,3 @@ pub fn key(account: AccountId, email: Option<EmailId>) -> Vec<u8> {
     let email = email.as_ref().map_or(&[][..], |email| &email.0);
     [&account.0.to_be_bytes(), email].concat()
 }
-
-/// The value of [`Columns::email`]. Two Emails that share it, which takes 2^32 attempts to make, are found together.
-pub fn short_id(email: EmailId) -> u64 {
-    email.0.first_chunk().copied().map_or(0, u64::from_be_bytes)
-}

@@ -2,7 +2,7 @@
 
 use crate::limits::{DELETED_MAX, WRITER_BYTES};
 use crate::reader::without_panic;
-use crate::schema::{Columns, Progress, short_id};
+use crate::schema::{Columns, Progress};
 use crate::tokens::Waiting;
 use crate::{Error, Reader};
 use model::AccountId;
@@ -32,7 +32,7 @@ impl Writer {
     /// When the disk is full or fails.
     pub fn add(&mut self, account: AccountId, email: EmailId, texts: &Texts) -> Result<(), Error> {
         let mut document = self.document(account, Some(email));
-        document.add_u64(self.columns.email, short_id(email));
+        document.add_u64(self.columns.email, email.short());
         for field in Field::ALL {
             let text = texts.of(field);
             if !text.is_empty() {

@@ -268,6 +268,11 @@ fn searches_find_the_same_before_and_after_mail_is_indexed() {
         assert!(since.elapsed() < Duration::from_secs(120), "the mail should be indexed");
     }
     check();
+    // A second place of an indexed Email, and an Email that the index has not seen.
+    imap.ok("COPY 8 INBOX").unwrap();
+    assert!(imap.append("INBOX", "", b"Subject: late\r\n\r\nquince\r\n").unwrap().status.starts_with("OK"));
+    imap.ok("NOOP").unwrap();
+    assert_eq!(text(&imap.ok("SEARCH TEXT quince").unwrap().untagged), "* SEARCH 8 28 48 61 62");
 }
 
 /// More messages than are followed at a time are indexed as those of a new account are.

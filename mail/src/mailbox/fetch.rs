@@ -213,9 +213,11 @@ impl Work {
             };
         };
         let body = self.lookup.source(found);
-        let digest = self.wanted.digest.map(|part| self.lookup.digest(found, &body, part)).transpose();
+        let needs = self.plan.items.needs;
+        let part = digest_part(FetchNeeds { envelope: needs.envelope && found.envelope_text().is_none(), ..needs });
+        let digest = part.map(|part| self.lookup.digest(found, &body, part)).transpose();
         let digest = digest.map_err(|error| self.unreadable(uid, &error))?;
-        if self.plan.items.needs.body {
+        if needs.body {
             body.prepare().map_err(|error| self.unreadable(uid, &error))?;
         }
         let mut sink = MessageSink::new(slice, &body, self.sent);
@@ -232,10 +234,14 @@ impl Work {
 }
 
 fn wanted(needs: FetchNeeds) -> Wanted {
-    let digest = match needs {
-        FetchNeeds { structure: true, .. } => Some(Part::Whole),
-        FetchNeeds { envelope: true, .. } => Some(Part::Summary),
-        _ => None,
-    };
-    Wanted { row: needs.record || needs.body, thread: needs.thread, digest }
+    Wanted { row: needs.record || needs.body, thread: needs.thread, digest: digest_part(needs) }
+}
+
+fn digest_part(needs: FetchNeeds) -> Option<Part> {
+    match (needs.envelope, needs.structure) {
+        (true, true) => Some(Part::Whole),
+        (true, false) => Some(Part::Summary),
+        (false, true) => Some(Part::Structure),
+        (false, false) => None,
+    }
 }

@@ -228,6 +228,11 @@ impl Drop for Lookup {
 }
 
 impl Found {
+    /// Its ENVELOPE, when its record has that as text.
+    pub fn envelope_text(&self) -> Option<&[u8]> {
+        self.record.as_deref().and_then(digests::envelope_text)
+    }
+
     /// What the machine's pure functions are told of it.
     pub fn facts<'a>(&'a self, digest: Option<&'a Digest>) -> MessageFacts<'a> {
         MessageFacts {
@@ -238,6 +243,7 @@ impl Found {
             thread_id: self.thread_id.as_deref(),
             preview: None,
             envelope: digest.map(|digest| &digest.envelope),
+            envelope_text: self.envelope_text(),
             sent_date: digest.and_then(|digest| digest.sent_date),
             structure: digest.map(|digest| &digest.structure),
         }

@@ -1,12 +1,17 @@
 //! What the full-text index spares a SEARCH: messages that it knows to match, or not to contain a string, are not read.
+//! When it finds few Emails, their places are looked up, and the rows of all other messages are not read either.
 
 use super::lookup::Lookup;
-use super::searched::{self, FullText};
+use super::searched::{self, Answer, FullText};
 use super::{Mailboxes, on_blocking_thread, unread};
 use crate::accounts::Account;
+use crate::limits::{SHORTLIST_EMAILS_MAX, SHORTLIST_ROWS_PER_EMAIL};
+use model::mailbox::email::Location;
+use model::mailbox::lookup::locations;
 use model::{ReadError, Uid};
-use protocols::imap::search::{self, SearchPlan, SearchProgram};
+use protocols::imap::search::{self, SearchPlan};
 use protocols::imap::store::{MessageState, StoreError};
+use protocols::limits::imap::SEARCH_BATCH_MESSAGES;
 use std::sync::Arc;
 
 /// Candidates of a search, ascending by UID.
@@ -27,7 +32,7 @@ pub async fn narrow(
     let program = &plan.program;
     if let Some(index) = mailboxes.full_text.as_ref().filter(|_| !lookup.stale && !program.questions.is_empty()) {
         if !program.answers.are_there() {
-            lookup = ask(mailboxes, owner, lookup, (index, program)).await?;
+            lookup = ask(mailboxes, owner, lookup, (index, plan)).await?;
         }
         if program.answers.any() {
             let (_turn, plan) = (mailboxes.turns.take(owner.id).await, Arc::clone(plan));
@@ -46,8 +51,9 @@ async fn ask(
     mailboxes: &Mailboxes,
     owner: &Account,
     mut lookup: Lookup,
-    (index, program): (&Arc<dyn FullText>, &Arc<SearchProgram>),
+    (index, plan): (&Arc<dyn FullText>, &Arc<SearchPlan>),
 ) -> Result<Lookup, StoreError> {
+    let program = &plan.program;
     let mut answers = Vec::with_capacity(program.questions.len());
     for question in &program.questions {
         let (_turn, index, question) = (mailboxes.turns.take(owner.id).await, Arc::clone(index), question.clone());
@@ -60,15 +66,40 @@ async fn ask(
         .await?;
         answers.push(answer);
     }
-    program.answers.set(answers);
-    Ok(lookup)
+    let (_turn, plan) = (mailboxes.turns.take(owner.id).await, Arc::clone(plan));
+    on_blocking_thread(move || {
+        let shortlist = shortlist(&lookup, &answers, plan.candidates.len());
+        let shortlist = shortlist.map_err(|error| unread(&lookup.view, &error))?;
+        let answers = answers.into_iter().map(|answer| answer.map(Answer::into_indexed)).collect();
+        plan.program.answers.set(answers, shortlist);
+        Ok(lookup)
+    })
+    .await
+}
+
+/// The places, ascending, of all messages for which an answer is not "no". `None` when the rows of the candidates cost less.
+fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Result<Option<Vec<Location>>, ReadError> {
+    // More candidates follow a full batch.
+    let most = if batch < SEARCH_BATCH_MESSAGES { batch / SHORTLIST_ROWS_PER_EMAIL } else { SHORTLIST_EMAILS_MAX };
+    let emails: Vec<u64> = answers.iter().flatten().flat_map(Answer::possible).take(most + 1).collect();
+    if emails.len() > most {
+        return Ok(None);
+    }
+    let mut places = Vec::with_capacity(emails.len());
+    for email in emails {
+        places.extend(locations(&lookup.view, lookup.account, email)?);
+    }
+    places.sort_unstable();
+    Ok(Some(places))
 }
 
 fn divide(lookup: &Lookup, plan: &SearchPlan) -> Result<Narrowed, ReadError> {
-    let uids: Vec<Uid> = plan.candidates.iter().map(|state| state.uid).collect();
+    let is_open = |state: &&MessageState| !search::is_ruled_out(&plan.program, state, lookup.folder);
+    let open: Vec<&MessageState> = plan.candidates.iter().filter(is_open).collect();
+    let uids: Vec<Uid> = open.iter().map(|state| state.uid).collect();
     let mut emails = lookup.emails(&uids)?.into_iter().peekable();
     let mut narrowed = Narrowed { matched: Vec::new(), left: Vec::new() };
-    for state in &plan.candidates {
+    for state in open {
         while emails.next_if(|(uid, _)| *uid < state.uid).is_some() {}
         let email = emails.next_if(|(uid, _)| *uid == state.uid);
         match email.and_then(|(_, email)| search::decide_email(&plan.program, state, email)) {

@@ -24,8 +24,33 @@ pub trait FullText: Send + Sync {
 pub struct Matches {
     /// Emails that were created up to this MODSEQ are indexed.
     pub covered: ModSeq,
-    /// Whether an indexed Email is among those found.
-    pub has: Box<dyn Fn(EmailId) -> bool + Send + Sync>,
+    /// [`EmailId::short`] of those found, ascending.
+    pub emails: Vec<u64>,
+}
+
+/// What the index knows about a question, in one state of the rows.
+pub struct Answer {
+    /// [`EmailId::short`] of the Emails found, ascending.
+    found: Vec<u64>,
+    /// Emails that are not indexed yet.
+    later: BTreeSet<EmailId>,
+    /// A message with all parts of a string need not have the string.
+    is_certain: bool,
+}
+
+impl Answer {
+    /// [`EmailId::short`] of every Email for which the answer is not "no".
+    pub fn possible(&self) -> impl Iterator<Item = u64> {
+        self.found.iter().copied().chain(self.later.iter().map(|email| email.short()))
+    }
+
+    /// The form that the protocols ask.
+    pub fn into_indexed(self) -> Indexed {
+        Box::new(move |email| {
+            let has = (!self.later.contains(&email)).then(|| self.found.binary_search(&email.short()).is_ok());
+            has.filter(|has| self.is_certain || !has)
+        })
+    }
 }
 
 /// The texts of a message in which words are searched. Blocks.
@@ -43,19 +68,14 @@ pub fn search(
     rows: &dyn Read,
     account: AccountId,
     question: &Question,
-) -> Result<Option<Indexed>, ReadError> {
+) -> Result<Option<Answer>, ReadError> {
     let Some(found) = index.find(account, question) else { return Ok(None) };
-    let state = lookup::index(rows, account)?.map_or(0, |index| index.emails);
+    let Some(state) = lookup::index(rows, account)?.map(|index| index.emails) else { return Ok(None) };
     // The index may have followed later changes than these rows show.
     let since = Since::state(found.covered.min(state));
     let Some(later) = changes::emails(rows, account, &since, INDEX_CHANGES_MAX)?.filter(|later| !later.has_more) else {
         return Ok(None);
     };
-    let later: BTreeSet<EmailId> = later.created.into_iter().collect();
-    // A message with all parts of a string need not have the string.
     let is_certain = matches!(question, Question::Words(_));
-    Ok(Some(Box::new(move |email| {
-        let has = (!later.contains(&email)).then(|| (found.has)(email));
-        has.filter(|has| is_certain || !has)
-    })))
+    Ok(Some(Answer { found: found.emails, later: later.created.into_iter().collect(), is_certain }))
 }

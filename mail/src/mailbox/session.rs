@@ -112,7 +112,8 @@ impl MailboxSession {
         let owner = self.owner.as_ref().filter(|_| self.behind.awaits_quorum() && (hears_folder || hears_account));
         let is_back = async {
             match owner {
-                Some(owner) => self.mailboxes.proposer.cluster.quorum_back(owner.shard).await,
+                // Boxed: it is rare, and every idle session would hold room for it.
+                Some(owner) => Box::pin(self.mailboxes.proposer.cluster.quorum_back(owner.shard)).await,
                 None => std::future::pending().await,
             }
         };

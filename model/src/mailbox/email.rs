@@ -27,6 +27,12 @@ impl EmailId {
         EmailId(id)
     }
 
+    /// Its first eight bytes, by which the full-text index knows it. Two Emails that share them, which takes 2^32 attempts to
+    /// make, are found together.
+    pub fn short(self) -> u64 {
+        self.0.first_chunk().copied().map_or(0, u64::from_be_bytes)
+    }
+
     /// Reads what `Display` writes.
     pub fn parse(text: &str) -> Option<Self> {
         let id = EmailId(hex::decode(text.strip_prefix('M')?)?);

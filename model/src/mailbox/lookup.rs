@@ -1,6 +1,6 @@
 //! Reading an account by its Emails and threads, as JMAP does. Nothing here writes.
 
-use super::email::{self, EmailId, Location};
+use super::email::{self, EmailId, EmailRow, Location};
 use super::index::AccountIndex;
 use super::row;
 use super::thread::{self, ThreadId};
@@ -61,11 +61,7 @@ pub fn email(from: &dyn Read, account: AccountId, id: EmailId) -> Result<Option<
     let Some(row) = email::read(from, account, id)? else { return Ok(None) };
     let mut locations: Vec<Location> = row.location().into_iter().collect();
     if row.has_others() {
-        scan_prefix(from, &key::locations_of(account, id), &mut |key, _| {
-            let folder = key::number_at(key, 29).map(FolderId);
-            locations.extend(folder.zip(key::trailing_uid(key)).map(|(folder, uid)| Location { folder, uid }));
-            ControlFlow::Continue(())
-        })?;
+        add_further(from, &key::locations_of(account, id), &mut locations)?;
     }
     locations.sort_unstable();
     let mut seen: Option<(FolderId, bool)> = None;
@@ -87,6 +83,31 @@ pub fn email(from: &dyn Read, account: AccountId, id: EmailId) -> Result<Option<
         thread: row.thread(id),
         locations: live,
     }))
+}
+
+/// The places of the Emails with this [`EmailId::short`], in no order.
+pub fn locations(from: &dyn Read, account: AccountId, short: u64) -> Result<Vec<Location>, ReadError> {
+    let prefix = |table| [key::of_account(table, account).as_slice(), &short.to_be_bytes()].concat();
+    let mut rows = Vec::new();
+    scan_prefix(from, &prefix(b'E'), &mut |_, value| {
+        rows.push(email::decode(value));
+        ControlFlow::Continue(())
+    })?;
+    let rows = rows.into_iter().collect::<Result<Vec<_>, _>>()?;
+    let mut locations: Vec<Location> = rows.iter().filter_map(EmailRow::location).collect();
+    if rows.iter().any(EmailRow::has_others) {
+        add_further(from, &prefix(b'L'), &mut locations)?;
+    }
+    Ok(locations)
+}
+
+/// Adds the places that have a row `L` with this prefix.
+fn add_further(from: &dyn Read, prefix: &[u8], locations: &mut Vec<Location>) -> Result<(), ReadError> {
+    scan_prefix(from, prefix, &mut |key, _| {
+        let folder = key::number_at(key, 29).map(FolderId);
+        locations.extend(folder.zip(key::trailing_uid(key)).map(|(folder, uid)| Location { folder, uid }));
+        ControlFlow::Continue(())
+    })
 }
 
 /// The Emails of a thread, oldest first (RFC 8621 section 3); `None` when the thread does not exist.

@@ -92,44 +92,45 @@ impl Driver {
         }
     }
 
-    /// Talks until the end.
-    pub async fn run(mut self, tls: Tls) -> SessionSummary {
+    /// Talks until the end. The driver and every step but `wait` are boxed: the future of a silent client stays small.
+    pub async fn run(mut self: Box<Self>, tls: Tls) -> SessionSummary {
         loop {
-            // Boxed: while the client is silent, only the small future of `wait` lives.
             let paused = Box::pin(self.work()).await;
             let going_on = match paused {
                 Ok(Pause::Quiet) => self.wait().await,
-                Ok(Pause::StartTls) => {
-                    let (traffic, upgraded) = (self.transport.connection().traffic(), self.transport);
-                    match Box::pin(upgraded.start_tls(&tls)).await {
-                        Ok(transport) => {
-                            self.transport = transport;
-                            // RFC 9051 section 6.2.1: what came before the handshake was not protected by it.
-                            self.input = BytesMut::new();
-                            self.machine.tls_started(self.transport.connection().channel_binding());
-                            Ok(true)
-                        }
-                        Err(_) => {
-                            let end = SessionEnd::Refused("TLS handshake failed");
-                            return SessionSummary { traffic, end, ..self.summary };
-                        }
+                Ok(Pause::StartTls) => match Box::pin(self.start_tls(&tls)).await {
+                    Ok(upgraded) => {
+                        self = upgraded;
+                        Ok(true)
                     }
-                }
+                    Err(summary) => return summary,
+                },
                 Ok(Pause::Over) => Ok(false),
                 Err(error) => Err(error),
             };
             match going_on {
-                Ok(true) => {}
-                Ok(false) => return self.over().await,
-                Err(error) => {
-                    self.summary.end = SessionEnd::of(&error);
-                    return self.over().await;
-                }
+                Ok(true) => continue,
+                Ok(false) => {}
+                Err(error) => self.summary.end = SessionEnd::of(&error),
             }
+            return Box::pin(self.over()).await;
         }
     }
 
-    async fn over(mut self) -> SessionSummary {
+    /// A failed handshake ends the session.
+    async fn start_tls(mut self: Box<Self>, tls: &Tls) -> Result<Box<Self>, SessionSummary> {
+        let traffic = self.transport.connection().traffic();
+        let Ok(transport) = self.transport.start_tls(tls).await else {
+            return Err(SessionSummary { traffic, end: SessionEnd::Refused("TLS handshake failed"), ..self.summary });
+        };
+        self.transport = transport;
+        // RFC 9051 section 6.2.1: what came before the handshake was not protected by it.
+        self.input = BytesMut::new();
+        self.machine.tls_started(self.transport.connection().channel_binding());
+        Ok(self)
+    }
+
+    async fn over(mut self: Box<Self>) -> SessionSummary {
         self.transport.close().await;
         let connection = self.transport.connection();
         let commands = self.machine.commands() + self.summary.messages;

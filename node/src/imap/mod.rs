@@ -89,6 +89,6 @@ impl Protocol for Imap {
     fn serve(&self, connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary> {
         let machine = Box::new(Session::new(self.config(&connection)));
         let store = MailboxSession::new(self.mailboxes.clone(), Arc::new(self.passwords.clone()));
-        Driver::new(connection, machine, store, self.passwords.clone(), session).run(self.tls.clone()).boxed()
+        Box::new(Driver::new(connection, machine, store, self.passwords.clone(), session)).run(self.tls.clone()).boxed()
     }
 }

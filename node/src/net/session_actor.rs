@@ -6,6 +6,7 @@ use super::{Connection, Origin, Permit, Protocol, SessionContext, SessionEnd, Se
 use crate::limits::sessions::LOGIN_OVERDUE_GRACE;
 use crate::tls::Tls;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail::ids::SessionId;
 use mail::metrics::Metrics;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
@@ -77,14 +78,14 @@ impl Actor for SessionActor {
     ) -> Result<SessionState, ActorProcessingErr> {
         let (protocol, id, metrics) = (start.protocol.name(), start.context.id, Arc::clone(&start.metrics));
         let permit = Arc::clone(&start.context.permit);
-        let opening = Opening {
+        let opening = Box::new(Opening {
             stream: start.stream,
             relayed: start.relayed,
             protocol: start.protocol,
             security: start.security,
             tls: start.tls,
             context: start.context,
-        };
+        });
         let driver = tokio::spawn(async move {
             let mut ended = Ended { peer: opening.context.peer, is_quiet: false, summary: SessionSummary::default() };
             let session = AssertUnwindSafe(opening.drive(&mut ended));
@@ -132,16 +133,14 @@ struct Opening {
 
 impl Opening {
     /// Learns who the client is, makes the handshake if one comes first, and lets the protocol talk.
-    async fn drive(self, ended: &mut Ended) -> SessionSummary {
+    async fn drive(self: Box<Self>, ended: &mut Ended) -> SessionSummary {
         let context = self.context.clone();
         let served = async {
-            let opened = tokio::select! {
-                () = context.stop.cancelled() => Err(SessionEnd::Stopped),
-                opened = self.open(ended) => opened,
-            };
-            match opened {
-                Ok((protocol, connection, context)) => protocol.serve(connection, context).await,
-                Err(end) => SessionSummary { end, ..SessionSummary::default() },
+            // Boxed: a session does not keep the room of its handshake.
+            match Box::pin(context.stop.run_until_cancelled(self.open(ended))).await {
+                Some(Ok(session)) => session.await,
+                Some(Err(end)) => SessionSummary { end, ..SessionSummary::default() },
+                None => SessionSummary { end: SessionEnd::Stopped, ..SessionSummary::default() },
             }
         };
         tokio::select! {
@@ -151,9 +150,9 @@ impl Opening {
         }
     }
 
-    async fn open(self, ended: &mut Ended) -> Result<(Arc<dyn Protocol>, Connection, SessionContext), SessionEnd> {
+    async fn open(self: Box<Self>, ended: &mut Ended) -> Result<BoxFuture<'static, SessionSummary>, SessionEnd> {
         let broken = |error: io::Error| SessionEnd::Broken(error.to_string());
-        let Opening { stream, relayed, protocol, security, tls, context } = self;
+        let Opening { stream, relayed, protocol, security, tls, context } = *self;
         let connection = if relayed {
             let origin = proxy::read_header(&stream).await.map_err(broken)?;
             ended.is_quiet = origin == Origin::Balancer;
@@ -173,7 +172,7 @@ impl Opening {
         if security == Security::Implicit {
             connection = connection.start_tls(&tls).await.map_err(broken)?;
         }
-        Ok((protocol, connection, SessionContext { peer: ended.peer, ..context }))
+        Ok(protocol.serve(connection, SessionContext { peer: ended.peer, ..context }))
     }
 }
 

@@ -85,7 +85,7 @@ impl FullText for SearchIndex {
         match reader.find(account, question) {
             Ok(found) => {
                 let found = found?;
-                Some(Matches { covered: found.progress.covered, has: Box::new(move |email| found.has(email)) })
+                Some(Matches { covered: found.progress.covered, emails: found.emails })
             }
             Err(error) => {
                 tracing::warn!(%error, "a search reads messages instead");

@@ -212,6 +212,7 @@ fn facts(message: &Message) -> MessageFacts<'_> {
         thread_id: None,
         preview: None,
         envelope: Some(&message.digest.envelope),
+        envelope_text: None,
         sent_date: message.digest.sent_date,
         structure: Some(&message.digest.structure),
     }

@@ -97,11 +97,8 @@ impl Bodies {
     pub fn open_here(&self, hash: &BodyHash) -> io::Result<BodyReader> {
         // Rows of another node name what is just being put in its place here: half a file must not be read.
         let _whole = self.lock(hash);
-        let file = match self.disk.open(&place(hash)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => self.disk.open(&staged_path(hash)),
-            other => other,
-        };
-        BodyReader::new(file?)
+        let path = if self.is_placed(hash)? { place(hash) } else { staged_path(hash) };
+        BodyReader::new(self.disk.open(&path)?)
     }
 
     /// Whether a body is on this node, staged or in its place.
@@ -109,7 +106,13 @@ impl Bodies {
         if self.waiting.lock().staged.contains_key(hash) {
             return Ok(true);
         }
-        Ok(self.disk.stat(&place(hash))?.is_some())
+        self.is_placed(hash)
+    }
+
+    /// Whether a body came from outside a log entry, or is still awaited: its place may hold nothing, or a remainder.
+    pub(crate) fn is_staged_or_missing(&self, hash: &BodyHash) -> bool {
+        let is_staged = self.waiting.lock().staged.contains_key(hash);
+        is_staged || self.missing.lock().contains(hash)
     }
 
     /// Bodies that rows name and that are not on this node: to be fetched from a peer before they are served (I2).
@@ -152,7 +155,10 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::open(directory.path()).unwrap());
         Bodies::directories().for_each(|made| ensure_directory(&*disk, &made).unwrap());
-        let (bodies, hash) = (Bodies::new(disk.clone()), BodyHash([7; 32]));
+        let bodies = Arc::new(Bodies::new(disk.clone()));
+        let mut body = bodies.stage();
+        body.write(b"half").unwrap();
+        let hash = body.finish().unwrap().hash;
         let (sender, read) = channel();
         std::thread::scope(|scope| {
             let placing = bodies.lock(&hash);

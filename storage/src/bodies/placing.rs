@@ -5,6 +5,7 @@ use super::staging::staged_path;
 use super::{Bodies, BodyReader, place};
 use crate::disk;
 use model::BodyHash;
+use model::limits::INLINE_BODY_BYTES_MAX;
 use std::io;
 
 /// What became of a body's file in its place.
@@ -35,7 +36,7 @@ impl Bodies {
         let path = place(hash);
         let there = match (verify, inline) {
             (false, Some(bytes)) => return self.create(&path, bytes),
-            (false, None) => self.disk.stat(&path)?.is_some(),
+            (false, None) => self.is_placed(hash)?,
             (true, _) => self.is_whole(&path, hash)?,
         };
         let placed = self.place_from(hash, there, inline, verify)?;
@@ -43,6 +44,17 @@ impl Bodies {
             self.mend_copies(hash)?;
         }
         Ok(placed)
+    }
+
+    /// Whether the whole body is in its place. A disk that fails to write a small body may also fail to remove the file.
+    /// Such a remainder has no second name, so only a small file with one name is read.
+    pub(super) fn is_placed(&self, hash: &BodyHash) -> io::Result<bool> {
+        let path = place(hash);
+        match self.disk.stat(&path)? {
+            None => Ok(false),
+            Some(stat) if stat.links > 1 || stat.size > INLINE_BODY_BYTES_MAX as u64 => Ok(true),
+            Some(_) => self.is_whole(&path, hash),
+        }
     }
 
     fn place_from(&self, hash: &BodyHash, there: bool, inline: Option<&[u8]>, verify: bool) -> io::Result<Placed> {
@@ -97,7 +109,7 @@ impl Bodies {
             Ok(file) => match file.write_at(0, bytes) {
                 Ok(()) => Ok(Placed::Yes),
                 Err(error) => {
-                    // A part of a body must never pass for it; the next try starts over.
+                    // The next try starts over. If this fails too, `is_placed` rejects the remainder.
                     let _ = self.disk.unlink(path);
                     Err(error)
                 }
@@ -161,5 +173,42 @@ impl Bodies {
         }
         files.iter().try_for_each(|file| disk::ensure_unlinked(&*self.disk, file))?;
         Ok(Removal::Removed)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::disk::{Errno, Failure, FlawedDisk, RealDisk, ensure_directory};
+    use std::sync::Arc;
+
+    #[test]
+    fn the_remainder_of_a_failed_write_is_not_the_body() {
+        let directory = tempfile::tempdir().unwrap();
+        let disk = Arc::new(FlawedDisk::new(Arc::new(RealDisk::open(directory.path()).unwrap())));
+        Bodies::directories().for_each(|made| ensure_directory(&*disk, &made).unwrap());
+        let stage = |bodies: &Arc<Bodies>| {
+            let mut staged = bodies.stage();
+            staged.write(b"text").unwrap();
+            staged
+        };
+        let bodies = Arc::new(Bodies::new(disk.clone()));
+        let hash = stage(&bodies).finish().unwrap().hash;
+        let first = disk.operations() + 1;
+        disk.fail(Failure { errno: Errno::ROFS, first, count: u64::MAX, under: String::new(), changes_only: true });
+        bodies.place(&hash, Some(b"text"), false).unwrap_err();
+        disk.heal();
+        assert_eq!(std::fs::read(directory.path().join(place(&hash))).unwrap(), b"");
+
+        let bodies = Arc::new(Bodies::new(disk));
+        assert!(!bodies.contains(&hash).unwrap());
+        assert_eq!(bodies.open_here(&hash).err().map(|error| error.kind()), Some(io::ErrorKind::NotFound));
+        assert_eq!(bodies.make_durable(&[hash]).unwrap(), [hash]);
+        assert_eq!(bodies.place(&hash, None, false).unwrap(), Placed::Missing);
+
+        stage(&bodies).finish_as_file().unwrap();
+        assert_eq!(bodies.open_here(&hash).unwrap().len(), 4);
+        assert_eq!(bodies.place(&hash, None, false).unwrap(), Placed::Yes);
+        assert_eq!(std::fs::read(directory.path().join(place(&hash))).unwrap(), b"text");
     }
 }

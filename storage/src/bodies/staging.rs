@@ -124,7 +124,7 @@ impl Bodies {
                 Some(true) => {}
                 Some(false) => drop(unsynced.insert(*hash)),
                 // Another record's body: its own log may still be all that keeps it.
-                None if self.disk.stat(&place(hash))?.is_some() => self.sync_in(&place(hash), &shelf(hash))?,
+                None if self.is_placed(hash)? => self.sync_in(&place(hash), &shelf(hash))?,
                 None if self.waiting.lock().gone.contains_key(hash) => {}
                 None => missing.push(*hash),
             }

@@ -387,7 +387,8 @@ impl<'a> Projection<'a> {
 
     /// Names a body, putting it in its place first when it is not there.
     fn link(&mut self, hash: &BodyHash, path: &str, home: &str) -> io::Result<()> {
-        if (self.unsure_bodies.contains(hash) || self.inline.contains_key(hash)) && !self.place(hash)? {
+        let is_new = self.inline.contains_key(hash) || self.core.bodies.is_staged_or_missing(hash);
+        if (is_new || self.unsure_bodies.contains(hash)) && !self.place(hash)? {
             return Ok(());
         }
         match self.core.bodies.link(hash, path) {

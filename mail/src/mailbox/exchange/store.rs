@@ -58,7 +58,8 @@ impl Store for AccountStore {
     fn search(&self, condition: &Condition) -> Option<Indexed> {
         let index = self.full_text.as_deref()?;
         // A search that reads messages needs these rows too, and reports that they cannot be read.
-        searched::search(index, &self.view, self.account, &Question::Words(condition.clone())).ok()?
+        let answer = searched::search(index, &self.view, self.account, &Question::Words(condition.clone())).ok()?;
+        answer.map(searched::Answer::into_indexed)
     }
 
     fn digest(&self, email: &Email) -> io::Result<Digest> {

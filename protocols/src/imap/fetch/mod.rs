@@ -177,6 +177,8 @@ pub struct MessageFacts<'a> {
     pub preview: Option<&'a str>,
     /// Of the digest.
     pub envelope: Option<&'a Envelope>,
+    /// The envelope as [`crate::mime::envelope_text`] writes it, in ASCII. FETCH then does not need `envelope`.
+    pub envelope_text: Option<&'a [u8]>,
     /// Of the digest.
     pub sent_date: Option<SentDate>,
     /// Of the digest.

@@ -34,7 +34,7 @@ pub fn render(
     sink: &mut dyn Sink,
 ) -> Result<(), RenderError> {
     check_encodings(items, facts)?;
-    let mut renderer = Renderer { items, target, facts, text: Vec::with_capacity(256), body, sink };
+    let mut renderer = Renderer { items, target, facts, text: Vec::with_capacity(1024), body, sink };
     renderer.message()?;
     Ok(renderer.sink.write(&renderer.text)?)
 }
@@ -121,8 +121,11 @@ impl<'a> Renderer<'a> {
             FetchItem::Preview => self.preview()?,
             FetchItem::Envelope => {
                 self.label("ENVELOPE ");
-                let envelope = facts.envelope.ok_or(RenderError::MissingFact)?;
-                mime::envelope_text(envelope, self.items.utf8, &mut self.text);
+                match (facts.envelope_text, facts.envelope) {
+                    (Some(text), _) => self.text.extend_from_slice(text),
+                    (None, Some(envelope)) => mime::envelope_text(envelope, self.items.utf8, &mut self.text),
+                    (None, None) => return Err(RenderError::MissingFact),
+                }
             }
             FetchItem::Body => {
                 self.label("BODY ");

@@ -8,14 +8,14 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 pub use compile::compile;
-pub use test::{decide, decide_email, matches};
+pub use test::{decide, decide_email, is_ruled_out, matches};
 
 use super::parser::search::{DateKind, DateOrder};
 use super::types::UidSet;
 use super::types::{Flags, FolderId, MessageState, ModSeq};
 use crate::Indexed;
 use crate::mime::{AddressField, Needle, TextScope};
-use model::mailbox::email::EmailId;
+use model::mailbox::email::{EmailId, Location};
 use words::Question;
 
 /// What a driver has to look up before it can test a candidate.
@@ -72,7 +72,12 @@ impl SearchProgram {
 /// What the full-text index answers to each of [`SearchProgram::questions`]: the store asks it before the first batch of
 /// candidates and keeps the answers for all. They are about all messages of the account's state then.
 #[derive(Clone, Default)]
-pub struct Answers(Arc<OnceLock<Vec<Option<Indexed>>>>);
+pub struct Answers(Arc<OnceLock<Answered>>);
+
+struct Answered {
+    answers: Vec<Option<Indexed>>,
+    shortlist: Option<Vec<Location>>,
+}
 
 impl Answers {
     /// Whether [`Self::set`] was called.
@@ -80,25 +85,35 @@ impl Answers {
         self.0.get().is_some()
     }
 
-    /// Keeps the answers, in the order of the questions; none where the index cannot help.
-    pub fn set(&self, answers: Vec<Option<Indexed>>) {
+    /// Keeps the answers, in the order of the questions; none where the index cannot help. `shortlist` is ascending: for a message
+    /// in any other place, every answer is "no".
+    pub fn set(&self, answers: Vec<Option<Indexed>>, shortlist: Option<Vec<Location>>) {
         // A second search of the same program has the same answers.
-        let _ = self.0.set(answers);
+        let _ = self.0.set(Answered { answers, shortlist });
     }
 
     /// Whether there is any help.
     pub fn any(&self) -> bool {
-        self.0.get().is_some_and(|answers| answers.iter().any(Option::is_some))
+        self.0.get().is_some_and(|answered| answered.answers.iter().any(Option::is_some))
     }
 
     fn about(&self, question: usize, email: EmailId) -> Option<bool> {
-        self.0.get()?.get(question)?.as_ref()?(email)
+        self.to(question)?(email)
+    }
+
+    fn to(&self, question: usize) -> Option<&Indexed> {
+        self.0.get()?.answers.get(question)?.as_ref()
+    }
+
+    fn is_off_shortlist(&self, at: Location) -> bool {
+        let shortlist = self.0.get().and_then(|answered| answered.shortlist.as_ref());
+        shortlist.is_some_and(|shortlist| shortlist.binary_search(&at).is_err())
     }
 }
 
 impl fmt::Debug for Answers {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "Answers({})", self.0.get().map_or(0, Vec::len))
+        write!(out, "Answers({})", self.0.get().map_or(0, |answered| answered.answers.len()))
     }
 }
 

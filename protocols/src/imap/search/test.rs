@@ -9,7 +9,8 @@ use crate::imap::parser::search::{DateKind, DateOrder};
 use crate::imap::types::MessageState;
 use crate::limits::mime::HEADER_SECTION_BYTES_MAX;
 use crate::mime::{Needle, RawText, ReadAt, TextSearch, envelope_contains, header_contains, read_range, searched_text};
-use model::mailbox::email::EmailId;
+use model::FolderId;
+use model::mailbox::email::{EmailId, Location};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use words::{Condition, Field, WordList};
@@ -22,6 +23,12 @@ pub fn decide(program: &SearchProgram, state: &MessageState) -> Option<bool> {
 /// What the snapshot and the full-text index say ([`SearchProgram::answers`]).
 pub fn decide_email(program: &SearchProgram, state: &MessageState, email: EmailId) -> Option<bool> {
     decide_key(&program.key, state, &|question| program.answers.about(question, email))
+}
+
+/// Whether the full-text index shows, by its place alone, that a message of `folder` does not match.
+pub fn is_ruled_out(program: &SearchProgram, state: &MessageState, folder: FolderId) -> bool {
+    program.answers.is_off_shortlist(Location { folder, uid: state.uid })
+        && decide_key(&program.key, state, &|question| program.answers.to(question).map(|_| false)) == Some(false)
 }
 
 fn decide_key(key: &Key, state: &MessageState, indexed: &dyn Fn(usize) -> Option<bool>) -> Option<bool> {
@@ -316,11 +323,29 @@ mod tests {
                 let indexed: Indexed = Box::new(move |asked| answer.filter(|_| asked == email));
                 Some(indexed)
             };
-            program.answers.set(answers.into_iter().map(indexed).collect());
+            program.answers.set(answers.into_iter().map(indexed).collect(), None);
             assert_eq!(decide_email(&program, &STATE, email), expected, "{text}");
             assert_eq!(decide_email(&program, &STATE, EmailId([8; 20])), None, "{text}");
         }
         let many = program(&"TEXT hello ".repeat(SEARCH_QUESTIONS_MAX + 5).trim_end().replace("hello", "any"));
         assert_eq!(many.questions.len(), SEARCH_QUESTIONS_MAX);
+    }
+
+    #[test]
+    fn a_shortlist_rules_out_only_what_needs_a_hit() {
+        let (listed, other) = (FolderId(1), FolderId(2));
+        for (text, answered, expected) in [
+            ("TEXT hello", [true, true], true),
+            ("NOT TEXT hello", [true, true], false),
+            ("OR TEXT hello LARGER 5", [true, true], false),
+            ("OR TEXT hello TEXT world", [true, true], true),
+            ("OR TEXT hello TEXT world", [true, false], false),
+        ] {
+            let program = program(text);
+            let answers = answered.map(|is_answered| is_answered.then(|| Box::new(|_| None) as Indexed));
+            program.answers.set(answers.into(), Some(vec![Location { folder: listed, uid: STATE.uid }]));
+            assert!(!is_ruled_out(&program, &STATE, listed), "{text}");
+            assert_eq!(is_ruled_out(&program, &STATE, other), expected, "{text}");
+        }
     }
 }
