@@ -57,6 +57,8 @@ pub const BLOCK_CACHE_SHARD_BYTES: usize = 4 * 1024 * 1024;
 pub const BLOCK_CACHE_SHARDS_MAX: usize = 64;
 /// A block of rows in bytes: single rows of 100 bytes are read, and a hit decompresses a whole block.
 pub const ROW_BLOCK_BYTES: usize = 4 * 1024;
+/// A block of derived records in bytes: they have some 500 bytes each, and FETCH and SEARCH scan them.
+pub const CACHE_BLOCK_BYTES: usize = 16 * 1024;
 /// A block of log records in bytes.
 pub const LOG_BLOCK_BYTES: usize = 32 * 1024;
 /// A partition of a table's index or filter in bytes: it is read, checked and evicted as one.

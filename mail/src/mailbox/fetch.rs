@@ -148,13 +148,13 @@ impl Work {
         self.next >= self.plan.messages.len()
     }
 
-    /// Renders until the slice is full, the turn ends or everything is rendered; one message at least.
+    /// Renders until the slice has no room, the turn ends or everything is rendered; one message at least.
     fn render(&mut self, slice: &mut Slice, end: Instant) -> Result<(), Failure> {
         let plan = Arc::clone(&self.plan);
-        // Rows that are looked up for a slice and not rendered in it are looked up again.
+        // Rows that are looked up for a slice and not rendered in it are looked up again: a new batch needs room.
         let together = if plan.items.needs.body { LOOKUP_BODIES } else { LOOKUP_MESSAGES };
         let mut is_over = false;
-        while !self.is_over() && !slice.is_full() && !is_over {
+        while !self.is_over() && slice.is_half_empty() && !is_over {
             let batch =
                 plan.messages.get(self.next..).and_then(|rest| rest.chunks(together).next()).unwrap_or_default();
             let uids: Vec<Uid> = batch.iter().map(|target| target.state.uid).collect();

@@ -61,6 +61,11 @@ impl Slice {
         self.bytes >= FETCH_SLICE_BYTES || self.pieces.len() >= FETCH_SLICE_BYTES / BODY_PIECE_BYTES
     }
 
+    /// Whether as much again fits.
+    pub fn is_half_empty(&self) -> bool {
+        !self.is_full() && self.bytes <= FETCH_SLICE_BYTES / 2
+    }
+
     /// Everything in it, in order.
     pub fn into_pieces(mut self) -> Vec<Piece> {
         self.close_bytes();

@@ -78,7 +78,11 @@ pub fn column(column: Column, cache: &Cache) -> Result<Options, rocksdb::Error> 
             // Rows are small and alike. LZ4 halves them and costs less time than the reading it saves.
             options.set_compression_type(DBCompressionType::Lz4);
             options.set_write_buffer_size(limits::ROW_BUFFER_BYTES);
-            table.set_block_size(limits::ROW_BLOCK_BYTES);
+            table.set_block_size(if column == Column::Cache {
+                limits::CACHE_BLOCK_BYTES
+            } else {
+                limits::ROW_BLOCK_BYTES
+            });
             // Apply asks for rows that are new (operations, messages, files).
             filter(&mut options, &mut table);
             // Queues among the rows (renames, trash, operations, schedules) are read from the front, where the removed
