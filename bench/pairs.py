@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """One node or three against one Postfix + Dovecot: medians of alternating pairs, and their bars.
 
-    bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL]
+    bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL] [--parts idle writes reads]
 
 BIN is the directory with `mailnode` and `bench`. Needs root and the packages that peer.sh names. Prints one line of JSON for each
 bar, and fails when one is missed. The peer has no full-text index, so by default the nodes keep none either.
+The bar for SEARCH needs `--search-index true`. The parts `idle` and `reads` have bars for one node only.
 """
 
 import argparse
@@ -22,6 +23,8 @@ from jmap_bench import Node, wait_for_index
 
 PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
 USERS, LARGE = 50, 100_000
+# The index waits 30 s for a burst of mail to end, and `status` does not count those messages yet.
+BURST_S = 35
 CPU = "server_cpu_ms_per_message"
 
 
@@ -80,7 +83,12 @@ def median(rounds, server, figure):
     return statistics.median(one[server][figure] for one in rounds)
 
 
-def measure(pairs, nodes, options):
+def idle(pairs, nodes, options):
+    """On a fresh node: one that has worked frees memory meanwhile, or reuses it."""
+    pairs.bars.at_most("idle IMAP connection, kB", pairs.run("mailnode", "idle-memory")["kb_per_connection"], 8)
+
+
+def writes(pairs, nodes, options):
     is_one = options.nodes == 1
     pairs.run("mailnode", "smtp", "--reuse")
     for what, flags, cpu_of_one in [("new connections", [], 0.35), ("kept connections", ["--reuse"], 0.22)]:
@@ -92,15 +100,21 @@ def measure(pairs, nodes, options):
     pairs.faster("APPEND against Maildir", rounds, "maildir", "appended_per_s", 5 if is_one else 1.5)
     pairs.faster("APPEND against mdbox", rounds, "mdbox", "appended_per_s", 1)
     if not is_one:
-        return pairs.cheap("APPEND", rounds, 1.0)
+        pairs.cheap("APPEND", rounds, 1.0)
+
+
+def reads(pairs, nodes, options):
     for server in ("maildir", "mailnode"):
         pairs.run(server, "fill", "--messages", LARGE)
     if options.search_index == "true":
+        time.sleep(BURST_S)
         wait_for_index(nodes[0])
     rounds = pairs.rounds(["maildir", "mailnode"], "mailbox", "--runs", 1)
     pairs.faster("FETCH ENVELOPE", rounds, "maildir", "fetch_envelope_ms", 8)
     pairs.faster("SEARCH SUBJECT", rounds, "maildir", "search_subject_ms", 9)
-    pairs.bars.at_most("idle IMAP connection, kB", pairs.run("mailnode", "idle-memory")["kb_per_connection"], 8)
+
+
+PARTS = {part.__name__: part for part in (idle, writes, reads)}
 
 
 def main():
@@ -111,13 +125,15 @@ def main():
     parser.add_argument("--messages", type=int, default=3000)
     parser.add_argument("--search-index", choices=["true", "false"], default="false")
     parser.add_argument("--dir")
+    parser.add_argument("--parts", nargs="+", choices=PARTS)
     options, nodes = parser.parse_args(), []
     with tempfile.TemporaryDirectory(dir=options.dir, ignore_cleanup_errors=True) as directory:
         os.chmod(directory, 0o755)
         try:
             servers = {mailbox: start_peer(directory, mailbox, port) for mailbox, port in [("maildir", 12520), ("mdbox", 12530)]}
             pairs = Pairs(options, {**servers, "mailnode": start_nodes(nodes, options, directory)})
-            measure(pairs, nodes, options)
+            for part in options.parts or (PARTS if options.nodes == 1 else ["writes"]):
+                PARTS[part](pairs, nodes, options)
         finally:
             for mailbox in ("maildir", "mdbox"):
                 subprocess.run([PEER, "stop", f"{directory}/{mailbox}"], check=False)
