@@ -137,6 +137,15 @@ fn cards_that_do_not_fit_one_entry_take_several() {
     assert_eq!(imported(&picture).get("media"), None);
 }
 
+#[test]
+fn a_property_of_a_wrong_form_does_not_cost_the_card() {
+    for property in ["emails", "keywords", "updated", "kind"] {
+        let file = format!("BEGIN:VCARD\r\nVERSION:4.0\r\nFN:x\r\nJSPROP;JSPTR=\"{property}\":0\r\nEND:VCARD\r\n");
+        let report = import(&mut Account::new(), &file);
+        assert_eq!(report, Report { cards: 1, created: 1, ..Report::default() }, "{property}");
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
 

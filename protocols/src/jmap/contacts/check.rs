@@ -35,15 +35,6 @@ const LISTS: [(&str, Option<&str>); 17] = [
 ];
 
 pub fn card(card: &Members) -> Result<(), SetError> {
-    let fits = |name: &str, value: &Value| match name {
-        "name" => is_name(value),
-        _ if DATES.contains(&name) => value.as_str().is_some_and(|text| DateTime::parse_from_rfc3339(text).is_ok()),
-        _ if TEXTS.contains(&name) => value.is_string(),
-        _ if SETS.contains(&name) => {
-            value.as_object().is_some_and(|set| set.values().all(|member| *member == Value::Bool(true)))
-        }
-        _ => LISTS.iter().find(|(list, _)| *list == name).is_none_or(|(_, text)| is_list(value, *text)),
-    };
     let wrong: Vec<&String> = card.iter().filter(|(name, value)| !fits(name, value)).map(|(name, _)| name).collect();
     if !wrong.is_empty() {
         return Err(SetError::invalid_properties(wrong, "RFC 9553 gives this another form"));
@@ -60,6 +51,19 @@ pub fn card(card: &Members) -> Result<(), SetError> {
         return Err(SetError::invalid_properties(["addressBookIds"], "cards are in the one address book"));
     }
     Ok(())
+}
+
+/// Whether a property of a card has the form that its name asks for.
+pub fn fits(name: &str, value: &Value) -> bool {
+    match name {
+        "name" => is_name(value),
+        _ if DATES.contains(&name) => value.as_str().is_some_and(|text| DateTime::parse_from_rfc3339(text).is_ok()),
+        _ if TEXTS.contains(&name) => value.is_string(),
+        _ if SETS.contains(&name) => {
+            value.as_object().is_some_and(|set| set.values().all(|member| *member == Value::Bool(true)))
+        }
+        _ => LISTS.iter().find(|(list, _)| *list == name).is_none_or(|(_, text)| is_list(value, *text)),
+    }
 }
 
 fn is_list(value: &Value, text: Option<&str>) -> bool {

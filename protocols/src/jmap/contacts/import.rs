@@ -1,6 +1,7 @@
 //! Cards of a vCard file that become contacts, by requests of bounded size. A file can be imported again: a card whose `uid` is known
 //! changes nothing, and one without gets the same `uid` each time.
 
+use super::check;
 use crate::jmap::ids;
 use crate::jmap::request::{Call, Capability, Request};
 use crate::limits::jmap::OBJECTS_IN_SET_MAX;
@@ -79,7 +80,7 @@ impl Import {
     /// The next card that may become a contact, with its bytes.
     fn read(&mut self) -> Option<(Card, usize)> {
         loop {
-            let card = self.cards.next()?;
+            let card = self.cards.next()?.map(without_misfits);
             self.report.cards += 1;
             let size = |card: &Card| serde_json::to_vec(card).map_or(usize::MAX, |text| text.len());
             match card.map(|card| (size(&card).saturating_add(ADDED_BYTES), card)) {
@@ -112,4 +113,10 @@ impl Import {
         self.report.failed.sort_by_key(|failure| failure.card);
         self.report
     }
+}
+
+/// `JSPROP` (RFC 9555 section 3.2.1) can give any property any value. One of a wrong form does not cost the whole card.
+fn without_misfits(mut card: Card) -> Card {
+    card.retain(|name, value| check::fits(name, value));
+    card
 }
