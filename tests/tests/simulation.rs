@@ -1,12 +1,19 @@
 //! Simulated clusters: seeds that once found something, each twice, and a range of others.
 
-use tests::sim::{Settings, run};
+use tests::sim::{self, Outcome, Settings};
 
 /// Each is run twice, without mail sessions, because the simulation had none when these seeds failed. All but 7 and 42
 /// found bugs, which `docs/reliability.md` lists.
 const NAMED: [u64; 13] = [1, 7, 13, 40, 42, 130, 401, 747, 1160, 1407, 204_062, 253_881, 262_209];
 /// Others, each once. `sim --seeds` runs more.
 const SEEDS: u64 = 100;
+/// A simulated task that blocks runs the others on its own stack, and without optimisation each level takes half a megabyte.
+const STACK_BYTES: usize = 64 * 1024 * 1024;
+
+fn run(seed: u64, settings: Settings) -> Outcome {
+    let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || sim::run(seed, settings));
+    thread.expect("a thread").join().expect("the seed ends")
+}
 
 #[test]
 fn named_seeds_have_one_trace_and_break_no_promise() {
