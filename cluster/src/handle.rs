@@ -102,6 +102,11 @@ impl Cluster {
         Some(DirectoryState { replica: context.replica, version: context.changes.version() })
     }
 
+    /// The index of the last entry in the local replica's log. `None` without a replica, or with an empty log.
+    pub fn last_log_index(&self, group: GroupId) -> Option<u64> {
+        self.context.group(group)?.context().log.last_index()
+    }
+
     /// The shards of this cluster.
     pub fn shards(&self) -> impl Iterator<Item = GroupId> + use<> {
         (1..=self.context.shards).map(GroupId)

@@ -136,7 +136,7 @@ pub const FLAGS_PER_ENTRY: usize = 250;
 /// 250, a MOVE on three nodes that share two processors held up others for 110 ms at p99.
 pub const FILES_PER_ENTRY: usize = 125;
 /// An entry of a large change that is applied within this time met an idle shard: 250 messages take 2 to 10 ms. After a slower
-/// one the session rests as long as the entry took, and the shard belongs to others for half of the time.
+/// one the session rests as long as the entry took, if others use the shard: it then belongs to them for half of the time.
 pub const PART_QUICK: Duration = Duration::from_millis(12);
 /// The longest such rest: a slow shard may double the time of a large change, not stop it.
 pub const PART_REST_MAX: Duration = Duration::from_millis(100);
@@ -204,6 +204,8 @@ pub const ENVELOPE_TEXT_BYTES_MAX: usize = 2048;
 pub const LOOKUP_GAP_MAX: u32 = 32;
 /// Emails found by the full-text index whose places a SEARCH looks up, in one turn; with more it scans the folder's rows.
 pub const SHORTLIST_EMAILS_MAX: usize = 4_000;
+/// Places of those Emails that the session keeps: one Email can have any number of copies.
+pub const SHORTLIST_PLACES_MAX: usize = 4 * SHORTLIST_EMAILS_MAX;
 /// Rows that a scan reads in the time that the places of one Email take.
 pub const SHORTLIST_ROWS_PER_EMAIL: usize = 8;
 

@@ -5,7 +5,6 @@ use crate::hits::Hits;
 use crate::limits::{GRAMS_COMPARED_MAX, GRAMS_SEARCHED_MAX};
 use crate::schema::{Columns, Progress};
 use model::AccountId;
-use model::mailbox::email::EmailId;
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tantivy::query::{BooleanQuery, PhrasePrefixQuery, PhraseQuery, Query, TermQuery};
@@ -25,7 +24,7 @@ pub struct Reader {
 pub struct Found {
     /// How far the account is indexed: of later Emails nothing is known.
     pub progress: Progress,
-    /// Their [`EmailId::short`], ascending.
+    /// Their [`model::mailbox::email::EmailId::short`], ascending.
     pub emails: Vec<u64>,
 }
 
@@ -38,11 +37,6 @@ impl Found {
     /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.emails.is_empty()
-    }
-
-    /// Whether an Email is among them.
-    pub fn has(&self, email: EmailId) -> bool {
-        self.emails.binary_search(&email.short()).is_ok()
     }
 }
 

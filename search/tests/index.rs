@@ -4,7 +4,7 @@ use model::AccountId;
 use model::mailbox::email::EmailId;
 use proptest::collection::vec;
 use proptest::prelude::*;
-use search::{Condition, Error, Field, Phrase, Progress, Question, Reader, Texts, Writer, open};
+use search::{Condition, Error, Field, Found, Phrase, Progress, Question, Reader, Texts, Writer, open};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,10 @@ const BOB: AccountId = AccountId(8);
 
 fn id(number: u8) -> EmailId {
     EmailId([number; 20])
+}
+
+fn is_among(number: u8, found: &Found) -> bool {
+    found.emails.binary_search(&id(number).short()).is_ok()
 }
 
 fn texts(subject: &str, body: &str) -> Texts {
@@ -34,7 +38,7 @@ fn question(text: &str) -> Question {
 /// The numbers of the Emails that are found.
 fn find(reader: &Reader, account: AccountId, text: &str) -> Vec<u8> {
     let found = reader.find(account, &question(text)).unwrap().unwrap_or_default();
-    (0..=u8::MAX).filter(|number| found.has(id(*number))).collect()
+    (0..=u8::MAX).filter(|number| is_among(*number, &found)).collect()
 }
 
 fn record(writer: &mut Writer, state: u64) {
@@ -130,7 +134,7 @@ fn a_message_that_could_not_be_read_may_have_any_string() {
     writer.add(ANN, id(2), &texts("", "another")).unwrap();
     record(&mut writer, 1);
     let found = reader.find(ANN, &Question::Grams(Grams::of(b"invoice"))).unwrap().unwrap();
-    assert_eq!((found.has(id(1)), found.has(id(2)), find(&reader, ANN, "invoice")), (true, false, vec![]));
+    assert_eq!((is_among(1, &found), is_among(2, &found), find(&reader, ANN, "invoice")), (true, false, vec![]));
 }
 
 #[test]
@@ -196,7 +200,7 @@ proptest! {
                 let is_exact = grams.characters().count() <= GRAMS_SEARCHED;
                 for number in 0..6 {
                     let may = all.get(&number).is_some_and(|texts| texts.grams.may_contain(&grams));
-                    let is_found = found.has(id(number));
+                    let is_found = is_among(number, &found);
                     prop_assert!(is_found == may || (is_found && !is_exact), "{:?} in {:?}", text, all.get(&number));
                 }
             }
@@ -205,7 +209,7 @@ proptest! {
                 let found = reader.find(ANN, &Question::Words(condition.clone())).unwrap().unwrap();
                 for number in 0..6 {
                     let has = |texts: &Texts| condition.fields().any(|field| WordList::new(texts.of(field)).has(&condition.phrase));
-                    prop_assert_eq!(found.has(id(number)), all.get(&number).is_some_and(has), "{:?} in {:?}", condition, all.get(&number));
+                    prop_assert_eq!(is_among(number, &found), all.get(&number).is_some_and(has), "{:?} in {:?}", condition, all.get(&number));
                 }
             }
         }

@@ -199,11 +199,12 @@ impl Inbox {
         let folder = self.contents.folder;
         let deleted = if faults::planted(Fault::QuitKeepsOne) { deleted.iter().skip(1).collect() } else { deleted };
         if !deleted.is_empty() {
-            let mut pace = Pace::default();
+            let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner.shard);
             for uids in parts::divide(&self.mailboxes, &self.owner, folder, deleted, PartOf::Files).await? {
                 pace.next().await;
                 // The rules expunge what has the flag (RFC 9051 section 6.4.9).
                 self.add_flags(uids.clone(), Flags::DELETED).await?;
+                pace.next().await;
                 self.change(MailboxCommand::Expunge { account: self.owner.id, folder, uids: Some(uids) }).await?;
             }
         }
@@ -219,7 +220,7 @@ impl Inbox {
         }
         let marked = async {
             let parts = parts::divide(&self.mailboxes, &self.owner, self.contents.folder, retrieved, PartOf::Rows);
-            let mut pace = Pace::default();
+            let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner.shard);
             for uids in parts.await? {
                 pace.next().await;
                 self.add_flags(uids, Flags::SEEN).await?;

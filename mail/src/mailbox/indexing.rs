@@ -58,7 +58,7 @@ async fn index_shard(proposer: &Proposer, shard: GroupId) -> io::Result<usize> {
 }
 
 async fn index_account(proposer: &Proposer, shard: GroupId, account: AccountId) -> io::Result<()> {
-    let mut pace = Pace::default();
+    let mut pace = Pace::new(&proposer.cluster, shard);
     loop {
         let (rows, bodies) = (read(proposer, shard).await?, proposer.cluster.bodies());
         let Some(part) = blocking(move || next_part(&rows, &bodies, account)).await?? else { return Ok(()) };

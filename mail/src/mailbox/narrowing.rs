@@ -5,7 +5,7 @@ use super::lookup::Lookup;
 use super::searched::{self, Answer, FullText};
 use super::{Mailboxes, on_blocking_thread, unread};
 use crate::accounts::Account;
-use crate::limits::{SHORTLIST_EMAILS_MAX, SHORTLIST_ROWS_PER_EMAIL};
+use crate::limits::{SHORTLIST_EMAILS_MAX, SHORTLIST_PLACES_MAX, SHORTLIST_ROWS_PER_EMAIL};
 use model::mailbox::email::Location;
 use model::mailbox::lookup::locations;
 use model::{ReadError, Uid};
@@ -88,6 +88,9 @@ fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Resul
     let mut places = Vec::with_capacity(emails.len());
     for email in emails {
         places.extend(locations(&lookup.view, lookup.account, email)?);
+        if places.len() > SHORTLIST_PLACES_MAX {
+            return Ok(None);
+        }
     }
     places.sort_unstable();
     Ok(Some(places))

@@ -102,7 +102,8 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
         return copied(change(MailboxCommand::Copy { account, source, destination, uids, remove }).await?);
     }
     let last = parts.len().saturating_sub(1);
-    let (mut all, mut pace) = (Copied { uidvalidity: 0, pairs: Vec::new() }, Pace::default());
+    let mut all = Copied { uidvalidity: 0, pairs: Vec::new() };
+    let mut pace = Pace::new(&proposer.cluster, owner.shard);
     for (at, uids) in parts.into_iter().enumerate() {
         pace.next().await;
         let command = match copy {
@@ -153,7 +154,8 @@ pub async fn append(
     let staged: Vec<_> = messages.iter().filter(|new| new.body.inline.is_none()).map(|new| new.body.hash).collect();
     let _hold = proposer.cluster.bodies().hold(&staged);
     let (whole, last) = (proposer.operation(), (messages.len() - 1) / FILES_PER_ENTRY);
-    let (mut uidvalidity, mut all, mut pace) = (0, Vec::with_capacity(messages.len()), Pace::default());
+    let (mut uidvalidity, mut all) = (0, Vec::with_capacity(messages.len()));
+    let mut pace = Pace::new(&proposer.cluster, owner.shard);
     for (at, part) in messages.chunks(FILES_PER_ENTRY).enumerate() {
         pace.next().await;
         let (order, messages) = (order(at, last), part.to_vec());

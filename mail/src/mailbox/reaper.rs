@@ -88,7 +88,7 @@ async fn undo_in(proposer: &Proposer, shard: GroupId) {
 
 /// Proposes `command` until it says that nothing is left to do.
 async fn repeat(proposer: &Proposer, shard: GroupId, command: MailboxCommand) {
-    let mut pace = Pace::default();
+    let mut pace = Pace::new(&proposer.cluster, shard);
     loop {
         pace.next().await;
         let command = Command::Mailbox(command.clone());

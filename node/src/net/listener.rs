@@ -139,7 +139,7 @@ impl Actor for ListenerActor {
             metrics: Arc::clone(&start.metrics),
             context: SessionContext { id, peer, stop, login_by, permit },
         };
-        if let Err(error) = SessionActor::spawn_linked(None, SessionActor, session, myself.get_cell()).await {
+        if let Err(error) = SessionActor::spawn_linked(None, SessionActor, Box::new(session), myself.get_cell()).await {
             tracing::error!(listener = start.spec.name, %error, "a session could not be started");
         }
         Ok(())

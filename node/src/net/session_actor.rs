@@ -1,15 +1,15 @@
-//! The actor of one connection: supervises the driver task that owns the socket, and writes the session's log line.
-//! No bytes of a session pass through actor messages.
+//! The actor of one connection: runs the driver that owns the socket, and writes the session's log line.
+//! The session is the actor's whole life, in the actor's own task. It takes no messages; killing the actor drops the driver.
 
 use super::listener::{Security, turn_away};
-use super::{Connection, Origin, Permit, Protocol, SessionContext, SessionEnd, SessionSummary, proxy};
+use super::{Connection, Origin, Protocol, SessionContext, SessionEnd, SessionSummary, proxy};
 use crate::limits::sessions::LOGIN_OVERDUE_GRACE;
 use crate::tls::Tls;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::ids::SessionId;
 use mail::metrics::Metrics;
-use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
+use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::any::Any;
 use std::io;
 use std::net::SocketAddr;
@@ -17,7 +17,6 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::net::TcpStream;
-use tokio_util::task::AbortOnDropHandle;
 
 /// See the module.
 pub struct SessionActor;
@@ -40,14 +39,8 @@ pub struct SessionStart {
     pub context: SessionContext,
 }
 
-/// What the driver task tells.
-pub enum SessionMessage {
-    /// It ended.
-    Ended(Box<Ended>),
-}
-
 /// A session at its end.
-pub struct Ended {
+struct Ended {
     /// Who it was with: the client, also behind a balancer.
     peer: SocketAddr,
     /// Of no interest in the log: a balancer looked whether the node lives, or an address behind one had too many sessions.
@@ -55,86 +48,39 @@ pub struct Ended {
     summary: SessionSummary,
 }
 
-/// What the actor remembers.
-pub struct SessionState {
-    protocol: &'static str,
-    id: SessionId,
-    started: Instant,
-    metrics: Arc<Metrics>,
-    /// Dropping it ends the driver, so a killed actor leaves no task behind.
-    _driver: AbortOnDropHandle<()>,
-    _permit: Arc<Permit>,
-}
-
 impl Actor for SessionActor {
-    type Msg = SessionMessage;
-    type State = SessionState;
-    type Arguments = SessionStart;
+    type Msg = ();
+    /// Until the session begins.
+    type State = Option<Box<SessionStart>>;
+    type Arguments = Box<SessionStart>;
 
-    async fn pre_start(
-        &self,
-        myself: ActorRef<SessionMessage>,
-        start: SessionStart,
-    ) -> Result<SessionState, ActorProcessingErr> {
-        let (protocol, id, metrics) = (start.protocol.name(), start.context.id, Arc::clone(&start.metrics));
-        let permit = Arc::clone(&start.context.permit);
-        let opening = Box::new(Opening {
-            stream: start.stream,
-            relayed: start.relayed,
-            protocol: start.protocol,
-            security: start.security,
-            tls: start.tls,
-            context: start.context,
-        });
-        let driver = tokio::spawn(async move {
-            let mut ended = Ended { peer: opening.context.peer, is_quiet: false, summary: SessionSummary::default() };
-            let session = AssertUnwindSafe(opening.drive(&mut ended));
-            let summary = session.catch_unwind().await.unwrap_or_else(panicked);
-            ended.summary = summary;
-            // Fails only when the actor is already gone, and then nobody is left to tell.
-            let _ = myself.cast(SessionMessage::Ended(Box::new(ended)));
-        });
-        let driver = AbortOnDropHandle::new(driver);
-        let started = Instant::now();
-        Ok(SessionState { protocol, id, started, metrics, _driver: driver, _permit: permit })
+    async fn pre_start(&self, _: ActorRef<()>, start: Box<SessionStart>) -> Result<Self::State, ActorProcessingErr> {
+        Ok(Some(start))
     }
 
-    async fn handle(
-        &self,
-        myself: ActorRef<SessionMessage>,
-        SessionMessage::Ended(ended): SessionMessage,
-        state: &mut SessionState,
-    ) -> Result<(), ActorProcessingErr> {
-        log(state, &ended);
-        count(&state.metrics, &ended.summary);
+    async fn post_start(&self, myself: ActorRef<()>, state: &mut Self::State) -> Result<(), ActorProcessingErr> {
+        if let Some(start) = state.take() {
+            start.run().await;
+        }
         myself.stop(None);
         Ok(())
     }
+}
 
-    async fn handle_supervisor_evt(
-        &self,
-        _: ActorRef<SessionMessage>,
-        _: SupervisionEvent,
-        _: &mut SessionState,
-    ) -> Result<(), ActorProcessingErr> {
-        Ok(())
+impl SessionStart {
+    /// The whole session, also one that panics, is logged and counted before its permit is free.
+    async fn run(self: Box<Self>) {
+        let (protocol, context, started) = (self.protocol.name(), self.context.clone(), Instant::now());
+        let metrics = Arc::clone(&self.metrics);
+        let mut ended = Ended { peer: context.peer, is_quiet: false, summary: SessionSummary::default() };
+        let session = AssertUnwindSafe(self.drive(&context, &mut ended));
+        ended.summary = session.catch_unwind().await.unwrap_or_else(panicked);
+        log(protocol, context.id, started, &ended);
+        count(&metrics, &ended.summary);
     }
-}
 
-/// What the driver task starts from.
-struct Opening {
-    stream: TcpStream,
-    relayed: bool,
-    protocol: Arc<dyn Protocol>,
-    security: Security,
-    tls: Tls,
-    context: SessionContext,
-}
-
-impl Opening {
     /// Learns who the client is, makes the handshake if one comes first, and lets the protocol talk.
-    async fn drive(self: Box<Self>, ended: &mut Ended) -> SessionSummary {
-        let context = self.context.clone();
+    async fn drive(self: Box<Self>, context: &SessionContext, ended: &mut Ended) -> SessionSummary {
         let served = async {
             // Boxed: a session does not keep the room of its handshake.
             match Box::pin(context.stop.run_until_cancelled(self.open(ended))).await {
@@ -146,13 +92,13 @@ impl Opening {
         tokio::select! {
             summary = served => summary,
             () = context.permit.displaced() => refused("its place was needed for another network"),
-            () = overdue(&context) => SessionSummary { end: SessionEnd::TimedOut, ..SessionSummary::default() },
+            () = overdue(context) => SessionSummary { end: SessionEnd::TimedOut, ..SessionSummary::default() },
         }
     }
 
     async fn open(self: Box<Self>, ended: &mut Ended) -> Result<BoxFuture<'static, SessionSummary>, SessionEnd> {
         let broken = |error: io::Error| SessionEnd::Broken(error.to_string());
-        let Opening { stream, relayed, protocol, security, tls, context } = *self;
+        let SessionStart { stream, relayed, protocol, security, tls, context, .. } = *self;
         let connection = if relayed {
             let origin = proxy::read_header(&stream).await.map_err(broken)?;
             ended.is_quiet = origin == Origin::Balancer;
@@ -210,13 +156,12 @@ fn count(metrics: &Metrics, summary: &SessionSummary) {
 }
 
 /// The one line per session.
-fn log(state: &SessionState, Ended { peer, is_quiet, summary }: &Ended) {
+fn log(protocol: &str, session: SessionId, started: Instant, Ended { peer, is_quiet, summary }: &Ended) {
     let tls = summary.tls.map_or("", |tls| tls.version);
     let user = summary.user.as_deref().unwrap_or("");
-    let duration_ms = u64::try_from(state.started.elapsed().as_millis()).unwrap_or(u64::MAX);
+    let duration_ms = u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX);
     let (bytes_in, bytes_out) = (summary.traffic.bytes_in, summary.traffic.bytes_out);
     let (commands, messages, end) = (summary.commands, summary.messages, &summary.end);
-    let (protocol, session) = (state.protocol, state.id);
     if matches!(end, SessionEnd::Panicked(_)) {
         tracing::error!(protocol, %session, %peer, %end, "session");
     } else if *is_quiet {

@@ -39,9 +39,4 @@ pub struct DigestSummary {
 impl Digest {
     /// Raised whenever the meaning or the order of a stored field changes, or the output of [`super::envelope_text`].
     pub const VERSION: u8 = 3;
-
-    /// Whether this record was made by this version of the code.
-    pub fn is_current(&self) -> bool {
-        self.version == Self::VERSION
-    }
 }

@@ -60,7 +60,7 @@ impl MailboxSession {
     }
 
     pub(super) async fn expunge(&self, folder: FolderId, uids: UidSet) -> Answer {
-        let mut pace = Pace::default();
+        let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner()?.shard);
         for uids in self.parts(folder, uids, PartOf::Files).await? {
             pace.next().await;
             self.done(|account| MailboxCommand::Expunge { account, folder, uids: Some(uids) }).await?;
@@ -113,7 +113,8 @@ impl MailboxSession {
 
     async fn store_step(&mut self, folder: FolderId, step: Storing) -> Result<Stored, StoreError> {
         let Storing { uids, mode, flags, unchanged_since } = step;
-        let (mut done, mut table, mut pace) = (Vec::new(), Vec::new(), Pace::default());
+        let (mut done, mut table) = (Vec::new(), Vec::new());
+        let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner()?.shard);
         for uids in self.parts(folder, uids, PartOf::Rows).await? {
             pace.next().await;
             let stored = self
