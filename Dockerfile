@@ -22,7 +22,8 @@ ENTRYPOINT ["mailnode"]
 # The manifests and cargo's settings alone: while they do not change, RocksDB and the other dependencies come from Docker's cache.
 FROM rust:1.95-bookworm AS manifests
 COPY . /src
-RUN find /src -type f ! -name Cargo.toml ! -name Cargo.lock ! -path '/src/.cargo/*' -delete && find /src -type d -empty -delete
+RUN find /src -type f ! -name Cargo.toml ! -name Cargo.lock ! -path '/src/.cargo/*' ! -path '/src/cluster/no-histogram/*' -delete \
+ && find /src -type d -empty -delete
 
 # The webmail page: the compiler's image has no Node.
 FROM node:24-bookworm-slim AS page
@@ -39,7 +40,7 @@ RUN apt-get update \
 ENV CARGO_INCREMENTAL=0
 WORKDIR /src
 COPY --from=manifests /src .
-# Every crate of ours is empty here.
+# Every crate of ours is empty here, except the one that openraft needs.
 RUN for manifest in */Cargo.toml */*/Cargo.toml; do mkdir -p "${manifest%/*}/src" && touch "${manifest%/*}/src/lib.rs"; done \
  && echo 'fn main() {}' > node/src/main.rs \
  && cargo build --release --locked -p node

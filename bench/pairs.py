@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """One node or three against one Postfix + Dovecot: medians of alternating pairs, and their bars.
 
-    bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL] [--parts idle writes reads]
+    bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL] [--parts idle writes multiappend reads]
 
 BIN is the directory with `mailnode` and `bench`. Needs root and the packages that peer.sh names. Prints one line of JSON for each
 bar, and fails when one is missed. The peer has no full-text index, so by default the nodes keep none either.
@@ -22,7 +22,7 @@ from beside import Bars
 from jmap_bench import Node, wait_for_index
 
 PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
-USERS, LARGE = 50, 100_000
+USERS, LARGE, TOGETHER = 50, 100_000, 10_000
 # The index waits 30 s for a burst of mail to end, and `status` does not count those messages yet.
 BURST_S = 35
 CPU = "server_cpu_ms_per_message"
@@ -103,6 +103,13 @@ def writes(pairs, nodes, options):
         pairs.cheap("APPEND", rounds, 1.0)
 
 
+def multiappend(pairs, nodes, options):
+    """One command of 10,000 messages, each time new ones into a new folder. Its bar is the peer's rate."""
+    fill = lambda turn: ["fill", "--messages", TOGETHER, "--together", TOGETHER, "--first", turn * TOGETHER, "--folder", f"together{turn}"]
+    rounds = [{server: pairs.run(server, *fill(turn)) for server in ("maildir", "mailnode")} for turn in range(options.rounds)]
+    pairs.faster("MULTIAPPEND of 10,000", rounds, "maildir", "per_s", 1)
+
+
 def reads(pairs, nodes, options):
     for server in ("maildir", "mailnode"):
         pairs.run(server, "fill", "--messages", LARGE)
@@ -114,7 +121,7 @@ def reads(pairs, nodes, options):
     pairs.faster("SEARCH SUBJECT", rounds, "maildir", "search_subject_ms", 9)
 
 
-PARTS = {part.__name__: part for part in (idle, writes, reads)}
+PARTS = {part.__name__: part for part in (idle, writes, multiappend, reads)}
 
 
 def main():
@@ -132,7 +139,7 @@ def main():
         try:
             servers = {mailbox: start_peer(directory, mailbox, port) for mailbox, port in [("maildir", 12520), ("mdbox", 12530)]}
             pairs = Pairs(options, {**servers, "mailnode": start_nodes(nodes, options, directory)})
-            for part in options.parts or (PARTS if options.nodes == 1 else ["writes"]):
+            for part in options.parts or (PARTS if options.nodes == 1 else ["writes", "multiappend"]):
                 PARTS[part](pairs, nodes, options)
         finally:
             for mailbox in ("maildir", "mdbox"):

@@ -35,12 +35,24 @@ pub struct Options {
     /// The number of the first message: another number, another text.
     #[arg(long, default_value_t = 0)]
     first: u64,
+    /// Messages in one command.
+    #[arg(long, default_value_t = TOGETHER, value_parser = clap::value_parser!(u64).range(1..))]
+    together: u64,
 }
 
 impl Options {
     /// The inbox of one user.
     pub fn inbox(user: usize, messages: u64, size: usize) -> Options {
-        Options { messages, size, folder: "INBOX".into(), user_from: user, users: 1, connections: 1, first: 0 }
+        Options {
+            messages,
+            size,
+            folder: "INBOX".into(),
+            user_from: user,
+            users: 1,
+            connections: 1,
+            first: 0,
+            together: TOGETHER,
+        }
     }
 }
 
@@ -70,9 +82,9 @@ pub fn run(target: &Target, options: &Options) -> anyhow::Result<Value> {
 
 /// Sends every `connections`-th batch, through its sessions in turn.
 fn work(sessions: &mut [Imap], options: &Options, worker: usize, connections: usize) -> io::Result<()> {
-    let batches = (0..options.messages).step_by(TOGETHER as usize).skip(worker).step_by(connections);
+    let batches = (0..options.messages).step_by(options.together as usize).skip(worker).step_by(connections);
     for (turn, first) in batches.enumerate() {
-        let end = (first + TOGETHER).min(options.messages);
+        let end = (first + options.together).min(options.messages);
         let turn = turn % sessions.len();
         multiappend(&mut sessions[turn], options, options.first + first..options.first + end)?;
     }

@@ -19,6 +19,8 @@ pub const APPLY_ENTRIES_MAX: usize = 256;
 /// Bytes of decoded entries cached per group, so that apply and replication do not read from disk what was just
 /// written.
 pub const LOG_CACHE_BYTES_MAX: usize = 256 * 1024;
+/// Heartbeat intervals without an append after which that cache is emptied: ten seconds.
+pub const LOG_CACHE_IDLE_TICKS: u32 = 50;
 /// Entries of a group's log after which a snapshot is taken and the log before it purged.
 pub const LOG_ENTRIES_MAX: u64 = 4_000;
 /// Bytes of a group's log after which the same happens. The logs of 33 groups together stay below the write buffer

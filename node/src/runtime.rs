@@ -8,6 +8,10 @@ use tokio::runtime::{Builder, Runtime};
 /// Threads for blocking reads and hashing. They are made on demand and end when idle.
 const BLOCKING_THREADS_MAX: usize = 128;
 
+/// How long such a thread waits for work. Work goes to the thread that has waited longest, so a trickle keeps as many alive as
+/// it has tasks in this time, and each holds pages of the allocator.
+const BLOCKING_THREAD_KEEP_ALIVE: Duration = Duration::from_secs(3);
+
 /// How often [`return_freed_memory`] acts.
 const RETURN_MEMORY_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -42,6 +46,7 @@ pub fn build() -> io::Result<Runtime> {
     Builder::new_multi_thread()
         .worker_threads(processors())
         .max_blocking_threads(BLOCKING_THREADS_MAX)
+        .thread_keep_alive(BLOCKING_THREAD_KEEP_ALIVE)
         .thread_name("worker")
         .enable_all()
         .build()

@@ -7,7 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Per crate: the crates of this workspace it may depend on, and libraries it must not.
-const CRATES: [(&str, &[&str], &[&str]); 15] = [
+const CRATES: [(&str, &[&str], &[&str]); 16] = [
+    ("base2histogram", &[], &["openraft"]),
     ("faults", &[], &["tokio", "serde", "rocksdb", "openraft", "quinn", "ractor"]),
     (
         "model",

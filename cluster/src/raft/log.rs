@@ -62,6 +62,11 @@ impl Log {
         self.shared.commit_delay.clone()
     }
 
+    /// A heartbeat interval has passed: an idle log frees its cached entries.
+    pub fn tick(&self) {
+        self.shared.state.lock().cache.tick();
+    }
+
     /// The last entry.
     pub fn last(&self) -> Option<LogId> {
         self.shared.state.lock().last

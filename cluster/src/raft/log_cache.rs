@@ -1,6 +1,8 @@
 //! A cache of a log's newest entries, decoded: what was just appended is applied and replicated without reading it from
 //! disk. Bounded by bytes; evicts the oldest first. Never has an entry that the log does not have.
+//! An idle group keeps none.
 
+use crate::limits::LOG_CACHE_IDLE_TICKS;
 use crate::raft::types::LogEntry;
 use openraft::EntryPayload;
 use std::collections::VecDeque;
@@ -15,6 +17,8 @@ pub struct LogCache {
     entries: VecDeque<LogEntry>,
     bytes: usize,
     bytes_max: usize,
+    /// Calls of [`Self::tick`] since the last entry was added.
+    idle_ticks: u32,
 }
 
 impl LogCache {
@@ -28,10 +32,19 @@ impl LogCache {
         if self.entries.back().is_some_and(|last| last.log_id.index + 1 != entry.log_id.index) {
             self.clear();
         }
+        self.idle_ticks = 0;
         self.bytes += cost(&entry);
         self.entries.push_back(entry);
         while self.bytes > self.bytes_max {
             self.pop_front();
+        }
+    }
+
+    /// A heartbeat interval has passed. Removes all entries after [`LOG_CACHE_IDLE_TICKS`] of them without a new one.
+    pub fn tick(&mut self) {
+        self.idle_ticks = self.idle_ticks.saturating_add(1);
+        if self.idle_ticks == LOG_CACHE_IDLE_TICKS {
+            self.clear();
         }
     }
 
@@ -126,6 +139,19 @@ mod tests {
         assert_eq!(cache.first_index(), Some(7));
         assert_eq!(indexes(&cache.read(7..11, usize::MAX)), [7, 8, 9, 10]);
         assert!(cache.read(6..11, usize::MAX).is_empty(), "a read that starts before the tail is not answered from it");
+    }
+
+    #[test]
+    fn only_an_idle_cache_is_emptied() {
+        let mut cache = cache(3, 10);
+        (1..LOG_CACHE_IDLE_TICKS).for_each(|_| cache.tick());
+        cache.push(blank(4));
+        (1..LOG_CACHE_IDLE_TICKS).for_each(|_| cache.tick());
+        assert_eq!(cache.first_index(), Some(1));
+        cache.tick();
+        assert_eq!((cache.first_index(), cache.bytes), (None, 0));
+        cache.push(blank(5));
+        assert_eq!(indexes(&cache.read(5..6, usize::MAX)), [5]);
     }
 
     #[test]

@@ -36,6 +36,7 @@ struct Inner {
     raft: Raft<TypeConfig, StateMachine>,
     metrics: MetricsWatch,
     context: ReplicaContext,
+    log: Log,
     commit_delay: CommitDelay,
     leader_contact: Mutex<Option<LeaderContact>>,
 }
@@ -67,13 +68,14 @@ impl Replica {
         let (peer_client, commit_delay) = (context.peer_client.clone(), log.commit_delay());
         let network =
             NetworkFactory::new(context.group, peer_client, context.heartbeat_batches.clone(), commit_delay.clone());
-        let raft = Raft::new(context.replica, config, network, log, StateMachine::new(context)).await;
+        let raft = Raft::new(context.replica, config, network, log.clone(), StateMachine::new(context)).await;
         let raft = raft.map_err(|error| context.failed(error))?;
         let replica = Replica {
             inner: Arc::new(Inner {
                 metrics: raft.metrics(),
                 raft,
                 context: context.clone(),
+                log,
                 commit_delay,
                 leader_contact: Mutex::default(),
             }),
@@ -255,6 +257,7 @@ impl Ticked for Inner {
     fn tick(self: Arc<Self>) -> Option<BoxFuture<'static, ()>> {
         let replica = Replica { inner: self };
         replica.update_timers();
+        replica.inner.log.tick();
         // Fails only when the replica has stopped.
         let heartbeat = |replica: Replica| async move { drop(replica.raft().trigger().heartbeat().await) }.boxed();
         replica.leads_others().then(|| heartbeat(replica))

@@ -19,14 +19,14 @@ use storage::{Bodies, BodyHold, GroupState, Install};
 /// Buffer for copying a body.
 const COPY_BUFFER_BYTES: usize = 64 * 1024;
 
-/// The content of a snapshot.
+/// The content of a snapshot. Boxed: openraft keeps a ring of 4,096 commands per group, and one kind of command holds this.
 pub enum SnapshotData {
     /// Nothing was applied yet.
     Nothing,
     /// A state pinned on this node, to be read by the sender.
-    Pinned(Pinned),
+    Pinned(Box<Pinned>),
     /// A state received from another node, to be installed.
-    Received(Received),
+    Received(Box<Received>),
 }
 
 /// A state that stays readable while this exists, and the store of its bodies.
@@ -67,7 +67,7 @@ impl Snapshots {
         let Position { position, membership, .. } = snapshot.position();
         let meta = meta_of(Some(position), membership.as_deref())?;
         let pinned = Pinned { snapshot, bodies: self.bodies.clone() };
-        Ok(Snapshot { meta, snapshot: SnapshotData::Pinned(pinned) })
+        Ok(Snapshot { meta, snapshot: SnapshotData::Pinned(Box::new(pinned)) })
     }
 
     /// A snapshot to send, when one was built or installed since the start; it covers at least that one.
@@ -83,7 +83,7 @@ impl Snapshots {
         let position = Position { index: last.index, position: codec::encode(&last), membership };
         let (install, hold) = match data {
             SnapshotData::Nothing => return Err(refused()),
-            SnapshotData::Received(Received { install, hold }) => (install, Some(hold)),
+            SnapshotData::Received(received) => (received.install, Some(received.hold)),
             SnapshotData::Pinned(pinned) => {
                 let (state, bodies) = (self.state.clone(), self.bodies.clone());
                 (crate::runtime::blocking(move || pinned.copy_into(&state, &bodies)).await??, None)
@@ -152,5 +152,14 @@ impl RaftSnapshotBuilder<TypeConfig> for Snapshots {
 
     async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<TypeConfig, SnapshotData>> {
         self.build().await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    /// Each byte more is 4 KiB of memory per group.
+    #[test]
+    fn snapshot_data_does_not_widen_the_command_ring() {
+        assert!(size_of::<super::SnapshotData>() <= 2 * size_of::<usize>());
     }
 }

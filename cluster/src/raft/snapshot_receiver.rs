@@ -33,7 +33,8 @@ pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) ->
     let (group, count) = (head.to.group, missing.len());
     tracing::info!(%group, missing = count, "received the rows of a snapshot, fetching its bodies");
     take_bodies(&context.bodies, missing, &mut sender, &mut receiver).await?;
-    let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Received { install, hold }) };
+    let received = Box::new(Received { install, hold });
+    let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(received) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
     let vote = installed.map_err(|fatal| CallError::Unknown(fatal.to_string()))?.vote;
     sender.send(codec::encode(&SnapshotReply::Installed(vote))).await?;

@@ -31,7 +31,7 @@ pub async fn send(
     let head = codec::encode(&SnapshotHeader { to, vote, meta: snapshot.meta });
     let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
     let Duplex { mut sender, receiver } = transport.open(node, Service::Snapshot, head, deadline).await?;
-    let pinned = send_rows(pinned, &peer_client.catch_up, &mut sender).await?;
+    let pinned = send_rows(*pinned, &peer_client.catch_up, &mut sender).await?;
     let pinned = send_names(pinned, &mut sender).await?;
     let vote = send_bodies(&pinned, &peer_client.catch_up, sender, receiver).await?;
     drop(turn);

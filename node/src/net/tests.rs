@@ -16,7 +16,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio_util::sync::CancellationToken;
 
-/// Repeats every line; `panic` panics.
+/// Repeats every line; `panic` panics, and after `hang` the session hears nothing any more.
 struct Echo;
 
 impl Protocol for Echo {
@@ -57,6 +57,9 @@ impl Protocol for Echo {
                 }
                 assert_ne!(line.trim(), "panic", "asked to");
                 stream.write_all(line.as_bytes()).await.unwrap();
+                if line.trim() == "hang" {
+                    std::future::pending::<()>().await;
+                }
             }
         }
         .boxed()
@@ -174,6 +177,18 @@ async fn stopping_tells_sessions_and_accepts_no_more() {
     assert_eq!(rest, "bye\r\n");
     assert_eq!(world.permits.in_use(), 0);
     assert!(TcpStream::connect(world.address).await.is_err());
+}
+
+#[tokio::test]
+async fn stopping_cuts_a_session_that_does_not_end() {
+    let world = world(10).await;
+    let mut session = TcpStream::connect(world.address).await.unwrap();
+    assert_eq!(say(&mut session, "hang").await, "hang\n");
+    tokio::time::pause();
+    world.network.stop().await;
+    tokio::time::resume();
+    assert!(world.permits.all_returned(Duration::from_secs(60)).await, "the session's actor was killed");
+    assert_eq!(session.read_to_end(&mut Vec::new()).await.unwrap(), 0);
 }
 
 #[tokio::test]
