@@ -25,6 +25,8 @@ PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
 USERS, LARGE, TOGETHER = 50, 100_000, 10_000
 # The index waits 30 s for a burst of mail to end, and `status` does not count those messages yet.
 BURST_S = 35
+# A node that has just started frees the memory of password hashes and of the index's writer within this time.
+SETTLE_S = 40
 CPU = "server_cpu_ms_per_message"
 
 
@@ -85,7 +87,10 @@ def median(rounds, server, figure):
 
 def idle(pairs, nodes, options):
     """On a fresh node: one that has worked frees memory meanwhile, or reuses it."""
-    pairs.bars.at_most("idle IMAP connection, kB", pairs.run("mailnode", "idle-memory")["kb_per_connection"], 8)
+    time.sleep(SETTLE_S)
+    kb = pairs.run("mailnode", "idle-memory")["kb_per_connection"]
+    assert kb > 0, "the node freed other memory during the measurement"
+    pairs.bars.at_most("idle IMAP connection, kB", kb, 8)
 
 
 def writes(pairs, nodes, options):
