@@ -25,7 +25,7 @@ PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
 USERS, LARGE, TOGETHER = 50, 100_000, 10_000
 # The index waits 30 s for a burst of mail to end, and `status` does not count those messages yet.
 BURST_S = 35
-# A node that has just started frees the memory of password hashes and of the index's writer within this time.
+# A node that has just started frees memory within this time.
 SETTLE_S = 40
 CPU = "server_cpu_ms_per_message"
 

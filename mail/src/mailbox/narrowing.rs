@@ -9,7 +9,7 @@ use crate::limits::{SHORTLIST_EMAILS_MAX, SHORTLIST_PLACES_MAX, SHORTLIST_ROWS_P
 use model::mailbox::email::Location;
 use model::mailbox::lookup::locations;
 use model::{ReadError, Uid};
-use protocols::imap::search::{self, SearchPlan};
+use protocols::imap::search::{self, SearchPlan, Sifted};
 use protocols::imap::store::{MessageState, StoreError};
 use protocols::limits::imap::SEARCH_BATCH_MESSAGES;
 use std::sync::Arc;
@@ -97,12 +97,11 @@ fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Resul
 }
 
 fn divide(lookup: &Lookup, plan: &SearchPlan) -> Result<Narrowed, ReadError> {
-    let is_open = |state: &&MessageState| !search::is_ruled_out(&plan.program, state, lookup.folder);
-    let open: Vec<&MessageState> = plan.candidates.iter().filter(is_open).collect();
+    let Sifted { open, to_read } = search::sift(&plan.program, &plan.candidates, lookup.folder);
     let uids: Vec<Uid> = open.iter().map(|state| state.uid).collect();
     let mut emails = lookup.emails(&uids)?.into_iter().peekable();
-    let mut narrowed = Narrowed { matched: Vec::new(), left: Vec::new() };
-    for state in open {
+    let mut narrowed = Narrowed { matched: Vec::new(), left: to_read };
+    for state in &open {
         while emails.next_if(|(uid, _)| *uid < state.uid).is_some() {}
         let email = emails.next_if(|(uid, _)| *uid == state.uid);
         match email.and_then(|(_, email)| search::decide_email(&plan.program, state, email)) {
@@ -111,5 +110,6 @@ fn divide(lookup: &Lookup, plan: &SearchPlan) -> Result<Narrowed, ReadError> {
             None => narrowed.left.push(*state),
         }
     }
+    narrowed.left.sort_unstable_by_key(|state| state.uid);
     Ok(narrowed)
 }

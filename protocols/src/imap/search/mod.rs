@@ -8,7 +8,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 pub use compile::compile;
-pub use test::{decide, decide_email, is_ruled_out, matches};
+pub use test::{Sifted, decide, decide_email, matches, sift};
 
 use super::parser::search::{DateKind, DateOrder};
 use super::types::UidSet;
@@ -105,9 +105,8 @@ impl Answers {
         self.0.get()?.answers.get(question)?.as_ref()
     }
 
-    fn is_off_shortlist(&self, at: Location) -> bool {
-        let shortlist = self.0.get().and_then(|answered| answered.shortlist.as_ref());
-        shortlist.is_some_and(|shortlist| shortlist.binary_search(&at).is_err())
+    fn shortlist(&self) -> Option<&[Location]> {
+        self.0.get()?.shortlist.as_deref()
     }
 }
 

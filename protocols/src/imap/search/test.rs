@@ -13,7 +13,7 @@ use model::FolderId;
 use model::mailbox::email::{EmailId, Location};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use words::{Condition, Field, WordList};
+use words::{Condition, Field, Question, WordList};
 
 /// What the snapshot alone says: `None` when more must be known.
 pub fn decide(program: &SearchProgram, state: &MessageState) -> Option<bool> {
@@ -25,10 +25,35 @@ pub fn decide_email(program: &SearchProgram, state: &MessageState, email: EmailI
     decide_key(&program.key, state, &|question| program.answers.about(question, email))
 }
 
-/// Whether the full-text index shows, by its place alone, that a message of `folder` does not match.
-pub fn is_ruled_out(program: &SearchProgram, state: &MessageState, folder: FolderId) -> bool {
-    program.answers.is_off_shortlist(Location { folder, uid: state.uid })
-        && decide_key(&program.key, state, &|question| program.answers.to(question).map(|_| false)) == Some(false)
+/// Candidates that the full-text index does not rule out by their places, in their order.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Sifted {
+    /// [`decide_email`] may decide these.
+    pub open: Vec<MessageState>,
+    /// These have to be read: the index found them for the only question, and it finds more than contain a string.
+    pub to_read: Vec<MessageState>,
+}
+
+/// Compares candidates of `folder`, ascending by UID, with the shortlist of [`SearchProgram::answers`].
+pub fn sift(program: &SearchProgram, candidates: &[MessageState], folder: FolderId) -> Sifted {
+    let Some(mut listed) = program.answers.shortlist() else {
+        return Sifted { open: candidates.to_vec(), to_read: Vec::new() };
+    };
+    let is_one_string = matches!(program.questions.as_slice(), [Question::Grams(_)]);
+    let without_hits = |question| program.answers.to(question).map(|_| false);
+    let mut sifted = Sifted::default();
+    for state in candidates {
+        let place = Location { folder, uid: state.uid };
+        if listed.first().is_some_and(|first| *first < place) {
+            listed = listed.split_at(listed.partition_point(|at| *at < place)).1;
+        }
+        match listed.first() == Some(&place) {
+            true if is_one_string => sifted.to_read.push(*state),
+            false if decide_key(&program.key, state, &without_hits) == Some(false) => {}
+            _ => sifted.open.push(*state),
+        }
+    }
+    sifted
 }
 
 fn decide_key(key: &Key, state: &MessageState, indexed: &dyn Fn(usize) -> Option<bool>) -> Option<bool> {
@@ -344,8 +369,26 @@ mod tests {
             let program = program(text);
             let answers = answered.map(|is_answered| is_answered.then(|| Box::new(|_| None) as Indexed));
             program.answers.set(answers.into(), Some(vec![Location { folder: listed, uid: STATE.uid }]));
-            assert!(!is_ruled_out(&program, &STATE, listed), "{text}");
-            assert_eq!(is_ruled_out(&program, &STATE, other), expected, "{text}");
+            assert_ne!(sift(&program, &[STATE], listed), Sifted::default(), "{text}");
+            assert_eq!(sift(&program, &[STATE], other) == Sifted::default(), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn hits_of_one_string_are_read_and_hits_of_several_are_asked_about() {
+        let states = |uids: &[u32]| uids.iter().map(|uid| MessageState { uid: *uid, ..STATE }).collect::<Vec<_>>();
+        let places = [(1, 3), (2, 1), (2, 4), (2, 5), (2, 6), (2, 9), (3, 7)];
+        for (text, open, to_read) in [
+            ("SUBJECT hello", &[][..], &[4, 9][..]),
+            ("NOT SUBJECT hello", &[3, 7, 10], &[4, 9]),
+            ("SUBJECT hello SUBJECT world", &[4, 9], &[]),
+        ] {
+            let program = program(text);
+            let answers = program.questions.iter().map(|_| Some(Box::new(|_| None) as Indexed)).collect();
+            let shortlist = places.map(|(folder, uid)| Location { folder: FolderId(folder), uid });
+            program.answers.set(answers, Some(shortlist.into()));
+            let sifted = sift(&program, &states(&[3, 4, 7, 9, 10]), FolderId(2));
+            assert_eq!(sifted, Sifted { open: states(open), to_read: states(to_read) }, "{text}");
         }
     }
 }
