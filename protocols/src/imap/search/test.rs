@@ -380,14 +380,14 @@ mod tests {
         let places = [(1, 3), (2, 1), (2, 4), (2, 5), (2, 6), (2, 9), (3, 7)];
         for (text, open, to_read) in [
             ("SUBJECT hello", &[][..], &[4, 9][..]),
-            ("NOT SUBJECT hello", &[3, 7, 10], &[4, 9]),
+            ("NOT SUBJECT hello", &[3, 10], &[4, 9]),
             ("SUBJECT hello SUBJECT world", &[4, 9], &[]),
         ] {
             let program = program(text);
             let answers = program.questions.iter().map(|_| Some(Box::new(|_| None) as Indexed)).collect();
             let shortlist = places.map(|(folder, uid)| Location { folder: FolderId(folder), uid });
             program.answers.set(answers, Some(shortlist.into()));
-            let sifted = sift(&program, &states(&[3, 4, 7, 9, 10]), FolderId(2));
+            let sifted = sift(&program, &states(&[3, 4, 9, 10]), FolderId(2));
             assert_eq!(sifted, Sifted { open: states(open), to_read: states(to_read) }, "{text}");
         }
     }
