@@ -3,7 +3,6 @@
 
 use crate::error::{ProposeError, StartError};
 use crate::limits::{ELECTION_TIMEOUT_MAX, LEADER_SILENCE_MAX, LEADER_STEADY_AFTER, RECOVERY_TIMEOUT};
-use crate::raft::commit_delay::CommitDelay;
 use crate::raft::config;
 use crate::raft::context::{Origin, ReplicaContext};
 use crate::raft::heartbeat_ticker::Ticked;
@@ -37,7 +36,6 @@ struct Inner {
     metrics: MetricsWatch,
     context: ReplicaContext,
     log: Log,
-    commit_delay: CommitDelay,
     leader_contact: Mutex<Option<LeaderContact>>,
 }
 
@@ -65,9 +63,9 @@ impl Replica {
             sleep_until(context.opened + ELECTION_TIMEOUT_MAX).await;
         }
         let config = Arc::new(config::replica().map_err(|error| context.failed(error))?);
-        let (peer_client, commit_delay) = (context.peer_client.clone(), log.commit_delay());
+        let peer_client = context.peer_client.clone();
         let network =
-            NetworkFactory::new(context.group, peer_client, context.heartbeat_batches.clone(), commit_delay.clone());
+            NetworkFactory::new(context.group, peer_client, context.heartbeat_batches.clone(), log.commit_delay());
         let raft = Raft::new(context.replica, config, network, log.clone(), StateMachine::new(context)).await;
         let raft = raft.map_err(|error| context.failed(error))?;
         let replica = Replica {
@@ -76,7 +74,6 @@ impl Replica {
                 raft,
                 context: context.clone(),
                 log,
-                commit_delay,
                 leader_contact: Mutex::default(),
             }),
         };
@@ -136,7 +133,7 @@ impl Replica {
 
     /// The follower on `node` waits for the committed entry at `index`: it is sent the commit index without delay.
     pub fn awaited_by(&self, node: NodeId, index: u64) {
-        self.inner.commit_delay.awaited(node, index);
+        self.inner.log.commit_delay().awaited(node, index);
     }
 
     /// Whether this replica believes that it leads.
