@@ -51,10 +51,12 @@ pub enum Fault {
     SeenKeepsModseq = 19,
     /// A session reads the groups of its user without asking a quorum (I10).
     GroupsFromHere = 20,
+    /// A delivery that has not asked for scripts is stored although a recipient has one (I7).
+    ScriptsIgnored = 21,
 }
 
 /// All of them.
-pub const ALL: [Fault; 20] = [
+pub const ALL: [Fault; 21] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -75,6 +77,7 @@ pub const ALL: [Fault; 20] = [
     Fault::SeenOverwritten,
     Fault::SeenKeepsModseq,
     Fault::GroupsFromHere,
+    Fault::ScriptsIgnored,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -120,6 +123,7 @@ impl Fault {
             Fault::SeenOverwritten => "seen-overwritten",
             Fault::SeenKeepsModseq => "seen-keeps-modseq",
             Fault::GroupsFromHere => "groups-from-here",
+            Fault::ScriptsIgnored => "scripts-ignored",
         }
     }
 

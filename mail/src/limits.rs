@@ -90,9 +90,13 @@ pub const FORMAT_OF_FILING: u32 = 8;
 pub const FORMAT_OF_KEYWORDS: u32 = 9;
 /// The format whose entries append to a folder by its name.
 pub const FORMAT_OF_APPEND_BY_NAME: u32 = 10;
+/// The format whose deliveries check themselves that no recipient has a script.
+pub const FORMAT_OF_UNFILTERED: u32 = 11;
 
 // Sieve scripts.
 
+/// Accounts that a node remembers to have scripts, some 2 MB. Beyond them it begins anew, at one refused entry for each.
+pub const FILTERED_ACCOUNTS_MAX: usize = 200_000;
 /// For how long the same failure of a script is not recorded again: a script that fails for every message costs an entry now and then.
 pub const SIEVE_FAILURE_INTERVAL_MS: u64 = 10 * 60 * 1000;
 /// What is kept of a failure's description, in bytes: a few lines.

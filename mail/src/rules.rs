@@ -2,7 +2,8 @@
 //! (docs/decisions/2026-11-22-versions.md).
 
 use crate::limits::{
-    FORMAT_OF_APPEND_BY_NAME, FORMAT_OF_FILING, FORMAT_OF_INDEX, FORMAT_OF_KEYWORDS, FORMAT_OF_RULES, FORMAT_OF_UPLOADS,
+    FORMAT_OF_APPEND_BY_NAME, FORMAT_OF_FILING, FORMAT_OF_INDEX, FORMAT_OF_KEYWORDS, FORMAT_OF_RULES,
+    FORMAT_OF_UNFILTERED, FORMAT_OF_UPLOADS,
 };
 use crate::threads;
 use cluster::{Cluster, ProposeError};
@@ -22,6 +23,7 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         }
         MailboxCommand::AppendPart { .. } => FORMAT_OF_KEYWORDS,
         MailboxCommand::AppendByName { .. } => FORMAT_OF_APPEND_BY_NAME,
+        MailboxCommand::DeliverUnfiltered { .. } => FORMAT_OF_UNFILTERED,
         _ => 0,
     };
     if format < needed {

@@ -50,11 +50,12 @@ impl Command {
         }
     }
 
-    /// Whether it does nothing but deliver a message to local recipients.
+    /// Whether it only adds mail, and its proposer does not go on to read local rows without a barrier.
     pub fn is_delivery(&self) -> bool {
         match self {
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
-                matches!(command, MailboxCommand::Deliver { .. })
+                use MailboxCommand::{AppendByName, Deliver, DeliverUnfiltered};
+                matches!(command, Deliver { .. } | DeliverUnfiltered { .. } | AppendByName { .. })
             }
             Command::Directory(_) | Command::Queue(_) => false,
         }

@@ -307,6 +307,14 @@ fn commands_of_format_7_keep_their_bytes() {
 }
 
 #[test]
+fn commands_of_format_11_keep_their_bytes() {
+    let (message, recipients) = (OperationId([7; 16]), vec![to(ANN)]);
+    let plain = MailboxCommand::Deliver { message, body: body(1), recipients: recipients.clone() };
+    let unfiltered = MailboxCommand::DeliverUnfiltered { message, body: body(1), recipients };
+    assert_eq!(codec::encode(&unfiltered), [&[1, 26], &codec::encode(&plain)[2..]].concat());
+}
+
+#[test]
 fn commands_of_format_10_keep_their_bytes() {
     let append = MailboxCommand::AppendByName { account: AccountId(3), name: "a".into(), messages: Vec::new() };
     assert_eq!(codec::encode(&Command::MailboxBy(Rules::Format9, append)), [1, 3, 3, 25, 3, 1, b'a', 0]);

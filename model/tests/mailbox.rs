@@ -5,6 +5,8 @@ mod common;
 use common::{ANN, Group, body, to};
 use model::Flags;
 use model::apply::Touch;
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::{LocalRecipient, MailboxCommand, StoreMode, maildir, view};
 use model::reply::Delivered;
@@ -43,6 +45,24 @@ fn delivery_happens_once_per_message_and_account_i7() {
     assert_eq!(shard.uids("INBOX"), [1]);
     deliver(&mut shard, 2, vec![to(ANN)]);
     assert_eq!(shard.uids("INBOX"), [1, 2]);
+}
+
+#[test]
+fn an_unfiltered_delivery_is_refused_for_all_while_one_recipient_has_a_script() {
+    for kind in [Kind::SIEVE_SCRIPT, Kind::VACATION] {
+        let (mut shard, ben) = (Group::shard(), AccountId(77));
+        shard.mailbox(MailboxCommand::CreateAccount { account: ben, address: "ben@example.org".into() });
+        let mut deliver_after = |action, id| {
+            let changes = vec![ObjectChange { id: b"a".to_vec(), action }];
+            let changes = ObjectChanges { kind, if_in_state: None, changes };
+            shard.mailbox(MailboxCommand::Objects { account: ben, changes });
+            let (message, recipients) = (OperationId([id; 16]), vec![to(ANN), to(ben)]);
+            let reply = shard.mailbox(MailboxCommand::DeliverUnfiltered { message, body: body(id), recipients });
+            (reply, shard.uids("INBOX"))
+        };
+        assert_eq!(deliver_after(ObjectAction::Create(vec![1].into()), 1), (Reply::Refused(Refusal::Stale), vec![]));
+        assert_eq!(deliver_after(ObjectAction::Destroy, 2).1, [1]);
+    }
 }
 
 #[test]

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use storage::Store;
 
 /// The highest format of entries and of messages between nodes that this release supports.
-pub const FORMAT: u32 = 10;
+pub const FORMAT: u32 = 11;
 
 /// Rejects the start of a release that cannot read what the other nodes have written, according to the local directory.
 /// Blocks.

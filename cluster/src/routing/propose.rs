@@ -164,7 +164,7 @@ impl Router {
         let _in_flight = load.enter();
         let (reply, index) = replica.propose(proposal, deadline).await?;
         if is_delivery && load.is_busy() {
-            // No session reads what it has delivered, so the proposer need not have the commit index now.
+            // No session reads what it has added without a barrier, so the proposer need not have the commit index now.
             return Ok((reply, 0));
         }
         replica.awaited_by(from, index);

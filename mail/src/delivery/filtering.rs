@@ -6,7 +6,7 @@ use super::sending::Sent;
 use super::{Delivery, LocalTarget, unavailable};
 use crate::accounts::Account;
 use crate::ids;
-use crate::limits::{ACCEPT_PATIENCE, FORMAT_OF_FILING};
+use crate::limits::{ACCEPT_PATIENCE, FORMAT_OF_FILING, FORMAT_OF_UNFILTERED};
 use crate::propose::propose_until;
 use crate::reading::read_until;
 use crate::rules::by_latest_rules;
@@ -58,11 +58,20 @@ impl Delivery {
             return Ok(None);
         }
         let rows = self.rows(shard).await?;
-        let Some(around) = filters.concern(&rows, targets).map_err(|error| unread(&error))? else { return Ok(None) };
         let (filters, bodies, now) = (Arc::clone(filters), self.cluster.bodies(), self.clock.now());
         let (arrival, targets) = (arrival.clone(), targets.to_vec());
-        let decided = blocking(move || filters.decide((&rows, &bodies), &around, &arrival, &targets, now));
-        decided.await.unwrap_or_else(|error| Err(error.into())).map(Some).map_err(|error| unread(&error))
+        let decided = blocking(move || filters.decide((&rows, &bodies), &arrival, &targets, now));
+        decided.await.unwrap_or_else(|error| Err(error.into())).map_err(|error| unread(&error))
+    }
+
+    /// Whether to try the message without asking for scripts first, which takes a round trip to the leader. A large message is worth the
+    /// round trip: a refused entry releases its body on the replicas.
+    pub(super) async fn expects_no_scripts(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Result<bool, Reply> {
+        let Some(filters) = &self.filters else { return Ok(false) };
+        if arrival.body.inline.is_none() || self.cluster.active_format().await < FORMAT_OF_UNFILTERED {
+            return Ok(false);
+        }
+        Ok(!filters.expects_scripts(targets).map_err(|error| unread(&error))?)
     }
 
     /// Delivers to mailboxes of one shard as decided; answers for every target in order.

@@ -11,7 +11,7 @@ use crate::scripts::Arrival;
 use model::directory::view::Target;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
-use model::{AccountId, GroupId, MessageId, OperationId, Reply as Applied};
+use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Reply};
 use std::collections::BTreeMap;
@@ -101,19 +101,29 @@ impl Delivery {
     pub(super) async fn deliver_to(
         &self,
         shard: GroupId,
-        operation: OperationId,
+        mut operation: OperationId,
         arrival: &Arrival,
         targets: &[LocalTarget],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
+        let message = arrival.id;
+        let recipient =
+            |target: &LocalTarget| LocalRecipient { account: target.account, folder: target.folder.clone() };
+        let parts = || (arrival.body.clone(), targets.iter().map(recipient).collect());
+        if self.expects_no_scripts(arrival, targets).await? {
+            let (body, recipients) = parts();
+            let command = MailboxCommand::DeliverUnfiltered { message, body, recipients };
+            match self.propose_delivery((shard, operation), command, targets).await? {
+                // A recipient has a script after all. The shard remembers the refusal under this operation id (I8).
+                Applied::Refused(Refusal::Stale) => operation = ids::operation(self.clock.now()),
+                reply => return self.results(shard, message, reply, targets),
+            }
+        }
         if let Some(decisions) = self.decide(shard, arrival, targets).await? {
             return self.deliver_sorted((shard, operation), arrival, targets, decisions).await;
         }
-        let recipients = targets
-            .iter()
-            .map(|target| LocalRecipient { account: target.account, folder: target.folder.clone() })
-            .collect();
-        let command = MailboxCommand::Deliver { message: arrival.id, body: arrival.body.clone(), recipients };
-        self.deliver_by((shard, operation), arrival.id, command, targets).await
+        let (body, recipients) = parts();
+        self.deliver_by((shard, operation), message, MailboxCommand::Deliver { message, body, recipients }, targets)
+            .await
     }
 
     /// Carries out a command that delivers to these mailboxes; answers for every target in order.
@@ -124,6 +134,16 @@ impl Delivery {
         command: MailboxCommand,
         targets: &[LocalTarget],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
+        let reply = self.propose_delivery((shard, operation), command, targets).await?;
+        self.results(shard, message, reply, targets)
+    }
+
+    async fn propose_delivery(
+        &self,
+        (shard, operation): (GroupId, OperationId),
+        command: MailboxCommand,
+        targets: &[LocalTarget],
+    ) -> Result<Applied, Reply> {
         let command = by_latest_rules(&self.cluster, command).await.map_err(|error| self.refusal(shard, &error))?;
         let _hold = self.cluster.hold(&command);
         let unknown = |reply: &Applied| match reply {
@@ -131,18 +151,28 @@ impl Delivery {
             _ => Vec::new(),
         };
         let by = (&self.cluster, &*self.clock);
-        match propose_for(by, (shard, operation), command, ACCEPT_PATIENCE, unknown).await {
-            Ok(Applied::Delivered(outcome)) if outcome.len() == targets.len() => {
-                let copies = outcome.iter().filter(|delivered| matches!(delivered, Delivered::In { .. })).count();
-                self.metrics.deliveries_local.add(copies as u64);
-                let there = targets.iter().zip(&outcome).filter(|(_, one)| matches!(one, Delivered::In { .. }));
-                let to = listed(there.map(|(target, _)| target.address.as_str()));
-                tracing::debug!(target: TRACE, id = %message, shard = shard.0, to, "in the mailbox, on a majority of its replicas");
-                Ok(outcome.into_iter().map(result).collect())
-            }
-            Ok(_) => Err(unavailable()),
-            Err(error) => Err(self.refusal(shard, &error)),
-        }
+        let proposed = propose_for(by, (shard, operation), command, ACCEPT_PATIENCE, unknown).await;
+        proposed.map_err(|error| self.refusal(shard, &error))
+    }
+
+    /// Counts and logs what the shard has delivered; answers for every target in order.
+    fn results(
+        &self,
+        shard: GroupId,
+        message: MessageId,
+        reply: Applied,
+        targets: &[LocalTarget],
+    ) -> Result<Vec<Result<(), Reply>>, Reply> {
+        let outcome = match reply {
+            Applied::Delivered(outcome) if outcome.len() == targets.len() => outcome,
+            _ => return Err(unavailable()),
+        };
+        let copies = outcome.iter().filter(|delivered| matches!(delivered, Delivered::In { .. })).count();
+        self.metrics.deliveries_local.add(copies as u64);
+        let there = targets.iter().zip(&outcome).filter(|(_, one)| matches!(one, Delivered::In { .. }));
+        let to = listed(there.map(|(target, _)| target.address.as_str()));
+        tracing::debug!(target: TRACE, id = %message, shard = shard.0, to, "in the mailbox, on a majority of its replicas");
+        Ok(outcome.into_iter().map(result).collect())
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::compiled::Compiled;
 use super::failures::Failure;
+use super::filtered::FilteredAccounts;
 use super::global::{Around, Globals};
 use super::memory::Entry;
 use super::owner::Owner;
@@ -10,7 +11,7 @@ use crate::delivery::{LocalTarget, Policy};
 use crate::directory::Directory;
 use crate::mailbox::source::MessageSource;
 use cluster::Bodies;
-use model::mailbox::journal::{self, Kind};
+use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
 use model::{AccountId, BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
 use protocols::imap::attributes::system_flag;
@@ -32,6 +33,7 @@ pub struct Filters {
     hostname: String,
     compiled: Compiled,
     globals: Globals,
+    filtered: FilteredAccounts,
 }
 
 /// A message that arrives for mailboxes here.
@@ -89,7 +91,8 @@ pub struct Copy {
 impl Filters {
     /// Filters for accounts of this directory; `hostname` is this node's.
     pub fn new(directory: Directory, hostname: String) -> Filters {
-        Filters { directory, hostname, compiled: Compiled::default(), globals: Globals::default() }
+        let (compiled, globals, filtered) = Default::default();
+        Filters { directory, hostname, compiled, globals, filtered }
     }
 
     /// The directory and this host, as delivery asks them.
@@ -97,39 +100,45 @@ impl Filters {
         Policy { directory: &self.directory, hostname: &self.hostname, now }
     }
 
-    /// The scripts for all accounts, when any script runs for these accounts, or a vacation response: two rows each, which are in memory but
-    /// for a first touch.
+    /// Whether a script is likely to run for these accounts. Reads no rows of theirs, so it may be wrong either way about their own
+    /// scripts; it knows those for all accounts.
     ///
     /// # Errors
-    /// When a row cannot be read.
-    pub fn concern(&self, rows: &dyn Read, targets: &[LocalTarget]) -> Result<Option<Around>, ReadError> {
-        let around = self.globals.around(&self.directory)?;
-        if around.iter().any(Option::is_some) {
-            return Ok(Some(around));
-        }
-        for target in targets {
-            for kind in [Kind::SIEVE_SCRIPT, Kind::VACATION] {
-                if journal::kind(rows, target.account, kind)?.count > 0 {
-                    return Ok(Some(around));
-                }
-            }
-        }
-        Ok(None)
+    /// When the directory cannot be read.
+    pub fn expects_scripts(&self, targets: &[LocalTarget]) -> Result<bool, ReadError> {
+        let has_globals = self.globals.around(&self.directory)?.iter().any(Option::is_some);
+        Ok(has_globals || targets.iter().any(|target| self.filtered.contains(target.account)))
     }
 
-    /// Decides for every target in order; `around` is the answer of [`Self::concern`].
+    /// Decides for every target in order; `None` when there is no script or vacation response for any of them.
     ///
     /// # Errors
     /// When the message or a row cannot be read: it must be tried again.
     pub fn decide(
         &self,
         (rows, bodies): (&dyn Read, &Bodies),
-        around: &Around,
         arrival: &Arrival,
         targets: &[LocalTarget],
         now: UnixMillis,
-    ) -> io::Result<Vec<Decision>> {
-        targets.iter().map(|target| self.decide_one((rows, bodies), around, arrival, target, now)).collect()
+    ) -> io::Result<Option<Vec<Decision>>> {
+        let Some(around) = self.concern(rows, targets).map_err(io::Error::other)? else { return Ok(None) };
+        targets.iter().map(|target| self.decide_one((rows, bodies), &around, arrival, target, now).map(Some)).collect()
+    }
+
+    /// The scripts for all accounts, when any script runs for these accounts, or a vacation response.
+    fn concern(&self, rows: &dyn Read, targets: &[LocalTarget]) -> Result<Option<Around>, ReadError> {
+        let around = self.globals.around(&self.directory)?;
+        if around.iter().any(Option::is_some) {
+            return Ok(Some(around));
+        }
+        for target in targets {
+            let is_filtered = is_filtered(rows, target.account)?;
+            self.filtered.note(target.account, is_filtered);
+            if is_filtered {
+                return Ok(Some(around));
+            }
+        }
+        Ok(None)
     }
 
     fn decide_one(

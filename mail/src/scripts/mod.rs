@@ -5,6 +5,7 @@ mod compiled;
 mod decision;
 mod edits;
 pub mod failures;
+mod filtered;
 pub mod global;
 pub mod memory;
 mod owner;

@@ -1,5 +1,6 @@
 //! Delivery of one accepted message into local mailboxes, each at most once (I7).
 
+use super::journal::{self, Kind};
 use super::name;
 use super::owner::Owner;
 use super::row::{self, MessageRow};
@@ -74,6 +75,12 @@ fn deliver_one(
     owner.finish(txn)?;
     txn.put(&key::delivered(message, account), &codec::encode(&(folder.0, uid)));
     Ok(Delivered::In { folder, uid })
+}
+
+/// Whether the account has a Sieve script or a vacation response, active or not: new mail must be shown to them first.
+pub fn is_filtered(from: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
+    let has = |kind| journal::kind(from, account, kind).map(|objects| objects.count > 0);
+    Ok(has(Kind::SIEVE_SCRIPT)? || has(Kind::VACATION)?)
 }
 
 /// Whether the message was delivered to the account before.

@@ -354,6 +354,15 @@ pub enum MailboxCommand {
         /// What, at least one.
         messages: Vec<NewMessage>,
     },
+    /// As `Deliver`, but refused as `Stale` when a recipient has a script (format 11). Its proposer needs no read barrier.
+    DeliverUnfiltered {
+        /// The accepted message.
+        message: MessageId,
+        /// Its bytes.
+        body: BodyRef,
+        /// Whom it is for.
+        recipients: Vec<LocalRecipient>,
+    },
 }
 
 impl MailboxCommand {
@@ -375,7 +384,7 @@ impl MailboxCommand {
     /// Those of them that become messages in mailboxes.
     pub fn new_messages(&self) -> Vec<&BodyRef> {
         match self {
-            MailboxCommand::Deliver { body, .. } => vec![body],
+            MailboxCommand::Deliver { body, .. } | MailboxCommand::DeliverUnfiltered { body, .. } => vec![body],
             MailboxCommand::File { bodies, .. } => bodies.iter().collect(),
             MailboxCommand::Append { messages, .. }
             | MailboxCommand::AppendAt { messages, .. }
@@ -465,5 +474,13 @@ pub fn apply(
             Some(folder) => append::append(txn, place, (*account, folder), (messages, None), keys, outcome),
             None => Ok(Reply::Refused(Refusal::NoFolder)),
         },
+        DeliverUnfiltered { message, body, recipients } => {
+            for recipient in recipients {
+                if deliver::is_filtered(txn, recipient.account)? && !faults::planted(faults::Fault::ScriptsIgnored) {
+                    return Ok(Reply::Refused(Refusal::Stale));
+                }
+            }
+            deliver::deliver(txn, place, *message, body, recipients, keys, outcome)
+        }
     }
 }

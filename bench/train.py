@@ -1,0 +1,91 @@
+#!/usr/bin/env python3
+"""The workloads by which `packaging/build-optimised` profiles the node. Code that none of them runs is optimised for size.
+
+    bench/train.py BIN
+
+BIN is the directory with `mailnode` and `bench`. The nodes keep their data there.
+"""
+
+import base64
+import imaplib
+import smtplib
+import socket
+import subprocess
+import sys
+import tempfile
+import types
+
+import jmap_bench
+from pairs import start_nodes
+
+SCRIPT = 'require "fileinto";\nif header :contains "subject" "letter 1" { fileinto "Archive"; }\n'
+
+
+def in_and_out(bench, node):
+    """SMTP, IMAP and POP3 with the load generator."""
+    for workload in (
+        # It needs an empty inbox.
+        ["pop3", "--pop3", f"127.0.0.1:{node.port(110)}", "--messages", 2000],
+        ["smtp", "--messages", 4000],
+        ["smtp", "--messages", 4000, "--reuse"],
+        ["smtp", "--messages", 200, "--size", 200_000],
+        ["append", "--messages", 4000],
+        ["fill", "--messages", 20_000],
+        ["mailbox"],
+        ["stream"],
+    ):
+        subprocess.run([*bench, *map(str, workload)], check=True)
+
+
+def store_script(node):
+    """By ManageSieve (RFC 5804)."""
+    login = base64.b64encode(f"\0{jmap_bench.USER}\0{jmap_bench.PASSWORD}".encode()).decode()
+    commands = [f'AUTHENTICATE "PLAIN" "{login}"', f'PUTSCRIPT "sort" {{{len(SCRIPT)}+}}\r\n{SCRIPT}', 'SETACTIVE "sort"', "LOGOUT"]
+    with socket.create_connection(("127.0.0.1", node.port(4190))) as connection:
+        connection.sendall("".join(f"{command}\r\n" for command in commands).encode())
+        results = [line for line in connection.makefile() if line.startswith(("OK", "NO"))]
+    assert [result[:2] for result in results] == ["OK"] * (1 + len(commands)), results
+
+
+def one_user(node):
+    """A Sieve script, JMAP, and the IMAP commands that work on a whole mailbox."""
+    node.cli("account", "add", jmap_bench.USER, "--password-stdin", text=jmap_bench.PASSWORD + "\n")
+    store_script(node)
+    with smtplib.SMTP("127.0.0.1", node.port(25)) as smtp:
+        for number in range(500):
+            smtp.sendmail("bob@x.test", [jmap_bench.USER], jmap_bench.message(1_000_000 + number))
+    jmap_bench.fill(node, 10_000)
+    for workload in (jmap_bench.lists, jmap_bench.changes, jmap_bench.searches):
+        workload(node)
+    with imaplib.IMAP4_SSL("127.0.0.1", node.port(993), ssl_context=jmap_bench.TLS) as imap:
+        imap.login(jmap_bench.USER, jmap_bench.PASSWORD)
+        imap.select()
+        for status, answer in (
+            imap.sort("(DATE)", "UTF-8", "ALL"),
+            imap.sort("(SUBJECT)", "UTF-8", "ALL"),
+            imap.thread("REFERENCES", "UTF-8", "ALL"),
+            imap.search(None, "SUBJECT", "1234"),
+            imap.fetch("1:2000", "(BODYSTRUCTURE BODY.PEEK[HEADER.FIELDS (FROM SUBJECT)] BODY[])"),
+            imap.copy("1:2000", "Trash"),
+            imap.store("1:2000", "+FLAGS", "\\Deleted"),
+            imap.expunge(),
+            imap.list(),
+        ):
+            assert status == "OK", answer
+
+
+def main():
+    binaries, nodes = sys.argv[1], []
+    with tempfile.TemporaryDirectory(dir=binaries) as directory:
+        try:
+            servers = start_nodes(nodes, types.SimpleNamespace(bin=binaries, nodes=3, search_index="true"), directory)
+            one_user(nodes[0])
+            in_and_out([f"{binaries}/bench", *servers], nodes[0])
+        finally:
+            for node in nodes:
+                node.process.kill()
+                node.process.wait()
+
+
+if __name__ == "__main__":
+    main()

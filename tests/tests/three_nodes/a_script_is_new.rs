@@ -1,0 +1,62 @@
+//! A node delivers without asking for scripts first. A script that was stored through another node still sorts the very next message.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::net::TcpStream;
+use tests::cluster::{Cluster, PASSWORD, PATIENCE};
+use tests::scrape::Scrape;
+
+const USER: &str = "ann@example.org";
+const SCRIPT: &str = "require \"fileinto\"; fileinto \"Archive\";";
+/// Messages whose entries are counted.
+const MESSAGES: u32 = 60;
+
+/// Sends commands of ManageSieve, which must all succeed.
+fn manage(cluster: &Cluster, node: usize, commands: &[&str]) {
+    let mut stream = TcpStream::connect(cluster.address(node, "managesieve")).unwrap();
+    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    let login = STANDARD.encode(format!("\0{USER}\0{PASSWORD}"));
+    write!(stream, "AUTHENTICATE \"PLAIN\" \"{login}\"\r\n{}\r\n", commands.join("\r\n")).unwrap();
+    let lines = BufReader::new(stream).lines().map(Result::unwrap);
+    // The greeting and the login come first.
+    let results: Vec<_> = lines.filter(|line| !line.starts_with('"')).take(2 + commands.len()).collect();
+    assert!(results.len() == 2 + commands.len() && results.iter().all(|line| line.starts_with("OK")), "{results:?}");
+}
+
+fn through_each_node(cluster: &Cluster, messages: u32) {
+    for node in (0..3).cycle().take(messages as usize) {
+        cluster.deliver(node, USER, "news").unwrap().expect(250).unwrap();
+    }
+}
+
+fn inbox_and_archive(cluster: &Cluster) -> [u64; 2] {
+    ["INBOX", "Archive"].map(|folder| cluster.count(0, USER, folder).unwrap())
+}
+
+#[test]
+fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_entry() {
+    let cluster = Cluster::start(3);
+    cluster.add_account(USER);
+    for node in 0..3 {
+        cluster.wait_for("the account is known", PATIENCE, || cluster.imap(node, USER).ok());
+    }
+    through_each_node(&cluster, 3);
+    let put = format!("PUTSCRIPT \"sort\" {{{}+}}\r\n{SCRIPT}", SCRIPT.len());
+    manage(&cluster, 1, &[&put, "SETACTIVE \"sort\""]);
+    through_each_node(&cluster, 3);
+    assert_eq!(inbox_and_archive(&cluster), [3, 3]);
+
+    let metrics = cluster.address(0, "metrics");
+    let applied = || Scrape::fetch(metrics).unwrap().value("mailnode_applied_entries_total").unwrap();
+    let before = applied();
+    through_each_node(&cluster, MESSAGES);
+    assert_eq!(inbox_and_archive(&cluster), [3, 3 + u64::from(MESSAGES)]);
+    // Other groups add a few entries, as when leaders move.
+    let entries = applied() - before;
+    assert!(entries < f64::from(2 * MESSAGES), "{entries} entries");
+
+    manage(&cluster, 2, &["SETACTIVE \"\"", "DELETESCRIPT \"sort\""]);
+    through_each_node(&cluster, 6);
+    assert_eq!(inbox_and_archive(&cluster), [9, 3 + u64::from(MESSAGES)]);
+}
