@@ -74,7 +74,7 @@ impl FetchRun {
         let Some(mut work) = self.work.take() else { return Ok(None) };
         let turn = self.mailboxes.turns.take(self.account).await;
         let (work, slice, rendered) = blocking_io(move || {
-            let mut slice = Slice::default();
+            let mut slice = if work.has_many_envelopes() { Slice::large() } else { Slice::default() };
             let rendered = work.render(&mut slice, turn.end());
             Ok((work, slice, rendered))
         })
@@ -148,6 +148,15 @@ impl Work {
         self.next >= self.plan.messages.len()
     }
 
+    fn has_many_envelopes(&self) -> bool {
+        self.copies_envelopes() && self.plan.messages.len() - self.next > LOOKUP_MESSAGES
+    }
+
+    /// Whether a message costs no more than a copy of its ENVELOPE, once its record has that as text.
+    fn copies_envelopes(&self) -> bool {
+        self.wanted.digest == Some(Part::Summary) && !self.plan.items.needs.body
+    }
+
     /// Renders until the slice has no room, the turn ends or everything is rendered; one message at least.
     fn render(&mut self, slice: &mut Slice, end: Instant) -> Result<(), Failure> {
         let plan = Arc::clone(&self.plan);
@@ -176,8 +185,12 @@ impl Work {
                     }
                 }
                 (self.next, self.sent) = (self.next + 1, 0);
-                is_over = Instant::now() >= end;
+                // Reading the clock takes a quarter as long as such a copy.
+                let was_copied =
+                    self.copies_envelopes() && message.is_some_and(|found| found.envelope_text().is_some());
+                is_over = !was_copied && Instant::now() >= end;
             }
+            is_over |= Instant::now() >= end;
         }
         Ok(())
     }

@@ -85,6 +85,7 @@ impl Lookup {
                 message.thread_id = self.thread_id(message)?;
             }
         }
+        found.reserve(uids.len() - needed.len());
         let (mut at, without_row) = (0, !wants_row);
         for (uid, record) in records {
             match found.get_mut(at..).and_then(|rest| rest.iter().position(|message| message.uid >= uid)) {

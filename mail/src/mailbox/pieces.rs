@@ -56,6 +56,11 @@ pub struct Slice {
 }
 
 impl Slice {
+    /// A slice that is expected to fill up: its bytes are not copied while it grows.
+    pub fn large() -> Slice {
+        Slice { gathered: Vec::with_capacity(FETCH_SLICE_BYTES), ..Slice::default() }
+    }
+
     /// Whether the next message should go into another slice.
     pub fn is_full(&self) -> bool {
         self.bytes >= FETCH_SLICE_BYTES || self.pieces.len() >= FETCH_SLICE_BYTES / BODY_PIECE_BYTES

@@ -70,12 +70,93 @@ pub fn search(
     question: &Question,
 ) -> Result<Option<Answer>, ReadError> {
     let Some(found) = index.find(account, question) else { return Ok(None) };
-    let Some(state) = lookup::index(rows, account)?.map(|index| index.emails) else { return Ok(None) };
-    // The index may have followed later changes than these rows show.
-    let since = Since::state(found.covered.min(state));
-    let Some(later) = changes::emails(rows, account, &since, INDEX_CHANGES_MAX)?.filter(|later| !later.has_more) else {
-        return Ok(None);
+    let Some(states) = lookup::index(rows, account)? else { return Ok(None) };
+    let later = if states.threads <= found.covered {
+        // No Email was created since. However many flags have changed, they need not be read.
+        Vec::new()
+    } else {
+        match changes::emails(rows, account, &Since::state(found.covered), INDEX_CHANGES_MAX)? {
+            Some(later) if !later.has_more => later.created,
+            _ => return Ok(None),
+        }
     };
     let is_certain = matches!(question, Question::Words(_));
-    Ok(Some(Answer { found: found.emails, later: later.created.into_iter().collect(), is_certain }))
+    Ok(Some(Answer { found: found.emails, later: later.into_iter().collect(), is_certain }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::mailbox::{LocalRecipient, MailboxCommand, Rules, StoreMode, view};
+    use model::memory::MemoryTxn;
+    use model::{BodyHash, BodyRef, Command, Entry, Flags, GroupId, OperationId};
+
+    const ANN: AccountId = AccountId(1);
+
+    /// An index that has followed the account up to this MODSEQ, and finds nothing.
+    struct Covered(ModSeq);
+
+    impl FullText for Covered {
+        fn find(&self, _: AccountId, _: &Question) -> Option<Matches> {
+            Some(Matches { covered: self.0, emails: Vec::new() })
+        }
+    }
+
+    #[derive(Default)]
+    struct Shard {
+        rows: MemoryTxn,
+        entries: u64,
+    }
+
+    impl Shard {
+        fn apply(&mut self, command: MailboxCommand) {
+            self.entries += 1;
+            let (operation, command) =
+                (OperationId::new(self.entries, [1; 10]), Command::MailboxBy(Rules::Format9, command));
+            model::apply(&mut self.rows, GroupId(1), self.entries, &Entry { operation, proposed_at: 1, command })
+                .unwrap();
+        }
+
+        fn deliver(&mut self) {
+            let hash = BodyHash(*blake3::hash(&self.entries.to_be_bytes()).as_bytes());
+            let (message, body) = (OperationId::new(self.entries, [2; 10]), BodyRef { hash, size: 1, inline: None });
+            self.apply(MailboxCommand::Deliver {
+                message,
+                body,
+                recipients: vec![LocalRecipient { account: ANN, folder: None }],
+            });
+        }
+
+        /// How many Emails a search has to read.
+        fn unindexed(&self, index: &Covered) -> Option<usize> {
+            search(index, &self.rows, ANN, &Question::Grams(words::Grams::of(b"word")))
+                .unwrap()
+                .map(|answer| answer.possible().count())
+        }
+    }
+
+    #[test]
+    fn new_emails_are_read_and_changes_of_flags_do_not_put_the_index_aside() {
+        let mut shard = Shard::default();
+        shard.apply(MailboxCommand::CreateAccount { account: ANN, address: "ann@example.org".into() });
+        (0..=INDEX_CHANGES_MAX).for_each(|_| shard.deliver());
+        let index = Covered(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails);
+        shard.deliver();
+        assert_eq!(shard.unindexed(&index), Some(1));
+
+        let index = Covered(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails);
+        let folder = view::folder_id(&shard.rows, ANN, "INBOX").unwrap().unwrap();
+        let (uids, mode, flags) = ((1..=INDEX_CHANGES_MAX as u32 + 1).collect(), StoreMode::Add, Flags::SEEN);
+        shard.apply(MailboxCommand::Store {
+            account: ANN,
+            folder,
+            uids,
+            mode,
+            flags,
+            keywords: Vec::new(),
+            unchanged_since: None,
+        });
+        assert!(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails > index.0);
+        assert_eq!(shard.unindexed(&index), Some(0));
+    }
 }
