@@ -8,6 +8,7 @@
 
 mod plan;
 mod shard;
+mod times;
 
 use crate::leadership::while_led;
 use crate::mailbox::proposals::Proposer;

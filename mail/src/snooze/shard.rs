@@ -2,6 +2,7 @@
 //! that is due.
 
 use super::plan::{Plan, plan, without_mark};
+use super::times::Times;
 use crate::accounts::Account;
 use crate::following::follow;
 use crate::limits::snooze::{SNOOZE_ACCOUNTS_AT_ONCE, SNOOZE_LOOK_AGAIN_WAIT, SNOOZE_SLEEP_MIN};
@@ -14,7 +15,6 @@ use model::mailbox::journal::{self, Kind};
 use model::mailbox::{MailboxCommand, lookup};
 use model::{AccountId, GroupId, ReadError, Reply, UnixMillis};
 use protocols::imap::store::StoreError;
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::time::Duration;
 
@@ -23,14 +23,13 @@ pub async fn serve(proposer: Proposer, shard: GroupId) -> Infallible {
     let (cluster, news) = (proposer.cluster.clone(), ObjectNews::of(Kind::SNOOZE));
     let hearing = follow(&cluster, shard, |notice| news.hear(notice));
     let working = async {
-        let mut all = Shard { proposer, shard, times: BTreeMap::new() };
+        let mut all = Shard { proposer, shard, times: Times::default() };
         let mut looked_at_all: Option<Instant> = None;
         loop {
             let _ = timeout(all.rest(), news.come()).await;
             // A busy shard may lose changes again and again, and each time all its accounts are looked at.
             let changed = news.take(looked_at_all.is_none_or(|at| at.elapsed() >= SNOOZE_LOOK_AGAIN_WAIT));
-            let now = all.proposer.clock.now();
-            all.times.extend(changed.accounts.iter().map(|account| (*account, now)));
+            all.times.look_at_once(changed.accounts.iter().copied());
             if changed.is_any {
                 looked_at_all = Some(Instant::now());
                 if !all.find_accounts().await {
@@ -47,15 +46,14 @@ pub async fn serve(proposer: Proposer, shard: GroupId) -> Infallible {
 struct Shard {
     proposer: Proposer,
     shard: GroupId,
-    /// When to look at each account that has snoozed messages.
-    times: BTreeMap<AccountId, UnixMillis>,
+    times: Times,
 }
 
 impl Shard {
     /// How long nothing is due.
     fn rest(&self) -> Duration {
         let now = self.proposer.clock.now();
-        let next = self.times.values().min().map(|at| Duration::from_millis(at.saturating_sub(now)));
+        let next = self.times.next().map(|at| Duration::from_millis(at.saturating_sub(now)));
         next.unwrap_or(SNOOZE_LOOK_AGAIN_WAIT).min(SNOOZE_LOOK_AGAIN_WAIT)
     }
 
@@ -64,8 +62,7 @@ impl Shard {
         let Ok(view) = self.proposer.cluster.read(self.shard).await else { return false };
         match blocking(move || accounts(&view)).await {
             Ok(Ok(found)) => {
-                let now = self.proposer.clock.now();
-                self.times.extend(found.into_iter().map(|account| (account, now)));
+                self.times.look_at_once(found);
                 true
             }
             error => {
@@ -78,9 +75,7 @@ impl Shard {
     /// Carries out the plans of the accounts that are due.
     async fn look(&mut self) {
         let now = self.proposer.clock.now();
-        let due: Vec<AccountId> =
-            self.times.iter().filter(|(_, at)| **at <= now).map(|(account, _)| *account).collect();
-        for account in due {
+        for account in self.times.due(now) {
             let next = match self.look_at(account, now).await {
                 Ok(next) => next,
                 Err(error) => {
@@ -88,10 +83,7 @@ impl Shard {
                     Some(now + SNOOZE_LOOK_AGAIN_WAIT.as_millis() as UnixMillis)
                 }
             };
-            match next {
-                Some(at) => drop(self.times.insert(account, at)),
-                None => drop(self.times.remove(&account)),
-            }
+            self.times.set(account, next);
         }
     }
 
