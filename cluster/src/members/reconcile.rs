@@ -1,5 +1,5 @@
-//! Reconciles a group with its row in the directory: the leader adds learners, waits until they have caught up, changes
-//! the voters by joint consensus and removes the replicas that are left over. The next leader continues an interrupted
+//! Reconciles a group with its row in the directory: the leader adds learners, waits until they have caught up, and changes
+//! the voters by joint consensus. It removes learners that are left over as soon as there are any. The next leader continues an interrupted
 //! change.
 
 use crate::context::NodeContext;
@@ -58,15 +58,22 @@ async fn step(replica: &Replica, desired: &DesiredGroup) -> Result<(), ChangeErr
         replica.add_learner(*id, member, deadline).await?;
         tracing::debug!(group = %replica.context().group, replica = id, node = node.0, "adding a replica");
     }
-    if observed.voters != desired.voters {
-        return change_voters(replica, &observed, desired, deadline).await;
+    // Before the voters change: a node holds one replica of a group, so a new one may be waiting for the place of a left-over one.
+    let over = left_over(&observed, desired);
+    if !over.is_empty() {
+        tracing::debug!(group = %replica.context().group, replicas = ?over, "removing replicas");
+        return replica.remove_learners(over, deadline).await;
     }
-    let over: BTreeSet<u64> = observed.nodes.into_keys().filter(|id| !desired.places.contains_key(id)).collect();
-    if over.is_empty() {
+    if observed.voters == desired.voters {
         return Ok(());
     }
-    tracing::debug!(group = %replica.context().group, replicas = ?over, "removing replicas");
-    replica.remove_learners(over, deadline).await
+    change_voters(replica, &observed, desired, deadline).await
+}
+
+/// The learners that the directory does not list. A voter becomes one only after those in its place have caught up.
+fn left_over(observed: &Members, desired: &DesiredGroup) -> BTreeSet<u64> {
+    let is_over = |id: &u64| !desired.places.contains_key(id) && !observed.voters.contains(id);
+    observed.nodes.keys().copied().filter(is_over).collect()
 }
 
 async fn change_voters(
@@ -125,6 +132,15 @@ mod tests {
         assert_eq!(next(&[1, 2, 3], &[2, 3, 4], &[1, 2, 3]), [1, 2, 3]);
         assert_eq!(next(&[1, 2, 3], &[2, 3, 4], &[1, 2, 3, 4]), [2, 3, 4]);
         assert_eq!(next(&[1, 2, 3], &[1, 2], &[1]), [1, 2], "who is away goes on voting");
+    }
+
+    #[test]
+    fn a_left_over_learner_goes_while_a_new_replica_waits_for_its_node_and_a_voter_stays() {
+        let places = |places: &[(u64, u64)]| places.iter().map(|(id, node)| (*id, model::NodeId(*node))).collect();
+        let nodes = places(&[(2, 1), (5, 2), (8, 3), (11, 4), (13, 3)]);
+        let observed = Members { nodes, voters: [2, 5, 11].into(), settled: true };
+        let desired = DesiredGroup { places: places(&[(2, 1), (11, 4), (13, 3)]), voters: [2, 11, 13].into() };
+        assert_eq!(left_over(&observed, &desired), [8].into());
     }
 
     #[test]
