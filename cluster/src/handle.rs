@@ -48,7 +48,7 @@ impl Cluster {
         &self.context
     }
 
-    /// Proposes a command and waits until it is durable on a majority (I1) and applied here (a delivery under load: on the
+    /// Proposes a command and waits until it is durable on a majority (I1) and applied here (a delivery or small APPEND under load: on the
     /// leader), at most [`PROPOSE_TIMEOUT`], and not after the group has lost its quorum. A retry under the same operation id is applied
     /// once (I8). Dropping the future leaves the outcome unknown.
     pub async fn propose(

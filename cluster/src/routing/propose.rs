@@ -15,7 +15,7 @@ use std::time::Duration;
 
 impl Router {
     /// Proposes and waits until the entry is applied: also by the local replica, when there is one that keeps up, unless
-    /// it is a delivery and its leader is busy.
+    /// it is a delivery or a small APPEND and its leader is busy.
     pub async fn propose(&self, group: GroupId, proposal: Proposal, deadline: Instant) -> Result<Reply, ProposeError> {
         exists(group).map_err(|hint| ProposeError::NotLeader { hint })?;
         let _in_flight = self.peer_client.load.enter();
@@ -164,7 +164,7 @@ impl Router {
         let _in_flight = load.enter();
         let (reply, index) = replica.propose(proposal, deadline).await?;
         if is_delivery && load.is_busy() {
-            // No session reads what it has added without a barrier, so the proposer need not have the commit index now.
+            // A session takes a barrier before it reads this mail, so the proposer need not have the commit index now.
             return Ok((reply, 0));
         }
         replica.awaited_by(from, index);

@@ -160,7 +160,7 @@ pub enum MailboxCommand {
         message: MessageId,
         /// Its bytes.
         body: BodyRef,
-        /// Whom it is for.
+        /// The recipients.
         recipients: Vec<LocalRecipient>,
     },
     /// APPEND: all messages or none (RFC 3502).
@@ -360,7 +360,7 @@ pub enum MailboxCommand {
         message: MessageId,
         /// Its bytes.
         body: BodyRef,
-        /// Whom it is for.
+        /// The recipients.
         recipients: Vec<LocalRecipient>,
     },
 }
