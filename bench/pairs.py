@@ -53,6 +53,12 @@ def start_nodes(nodes, options, directory):
     return ["--smtp", addresses(25), "--imap", addresses(143), "--pid", ",".join(str(node.process.pid) for node in nodes)]
 
 
+def kill_nodes(nodes):
+    for node in nodes:
+        node.process.kill()
+        node.process.wait()
+
+
 def is_even(shards, nodes):
     is_whole = all(sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) == nodes for shard in shards)
     return is_whole and max(collections.Counter(str(shard["leader"]) for shard in shards).values()) <= len(shards) // nodes + 1
@@ -149,9 +155,7 @@ def main():
         finally:
             for mailbox in ("maildir", "mdbox"):
                 subprocess.run([PEER, "stop", f"{directory}/{mailbox}"], check=False)
-            for node in nodes:
-                node.process.kill()
-                node.process.wait()
+            kill_nodes(nodes)
     return pairs.bars.exit_code()
 
 

@@ -16,7 +16,7 @@ import tempfile
 import types
 
 import jmap_bench
-from pairs import start_nodes
+from pairs import kill_nodes, start_nodes
 
 SCRIPT = 'require "fileinto";\nif header :contains "subject" "letter 1" { fileinto "Archive"; }\n'
 
@@ -82,9 +82,7 @@ def main():
             one_user(nodes[0])
             in_and_out([f"{binaries}/bench", *servers], nodes[0])
         finally:
-            for node in nodes:
-                node.process.kill()
-                node.process.wait()
+            kill_nodes(nodes)
 
 
 if __name__ == "__main__":

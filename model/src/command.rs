@@ -51,7 +51,7 @@ impl Command {
     }
 
     /// Whether it only adds mail, and its proposer does not go on to read local rows without a barrier.
-    pub fn is_delivery(&self) -> bool {
+    pub fn only_adds_mail(&self) -> bool {
         match self {
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
                 use MailboxCommand::{AppendByName, Deliver, DeliverUnfiltered};

@@ -160,10 +160,10 @@ impl Router {
             // The proposer has retried already.
             return Err(ProposeError::Unavailable);
         }
-        let (load, is_delivery) = (&self.peer_client.load, proposal.entry().command.is_delivery());
+        let (load, only_adds_mail) = (&self.peer_client.load, proposal.entry().command.only_adds_mail());
         let _in_flight = load.enter();
         let (reply, index) = replica.propose(proposal, deadline).await?;
-        if is_delivery && load.is_busy() {
+        if only_adds_mail && load.is_busy() {
             // A session takes a barrier before it reads this mail, so the proposer need not have the commit index now.
             return Ok((reply, 0));
         }

@@ -87,11 +87,9 @@ pub fn search(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::mailbox::{LocalRecipient, MailboxCommand, Rules, StoreMode, view};
-    use model::memory::MemoryTxn;
-    use model::{BodyHash, BodyRef, Command, Entry, Flags, GroupId, OperationId};
-
-    const ANN: AccountId = AccountId(1);
+    use crate::mailbox::sample::Sample;
+    use model::Flags;
+    use model::mailbox::{MailboxCommand, Rules, StoreMode, view};
 
     /// An index that has followed the account up to this MODSEQ, and finds nothing.
     struct Covered(ModSeq);
@@ -102,61 +100,30 @@ mod tests {
         }
     }
 
-    #[derive(Default)]
-    struct Shard {
-        rows: MemoryTxn,
-        entries: u64,
+    fn covering(sample: &Sample) -> Covered {
+        Covered(lookup::index(sample.rows(), sample.account).unwrap().unwrap().emails)
     }
 
-    impl Shard {
-        fn apply(&mut self, command: MailboxCommand) {
-            self.entries += 1;
-            let (operation, command) =
-                (OperationId::new(self.entries, [1; 10]), Command::MailboxBy(Rules::Format9, command));
-            model::apply(&mut self.rows, GroupId(1), self.entries, &Entry { operation, proposed_at: 1, command })
-                .unwrap();
-        }
-
-        fn deliver(&mut self) {
-            let hash = BodyHash(*blake3::hash(&self.entries.to_be_bytes()).as_bytes());
-            let (message, body) = (OperationId::new(self.entries, [2; 10]), BodyRef { hash, size: 1, inline: None });
-            self.apply(MailboxCommand::Deliver {
-                message,
-                body,
-                recipients: vec![LocalRecipient { account: ANN, folder: None }],
-            });
-        }
-
-        /// How many Emails a search has to read.
-        fn unindexed(&self, index: &Covered) -> Option<usize> {
-            search(index, &self.rows, ANN, &Question::Grams(words::Grams::of(b"word")))
-                .unwrap()
-                .map(|answer| answer.possible().count())
-        }
+    /// How many Emails a search has to read.
+    fn unindexed(sample: &Sample, index: &Covered) -> Option<usize> {
+        let question = Question::Grams(words::Grams::of(b"word"));
+        search(index, sample.rows(), sample.account, &question).unwrap().map(|answer| answer.possible().count())
     }
 
     #[test]
     fn new_emails_are_read_and_changes_of_flags_do_not_put_the_index_aside() {
-        let mut shard = Shard::default();
-        shard.apply(MailboxCommand::CreateAccount { account: ANN, address: "ann@example.org".into() });
-        (0..=INDEX_CHANGES_MAX).for_each(|_| shard.deliver());
-        let index = Covered(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails);
-        shard.deliver();
-        assert_eq!(shard.unindexed(&index), Some(1));
+        let mut sample = Sample::by(Rules::Format9);
+        (0..=INDEX_CHANGES_MAX).for_each(|number| sample.append("INBOX", &[&number.to_string()]));
+        let index = covering(&sample);
+        sample.append("INBOX", &["new"]);
+        assert_eq!(unindexed(&sample, &index), Some(1));
 
-        let index = Covered(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails);
-        let folder = view::folder_id(&shard.rows, ANN, "INBOX").unwrap().unwrap();
+        let (index, account) = (covering(&sample), sample.account);
+        let folder = view::folder_id(sample.rows(), account, "INBOX").unwrap().unwrap();
         let (uids, mode, flags) = ((1..=INDEX_CHANGES_MAX as u32 + 1).collect(), StoreMode::Add, Flags::SEEN);
-        shard.apply(MailboxCommand::Store {
-            account: ANN,
-            folder,
-            uids,
-            mode,
-            flags,
-            keywords: Vec::new(),
-            unchanged_since: None,
-        });
-        assert!(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails > index.0);
-        assert_eq!(shard.unindexed(&index), Some(0));
+        let (keywords, unchanged_since) = (Vec::new(), None);
+        sample.apply(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since });
+        assert!(covering(&sample).0 > index.0);
+        assert_eq!(unindexed(&sample, &index), Some(0));
     }
 }

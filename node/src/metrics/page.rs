@@ -181,6 +181,7 @@ impl Page {
         let help = "Proposals that were certainly not carried out.";
         out.counter("mailnode_proposals_failed_total", help, cluster.proposals_failed);
         out.counter("mailnode_proposals_unknown_total", "Proposals of unknown outcome.", cluster.proposals_unknown);
+        out.counter("mailnode_read_barriers_total", "Reads that passed a read barrier.", cluster.reads);
         let help = "Snapshots taken to shorten the logs.";
         out.counter("mailnode_snapshots_total", help, cluster.snapshots);
         let help = "Tries to rebuild a failed replica.";

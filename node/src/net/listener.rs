@@ -1,7 +1,9 @@
 //! The actor of one listening socket: an accept task takes permits and hands sockets to it, it starts session actors.
+//! It also keeps the sessions that hibernate.
 //! Sessions that fail are reported and change nothing else; an accept task that fails is started again after a pause,
 //! and the sessions go on.
 
+use super::hibernation::Session;
 use super::session_actor::{SessionActor, SessionStart};
 use super::{Balancers, BoundListener, BoundSocket, Gate, Permit, Permits, Protocol, Refused, SessionContext};
 use crate::limits::ACCEPT_FAILURE_PAUSE;
@@ -16,6 +18,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::net::TcpStream;
+use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
@@ -75,7 +78,7 @@ pub struct Admission {
     stop: CancellationToken,
 }
 
-/// What the accept task tells.
+/// What the accept task and the sessions tell.
 pub enum ListenerMessage {
     /// A connection with the right to exist.
     Accepted(TcpStream, SocketAddr, Admission),
@@ -83,6 +86,10 @@ pub enum ListenerMessage {
     AcceptFailed,
     /// The pause after that is over.
     AcceptAgain,
+    /// A session has given up its actor.
+    Idle(Session),
+    /// A session that hibernated needs an actor again.
+    Woken(Session),
 }
 
 /// What the actor remembers.
@@ -90,6 +97,8 @@ pub struct ListenerState {
     start: ListenerStart,
     /// Dropping it stops accepting.
     accepting: AbortOnDropHandle<()>,
+    /// Dropping it ends the sessions that have no actor.
+    hibernating: JoinSet<()>,
 }
 
 impl Actor for ListenerActor {
@@ -103,7 +112,7 @@ impl Actor for ListenerActor {
         start: ListenerStart,
     ) -> Result<ListenerState, ActorProcessingErr> {
         let accepting = accept_in_task(&myself, &start);
-        Ok(ListenerState { start, accepting })
+        Ok(ListenerState { start, accepting, hibernating: JoinSet::new() })
     }
 
     async fn handle(
@@ -112,35 +121,26 @@ impl Actor for ListenerActor {
         message: ListenerMessage,
         state: &mut ListenerState,
     ) -> Result<(), ActorProcessingErr> {
-        let (stream, peer, Admission { permit, stop }) = match message {
-            ListenerMessage::Accepted(stream, peer, admission) => (stream, peer, admission),
+        match message {
+            ListenerMessage::Accepted(stream, peer, admission) => {
+                start_actor(&myself, &state.start, new_session(&state.start, stream, peer, admission)).await;
+            }
+            ListenerMessage::Idle(session) => {
+                state.hibernating.spawn(session.hibernate().map(move |session| {
+                    // Fails only when the listener is gone, and its sessions end with it.
+                    let _ = myself.cast(ListenerMessage::Woken(session));
+                }));
+            }
+            ListenerMessage::Woken(session) => {
+                start_actor(&myself, &state.start, session).await;
+                while state.hibernating.try_join_next().is_some() {}
+            }
             ListenerMessage::AcceptFailed => {
                 tracing::error!(listener = state.start.spec.name, "the accept task failed and is started again");
                 // The timer lives no longer than this actor: a message to a stopped one goes nowhere.
                 drop(myself.send_after(ACCEPT_FAILURE_PAUSE, || ListenerMessage::AcceptAgain));
-                return Ok(());
             }
-            ListenerMessage::AcceptAgain => {
-                state.accepting = accept_in_task(&myself, &state.start);
-                return Ok(());
-            }
-        };
-        let start = &state.start;
-        let id = SessionId(start.next_session.fetch_add(1, Ordering::Relaxed));
-        let stop = stop.child_token();
-        let permit = Arc::new(permit.with_stop(stop.clone()));
-        let login_by = permit.pool().has_login().then(|| Instant::now() + LOGIN_TIME_MAX);
-        let session = SessionStart {
-            stream,
-            relayed: start.spec.balancers.contains(peer.ip()),
-            protocol: Arc::clone(&start.spec.protocol),
-            security: start.spec.security,
-            tls: start.tls.clone(),
-            metrics: Arc::clone(&start.metrics),
-            context: SessionContext { id, peer, stop, login_by, permit },
-        };
-        if let Err(error) = SessionActor::spawn_linked(None, SessionActor, Box::new(session), myself.get_cell()).await {
-            tracing::error!(listener = start.spec.name, %error, "a session could not be started");
+            ListenerMessage::AcceptAgain => state.accepting = accept_in_task(&myself, &state.start),
         }
         Ok(())
     }
@@ -156,6 +156,30 @@ impl Actor for ListenerActor {
             tracing::error!(listener = state.start.spec.name, %error, "a session actor failed");
         }
         Ok(())
+    }
+}
+
+fn new_session(start: &ListenerStart, stream: TcpStream, peer: SocketAddr, admission: Admission) -> Session {
+    let id = SessionId(start.next_session.fetch_add(1, Ordering::Relaxed));
+    let stop = admission.stop.child_token();
+    let permit = Arc::new(admission.permit.with_stop(stop.clone()));
+    let login_by = permit.pool().has_login().then(|| Instant::now() + LOGIN_TIME_MAX);
+    let session = SessionStart {
+        stream,
+        relayed: start.spec.balancers.contains(peer.ip()),
+        protocol: Arc::clone(&start.spec.protocol),
+        security: start.spec.security,
+        tls: start.tls.clone(),
+        metrics: Arc::clone(&start.metrics),
+        context: SessionContext { id, peer, stop, login_by, permit },
+    };
+    session.into_session()
+}
+
+async fn start_actor(listener: &ActorRef<ListenerMessage>, start: &ListenerStart, session: Session) {
+    let actor = SessionActor { listener: listener.clone() };
+    if let Err(error) = SessionActor::spawn_linked(None, actor, session, listener.get_cell()).await {
+        tracing::error!(listener = start.spec.name, %error, "a session could not be started");
     }
 }
 

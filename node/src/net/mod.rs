@@ -3,6 +3,7 @@
 
 mod connection;
 mod gate;
+mod hibernation;
 mod incoming;
 mod listener;
 mod permits;

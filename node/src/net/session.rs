@@ -30,7 +30,7 @@ pub trait Protocol: Send + Sync + 'static {
         self.busy_line()
     }
 
-    /// Talks to one client until the end of the session. Runs in a task of its own; a panic ends this session only.
+    /// Talks to one client until the end of the session. Runs in an actor of its own; a panic ends this session only.
     /// Under implicit TLS the handshake is already done. Must end soon after `session.stop` is cancelled, having told
     /// the client in the protocol's words.
     fn serve(&self, connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary>;

@@ -1,7 +1,8 @@
 //! The actor of one connection: runs the driver that owns the socket, and writes the session's log line.
-//! The session is the actor's whole life, in the actor's own task. It takes no messages; killing the actor drops the driver.
+//! The actor runs the session in its own task until the session ends or hibernates. It takes no messages; killing it drops the driver.
 
-use super::listener::{Security, turn_away};
+use super::hibernation::Session;
+use super::listener::{ListenerMessage, Security, turn_away};
 use super::{Connection, Origin, Protocol, SessionContext, SessionEnd, SessionSummary, proxy};
 use crate::limits::sessions::LOGIN_OVERDUE_GRACE;
 use crate::tls::Tls;
@@ -19,7 +20,10 @@ use std::time::Instant;
 use tokio::net::TcpStream;
 
 /// See the module.
-pub struct SessionActor;
+pub struct SessionActor {
+    /// Keeps the session while it hibernates.
+    pub listener: ActorRef<ListenerMessage>,
+}
 
 /// What a session starts from.
 pub struct SessionStart {
@@ -50,17 +54,20 @@ struct Ended {
 
 impl Actor for SessionActor {
     type Msg = ();
-    /// Until the session begins.
-    type State = Option<Box<SessionStart>>;
-    type Arguments = Box<SessionStart>;
+    /// Until the actor runs it.
+    type State = Option<Session>;
+    type Arguments = Session;
 
-    async fn pre_start(&self, _: ActorRef<()>, start: Box<SessionStart>) -> Result<Self::State, ActorProcessingErr> {
-        Ok(Some(start))
+    async fn pre_start(&self, _: ActorRef<()>, session: Session) -> Result<Self::State, ActorProcessingErr> {
+        Ok(Some(session))
     }
 
     async fn post_start(&self, myself: ActorRef<()>, state: &mut Self::State) -> Result<(), ActorProcessingErr> {
-        if let Some(start) = state.take() {
-            start.run().await;
+        if let Some(session) = state.take()
+            && let Some(idle) = session.run_until_idle().await
+        {
+            // Fails only when the listener is gone, and its sessions end with it.
+            let _ = self.listener.cast(ListenerMessage::Idle(idle));
         }
         myself.stop(None);
         Ok(())
@@ -68,6 +75,11 @@ impl Actor for SessionActor {
 }
 
 impl SessionStart {
+    /// What an actor is to run.
+    pub fn into_session(self) -> Session {
+        Session::new(Box::new(self).run().boxed())
+    }
+
     /// The whole session, also one that panics, is logged and counted before its permit is free.
     async fn run(self: Box<Self>) {
         let (protocol, context, started) = (self.protocol.name(), self.context.clone(), Instant::now());

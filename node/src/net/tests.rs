@@ -5,6 +5,7 @@ use super::{
     Balancers, Connection, Gate, ListenerSpec, Network, NetworkOptions, Permits, Pool, PoolBounds, Protocol, Security,
     SessionContext, SessionEnd, SessionSummary, bind,
 };
+use crate::limits::sessions::HIBERNATE_AFTER;
 use crate::tls::{CertificateFiles, Tls, write_self_signed};
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -16,7 +17,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio_util::sync::CancellationToken;
 
-/// Repeats every line; `panic` panics, and after `hang` the session hears nothing any more.
+/// Repeats every line; `panic` panics, `task` names the task that runs it, and after `hang` or `spin` the session hears nothing any more.
 struct Echo;
 
 impl Protocol for Echo {
@@ -56,9 +57,15 @@ impl Protocol for Echo {
                     }
                 }
                 assert_ne!(line.trim(), "panic", "asked to");
+                if line.trim() == "task" {
+                    line = format!("{:>4}\n", tokio::task::id().to_string());
+                }
                 stream.write_all(line.as_bytes()).await.unwrap();
                 if line.trim() == "hang" {
                     std::future::pending::<()>().await;
+                }
+                while line.trim() == "spin" {
+                    tokio::time::sleep(HIBERNATE_AFTER / 2).await;
                 }
             }
         }
@@ -181,14 +188,40 @@ async fn stopping_tells_sessions_and_accepts_no_more() {
 
 #[tokio::test]
 async fn stopping_cuts_a_session_that_does_not_end() {
+    // The first hibernates, the second keeps its actor.
+    for command in ["hang", "spin"] {
+        let world = world(10).await;
+        let mut session = TcpStream::connect(world.address).await.unwrap();
+        assert_eq!(say(&mut session, command).await.trim(), command);
+        hibernate().await;
+        tokio::time::pause();
+        world.network.stop().await;
+        tokio::time::resume();
+        assert!(world.permits.all_returned(Duration::from_secs(60)).await, "{command}");
+        assert_eq!(session.read_to_end(&mut Vec::new()).await.unwrap(), 0);
+    }
+}
+
+/// Lets every session that waits hibernate, by the virtual clock.
+async fn hibernate() {
+    tokio::time::pause();
+    tokio::time::sleep(3 * HIBERNATE_AFTER).await;
+    tokio::time::resume();
+}
+
+#[tokio::test]
+async fn an_idle_session_goes_on_in_a_new_actor_and_is_told_when_the_node_stops() {
     let world = world(10).await;
     let mut session = TcpStream::connect(world.address).await.unwrap();
-    assert_eq!(say(&mut session, "hang").await, "hang\n");
-    tokio::time::pause();
+    let first = say(&mut session, "task").await;
+    hibernate().await;
+    assert_eq!(world.permits.in_use(), 1);
+    assert_ne!(say(&mut session, "task").await, first);
+    hibernate().await;
     world.network.stop().await;
-    tokio::time::resume();
-    assert!(world.permits.all_returned(Duration::from_secs(60)).await, "the session's actor was killed");
-    assert_eq!(session.read_to_end(&mut Vec::new()).await.unwrap(), 0);
+    let mut rest = String::new();
+    session.read_to_string(&mut rest).await.unwrap();
+    assert_eq!(rest, "bye\r\n");
 }
 
 #[tokio::test]

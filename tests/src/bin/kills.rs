@@ -4,16 +4,35 @@
 #![forbid(unsafe_code)]
 
 use std::env;
-use std::io;
+use std::error::Error;
 use std::path::PathBuf;
+use std::process::{self, ExitCode};
 use tests::kills::{Campaign, run};
 
-fn main() -> io::Result<()> {
+const USAGE: &str = "usage: kills [KILLS [SEED [DATA]]]";
+
+fn campaign() -> Result<Campaign, Box<dyn Error>> {
     let mut arguments = env::args().skip(1);
-    let mut number = |default| arguments.next().and_then(|text| text.parse().ok()).unwrap_or(default);
-    let (kills, seed) = (number(1_000), number(1));
-    let directory = arguments.next().map_or_else(|| env::temp_dir().join("mailnode-kills"), PathBuf::from);
-    let report = run(&Campaign { directory, kills, seed, users: 4 }, |line| println!("{line}"))?;
-    println!("{report}");
-    std::process::exit(i32::from(!report.wrong.is_empty()));
+    let mut number = |default| arguments.next().map_or(Ok(default), |text| text.parse().map_err(|_| USAGE));
+    let (kills, seed) = (number(1_000)?, number(1)?);
+    let temporary = || env::temp_dir().join(format!("mailnode-kills-{}", process::id()));
+    let directory = arguments.next().map_or_else(temporary, PathBuf::from);
+    if directory.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
+        return Err(format!("{} is not empty", directory.display()).into());
+    }
+    println!("the node's data: {}", directory.display());
+    Ok(Campaign { directory, kills, seed, users: 4 })
+}
+
+fn main() -> ExitCode {
+    match campaign().and_then(|campaign| Ok(run(&campaign, |line| println!("{line}"))?)) {
+        Ok(report) => {
+            println!("{report}");
+            ExitCode::from(u8::from(!report.wrong.is_empty()))
+        }
+        Err(error) => {
+            eprintln!("{error}");
+            ExitCode::from(2)
+        }
+    }
 }

@@ -9,7 +9,7 @@ use tests::scrape::Scrape;
 
 const USER: &str = "ann@example.org";
 const SCRIPT: &str = "require \"fileinto\"; fileinto \"Archive\";";
-/// Messages whose entries are counted.
+/// Messages whose read barriers and entries are counted.
 const MESSAGES: u32 = 60;
 
 /// Sends commands of ManageSieve, which must all succeed.
@@ -41,22 +41,28 @@ fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_en
     for node in 0..3 {
         cluster.wait_for("the account is known", PATIENCE, || cluster.imap(node, USER).ok());
     }
-    through_each_node(&cluster, 3);
+    let count = |node, name: &str| Scrape::fetch(cluster.address(node, "metrics")).unwrap().value(name).unwrap();
+    let barriers = || (0..3).map(|node| count(node, "mailnode_read_barriers_total")).sum::<f64>();
+    let before = barriers();
+    through_each_node(&cluster, MESSAGES);
+    // Background work takes a few.
+    let taken = barriers() - before;
+    assert!(taken < f64::from(MESSAGES), "{taken} barriers");
+
     let put = format!("PUTSCRIPT \"sort\" {{{}+}}\r\n{SCRIPT}", SCRIPT.len());
     manage(&cluster, 1, &[&put, "SETACTIVE \"sort\""]);
     through_each_node(&cluster, 3);
-    assert_eq!(inbox_and_archive(&cluster), [3, 3]);
+    assert_eq!(inbox_and_archive(&cluster), [MESSAGES, 3].map(u64::from));
 
-    let metrics = cluster.address(0, "metrics");
-    let applied = || Scrape::fetch(metrics).unwrap().value("mailnode_applied_entries_total").unwrap();
+    let applied = || count(0, "mailnode_applied_entries_total");
     let before = applied();
     through_each_node(&cluster, MESSAGES);
-    assert_eq!(inbox_and_archive(&cluster), [3, 3 + u64::from(MESSAGES)]);
+    assert_eq!(inbox_and_archive(&cluster), [MESSAGES, 3 + MESSAGES].map(u64::from));
     // Other groups add a few entries, as when leaders move.
     let entries = applied() - before;
     assert!(entries < f64::from(2 * MESSAGES), "{entries} entries");
 
     manage(&cluster, 2, &["SETACTIVE \"\"", "DELETESCRIPT \"sort\""]);
     through_each_node(&cluster, 6);
-    assert_eq!(inbox_and_archive(&cluster), [9, 3 + u64::from(MESSAGES)]);
+    assert_eq!(inbox_and_archive(&cluster), [MESSAGES + 6, 3 + MESSAGES].map(u64::from));
 }
