@@ -209,6 +209,15 @@ impl Cluster {
         self.context.leads(group)
     }
 
+    /// The groups that this node leads now, each with its term. A leadership that was lost and regained has a new term.
+    pub fn leaderships(&self) -> BTreeSet<(GroupId, u64)> {
+        let led = |group| {
+            let leadership = self.context.group(group)?.replica()?.leadership();
+            leadership.here.then_some((group, leadership.term))
+        };
+        self.groups().filter_map(led).collect()
+    }
+
     /// Rebuilds this node's replica of a group at once when it has failed and waits for its backoff.
     pub fn rebuild_now(&self, group: GroupId) {
         if let Some(group) = self.context.group(group) {

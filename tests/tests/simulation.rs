@@ -34,6 +34,11 @@ fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
     [1, 2, 3, 4].into_iter().for_each(|seed| run_twice(seed, 50, 100));
 }
 
+#[test]
+fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
+    assert_eq!(run(7805, Settings::default()).violations, Vec::<String>::new());
+}
+
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
     let settings = Settings { sessions_percent, jmap_percent: 0, disk_errors_percent, ..Settings::default() };
     let (first, second) = (run(seed, settings), run(seed, settings));
