@@ -30,7 +30,8 @@ impl Snoozed {
         let folder = |name: &str| folder_id(sample.rows(), account, name).unwrap().unwrap();
         let (inbox, waits_in) = (folder("INBOX"), folder("Snoozed"));
         sample.append("INBOX", &["a"]);
-        let mut snoozed = Snoozed { sample, email: EmailId::of(&BodyHash([1; 32])), inbox, waits_in };
+        let email = EmailId::of(&BodyHash(*blake3::hash(b"a").as_bytes()));
+        let mut snoozed = Snoozed { sample, email, inbox, waits_in };
         let value = Snooze { until: UNTIL, mailbox: waits_in.0 }.encode();
         let change = ObjectChange { id: object_id(snoozed.email), action: ObjectAction::Create(value) };
         let changes = ObjectChanges { kind: Kind::SNOOZE, if_in_state: None, changes: vec![change] };
