@@ -58,7 +58,7 @@ impl Protocol for Echo {
                 }
                 assert_ne!(line.trim(), "panic", "asked to");
                 if line.trim() == "task" {
-                    line = format!("{:>4}\n", tokio::task::id().to_string());
+                    line = format!("{:1$}\n", tokio::task::id().to_string(), line.len() - 1);
                 }
                 stream.write_all(line.as_bytes()).await.unwrap();
                 if line.trim() == "hang" {
@@ -213,10 +213,12 @@ async fn hibernate() {
 async fn an_idle_session_goes_on_in_a_new_actor_and_is_told_when_the_node_stops() {
     let world = world(10).await;
     let mut session = TcpStream::connect(world.address).await.unwrap();
-    let first = say(&mut session, "task").await;
+    // The answer is as long as the command, and an id has up to 20 digits.
+    let task = format!("{:20}", "task");
+    let first = say(&mut session, &task).await;
     hibernate().await;
     assert_eq!(world.permits.in_use(), 1);
-    assert_ne!(say(&mut session, "task").await, first);
+    assert_ne!(say(&mut session, &task).await, first);
     hibernate().await;
     world.network.stop().await;
     let mut rest = String::new();
