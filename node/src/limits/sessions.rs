@@ -72,7 +72,7 @@ pub const POOL_SESSIONS_MIN: usize = 16;
 pub const LOGIN_TIME_MAX: Duration = Duration::from_secs(2 * 60);
 /// How long a session may take to say goodbye when that time is over, before it is cut.
 pub const LOGIN_OVERDUE_GRACE: Duration = Duration::from_secs(10);
-/// A session gives up its actor after one to two such times without work. A new actor costs some 20 µs. The time is short
+/// A session gives up its actor after one to two such times without work. A new actor takes microseconds. The time is short
 /// because the clients of a failed node arrive all at once, and the allocator keeps the memory of the most actors that ever ran.
 pub const HIBERNATE_AFTER: Duration = Duration::from_millis(100);
 /// What an SMTP session may wait for its client, in sum, for each message up to its data. RFC 5321 section 4.5.3.2.7 asks for five

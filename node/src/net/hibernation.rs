@@ -75,7 +75,7 @@ mod tests {
     use tokio::sync::oneshot;
     use tokio::time::sleep;
 
-    /// A session that ends when it is told to, and has just become idle.
+    /// An idle session, and the sender that ends it.
     async fn idle() -> (Session, oneshot::Sender<()>) {
         let (end, ended) = oneshot::channel();
         (Session::new(ended.map(drop).boxed()).run_until_idle().await.unwrap(), end)

@@ -78,7 +78,7 @@ pub struct Admission {
     stop: CancellationToken,
 }
 
-/// What the accept task and the sessions tell.
+/// Messages from the accept task and the sessions.
 pub enum ListenerMessage {
     /// A connection with the right to exist.
     Accepted(TcpStream, SocketAddr, Admission),
