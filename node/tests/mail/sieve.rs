@@ -36,7 +36,8 @@ pub async fn deliver(node: &Node, from: &str, subject: &str, expected: &str) {
     client.expect(&format!("MAIL FROM:<{from}>"), "250").await;
     client.expect(&format!("RCPT TO:<{}>", ANN.0), "250").await;
     client.expect("DATA", "354").await;
-    let text = format!("From: <{from}>\r\nTo: <{}>\r\nSubject: {subject}\r\n\r\nhello\r\n.", ANN.0);
+    let text =
+        format!("From: <{from}>\r\nTo: <{}>\r\nSubject: {subject}\r\nMessage-ID: <1@x.test>\r\n\r\nhello\r\n.", ANN.0);
     client.expect(&text, expected).await;
 }
 
@@ -117,6 +118,7 @@ async fn the_vacation_response_answers_each_sender_once() {
     assert!(answers[0].sender.starts_with("MAIL FROM:<>"));
     let text = &answers[0].data;
     assert!(text.contains("Subject: Away\r\n") && text.contains("Back in \"May\".\r\n"), "{text}");
+    assert!(text.contains("In-Reply-To: <1@x.test>\r\nReferences: <1@x.test>\r\n"), "{text}");
     assert!(text.contains("Auto-Submitted: auto-replied\r\n") && text.contains("From: ann@example.org\r\n"), "{text}");
     node.stop().await;
 }

@@ -4,7 +4,7 @@ use super::account::Occasion;
 use super::outcome::Store;
 use crate::address::Address;
 use crate::mime::write::{field, mailbox, text};
-use crate::mime::{self, fields, unfold};
+use crate::mime::{self, fields};
 use crate::sieve::error::quoted;
 use crate::smtp::received::date_time;
 use base64::Engine as _;
@@ -129,23 +129,22 @@ pub(super) fn entity(entity: &str, into: &mut String) -> Result<(), String> {
 
 /// In-Reply-To and References of an answer (RFC 5322 section 3.6.4), from the values of Message-ID and References.
 pub(super) fn relations(message_id: &[u8], references: &[u8]) -> String {
-    let ids = |value: &[u8]| -> Vec<String> {
-        let value = unfold(value);
-        let words = value.split(u8::is_ascii_whitespace).filter_map(|word| std::str::from_utf8(word).ok());
-        let is_id = |word: &&str| {
-            word.len() <= LINE_BYTES_MAX / 2
-                && word.starts_with('<')
-                && word.ends_with('>')
-                && word.bytes().all(|octet| octet.is_ascii_graphic())
-        };
-        words.filter(is_id).map(str::to_owned).collect()
-    };
-    let Some(own) = ids(message_id).into_iter().next() else { return String::new() };
-    let mut references = ids(references);
-    let excess = references.len().saturating_sub(REFERENCES_MAX);
-    references.drain(1..1 + excess.min(references.len().saturating_sub(1)));
+    let Some(own) = message_ids(message_id).into_iter().next() else { return String::new() };
+    let mut references = message_ids(references);
+    if references.len() > REFERENCES_MAX {
+        references.drain(1..=references.len() - REFERENCES_MAX);
+    }
     references.push(own.clone());
     field("In-Reply-To", &[own]) + &field("References", &references)
+}
+
+/// The ids in a field's value that can be written again, with their brackets. Broken ones are left out.
+fn message_ids(value: &[u8]) -> Vec<String> {
+    let value = String::from_utf8_lossy(value);
+    let ids = value.split('<').skip(1).filter_map(|rest| Some(rest.split_once('>')?.0));
+    let is_valid =
+        |id: &&str| (1..LINE_BYTES_MAX / 2).contains(&id.len()) && id.bytes().all(|octet| octet.is_ascii_graphic());
+    ids.filter(is_valid).map(|id| format!("<{id}>")).collect()
 }
 
 /// A field with one address.
@@ -191,6 +190,19 @@ mod tests {
         assert!(relations.starts_with("In-Reply-To: <own@x>\r\nReferences: <0@x> <11@x>"), "{relations}");
         assert!(relations.ends_with("<29@x> <own@x>\r\n"), "{relations}");
         assert_eq!(super::relations(b"no id", b"<1@x>"), "");
+    }
+
+    #[test]
+    fn references_may_be_absent_joined_or_broken() {
+        for (references, expected) in [
+            ("", "<own@x>"),
+            ("<a@x><b@x>", "<a@x> <b@x> <own@x>"),
+            ("<a@x>,<b@x> (comment)", "<a@x> <b@x> <own@x>"),
+            ("<a@x> <b@x\r\n <c@x> <>", "<a@x> <c@x> <own@x>"),
+        ] {
+            let written = relations(b" <own@x>\r\n", references.as_bytes());
+            assert_eq!(written, format!("In-Reply-To: <own@x>\r\nReferences: {expected}\r\n"));
+        }
     }
 
     #[test]
