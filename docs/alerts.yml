@@ -149,3 +149,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its open files in use"
           command: "systemctl show mailnode -p LimitNOFILE"
+
+      - alert: MailnodeOptionalStepFailed
+        expr: increase(mailnode_optional_step_failures_total{step!="script"}[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} handled a message without the step {{ $labels.step }}"
+          command: "journalctl -u mailnode --grep 'optional step failed|panicked'    # on that machine"

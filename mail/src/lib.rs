@@ -21,6 +21,7 @@ pub mod logins;
 pub mod mailbox;
 pub mod metrics;
 pub mod object_news;
+pub mod optional;
 pub mod outbox;
 pub mod passkeys;
 pub mod passwords;

@@ -3,14 +3,15 @@
 
 use crate::body::beginning;
 use crate::limits::THREAD_HEADER_BYTES_MAX;
+use crate::optional::Step;
 use cluster::Bodies;
 use cluster::runtime::blocking;
 use model::mailbox::MailboxCommand;
 use model::mailbox::thread::ThreadKeys;
 use model::{BodyHash, BodyRef};
 use protocols::mime::Relations;
-use std::io;
 use std::sync::Arc;
+use std::{fmt, io};
 
 /// The keys of the new messages that a command brings, in the order of [`model::Command::Threaded`]; none for other commands.
 ///
@@ -26,7 +27,7 @@ pub async fn keys_of(bodies: &Arc<Bodies>, command: &MailboxCommand) -> io::Resu
 
 async fn keys_of_body(bodies: &Arc<Bodies>, body: &BodyRef) -> io::Result<ThreadKeys> {
     if let Some(bytes) = &body.inline {
-        return Ok(keys(bytes));
+        return Ok(keys_or_none(&body.hash, bytes));
     }
     let (bodies, hash) = (bodies.clone(), body.hash);
     blocking(move || keys_of_stored(&bodies, &hash)).await?
@@ -37,7 +38,12 @@ async fn keys_of_body(bodies: &Arc<Bodies>, body: &BodyRef) -> io::Result<Thread
 /// # Errors
 /// When no node has its body, or when it cannot be read now.
 pub fn keys_of_stored(bodies: &Bodies, hash: &BodyHash) -> io::Result<ThreadKeys> {
-    beginning(&bodies.open_body(hash)?, THREAD_HEADER_BYTES_MAX).map(|header| keys(&header))
+    beginning(&bodies.open_body(hash)?, THREAD_HEADER_BYTES_MAX).map(|header| keys_or_none(hash, &header))
+}
+
+/// A message without keys starts a thread of its own.
+fn keys_or_none(hash: &BodyHash, message: &[u8]) -> ThreadKeys {
+    Step::Threading.run(fmt::from_fn(|out| out.write_str(&hash.to_hex())), || keys(message)).unwrap_or_default()
 }
 
 /// The keys of a message that begins with these bytes.

@@ -13,8 +13,10 @@ use std::time::{Duration, Instant};
 
 /// How long a node may take to say that it is ready, on a machine that also compiles.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
+/// Lines of the log that are shown from a panic on.
+const PANIC_LINES: usize = 8;
 
-/// A running node. Dropping it kills it.
+/// A running node. Dropping it kills it, and fails the test if the node has logged a panic.
 pub struct Node {
     child: Child,
     data: PathBuf,
@@ -256,7 +258,11 @@ impl Node {
 
 impl Drop for Node {
     fn drop(&mut self) {
-        self.kill();
+        let log = self.kill();
+        if let Some(at) = log.find("panicked").filter(|_| !thread::panicking()) {
+            let lines: Vec<&str> = log[at..].lines().take(PANIC_LINES).collect();
+            panic!("the node in {} {}", self.data.display(), lines.join("\n"));
+        }
     }
 }
 
@@ -312,6 +318,14 @@ fn read_banner(from: impl Read + Send + 'static) -> mpsc::Receiver<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[should_panic(expected = "panicked at a.rs")]
+    fn a_panic_in_the_log_fails_the_test() {
+        let child = Command::new("true").spawn().unwrap();
+        let log = Log::read(&b"thread 'worker' panicked at a.rs:1:1:\nout of range\n"[..]);
+        drop(Node { child, data: PathBuf::new(), banner: String::new(), lines: None, log });
+    }
 
     #[test]
     fn a_program_takes_the_binary_beside_it_or_says_how_to_build_it() {

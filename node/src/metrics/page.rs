@@ -8,6 +8,7 @@ use crate::net::{Permits, Pool};
 use crate::tls;
 use cluster::GroupFigures;
 use mail::metrics::{Counter, Refusal};
+use mail::optional::Step;
 use model::NodeId;
 use model::directory::view;
 use std::collections::BTreeMap;
@@ -60,6 +61,9 @@ impl Page {
             let count = metrics.refused_by(policy).map_or(0, Counter::get);
             refusals.sample(&[("policy", policy.name())], count);
         }
+        let help = "Optional steps that failed for a message, which was delivered or shown without them.";
+        let mut failures = out.counters("mailnode_optional_step_failures_total", help);
+        Step::ALL.into_iter().for_each(|step| failures.sample(&[("step", step.name())], step.failures()));
         let help = "From the end of a message's data to the decision on its reply.";
         out.histogram("mailnode_accept_duration_seconds", help, &metrics.accept.view());
         let help = "Recipients by the result of a delivery: in a local mailbox, taken by another server, to be tried \
