@@ -32,10 +32,15 @@ test("what changes something is sent once", async () => {
   expect(fetch).toHaveBeenCalledTimes(1);
 });
 
-test("a login that has ended is not repeated", async () => {
-  const fetch = answers(401);
+test("a login has ended when the latest cookie is refused too", async () => {
+  const fetch = answers(401, 401);
   await expect(request("/jmap/api", {}, attempts(true))).rejects.toEqual(new JmapError("signedOut"));
-  expect(fetch).toHaveBeenCalledTimes(1);
+  expect(fetch).toHaveBeenCalledTimes(2);
+});
+
+test("a request with a cookie that was just replaced is sent again", async () => {
+  answers(401, 200);
+  expect((await request("/jmap/api", {}, attempts(false))).status).toBe(200);
 });
 
 test("repetitions end", async () => {

@@ -1,4 +1,5 @@
 // HTTP requests to whichever node answers. Requests that may run twice are repeated while no node does.
+import { cookieSettled } from "./cookie";
 import { JmapError } from "./errors";
 
 /** Pauses between attempts in ms; a leader that died is replaced within a few seconds. */
@@ -20,7 +21,13 @@ const sleep = (ms: number) => new Promise<void>((done) => setTimeout(done, ms));
 export async function request(url: string, init: RequestInit, attempts: Attempts): Promise<Response> {
   const pause = attempts.pause ?? sleep;
   for (let attempt = 0; ; attempt++) {
-    const response = await once(url, { ...init, signal: attempts.signal });
+    const send = () => once(url, { ...init, signal: attempts.signal });
+    let response = await send();
+    if (response?.status === 401) {
+      // The node has carried out nothing, and the browser may have a new cookie by now.
+      await cookieSettled();
+      response = await send();
+    }
     attempts.reached?.(response !== null);
     if (response?.status === 401) throw new JmapError("signedOut");
     if (response) return response;

@@ -4,16 +4,17 @@
   import TextField from "../ui/TextField.svelte";
   import { showToast } from "../ui/toasts.svelte";
   import FormDialog from "./FormDialog.svelte";
-  import { setPassword } from "./owner.svelte";
+  import { owner, setPassword } from "./owner.svelte";
 
   let { close }: { close: () => void } = $props();
   let present = $state("");
   let next = $state("");
   let again = $state("");
+  let revokesAppPasswords = $state(false);
 
   async function save() {
     if (next !== again) return t("settings.passwordsDiffer");
-    const { failure } = await setPassword(present, next);
+    const { failure } = await setPassword(present, next, revokesAppPasswords);
     if (failure === null) showToast(t("settings.passwordChanged"));
     return failure;
   }
@@ -43,10 +44,21 @@
     bind:value={again}
     required
   />
+  {#if owner.account?.appPasswords.length}
+    <label>
+      <input type="checkbox" bind:checked={revokesAppPasswords} />{t("settings.revokeAppPasswords")}
+    </label>
+    <p>{t("settings.revokeAppPasswordsHint")}</p>
+  {/if}
 </FormDialog>
 
 <style>
   p {
     color: var(--ink-2);
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
   }
 </style>

@@ -1,4 +1,5 @@
 // The account itself, by the node's `/account` requests: password, second factor, passkeys, app passwords, sessions.
+import { replacingCookie } from "../jmap/cookie";
 import type { Offer } from "../passkeys/browser";
 import { t, type Key } from "../text";
 
@@ -77,8 +78,8 @@ async function change<T>(method: string, path: string, body?: object): Promise<A
   return answer;
 }
 
-export const setPassword = (password: string, next: string) =>
-  change<null>("POST", "/password", { password, new: next });
+export const setPassword = (password: string, next: string, revokeAppPasswords: boolean) =>
+  replacingCookie(() => change<null>("POST", "/password", { password, new: next, revokeAppPasswords }));
 export const addAppPassword = (password: string, name: string) =>
   change<{ id: string; password: string }>("POST", "/app-passwords", { password, name });
 export const removeAppPassword = (id: string) =>

@@ -76,7 +76,11 @@ export const settings = {
   "settings.login": "Anmeldung",
   "settings.password": "Passwort",
   "settings.changePassword": "Passwort ändern",
-  "settings.changePasswordHint": "Alle anderen Browser werden abgemeldet.",
+  "settings.changePasswordHint":
+    "Alle anderen Browser werden abgemeldet und Mailprogramme getrennt, die dieses Passwort verwenden. Passkeys bleiben gültig.",
+  "settings.revokeAppPasswords": "Auch alle App-Passwörter widerrufen",
+  "settings.revokeAppPasswordsHint":
+    "Sonst gelten sie weiter. Widerrufen Sie sie, wenn jemand anderes Ihr Passwort gekannt haben könnte.",
   "settings.presentPassword": "Aktuelles Passwort",
   "settings.newPassword": "Neues Passwort",
   "settings.repeatPassword": "Neues Passwort wiederholen",
@@ -87,7 +91,7 @@ export const settings = {
   "settings.secondFactorOn": "Zum Anmelden ist ein Code aus Ihrer Authenticator-App nötig.",
   "settings.secondFactorOff": "Zum Anmelden genügt das Passwort.",
   "settings.secondFactorHint":
-    "Sie brauchen eine Authenticator-App auf Ihrem Telefon. Mailprogramme brauchen dann App-Passwörter.",
+    "Sie brauchen eine Authenticator-App auf Ihrem Telefon. Mailprogramme brauchen dann App-Passwörter. Alle anderen Browser werden abgemeldet.",
   "settings.secondFactorTurnOff": "Anmeldung in zwei Schritten ausschalten",
   "settings.turnOn": "Einschalten",
   "settings.turnOff": "Ausschalten",

@@ -76,7 +76,11 @@ export const settings = {
   "settings.login": "Login",
   "settings.password": "Password",
   "settings.changePassword": "Change password",
-  "settings.changePasswordHint": "All other browsers are logged out.",
+  "settings.changePasswordHint":
+    "All other browsers are logged out, and mail programs that use this password are disconnected. Passkeys stay valid.",
+  "settings.revokeAppPasswords": "Also revoke all app passwords",
+  "settings.revokeAppPasswordsHint":
+    "Otherwise they keep working. Revoke them if somebody else may have known your password.",
   "settings.presentPassword": "Current password",
   "settings.newPassword": "New password",
   "settings.repeatPassword": "New password again",
@@ -87,7 +91,7 @@ export const settings = {
   "settings.secondFactorOn": "A code from your authenticator app is needed to log in.",
   "settings.secondFactorOff": "The password alone is enough to log in.",
   "settings.secondFactorHint":
-    "You will need an authenticator app on your phone. Mail programs need app passwords from then on.",
+    "You will need an authenticator app on your phone. All other browsers are logged out, and mail programs need app passwords from then on.",
   "settings.secondFactorTurnOff": "Turn off two-step login",
   "settings.turnOn": "Turn on",
   "settings.turnOff": "Turn off",
