@@ -125,9 +125,9 @@ async fn append(
     let (cluster, pieces) = (mailboxes.proposer.cluster.clone(), mailboxes.pieces.clone());
     let mut appends = Appends::new(cluster, pieces, owner.shard, folder);
     let (mut waiting, last) = (Vec::new(), originals.last().map(|original| original.uid));
-    for Original { uid, hash, internal_date, flags, .. } in originals {
+    for Original { uid, hash, size_bytes, internal_date, flags, .. } in originals {
         appends.start(flags, Some(internal_date));
-        let mut left = mailboxes.body(hash).await?;
+        let mut left = mailboxes.body(hash, size_bytes).await?;
         while let Some((piece, rest)) = left.next().await.map_err(|error| {
             tracing::warn!(%error, "a message cannot be copied now");
             StoreError::Unavailable

@@ -49,7 +49,13 @@ impl Mailboxes {
             let Some(source) = found else { return Ok(None) };
             let body = match source.held {
                 Some(bytes) => Held::Bytes(bytes),
-                None => Held::Body(store.bodies.open_body(&source.hash).map_err(|_| StoreError::Unavailable)?),
+                None => {
+                    let opened = store.bodies.open_whole(&source.hash, source.size);
+                    Held::Body(opened.map_err(|error| {
+                        tracing::warn!(%error, hash = source.hash.to_hex(), "a blob cannot be read now");
+                        StoreError::Unavailable
+                    })?)
+                }
             };
             let (left, encoding) = (source.range, source.encoding);
             Ok(Some(Download { body, left, encoding, decoder: decoder(encoding), wanted: 0..u64::MAX }))

@@ -42,11 +42,11 @@ impl Mailboxes {
     /// The bytes of a message, from whichever node has them.
     ///
     /// # Errors
-    /// `Unavailable` when no node has them now.
-    pub async fn body(&self, hash: BodyHash) -> Result<Download, StoreError> {
+    /// `Unavailable` when no node has them now, or the file has another length.
+    pub async fn body(&self, hash: BodyHash, size_bytes: u64) -> Result<Download, StoreError> {
         let bodies = self.proposer.cluster.bodies();
         on_blocking_thread(move || {
-            bodies.open_body(&hash).map(Download::whole).map_err(|error| {
+            bodies.open_whole(&hash, size_bytes).map(Download::whole).map_err(|error| {
                 tracing::warn!(%error, hash = hash.to_hex(), "a message cannot be read");
                 StoreError::Unavailable
             })

@@ -259,15 +259,15 @@ fn find(
 ) -> Result<Found, StoreError> {
     let (uids, mut rows): (UidSet, _) = (wanted.iter().map(|(_, message)| message.uid).collect(), Vec::new());
     let looked = view::messages_of(view, account, folder, &uids, &mut |uid, row| {
-        rows.push((uid, row.hash));
+        rows.push((uid, row.hash, row.size));
         Ok(())
     });
     looked.map_err(|error| unread(view, &error))?;
     let mut found = Vec::with_capacity(wanted.len());
     for (index, message) in wanted {
-        let row = rows.iter().find(|(uid, _)| *uid == message.uid);
+        let row = rows.iter().find(|(uid, ..)| *uid == message.uid);
         let octets = match row {
-            Some((_, hash)) => bodies.open_body(hash).and_then(octets),
+            Some((_, hash, size)) => bodies.open_whole(hash, *size).and_then(octets),
             None if found.is_empty() => return Ok(Found::NoRow),
             None => continue,
         };

@@ -173,7 +173,7 @@ impl Lookup {
     /// When the body cannot be had; `NotFound` when its row was not looked up.
     pub fn open(&self, found: &Found) -> io::Result<BodyReader> {
         let row = found.row.as_ref().ok_or(io::ErrorKind::NotFound)?;
-        self.bodies.open_body(&row.hash)
+        self.bodies.open_whole(&row.hash, row.size)
     }
 
     /// The digest of a message found: from its record, or made from the body and kept.

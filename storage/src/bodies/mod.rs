@@ -93,6 +93,12 @@ impl Bodies {
         }
     }
 
+    /// As [`Self::open_body`], for bytes that leave this node; `InvalidData` when the file does not have the `size` of its row.
+    pub fn open_whole(&self, hash: &BodyHash, size: u64) -> io::Result<BodyReader> {
+        let body = self.open_body(hash)?;
+        body.check_len(size).map(|()| body)
+    }
+
     /// Opens a body; `NotFound` when it is not on this node.
     pub fn open_here(&self, hash: &BodyHash) -> io::Result<BodyReader> {
         // Rows of another node name what is just being put in its place here: half a file must not be read.
@@ -149,6 +155,20 @@ mod tests {
     use crate::disk::{RealDisk, ensure_directory};
     use std::sync::mpsc::channel;
     use std::time::Duration;
+
+    #[test]
+    fn a_file_that_is_truncated_before_or_after_it_is_opened_is_an_error() {
+        let directory = tempfile::tempdir().unwrap();
+        let disk = RealDisk::open(directory.path()).unwrap();
+        let (path, open) = (directory.path().join("body"), || BodyReader::new(disk.open("body").unwrap()).unwrap());
+        std::fs::write(&path, b"whole").unwrap();
+        let reader = open();
+        reader.check_len(5).unwrap();
+        std::fs::write(&path, b"wh").unwrap();
+        assert_eq!(reader.read_at(2, &mut [0; 3]).unwrap_err().kind(), io::ErrorKind::UnexpectedEof);
+        assert_eq!(reader.read_at(5, &mut [0; 3]).unwrap(), 0);
+        assert_eq!(open().check_len(5).unwrap_err().kind(), io::ErrorKind::InvalidData);
+    }
 
     #[test]
     fn a_body_that_is_being_put_in_its_place_is_read_whole() {

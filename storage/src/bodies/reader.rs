@@ -45,10 +45,25 @@ impl BodyReader {
         self.size == 0
     }
 
-    /// Reads up to `into.len()` bytes at `offset`; 0 at the end.
+    /// Compares its length with the one in the row that names it.
+    ///
+    /// # Errors
+    /// `InvalidData` when they differ: the file is damaged and must not be served.
+    pub fn check_len(&self, size: u64) -> io::Result<()> {
+        if self.size == size {
+            return Ok(());
+        }
+        let text = format!("the body file is damaged: it has {} bytes instead of {size}", self.size);
+        Err(io::Error::new(io::ErrorKind::InvalidData, text))
+    }
+
+    /// Reads up to `into.len()` bytes at `offset`; 0 at the end. `UnexpectedEof` when the file was truncated since it was opened.
     pub fn read_at(&self, offset: u64, into: &mut [u8]) -> io::Result<usize> {
         match &self.source {
-            Source::File(file) => file.read_at(offset, into),
+            Source::File(file) => match file.read_at(offset, into)? {
+                0 if offset < self.size && !into.is_empty() => Err(io::ErrorKind::UnexpectedEof.into()),
+                count => Ok(count),
+            },
             Source::Memory(bytes) => {
                 let mut rest = usize::try_from(offset).ok().and_then(|at| bytes.get(at..)).unwrap_or_default();
                 io::Read::read(&mut rest, into)

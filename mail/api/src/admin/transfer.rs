@@ -66,6 +66,8 @@ pub enum TransferRequest {
     Read {
         /// See [`MessageItem::hash`].
         hash: String,
+        /// [`MessageItem::size`]; a file of another length is refused.
+        size: u64,
     },
 }
 

@@ -114,8 +114,8 @@ impl TransferClient {
     ///
     /// # Errors
     /// Those of the node; outer ones end the connection, inner ones are the writer's.
-    pub fn read(&mut self, hash: &str, into: &mut dyn Write) -> Result<io::Result<()>, ClientError> {
-        self.call(&TransferRequest::Read { hash: hash.to_owned() })?;
+    pub fn read(&mut self, item: &MessageItem, into: &mut dyn Write) -> Result<io::Result<()>, ClientError> {
+        self.call(&TransferRequest::Read { hash: item.hash.clone(), size: item.size })?;
         let mut written = Ok(());
         while let Some(piece) = self.piece()? {
             if written.is_ok() {

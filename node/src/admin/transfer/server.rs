@@ -84,7 +84,7 @@ impl Session {
                 TransferRequest::Append { folder, labels, internal_date, uid } => {
                     self.append(FolderId(folder), labels, (internal_date, uid)).await?;
                 }
-                TransferRequest::Read { hash } => self.read_body(&hash).await?,
+                TransferRequest::Read { hash, size } => self.read_body(&hash, size).await?,
                 request => {
                     let result = self.answer(request).await.map_err(in_words);
                     self.reply(result).await?;
@@ -200,10 +200,10 @@ impl Session {
         filling.start(names(labels), date, uid)
     }
 
-    async fn read_body(&mut self, hash: &str) -> io::Result<()> {
+    async fn read_body(&mut self, hash: &str, size: u64) -> io::Result<()> {
         let hash = data_encoding::HEXLOWER.decode(hash.as_bytes()).ok().and_then(|hash| hash.try_into().ok());
         let opened = match hash {
-            Some(hash) => self.mailboxes.body(BodyHash(hash)).await,
+            Some(hash) => self.mailboxes.body(BodyHash(hash), size).await,
             None => Err(StoreError::Internal),
         };
         let mut body = match opened {

@@ -111,7 +111,7 @@ fn export_message(
         has => return Ok(has.map(|_| false)),
     }
     let mut pieces = Pieces { writer, item, labels, has_begun: false };
-    let written = match node.read(&item.hash, &mut pieces) {
+    let written = match node.read(item, &mut pieces) {
         Err(ClientError::Node(error)) => return Ok(Err(io::Error::other(error))),
         read => read?,
     };
