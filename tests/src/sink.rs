@@ -31,6 +31,8 @@ pub struct Counts {
     pub taken: usize,
     /// RCPT commands as they came, of all messages.
     pub recipients: Vec<String>,
+    /// Date fields as they came, of all messages.
+    pub dates: Vec<String>,
     /// Whether the reply to the end of each message waits.
     is_closed: bool,
 }
@@ -98,6 +100,10 @@ impl Shared {
                     let open = self.changed.wait_while(self.lock(), |counts| counts.is_closed);
                     open.unwrap_or_else(PoisonError::into_inner).taken += 1;
                     "250 taken\r\n"
+                }
+                field if is_content && field.starts_with(b"Date:") => {
+                    self.change(|counts| counts.dates.push(String::from_utf8_lossy(field).into_owned()));
+                    ""
                 }
                 _ if is_content => "",
                 b"DATA" => {

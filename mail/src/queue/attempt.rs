@@ -132,6 +132,9 @@ impl Worker {
     pub async fn attempt(&self, mut job: Job, cut: &Cut) {
         let turn = job.turn.take();
         let job = &job;
+        if job.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
+            return;
+        }
         let (mut known, mut noting) = (Known::default(), None);
         // A machine that stood still looks at its claim before it sends on.
         let ending = tokio::select! {
@@ -231,7 +234,7 @@ impl Worker {
             self.learn(job, known, places.map(|place| moved.result(place)).collect());
         }
         let sending = FuturesUnordered::new();
-        let body = match self.open(job).await {
+        let body = match self.open(job).await.and_then(|body| body.check_len(job.row.size).map(|()| body)) {
             Ok(body) => body,
             Err(error) => {
                 tracing::error!(id = %job.message, %error, "the body of a queue message cannot be read");

@@ -20,6 +20,7 @@ pub mod plan;
 mod readers;
 pub mod result;
 pub mod retry;
+mod scheduled;
 pub mod shard;
 pub mod shares;
 mod slot;

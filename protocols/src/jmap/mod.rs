@@ -42,4 +42,4 @@ pub use exchange::{Done, Exchange, Outcome, Want, Work};
 pub use request::{Capability, Request};
 pub use sieve_script::failure::{SieveFailure, failures, text_id};
 pub use store::{Owner, Store};
-pub use submission::{Outgoing, Refused};
+pub use submission::{Outgoing, Refused, scheduled};

@@ -42,6 +42,8 @@ pub const NEW_PARTS_DEPTH_MAX: usize = 16;
 pub const NEW_FIELD_BYTES_MAX: usize = 512 * 1024;
 /// How long a message may be held back before it is sent (`maxDelayedSend`): a month.
 pub const HOLD_SECONDS_MAX: u64 = 30 * 24 * 3600;
+/// The longest `HOLDFOR` that counts as a delay for "Undo": the sender takes such a message for sent, so deleting it cancels nothing.
+pub const UNDO_SECONDS_MAX: u64 = 60;
 /// How often a change of objects is tried again when others changed them meanwhile.
 pub const TRIES_MAX: u32 = 8;
 /// Bytes of a text in which a snippet is looked for.

@@ -5,9 +5,9 @@
 /// Real headers with long ARC and DKIM chains stay under 64 KiB; four times that leaves room.
 pub const HEADER_SECTION_BYTES_MAX: usize = 256 * 1024;
 
-/// Parts in one message; the last one allowed takes the rest of the message as an opaque leaf.
-/// The largest digests seen in the wild have some hundreds.
-pub const PARTS_MAX: usize = 1000;
+/// Parts in one message; the last one allowed takes the rest of the message as an opaque leaf, a file named
+/// `remaining-parts.txt`. Large digests have some hundreds, a folder that is sent as attachments may have thousands.
+pub const PARTS_MAX: usize = 5000;
 
 /// Nesting of parts; a multipart or message deeper than this is an opaque leaf.
 /// One forward costs three levels, so twenty forwards of forwards fit; it also bounds recursion over the tree.
@@ -30,7 +30,7 @@ pub const ADDRESSES_MAX: usize = 4000;
 
 /// Octets that the descriptions of all parts and their embedded envelopes may keep together. Beyond, a part
 /// keeps its type and offsets only. It bounds the memory and the stored record of a hostile message.
-pub const STRUCTURE_BYTES_MAX: usize = 256 * 1024;
+pub const STRUCTURE_BYTES_MAX: usize = 1024 * 1024;
 
 /// Octets of one encoded word. RFC 2047 section 2 allows 75 and mailers exceed it; what is longer stays undecoded.
 /// It also bounds the work on a field made of beginnings of encoded words.

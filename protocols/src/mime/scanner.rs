@@ -337,6 +337,7 @@ mod tests {
         assert_eq!(structure.parts.len(), PARTS_MAX);
         assert_eq!(structure.parts[PARTS_MAX - 1].body.end, message.len() as u64);
         assert!(structure.parts[PARTS_MAX - 1].lines as usize > PARTS_MAX);
+        assert_eq!(structure.parts[PARTS_MAX - 1].file_name().unwrap(), "remaining-parts.txt");
     }
 
     #[test]
@@ -362,7 +363,7 @@ mod tests {
 
     #[test]
     fn descriptions_are_bounded_over_all_parts() {
-        let part = format!("--a\nContent-Type: text/html; name={}\n\nx\n", "n".repeat(10_000));
+        let part = format!("--a\nContent-Type: text/html; name={}\n\nx\n", "n".repeat(15_000));
         let message = format!("Content-Type: multipart/mixed; boundary=a\n\n{}--a--\n", part.repeat(100));
         let structure = structure_of(message);
         let kept: usize = structure.parts.iter().flat_map(|part| &part.parameters).map(|kept| kept.value.len()).sum();

@@ -4,9 +4,13 @@
 use super::date::SentDate;
 use super::envelope::Envelope;
 use super::header::fields;
+use super::parameters::Parameter;
 use super::part_header::{DefaultType, describe, make_opaque, make_plain_text};
 use super::structure::{Part, Structure};
 use crate::limits::mime::{DEPTH_MAX, PARTS_MAX, STRUCTURE_BYTES_MAX};
+
+/// File name of the last part allowed, which holds the rest of the message undecoded. The webmail page knows it too.
+const REST_NAME: &str = "remaining-parts.txt";
 
 /// A place between two lines: the octets and the line feeds before it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -129,6 +133,12 @@ impl Tree {
         if !may_hold_parts && (part.is_multipart() || part.is_message()) {
             make_opaque(&mut part);
         }
+        if index as usize + 1 >= PARTS_MAX {
+            // Under the type and encoding of its header it would pass for one intact file.
+            part = Part::default();
+            make_opaque(&mut part);
+            part.parameters.push(Parameter { name: "name".into(), value: REST_NAME.as_bytes().into() });
+        }
         if is_message_root {
             self.take_envelope(index, header);
         }
@@ -178,7 +188,7 @@ impl Tree {
     /// Fills in a part whose header is complete.
     fn place_part(&mut self, index: u32, mut part: Part, body_start: u64) {
         self.described_bytes += cost_bytes(&part);
-        if self.described_bytes > STRUCTURE_BYTES_MAX {
+        if self.described_bytes > STRUCTURE_BYTES_MAX && index as usize + 1 < PARTS_MAX {
             part =
                 Part { media_type: part.media_type, subtype: part.subtype, encoding: part.encoding, ..Part::default() };
         }

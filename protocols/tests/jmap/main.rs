@@ -6,6 +6,7 @@ mod emails;
 mod mailboxes;
 mod odd_calls;
 mod odd_input;
+mod parts;
 mod push_subscriptions;
 mod quotas;
 mod requests;

@@ -3,6 +3,7 @@
 //! that is a failure.
 
 mod curl;
+mod damaged;
 mod dkimpy;
 mod gsasl;
 mod jmap;
@@ -14,6 +15,7 @@ mod neomutt;
 mod pop3;
 mod push;
 mod python;
+mod scheduled;
 mod swaks;
 mod tokens;
 mod webmail;

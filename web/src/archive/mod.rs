@@ -27,7 +27,7 @@ struct Writing {
 
 /// The archive of an Email's attachments.
 pub async fn attachments(account: Arc<dyn MailAccount>, of: (&str, &str)) -> Result<Response, Response> {
-    let mut left = email::body(account.clone(), of).await?.attachments;
+    let mut left = email::body(account.clone(), of).await?.into_files();
     if left.is_empty() {
         return Err((StatusCode::NOT_FOUND, "the message has no attachments\n").into_response());
     }

@@ -6,7 +6,7 @@ use mail_api::mail::MailAccount;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// An EmailBodyPart (RFC 8621 section 4.1.4).
@@ -40,6 +40,15 @@ pub struct Text {
 pub struct Body {
     pub html_body: Vec<Part>,
     pub attachments: Vec<Part>,
+}
+
+impl Body {
+    /// All parts that can be saved. Pictures, sounds and videos between texts are not among JMAP's `attachments`.
+    pub fn into_files(self) -> Vec<Part> {
+        let mut blobs = HashSet::new();
+        let between = self.html_body.into_iter().filter(|part| !part.is_text());
+        between.chain(self.attachments).filter(|part| blobs.insert(part.blob_id.clone())).collect()
+    }
 }
 
 #[derive(Debug, Default, Deserialize)]

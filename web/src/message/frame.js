@@ -13,7 +13,15 @@
   };
   new ResizeObserver(measure).observe(document.body);
   // An element with the id "addEventListener" would hide the window's function.
-  onload = onresize = measure;
+  onresize = measure;
+  onload = () => {
+    measure();
+    // The page offers every part as a file but those that are visible within the HTML. A picture between texts is a file too.
+    const isAlone = (image) => image.matches("body > div > p:only-child > img:only-child") && !image.parentNode.textContent;
+    const shown = [...document.querySelectorAll('img[src*="/inline/"]')].filter((image) =>
+      image.naturalWidth > 0 && image.getClientRects().length > 0 && !isAlone(image));
+    tell({ type: "shown", blobs: shown.map((image) => image.src.split("/").pop()) });
+  };
   document.addEventListener("load", measure, true);
 
   // A link that shows one host and leads to another says so.

@@ -34,14 +34,6 @@ impl Shown {
         shown
     }
 
-    /// Parts without `Content-Disposition: inline` that are offered for download (`hasAttachment`).
-    pub fn has_attachment(&self, structure: &Structure) -> bool {
-        let is_inline =
-            |part: &Part| part.disposition.as_ref().is_some_and(|disposition| &*disposition.kind == "inline");
-        let parts = self.attachments.iter().filter_map(|index| structure.part(*index));
-        parts.into_iter().any(|part| !is_inline(part) && part.content_id.is_none())
-    }
-
     /// The scanner bounds the depth of this recursion.
     fn level(&mut self, structure: &Structure, parts: &[u32], multipart: &str, in_alternative: bool, into: Into) {
         let before = (self.text.len(), self.html.len());
@@ -87,7 +79,9 @@ impl Shown {
         if into.html {
             self.html.push(index);
         }
-        if !(into.text && into.html) && is_media(part) {
+        // The RFC's algorithm loses a text that follows one of the other type within an alternative.
+        let is_nowhere = !into.text && !into.html;
+        if is_nowhere || !(into.text && into.html) && is_media(part) {
             self.attachments.push(index);
         }
     }
@@ -287,7 +281,6 @@ mod tests {
         assert_eq!(letters(&shown.text), "ABCDK");
         assert_eq!(letters(&shown.html), "AEK");
         assert_eq!(letters(&shown.attachments), "CFGHJ");
-        assert!(shown.has_attachment(&structure));
     }
 
     #[test]

@@ -248,8 +248,9 @@ impl<'a> Looked<'a> {
     fn has(&mut self, content: &Content) -> Result<bool, MethodError> {
         Ok(match content {
             Content::Attachment(has) => {
-                let structure = self.digest()?.structure;
-                super::body::Shown::of(&structure).has_attachment(&structure) == *has
+                let (email, structure) = (self.email()?, self.digest()?.structure);
+                let mut body = self.store.body(&email)?;
+                super::attached::has_attachment(&structure, &mut *body)? == *has
             }
             Content::Header(name, word) => {
                 let range = self.digest()?.structure.root().map_or(0..0, |root| root.header.clone());

@@ -1,5 +1,6 @@
 //! Email/get (RFC 8621 section 4.2).
 
+use super::attached::has_attachment;
 use super::body::{Message, PartProperties, Shown};
 use super::facts::{self, Facts};
 use super::header::{self, HeaderProperty, people, utc_date};
@@ -214,6 +215,10 @@ pub fn show<'a>(
     for property in &wanted.properties {
         let (name, value) = match property {
             Property::Row(name) => (*name, of_rows(name)),
+            Property::Digest("hasAttachment") => {
+                let structure = reading.digest(store)?.structure.clone();
+                ("hasAttachment", has_attachment(&structure, reading.body(store)?)?.into())
+            }
             Property::Digest(name) => (*name, of_digest(name, reading.digest(store)?)),
             Property::Header(property) => {
                 if reading.header.is_none() {
@@ -253,7 +258,6 @@ fn of_digest(name: &str, digest: &Digest) -> Value {
     let envelope = &digest.envelope;
     let list = match name {
         "subject" => return json!(envelope.subject.as_ref().map(|subject| header::text(subject.as_bytes()))),
-        "hasAttachment" => return json!(Shown::of(&digest.structure).has_attachment(&digest.structure)),
         "sender" => &envelope.sender,
         "from" => &envelope.from,
         "to" => &envelope.to,

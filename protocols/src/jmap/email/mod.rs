@@ -1,5 +1,6 @@
 //! Emails (RFC 8621 section 4).
 
+mod attached;
 pub mod body;
 pub mod changes;
 pub mod create;

@@ -2,7 +2,7 @@
 
 use crate::address::Address;
 use crate::jmap::error::SetError;
-use crate::limits::jmap::HOLD_SECONDS_MAX;
+use crate::limits::jmap::{HOLD_SECONDS_MAX, UNDO_SECONDS_MAX};
 use crate::mime::Envelope as Header;
 use crate::smtp::{Mail, Notify, Recipient, Return};
 use chrono::DateTime;
@@ -34,6 +34,8 @@ pub struct Read {
     pub mail: Mail,
     pub recipients: Vec<Recipient>,
     pub send_at: UnixMillis,
+    /// Held until a time that the sender chose, and not only for "Undo".
+    pub is_scheduled: bool,
 }
 
 fn invalid(text: &str) -> SetError {
@@ -74,7 +76,8 @@ impl Envelope {
             return Err(error.with("invalidRecipients", json!(bad)));
         }
         let sender = Address::parse(&self.mail_from.email).map_err(|_| invalid("the sender is no address"))?;
-        let mut read = Read { mail: Mail { sender: Some(sender), ..Mail::default() }, recipients, send_at: now };
+        let mail = Mail { sender: Some(sender), ..Mail::default() };
+        let mut read = Read { mail, recipients, send_at: now, is_scheduled: false };
         for (name, value) in self.mail_from.parameters.iter().flatten() {
             read.take(&name.to_ascii_uppercase(), value.as_deref(), now)?;
         }
@@ -89,6 +92,7 @@ impl Read {
             ("HOLDFOR", Some(seconds)) => {
                 let seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds <= HOLD_SECONDS_MAX);
                 self.send_at = now + 1_000 * seconds.ok_or_else(|| invalid("HOLDFOR has seconds, a month at most"))?;
+                self.is_scheduled = self.send_at > now + 1_000 * UNDO_SECONDS_MAX;
             }
             ("HOLDUNTIL", Some(date)) => {
                 let date = DateTime::parse_from_rfc3339(date)
@@ -96,6 +100,7 @@ impl Read {
                     .and_then(|date| u64::try_from(date.timestamp_millis()).ok());
                 let date = date.filter(|date| *date <= now + 1_000 * HOLD_SECONDS_MAX);
                 self.send_at = date.ok_or_else(|| invalid("HOLDUNTIL has a date, within a month"))?.max(now);
+                self.is_scheduled = self.send_at > now;
             }
             ("RET", Some("FULL")) => self.mail.ret = Some(Return::Full),
             ("RET", Some("HDRS")) => self.mail.ret = Some(Return::Headers),

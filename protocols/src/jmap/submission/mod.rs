@@ -4,6 +4,7 @@
 mod envelope;
 pub mod get;
 pub mod query;
+pub mod scheduled;
 pub mod set;
 
 use super::blob::Source;

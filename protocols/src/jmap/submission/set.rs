@@ -2,6 +2,7 @@
 
 use super::envelope::{self, Envelope};
 use super::get::{all, messages, state, undo_status};
+use super::scheduled::{IS_SCHEDULED, with_date};
 use super::{Kept, Outgoing};
 use crate::imap::store::StoreError;
 use crate::jmap::arguments::read;
@@ -67,7 +68,11 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     let (mut new, mut outgoing) = (Vec::new(), Vec::new());
     for (name, properties) in set.create.unwrap_or_default() {
         match create(store, properties, created) {
-            Ok((kept, message)) => {
+            Ok((mut kept, message)) => {
+                // This client keeps no copy of what it sends.
+                if after.destroy.contains(&format!("#{name}")) {
+                    kept.remove(IS_SCHEDULED);
+                }
                 new.push(New { name, id: hex::encode(&store.random()), kept });
                 outgoing.push(message);
             }
@@ -170,7 +175,7 @@ fn create(
     {
         return Err(SetError::new("forbiddenFrom", "the message is not from you"));
     }
-    let envelope::Read { mut mail, recipients, send_at } = envelope.read(store.now())?;
+    let envelope::Read { mut mail, recipients, send_at, is_scheduled } = envelope.read(store.now())?;
     let range = digest.structure.root().map_or(0..0, |root| root.header.clone());
     if range.end > HEADER_SECTION_BYTES_MAX as u64 {
         return Err(SetError::new("invalidEmail", "the header of the message is too long"));
@@ -179,6 +184,7 @@ fn create(
     let header = store.body(&email).and_then(|mut body| read_range(&mut *body, range, HEADER_SECTION_BYTES_MAX));
     // RFC 8621 section 7.5: nobody learns of hidden recipients.
     let header = filter_fields(&header.map_err(MethodError::from)?, &["Bcc"], FilterMode::Drop);
+    let header = if send_at > store.now() { with_date(header, send_at) } else { header };
     mail.body = Body::EightBit;
     mail.smtputf8 = !header.is_ascii() || recipients.iter().any(|to| !to.address.is_ascii());
     let kept = json!({
@@ -187,6 +193,7 @@ fn create(
         "threadId": email.thread.to_string(),
         "envelope": envelope,
         "sendAt": send_at,
+        IS_SCHEDULED: is_scheduled,
     });
     let (encoding, held) = (TransferEncoding::Identity, None);
     let content = Source { hash: email.hash, size: email.size, range: content, encoding, held };

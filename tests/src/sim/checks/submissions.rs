@@ -40,6 +40,9 @@ pub fn check(world: &World, account: AccountId) {
     for (id, row) in found {
         let submission: Value = serde_json::from_slice(&row.value).unwrap_or_default();
         let is_cancelled = submission["isCancelled"] == true;
+        if is_cancelled && submission["isScheduled"].is_null() {
+            world.happened("scheduled message cancelled by deletion");
+        }
         let messages = submission["messages"].as_array().into_iter().flatten();
         for message in messages.filter_map(|message| OperationId::from_hex(message.as_str()?)) {
             // What is not accepted must not arrive.

@@ -1,11 +1,13 @@
 //! Somebody who uses a mailbox over JMAP while others use the same one: keeps a copy that follows the changes, uploads letters,
-//! marks and files them, destroys some, sends some with a hold and cancels that. What is not known to be done is not tried again.
+//! marks and files them, destroys some, sends some with a hold and cancels that, or schedules them and destroys them.
+//! What is not known to be done is not tried again.
 
 use super::jmap_client::{JmapClient, mailboxes};
 use crate::sim::checks::email_changes::{Copy, Must};
 use crate::sim::checks::minority::Alone;
 use crate::sim::random::Random;
 use crate::sim::world::World;
+use chrono::DateTime;
 use cluster::runtime::sleep;
 use model::mailbox::email::EmailId;
 use model::{AccountId, BodyHash, Reply};
@@ -202,6 +204,10 @@ impl JmapUser {
 
     async fn destroy(&mut self) {
         let Some(id) = self.pick_own() else { return };
+        self.destroy_own(id).await;
+    }
+
+    async fn destroy_own(&mut self, id: String) {
         self.own.remove(&id);
         self.world.book.lock().emails.doom(self.account, &id);
         let Some(Ok(answer)) = self.call("Email/set", json!({ "destroy": [id] })).await else { return };
@@ -217,17 +223,27 @@ impl JmapUser {
         let Some(id) = self.pick_own() else { return };
         let seconds = self.random.below(6);
         let from = format!("w{}@example.org", self.account.0);
+        let now = self.world.hosts.lock().values().next().map_or(0, |host| host.clock().now());
+        let until = DateTime::from_timestamp_millis((now + 1_000 * seconds).cast_signed()).unwrap_or_default();
+        let is_scheduled = self.random.chance(50);
+        let hold = match is_scheduled {
+            true => json!({ "HOLDUNTIL": until.format("%Y-%m-%dT%H:%M:%SZ").to_string() }),
+            false => json!({ "HOLDFOR": seconds.to_string() }),
+        };
         let envelope = json!({
-            "mailFrom": { "email": from, "parameters": { "HOLDFOR": seconds.to_string() } },
+            "mailFrom": { "email": from, "parameters": hold },
             "rcptTo": [{ "email": "somebody@example.net" }, { "email": "another@example.com" }],
         });
         let submission = json!({ "emailId": id, "identityId": "own", "envelope": envelope });
         let answer = self.call("EmailSubmission/set", json!({ "create": { "s": submission } })).await;
         let Some(Ok(answer)) = answer else { return };
         match answer["created"]["s"]["id"].as_str() {
-            Some(id) => {
-                self.world.book.lock().submissions.sent(self.account, id);
-                self.held.insert(id.to_owned());
+            Some(submission) => {
+                self.world.book.lock().submissions.sent(self.account, submission);
+                self.held.insert(submission.to_owned());
+                if is_scheduled && self.random.chance(50) {
+                    self.destroy_own(id).await;
+                }
             }
             None if answer["notCreated"]["s"]["type"] == "serverUnavailable" => {}
             None => self.violation(&format!("{id} cannot be sent: {answer}")),

@@ -1,0 +1,80 @@
+//! Before the first attempt at a held message: cancels it when it was scheduled and its sender has deleted it since.
+//! [`protocols::jmap::scheduled`] decides; this file reads the rows and proposes.
+
+use super::worker::{Job, Worker};
+use crate::directory::Resolution;
+use crate::ids;
+use crate::rules::by_latest_rules;
+use model::directory::view::Target;
+use model::mailbox::MailboxCommand;
+use model::queue::QueueCommand;
+use model::{Command, Reply};
+use protocols::jmap::scheduled::{Due, due};
+use std::time::Duration;
+
+type Failure = Box<dyn std::error::Error + Send + Sync>;
+
+impl Job {
+    /// Whether this is the first attempt at a message that was queued for a later time.
+    pub(super) fn was_held(&self) -> bool {
+        self.row.attempts == 0 && self.row.next_attempt_at > self.row.accepted_at
+    }
+}
+
+impl Worker {
+    /// Whether the message may be sent now. When that cannot be decided, it is tried again at the end of the claim.
+    pub(super) async fn release(&self, job: &Job) -> bool {
+        let is_wanted = self.decide(job).await.unwrap_or_else(|error| {
+            tracing::warn!(id = %job.message, %error, "a held message cannot be released now, will retry");
+            false
+        });
+        // The claim was not renewed meanwhile (I7).
+        is_wanted && Duration::from_millis(job.lease_until.saturating_sub(self.clock.now())) > job.claims.margin
+    }
+
+    async fn decide(&self, job: &Job) -> Result<bool, Failure> {
+        let mut next = self.read_due(job).await?;
+        if let Due::Decide(command) = next {
+            self.change_account(job, command).await?;
+            next = self.read_due(job).await?;
+        }
+        match next {
+            Due::Send => Ok(true),
+            Due::Decide(_) => Err("the decision was not stored".into()),
+            Due::Cancel(mark) => {
+                if let Some(command) = mark {
+                    self.change_account(job, command).await?;
+                }
+                self.propose_in_shard(job, Command::Queue(QueueCommand::Remove { message: job.message })).await?;
+                tracing::info!(id = %job.message, "scheduled message cancelled: its sender has deleted it");
+                Ok(false)
+            }
+        }
+    }
+
+    /// A row of the queue names no account, but only accounts that receive mail for an address may send from it.
+    async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
+        let Resolution::Targets(targets) = self.directory.resolve(&job.row.sender)? else { return Ok(Due::Send) };
+        let (rows, message) = (self.cluster.read(job.shard).await?, job.message);
+        let read = self.readers.run(move || {
+            for target in targets.iter() {
+                if let Target::Account { account, .. } = target
+                    && let Some(next) = due(&rows, *account, message)?
+                {
+                    return Ok(next);
+                }
+            }
+            Ok(Due::Send)
+        });
+        Ok(read.await?)
+    }
+
+    async fn change_account(&self, job: &Job, command: MailboxCommand) -> Result<Reply, Failure> {
+        let command = by_latest_rules(&self.cluster, command).await?;
+        self.propose_in_shard(job, command).await
+    }
+
+    async fn propose_in_shard(&self, job: &Job, command: Command) -> Result<Reply, Failure> {
+        Ok(self.cluster.propose(job.shard, ids::operation(self.clock.now()), command).await?)
+    }
+}
