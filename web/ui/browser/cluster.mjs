@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { BALANCER_ADDRESS } from "./balancer.mjs";
-import { BINARY, PASSWORD, until } from "./harness.mjs";
+import { BINARY, ISOLATED, PASSWORD, until } from "./harness.mjs";
 
 const NODES = [0, 1, 2];
 /** On a machine that also compiles, syncs to disk take seconds. */
@@ -92,7 +92,7 @@ export class Cluster {
       BALANCER_ADDRESS,
     ];
     const args = ["--data", this.#data(index), "--ephemeral-ports", "--bind", "127.0.0.1", ...names, ...more];
-    const node = spawn(BINARY, args, { stdio: "ignore" });
+    const node = spawn(BINARY, [...args, ...ISOLATED], { stdio: "ignore" });
     this.#started.push(node);
     await until(
       `n${index + 1} is ready`,

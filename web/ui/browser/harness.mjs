@@ -4,7 +4,9 @@ import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
+import { connect } from "node:tls";
 import { chromium } from "playwright-core";
 import { preview } from "vite";
 
@@ -13,6 +15,8 @@ export const PASSWORD = "wind over water";
 const USING = ["core", "mail", "submission", "contacts", "sieve"].map(
   (name) => `urn:ietf:params:jmap:${name}`,
 );
+/** Closed ports on loopback: nothing that a test sends or looks up leaves the machine. */
+export const ISOLATED = ["--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9"];
 const WAIT_MS_MAX = 60_000;
 
 // The node has a self-signed certificate.
@@ -33,7 +37,7 @@ export async function until(what, check, waitMsMax = WAIT_MS_MAX) {
 export async function startNode() {
   const data = mkdtempSync(join(tmpdir(), "webmail-"));
   const args = ["--data", data, "--ephemeral-ports", "--bind", "127.0.0.1", "--domain", "example.org"];
-  const node = spawn(BINARY, args, { stdio: "ignore" });
+  const node = spawn(BINARY, [...args, ...ISOLATED], { stdio: "ignore" });
   const run = (...command) =>
     spawnSync(BINARY, ["--data", data, ...command], { input: `${PASSWORD}\n`, encoding: "utf8" });
   await until("the node is ready", () => run("status").status === 0);
@@ -46,7 +50,7 @@ export async function startNode() {
     await ended;
     rmSync(data, { recursive: true });
   };
-  return { url, run, stop };
+  return { url, run, stop, listeners };
 }
 
 /** Calls the node as `name`, beside the browser; returns the arguments of the responses. */
@@ -62,6 +66,31 @@ export function caller(url, name, password = PASSWORD) {
     const response = await (await fetch(`${url}/jmap/api`, { method: "POST", headers, body })).json();
     return response.methodResponses.map(([, result]) => result);
   };
+}
+
+/** Runs IMAP commands as Ann; one that is `[mailbox, message]` is an APPEND. */
+async function imap({ listeners }, commands) {
+  const [host, port] = listeners.find(({ name }) => name === "imaps").address.split(":");
+  const socket = connect({ host, port: Number(port) });
+  const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
+  const next = async (start) => {
+    for (;;) {
+      const { value = "a connection closed" } = await lines.next();
+      if (value.startsWith(start)) return;
+      if (value.startsWith("a ")) throw new Error(value);
+    }
+  };
+  for (const command of [`LOGIN ann@example.org "${PASSWORD}"`, ...commands]) {
+    if (Array.isArray(command)) {
+      const [mailbox, message] = command;
+      socket.write(`a APPEND ${mailbox} {${Buffer.byteLength(message)}}\r\n`);
+      await next("+");
+      socket.write(message);
+      socket.write("\r\n");
+    } else socket.write(`a ${command}\r\n`);
+    await next("a OK");
+  }
+  socket.destroy();
 }
 
 export function launch(...args) {
@@ -89,10 +118,13 @@ export async function start() {
   const browser = await launch();
   return {
     ann: caller(node.url, "ann"),
+    imap: (...commands) => imap(node, commands),
     /** A new browser in which Ann is logged in. Its service worker would keep requests from tests that answer them. */
     async context(serviceWorkers = "block") {
       const viewport = { width: 1280, height: 850 };
-      const context = await browser.newContext({ locale: "en-GB", viewport, serviceWorkers });
+      // The frame of a message loads its images from the node itself.
+      const options = { locale: "en-GB", viewport, serviceWorkers, ignoreHTTPSErrors: true };
+      const context = await browser.newContext(options);
       context.setDefaultTimeout(WAIT_MS_MAX);
       const data = { name: "ann@example.org", password: PASSWORD };
       await context.request.post(`${base}/login`, { data });

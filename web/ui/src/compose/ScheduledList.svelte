@@ -1,19 +1,19 @@
 <!-- Messages that are sent later. Each can be taken back, which opens it as a draft. -->
 <script lang="ts">
+  import type { Scheduled } from "../mail/scheduled.svelte";
   import { listOf, mediumDate, t } from "../text";
   import Button from "../ui/Button.svelte";
-  import { showToast } from "../ui/toasts.svelte";
-  import { open } from "./composers.svelte";
-  import { scheduled, takeBack, type Scheduled } from "./scheduled";
+  import { scheduled, takeBack } from "./scheduled";
 
   /** Called when one of them is opened. */
   let { close }: { close: () => void } = $props();
 
-  async function edit(message: Scheduled) {
+  function edit(message: Scheduled) {
     close();
-    if (await takeBack(message).catch(() => false)) await open({ kind: "draft", email: message.emailId });
-    else showToast(t("compose.alreadySent"), { kind: "error" });
+    void takeBack(message);
   }
+  const recipients = ({ envelope }: Scheduled) =>
+    listOf(envelope.rcptTo.slice(0, 3).map(({ email }) => email));
 </script>
 
 {#await scheduled() then messages}
@@ -24,7 +24,7 @@
         <li>
           <div>
             <span>{message.subject || t("compose.new")}</span>
-            <small>{mediumDate(message.sendAt)} · {listOf(message.to.slice(0, 3))}</small>
+            <small>{mediumDate(message.sendAt)} · {recipients(message)}</small>
           </div>
           <Button onclick={() => edit(message)}>{t("compose.takeBack")}</Button>
         </li>

@@ -1,13 +1,14 @@
 // One open message: its text, its files, and where it is kept. Changes reach this browser's storage at once and the server after
 // a pause in typing.
-import { jmap, JmapError } from "../jmap/client";
+import { jmap, JmapError, type Id } from "../jmap/client";
 import { account } from "./account";
 import { withBlobs } from "./blobs";
-import { discardDraft, removeCopies, saveDraft } from "./drafts";
+import { discardDraft, removeCopies, saveDraft, type Saved } from "./drafts";
 import { forgetFile, keepFile, type KeptFile } from "./files";
 import { removeCopy, writeCopy, type Sending, type Typed } from "./local";
 import { toPlain, toRich } from "./message";
 import { changeSignature } from "./signature";
+import { Spares } from "./spares";
 import type { Content, Identity, Versions } from "./types";
 import { newUpload, run, type Upload } from "./uploads.svelte";
 
@@ -62,9 +63,11 @@ export class Composer {
     content: Content,
     versions: Versions,
     readonly release: () => void,
+    readonly spares = new Spares(),
   ) {
     this.content = content;
     this.versions = versions;
+    spares.fetch(content.attachments);
   }
 
   get isTouched(): boolean {
@@ -136,16 +139,17 @@ export class Composer {
     }
     this.keeping = "saving";
     try {
-      const { drafts } = await account();
-      const identity = await this.identity();
-      const content = this.snapshot();
-      const saved = await saveDraft(jmap, content, identity, this.versions, drafts);
+      const { content, saved } = await this.#saveVersion().catch(async (error) => {
+        if (!(error instanceof JmapError) || error.type !== "blobNotFound") throw error;
+        this.#renameBlobs(await this.spares.upload(this.content.attachments));
+        return this.#saveVersion();
+      });
       this.#savedText = JSON.stringify({
         ...content,
         attachments: withBlobs(content.attachments, saved.blobs),
       });
       this.versions = saved.versions;
-      this.content.attachments = withBlobs(this.content.attachments, saved.blobs);
+      this.#renameBlobs(saved.blobs);
       this.isChangedElsewhere ||= saved.isChangedElsewhere;
       this.#savedRevision = revision;
       this.keeping = revision === this.#revision ? "saved" : "changed";
@@ -156,6 +160,21 @@ export class Composer {
     } finally {
       this.keepHere();
     }
+  }
+
+  async #saveVersion(): Promise<{ content: Content; saved: Saved }> {
+    const { drafts } = await account();
+    const identity = await this.identity();
+    const content = this.snapshot();
+    return {
+      content,
+      saved: await saveDraft(jmap, content, identity, this.versions, drafts, this.sending?.sendAt),
+    };
+  }
+
+  #renameBlobs(blobs: Map<Id, Id>): void {
+    this.content.attachments = withBlobs(this.content.attachments, blobs);
+    this.spares.rename(blobs, this.content.attachments);
   }
 
   #saveLater(ms: number): void {
@@ -194,6 +213,7 @@ export class Composer {
   async #upload(upload: Upload, { file, cid }: KeptFile): Promise<void> {
     const attachment = await run(upload, file, cid);
     if (attachment) {
+      this.spares.keep(attachment.blobId, file);
       this.content.attachments.push(attachment);
       this.touch();
       this.keepHere();
@@ -273,6 +293,8 @@ export class Composer {
   /** Deletes the draft on the server. */
   async deleteDraft(): Promise<void> {
     await this.#saving?.catch(() => undefined);
+    // "Undo" needs the attachments.
+    await this.spares.fetched();
     const { drafts } = await account();
     await discardDraft(jmap, this.versions, drafts);
   }

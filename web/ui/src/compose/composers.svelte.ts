@@ -9,8 +9,8 @@ import { start, type Intent, type Start } from "./start";
 
 export const composers: Composer[] = $state([]);
 
-export function add({ content, versions }: Start, key: string, release: () => void): Composer {
-  composers.push(new Composer(key, content, versions, release));
+export function add({ content, versions, spares }: Start, key: string, release: () => void): Composer {
+  composers.push(new Composer(key, content, versions, release, spares));
   const composer = composers.at(-1)!;
   show(composer);
   return composer;
@@ -78,7 +78,9 @@ export async function discard(composer: Composer): Promise<void> {
   remove(composer);
   if (isEmpty) return;
   const again = async () =>
-    (await addNew({ content, versions: { emailId: null, messageIds: [] } })).needSave();
+    (
+      await addNew({ content, versions: { emailId: null, messageIds: [] }, spares: composer.spares })
+    ).needSave();
   showToast(t("compose.discarded"), { action: { label: t("ui.undo"), run: () => void again() } });
   await composer.deleteDraft().catch(() => undefined);
 }

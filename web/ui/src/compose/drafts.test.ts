@@ -21,40 +21,42 @@ const content: Content = {
 
 /** Emails as far as saving needs them; `losing` drops the next responses after the request was carried out. */
 class Server implements Requests {
-  emails = new Map<string, { mailbox: string; messageId: string; text: string }>();
+  emails = new Map<string, any>();
   losing = 0;
   #next = 1;
 
   async batch(calls: Invocation<object>[]): Promise<Invocation[]> {
     const responses: Invocation[] = [];
-    for (const [name, args, id] of calls as Invocation[]) {
-      responses.push([name, name === "Email/query" ? this.#query(args) : this.#set(args, responses), id]);
-    }
-    if (this.losing-- > 0) throw new JmapError("unreachable");
+    for (const [name, args, id] of calls as Invocation[])
+      responses.push([name, this.#call(name, args, responses), id]);
+    if (calls[0][0] === "Email/set" && this.losing-- > 0) throw new JmapError("unreachable");
     return responses;
+  }
+
+  #call(name: string, args: any, before: Invocation[]) {
+    if (name === "Email/query") return this.#query(args);
+    if (name === "Email/set") return this.#set(args, before);
+    if (name === "Core/echo") return args;
+    const known = args.ids.filter((id: string) => this.emails.has(id));
+    return { list: known.map((id: string) => ({ ...this.emails.get(id), id })) };
   }
 
   #query({ filter }: any) {
     const [{ inMailbox }, { conditions }] = filter.conditions;
     const ids = conditions.map(({ header }: any) => header[1]);
     const found = [...this.emails].filter(
-      ([, email]) => email.mailbox === inMailbox && ids.includes(email.messageId),
+      ([, email]) => email.mailboxIds[inMailbox] && ids.includes(email.messageId[0]),
     );
     return { ids: found.map(([id]) => id) };
   }
 
   #set(args: any, before: Invocation[]) {
-    const destroyed: string[] = args["#destroy"] ? before[0][1].ids : (args.destroy ?? []);
+    const destroyed: string[] = args["#destroy"] ? before.at(-1)![1].ids : (args.destroy ?? []);
     destroyed.forEach((id) => this.emails.delete(id));
     if (!args.create) return { destroyed };
-    const { mailboxIds, messageId, bodyValues } = args.create.draft;
     const id = `e${this.#next++}`;
-    this.emails.set(id, {
-      mailbox: Object.keys(mailboxIds)[0],
-      messageId: messageId[0],
-      text: bodyValues.text.value,
-    });
-    return { created: { draft: { id } }, destroyed };
+    this.emails.set(id, args.create.draft);
+    return { created: { draft: { id } } };
   }
 }
 
@@ -65,7 +67,7 @@ const save = async (body: string, of = versions) => {
   Object.assign(of, saved.versions);
   return saved;
 };
-const texts = () => [...server.emails.values()].map((email) => email.text).sort();
+const texts = () => [...server.emails.values()].map((email) => email.bodyValues.text.value).sort();
 
 beforeEach(() => {
   server = new Server();
@@ -83,7 +85,7 @@ test("a version whose response was lost leaves no copy", async () => {
   server.losing = 2;
   await expect(save("two")).rejects.toThrow("unreachable");
   await expect(save("three")).rejects.toThrow("unreachable");
-  await save("four");
+  expect((await save("four")).isChangedElsewhere).toBe(false);
   expect(texts()).toEqual(["four"]);
 });
 
@@ -99,7 +101,7 @@ test("two tabs that edit one draft keep both texts", async () => {
 
 test("a draft that was sent from elsewhere is not deleted", async () => {
   await save("sent");
-  server.emails.get(versions.emailId!)!.mailbox = "sent";
+  server.emails.get(versions.emailId!)!.mailboxIds = { sent: true };
   expect((await save("later")).isChangedElsewhere).toBe(true);
   expect(texts()).toEqual(["later", "sent"]);
 });
@@ -111,7 +113,7 @@ test("a copy that a repeated request has made is deleted, and the message that w
   await removeCopies(server, versions, "drafts");
   expect([...server.emails.keys()]).toEqual([versions.emailId]);
   server.emails.set("copy", { ...email });
-  server.emails.get(versions.emailId!)!.mailbox = "sent";
+  server.emails.get(versions.emailId!)!.mailboxIds = { sent: true };
   await removeCopies(server, versions, "drafts");
   expect([...server.emails.keys()]).toEqual([versions.emailId]);
 });
@@ -122,4 +124,14 @@ test("discarding deletes the draft and nothing else", async () => {
   await save("other", { emailId: null, messageIds: [] });
   await discardDraft(server, versions, "drafts");
   expect(texts()).toEqual(["other"]);
+});
+
+test("a changed copy with the same Message-ID survives saving, closing and discarding", async () => {
+  await save("text");
+  const [email] = server.emails.values();
+  server.emails.set("theirs", { ...email, bodyValues: { text: { value: "Text" } } });
+  await removeCopies(server, versions, "drafts");
+  await save("more", structuredClone(versions));
+  await discardDraft(server, versions, "drafts");
+  expect(texts()).toEqual(["Text", "more"]);
 });

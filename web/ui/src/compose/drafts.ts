@@ -1,9 +1,10 @@
-// Saves drafts on the server. A version is a new Email that replaces the one before, in one request.
+// Saves drafts on the server. A version is a new Email that replaces the one before, in one request, and only if it was created.
 //
-// Versions are found by their Message-ID and only in Drafts. So a version whose response was lost is replaced too, a draft that
-// was sent meanwhile stays, and a version that another tab or program saved is kept beside this one.
-import { JmapError, type Id, type Invocation, type SetResponse } from "../jmap/client";
+// A composer destroys no Email but its own versions, and these only in Drafts. It knows the last one by its id, which follows from
+// its bytes, and one whose response was lost by Message-ID and content: IMAP clients keep the Message-ID when they change a draft.
+import { JmapError, type Email, type Id, type Invocation, type SetResponse } from "../jmap/client";
 import { newBlobs, readAttachments, withBlobs } from "./blobs";
+import { fingerprint, FINGERPRINTED, type Fingerprinted } from "./fingerprint";
 import { newEmail, newMessageId } from "./message";
 import type { Content, Identity, Versions } from "./types";
 
@@ -35,14 +36,41 @@ function find(messageIds: string[], mailbox: Id, call: string): Invocation<objec
   return ["Email/query", { filter, sort: [{ property: "receivedAt", isAscending: false }] }, call];
 }
 
-const FOUND = { resultOf: "find", name: "Email/query", path: "/ids" };
+interface Own {
+  /** The last version that is known to be saved; `null` when it has left Drafts. */
+  last: Id | null;
+  /** Versions whose responses were lost, and copies that a repeated request has made; the newest first. */
+  others: Email[];
+}
 
-/** The attachments as they are now, after a request whose response was lost. */
-async function currentBlobs(requests: Requests, content: Content, versions: Versions, mailbox: Id) {
-  if (versions.messageIds.length < 2 || content.attachments.length === 0) return new Map<Id, Id>();
-  const calls = [find(versions.messageIds, mailbox, "find"), readAttachments("find", "blobs")];
-  const [email] = response(await requests.batch(calls), "blobs").list;
-  return email ? newBlobs(content.attachments, email.attachments) : new Map<Id, Id>();
+async function ownVersions(requests: Requests, versions: Versions, mailbox: Id): Promise<Own> {
+  const { emailId, messageIds, fingerprints = {} } = versions;
+  if (emailId === null && messageIds.length === 0) return { last: null, others: [] };
+  const responses = await requests.batch([
+    ["Email/get", { ids: emailId === null ? [] : [emailId], properties: ["mailboxIds"] }, "last"],
+    ...(messageIds.length > 0 ? [find(messageIds, mailbox, "find")] : []),
+  ]);
+  const last = response(responses, "last").list[0]?.mailboxIds[mailbox] ? emailId : null;
+  const ids = (response(responses, "find")?.ids ?? []).filter((id: Id) => id !== emailId);
+  if (ids.length === 0) return { last, others: [] };
+  const get = { ids, properties: [...FINGERPRINTED, "messageId"], fetchAllBodyValues: true };
+  const list: Email[] = response(await requests.batch([["Email/get", get, "others"]]), "others").list;
+  const isOwn = (email: Email) => fingerprints[email.messageId?.[0] ?? ""] === fingerprint(email);
+  return { last, others: list.filter(isOwn) };
+}
+
+const idsOf = ({ last, others }: Own): Id[] => [
+  ...(last === null ? [] : [last]),
+  ...others.map(({ id }) => id),
+];
+
+/** Calls that destroy Emails if the call "save" has created the draft: otherwise the references do not resolve. */
+function destroyIfSaved(ids: Id[]): Invocation<object>[] {
+  const created = { resultOf: "save", name: "Email/set", path: "/created/draft/id" };
+  return [
+    ["Core/echo", { "#created": created, ids }, "saved"],
+    ["Email/set", { "#destroy": { resultOf: "saved", name: "Core/echo", path: "/ids" } }, "replace"],
+  ];
 }
 
 /**
@@ -55,37 +83,51 @@ export async function saveDraft(
   identity: Identity,
   versions: Versions,
   mailbox: Id,
+  sendAt: string | null = null,
 ): Promise<Saved> {
-  const current = await currentBlobs(requests, content, versions, mailbox);
-  const attachments = withBlobs(content.attachments, current);
+  const own = await ownVersions(requests, versions, mailbox);
+  // A request whose response was lost has destroyed the version that the blob ids are of.
+  const current =
+    own.last === null && own.others[0] ? newBlobs(content.attachments, own.others[0].attachments) : null;
+  const attachments = withBlobs(content.attachments, current ?? new Map());
   const messageId = newMessageId(identity.email);
-  const { emailId, messageIds } = versions;
-  versions.messageIds = [messageId, ...messageIds].slice(0, MESSAGE_IDS_MAX);
-  const create = { draft: newEmail({ ...content, attachments }, identity, messageId, mailbox) };
-  const calls: Invocation<object>[] = [["Email/set", { create }, "save"]];
-  if (messageIds.length > 0) {
-    calls.unshift(find(messageIds, mailbox, "find"));
-    calls[1][1] = { create, "#destroy": FOUND };
-  }
-  if (attachments.length > 0) calls.push(find([messageId], mailbox, "new"), readAttachments("new", "blobs"));
-  const responses = await requests.batch(calls);
+  const draft = newEmail({ ...content, attachments }, identity, messageId, mailbox, sendAt);
+  const fingerprints = { [messageId]: fingerprint(draft as Fingerprinted) };
+  versions.messageIds = [messageId, ...versions.messageIds].slice(0, MESSAGE_IDS_MAX);
+  const known = Object.entries({ ...versions.fingerprints, ...fingerprints });
+  versions.fingerprints = Object.fromEntries(known.filter(([id]) => versions.messageIds.includes(id)));
+  const before = idsOf(own);
+  const responses = await requests.batch([
+    ["Email/set", { create: { draft } }, "save"],
+    ...(before.length > 0 ? destroyIfSaved(before) : []),
+    ...(attachments.length > 0 ? [find([messageId], mailbox, "new"), readAttachments("new", "blobs")] : []),
+  ]);
   const set: SetResponse = response(responses, "save");
   const created = set.created?.draft;
   if (!created) {
     const error = set.notCreated?.draft;
     throw new JmapError(error?.type ?? "serverFail", error?.description ?? "");
   }
+  const destroyed: Id[] = response(responses, "replace")?.destroyed ?? [];
   const [email] = attachments.length > 0 ? response(responses, "blobs").list : [];
   const saved = email ? newBlobs(attachments, email.attachments) : new Map<Id, Id>();
   const blobs = content.attachments.map(({ blobId }): [Id, Id] => {
-    const now = current.get(blobId) ?? blobId;
+    const now = current?.get(blobId) ?? blobId;
     return [blobId, saved.get(now) ?? now];
   });
   return {
-    versions: { emailId: created.id, messageIds: [messageId] },
-    isChangedElsewhere: emailId !== null && !(set.destroyed ?? []).includes(emailId),
+    versions: { emailId: created.id, messageIds: [messageId], fingerprints },
+    isChangedElsewhere: versions.emailId !== null && destroyed.length === 0,
     blobs: new Map(blobs),
   };
+}
+
+async function destroy(requests: Requests, ids: Id[]): Promise<void> {
+  if (ids.length === 0) return;
+  response(
+    await requests.batch([["Email/set", { destroy: ids }, "destroy"]], { repeatable: true }),
+    "destroy",
+  );
 }
 
 /**
@@ -93,18 +135,15 @@ export async function saveDraft(
  * creates something, and the node may have carried it out.
  */
 export async function removeCopies(requests: Requests, versions: Versions, mailbox: Id): Promise<void> {
-  if (versions.messageIds.length === 0) return;
-  const { ids } = response(await requests.batch([find(versions.messageIds, mailbox, "find")]), "find");
-  const destroy = ids.filter((id: Id) => id !== versions.emailId);
-  if (destroy.length > 0) await requests.batch([["Email/set", { destroy }, "remove"]], { repeatable: true });
+  const { last, others } = await ownVersions(requests, versions, mailbox);
+  const get: Invocation<object> = ["Email/get", { ids: [versions.emailId], properties: ["id"] }, "sent"];
+  const exists = async () => response(await requests.batch([get]), "sent").list.length > 0;
+  // An IMAP client may have stored the same text again, and that is then the only one.
+  if (others.length > 0 && (last !== null || (await exists())))
+    await destroy(requests, idsOf({ last: null, others }));
 }
 
 /** Deletes all versions. */
 export async function discardDraft(requests: Requests, versions: Versions, mailbox: Id): Promise<void> {
-  if (versions.messageIds.length === 0) return;
-  const calls: Invocation<object>[] = [
-    find(versions.messageIds, mailbox, "find"),
-    ["Email/set", { "#destroy": FOUND }, "discard"],
-  ];
-  response(await requests.batch(calls, { repeatable: true }), "discard");
+  await destroy(requests, idsOf(await ownVersions(requests, versions, mailbox)));
 }

@@ -1,11 +1,14 @@
 // The Email object (RFC 8621 section 4.6) of a message that is saved or sent.
 import type { Id } from "../jmap/client";
 import { htmlToText, textToHtml } from "./text";
-import { toFragment } from "./sanitize";
+import { toFragment, toMessageHtml } from "./sanitize";
 import type { Address, Content, Identity } from "./types";
 
 /** Marks the quote in HTML, so that a draft that is opened again folds it. */
 export const QUOTE_CLASS = "quoted-message";
+
+/** What the server takes as the type of a file (RFC 2045 section 5.1). */
+const MEDIA_TYPE = /^(?!multipart\/)[\w!#$&^.+-]{1,127}\/[\w!#$&^.+-]{1,127}$/i;
 
 export function newMessageId(email: string): string {
   const domain = email.split("@")[1] || "localhost";
@@ -24,15 +27,21 @@ export function bodies(content: Content): { text: string; html: string | null } 
 
 const orNothing = (addresses: Address[] | null) => (addresses?.length ? addresses : undefined);
 
-/** The arguments of its creation in `mailbox`. Images that the text no longer shows are left out. */
-export function newEmail(content: Content, identity: Identity, messageId: string, mailbox: Id): object {
+/** The arguments of its creation in `mailbox`. Images that the text no longer shows are left out. `sendAt` dates it ahead. */
+export function newEmail(
+  content: Content,
+  identity: Identity,
+  messageId: string,
+  mailbox: Id,
+  sendAt: string | null = null,
+): object {
   const { text, html } = bodies(content);
   const attachments = content.attachments
     .filter(({ cid }) => cid === null || html?.includes(`cid:${cid}`))
     .map(({ blobId, name, type, cid }) => ({
       blobId,
-      name,
-      type: type || "application/octet-stream",
+      name: name || null,
+      type: MEDIA_TYPE.test(type) ? type : "application/octet-stream",
       disposition: cid === null ? "attachment" : "inline",
       ...(cid === null ? {} : { cid }),
     }));
@@ -46,6 +55,7 @@ export function newEmail(content: Content, identity: Identity, messageId: string
     bcc: orNothing(content.bcc),
     subject: content.subject.replace(/[\r\n]+/g, " "),
     messageId: [messageId],
+    ...(sendAt === null ? {} : { sentAt: sendAt, receivedAt: sendAt }),
     inReplyTo: content.inReplyTo ?? undefined,
     references: content.references ?? undefined,
     textBody: [{ partId: "text", type: "text/plain" }],
@@ -55,11 +65,23 @@ export function newEmail(content: Content, identity: Identity, messageId: string
   };
 }
 
-/** Takes the formatting away. Images in the text become files; those of the quote go with its HTML. */
+/** Takes the formatting away. Images in the text and in a forwarded message become files; those that a reply quotes go with its HTML. */
 export function toPlain(content: Content): Content {
-  const isShown = (cid: string | null) => cid !== null && content.body.includes(`cid:${cid}`);
+  const isForward = content.original?.keyword === "$forwarded";
+  const html = content.body + (isForward ? (content.quote?.html ?? "") : "");
+  const isShown = (cid: string | null) => cid !== null && html.includes(`cid:${cid}`);
   const attachments = content.attachments.map((each) => (isShown(each.cid) ? { ...each, cid: null } : each));
-  return { ...content, isRich: false, body: htmlToText(toFragment(content.body)), attachments };
+  const quote =
+    isForward && content.quote
+      ? { ...content.quote, html: withoutImages(content.quote.html) }
+      : content.quote;
+  return { ...content, isRich: false, body: htmlToText(toFragment(content.body)), attachments, quote };
+}
+
+function withoutImages(html: string): string {
+  const fragment = toFragment(html);
+  fragment.querySelectorAll("img[data-cid]").forEach((image) => image.remove());
+  return toMessageHtml(fragment);
 }
 
 export function toRich(content: Content): Content {

@@ -2,6 +2,8 @@
 import { mount } from "svelte";
 import Dock from "./Dock.svelte";
 import { close, composers, open } from "./composers.svelte";
+import type { Scheduled } from "../mail/scheduled.svelte";
+import { takeBack } from "./scheduled";
 import { recover } from "./recovery";
 import { beforeLogOut } from "../views/session.svelte";
 import type { Intent } from "./start";
@@ -21,6 +23,11 @@ function show(): void {
 export async function openComposer(intent: Intent): Promise<void> {
   show();
   await open(intent);
+}
+
+export async function editScheduled(scheduled: Scheduled): Promise<void> {
+  show();
+  await takeBack(scheduled);
 }
 
 /** Opens what was open when the page was last closed. */

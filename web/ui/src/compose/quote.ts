@@ -1,5 +1,6 @@
 // The original in a reply or forward, as HTML and as text.
 import type { BodyPart, Email } from "../jmap/client";
+import { filesOf, isText } from "../mail/parts";
 import { formatAddress } from "./address";
 import { toFragment, toMessageHtml } from "./sanitize";
 import { escapeHtml, htmlToText, quoteText, textToHtml } from "./text";
@@ -22,7 +23,7 @@ export interface QuoteWords {
 const list = (addresses: Address[] | null) => (addresses ?? []).map(formatAddress).join(", ");
 
 function heading(email: Email, kind: ReplyKind, words: QuoteWords): string[] {
-  const date = words.format(email.sentAt ?? email.receivedAt);
+  const date = words.format(Number.isNaN(Date.parse(email.sentAt ?? "")) ? email.receivedAt : email.sentAt!);
   const from = email.from?.[0];
   if (kind !== "forward") return [words.wrote(from?.name || from?.email || "?", date)];
   const fields = [
@@ -44,10 +45,10 @@ function html(part: BodyPart, value: string): string {
 }
 
 /** The original as HTML, made safe, and as text. */
-function both(email: Email): Quote {
+export function both(email: Email): Quote {
   const value = (part: BodyPart) => email.bodyValues[part.partId ?? ""]?.value ?? "";
-  // Images between the texts are among the attachments too.
-  const texts = email.htmlBody.filter((part) => part.type.startsWith("text/"));
+  // Pictures between the texts go along as files.
+  const texts = email.htmlBody.filter(isText);
   const body = texts.map((part) => html(part, value(part))).join("<hr>");
   const isPlain = email.textBody.every((part) => part.type !== "text/html");
   const text = isPlain
@@ -72,15 +73,19 @@ export function quote(email: Email, kind: ReplyKind, words: QuoteWords): Quote {
   };
 }
 
-/** Files that go along: all of them in a forward, in a reply only images that its quote shows. */
-export function carriedAttachments(email: Email, kind: ReplyKind, quoted: Quote): Attachment[] {
-  const isShown = (part: BodyPart) => part.cid !== null && quoted.html.includes(`cid:${part.cid}`);
-  const parts = email.attachments.filter((part) => part.blobId && (kind === "forward" || isShown(part)));
-  return parts.map((part) => ({
-    blobId: part.blobId!,
-    name: part.name ?? "",
-    type: part.type,
-    size: part.size,
-    cid: isShown(part) ? part.cid : null,
-  }));
+/** Content-IDs that are the same text in a header, in a URL and in HTML. */
+const PLAIN_CID = /^[\w.@+=$-]{1,200}$/;
+
+/** The files of an Email as attachments. Those that `html` shows have a Content-ID; an odd one is replaced, in the HTML too. */
+export function attachmentsOf(email: Email, html: string): { html: string; attachments: Attachment[] } {
+  const fragment = toFragment(html);
+  let images = [...fragment.querySelectorAll<HTMLElement>("img[data-cid]")];
+  const attachments = filesOf(email).map(({ blobId, name, type, size, cid }) => {
+    const showing = type.startsWith("image/") ? images.filter((image) => image.dataset.cid === cid) : [];
+    images = images.filter((image) => !showing.includes(image));
+    const id = showing.length === 0 ? null : PLAIN_CID.test(cid!) ? cid : crypto.randomUUID();
+    showing.forEach((image) => (image.dataset.cid = id!));
+    return { blobId: blobId!, name: name ?? "", type, size, cid: id };
+  });
+  return { html: toMessageHtml(fragment), attachments };
 }

@@ -10,10 +10,34 @@ const FORWARD = /^\s*(?:fwd?|wg|tr|vb|doorst)\s*[:：]\s*/iu;
 /** Ids that a References field keeps: the first, and the last ones. */
 const REFERENCES_MAX = 50;
 
+/** Characters of the original's subject and of its names that are taken over. */
+const TEXT_CHARACTERS_MAX = 900;
+/** Printable ASCII without brackets, no longer than a line. */
+const MESSAGE_ID = /^[!-;=?-~]{1,890}$/;
+/** A dot-atom or quoted string, and a domain or literal (RFC 5321 section 4.1.2). */
+const MAILBOX =
+  /^(?=.{3,254}$)(?:[^\s\p{C}@<>()[\],;:"\\\ufffd]{1,64}|"[^\p{C}"]{1,62}")@(?:[\p{L}\p{N}_-]+(?:\.[\p{L}\p{M}\p{N}_-]+)*|\[[\w:.]+\])$/u;
+
+const shortened = (text: string): string => [...text].slice(0, TEXT_CHARACTERS_MAX).join("");
+
+/** Those to whom mail can be sent: fields are empty, cut off, or have a name alone. */
+function reachable(addresses: Address[] | null | undefined): Address[] {
+  const usable = (addresses ?? []).filter(({ email }) => MAILBOX.test(email));
+  return usable.map(({ name, email }) => ({ name: name && shortened(name), email }));
+}
+
+/** The ids that can be written into a field. One that lacks its closing bracket may have swallowed the next, which is kept. */
+export function usableIds(ids: string[] | null | undefined): string[] | null {
+  const usable = (ids ?? [])
+    .map((id) => id.slice(id.lastIndexOf("<") + 1))
+    .filter((id) => MESSAGE_ID.test(id));
+  return usable.length > 0 ? usable : null;
+}
+
 function without(prefix: RegExp, subject: string): string {
   let rest = subject;
   while (prefix.test(rest)) rest = rest.replace(prefix, "");
-  return rest.trim();
+  return shortened(rest.trim());
 }
 
 export function replySubject(subject: string | null): string {
@@ -32,19 +56,21 @@ export interface Recipients {
 /** Recipients of a reply. A reply to one's own mail goes to those who got it. */
 export function recipients(email: Email, kind: ReplyKind, own: string[]): Recipients {
   if (kind === "forward") return { to: [], cc: [] };
-  const from = email.from ?? [];
+  const [from, addressed, copied] = [email.from, email.to, email.cc].map(reachable);
   const isOwn = from.length > 0 && from.every((each) => own.some((address) => isSame(address, each.email)));
-  const others = unique([...(email.to ?? []), ...(email.cc ?? [])], own);
+  const others = unique([...addressed, ...copied], own);
   if (isOwn) {
-    const to = unique(email.to ?? [], own);
-    const first = to.length > 0 ? to : unique(email.to ?? from);
+    const to = unique(addressed, own);
+    const first = to.length > 0 ? to : unique(addressed.length > 0 ? addressed : from);
     return {
       to: first,
-      cc: kind === "replyAll" ? unique(email.cc ?? [], [...own, ...first.map((each) => each.email)]) : [],
+      cc: kind === "replyAll" ? unique(copied, [...own, ...first.map((each) => each.email)]) : [],
     };
   }
-  const to = unique(email.replyTo?.length ? email.replyTo : from);
+  const authors = [reachable(email.replyTo), from, reachable(email.sender)];
+  const to = unique(authors.find((list) => list.length > 0) ?? []);
   if (kind === "reply") return { to, cc: [] };
+  if (to.length === 0) return { to: others, cc: [] };
   return {
     to,
     cc: unique(
@@ -75,12 +101,9 @@ export interface Threading {
 
 /** A forward keeps References, so that it stays in the conversation of its sender, but answers nothing. */
 export function threading(email: Email, kind: ReplyKind): Threading {
-  const id = email.messageId ?? [];
-  const before = email.references?.length
-    ? email.references
-    : email.inReplyTo?.length === 1
-      ? email.inReplyTo
-      : [];
+  const id = usableIds(email.messageId)?.slice(0, 1) ?? [];
+  const parents = usableIds(email.inReplyTo);
+  const before = usableIds(email.references) ?? (parents?.length === 1 ? parents : []);
   const all = [...new Set([...before, ...id])];
   const references = all.length > REFERENCES_MAX ? [all[0]!, ...all.slice(1 - REFERENCES_MAX)] : all;
   return {

@@ -1,47 +1,30 @@
-// Messages that wait on the server until their time.
-import { jmap, type Id } from "../jmap/client";
+// Messages that wait on the server until their time, as the composer lists them and takes them back.
+import { jmap, type EmailSummary } from "../jmap/client";
+import { isInTrash, readScheduled, type Scheduled } from "../mail/scheduled.svelte";
+import { t } from "../text";
+import { showToast } from "../ui/toasts.svelte";
 import { account } from "./account";
+import { open } from "./composers.svelte";
 import { cancel, type Submission } from "./submission";
 
-export interface Scheduled {
-  id: Id;
-  emailId: Id;
-  sendAt: string;
-  subject: string;
-  to: string[];
+/** Those that are not deleted, the next one first. */
+export async function scheduled(): Promise<(Scheduled & { subject: string })[]> {
+  const all = await readScheduled();
+  const { list } = await jmap.call<{ list: EmailSummary[] }>("Email/get", {
+    ids: all.map(({ emailId }) => emailId),
+    properties: ["subject", "mailboxIds"],
+  });
+  return all.flatMap((each) => {
+    const email = list.find(({ id }) => id === each.emailId);
+    return email && !isInTrash(email) ? [{ ...each, subject: email.subject ?? "" }] : [];
+  });
 }
 
-interface Pending {
-  id: Id;
-  emailId: Id;
-  sendAt: string;
-  envelope: { rcptTo: { email: string }[] };
-}
-
-/** The next one first. */
-export async function scheduled(): Promise<Scheduled[]> {
-  const ids = { resultOf: "query", name: "EmailSubmission/query", path: "/ids" };
-  const emails = { resultOf: "get", name: "EmailSubmission/get", path: "/list/*/emailId" };
-  const responses = await jmap.batch([
-    ["EmailSubmission/query", { filter: { undoStatus: "pending" } }, "query"],
-    ["EmailSubmission/get", { "#ids": ids, properties: ["emailId", "sendAt", "envelope"] }, "get"],
-    ["Email/get", { "#ids": emails, properties: ["subject"] }, "emails"],
-  ]);
-  const list = (call: string) => responses.find(([, , id]) => id === call)?.[1].list ?? [];
-  const subjects = new Map(
-    list("emails").map(({ id, subject }: { id: Id; subject: string }) => [id, subject]),
-  );
-  return (list("get") as Pending[])
-    .map(({ id, emailId, sendAt, envelope }) => {
-      const subject = String(subjects.get(emailId) ?? "");
-      return { id, emailId, sendAt, subject, to: envelope.rcptTo.map(({ email }) => email) };
-    })
-    .sort((one, other) => one.sendAt.localeCompare(other.sendAt));
-}
-
-/** Makes it a draft again; false when it has left. */
-export async function takeBack({ id, emailId }: Scheduled): Promise<boolean> {
-  const { drafts, sent } = await account();
-  const submission = { emailId, drafts, sent } as Submission;
-  return cancel(jmap, id, submission);
+/** Makes it a draft again and opens that, unless it has left. */
+export async function takeBack({ id, emailId }: Scheduled): Promise<void> {
+  const isBack = await account()
+    .then(({ drafts, sent }) => cancel(jmap, id, { emailId, drafts, sent } as Submission))
+    .catch(() => false);
+  if (isBack) await open({ kind: "draft", email: emailId });
+  else showToast(t("compose.alreadySent"), { kind: "error" });
 }

@@ -59,9 +59,9 @@ export async function send(composer: Composer, sendAt: Date | null): Promise<voi
     forgetPeople();
     // Before "Undo" brings it back to the drafts.
     await composer.removeCopies();
-    const { versions } = composer;
+    const { versions, spares } = composer;
     finish(composer);
-    offerUndo(id, sent, () => reopen({ content, versions }));
+    offerUndo(id, sent, () => reopen({ content, versions, spares }));
   } catch (error) {
     composer.sending = null;
     composer.refusal = error instanceof JmapError ? error.type : "serverFail";

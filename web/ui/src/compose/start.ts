@@ -3,11 +3,12 @@ import { jmap, type Email, type Id } from "../jmap/client";
 import { mediumDate, t } from "../text";
 import type { Account } from "./account";
 import { parseMailto } from "./mailto";
-import { QUOTE_CLASS } from "./message";
-import { carriedAttachments, quote, type QuoteWords } from "./quote";
-import { forwardSubject, identityFor, recipients, replySubject, threading } from "./reply";
+import { QUOTE_CLASS, toPlain } from "./message";
+import { attachmentsOf, both, quote, type QuoteWords } from "./quote";
+import { forwardSubject, identityFor, recipients, replySubject, threading, usableIds } from "./reply";
 import { toFragment, toMessageHtml } from "./sanitize";
 import { emptyBody } from "./signature";
+import type { Spares } from "./spares";
 import { htmlToText } from "./text";
 import type { Attachment, Content, Quote, ReplyKind, Versions } from "./types";
 
@@ -20,10 +21,14 @@ export interface Intent {
 export interface Start {
   content: Content;
   versions: Versions;
+  /** Of the composer that had this content before. */
+  spares?: Spares;
 }
 
 /** Characters of an original that are quoted; the whole one of a longer forward is attached. */
 const QUOTE_BYTES_MAX = 500_000;
+/** A message with more files is forwarded as one attachment. */
+const FILES_MAX = 100;
 const PROPERTIES = [
   ...[
     "id",
@@ -36,7 +41,7 @@ const PROPERTIES = [
     "references",
     "subject",
   ],
-  ...["from", "replyTo", "to", "cc", "bcc", "sentAt", "receivedAt"],
+  ...["from", "sender", "replyTo", "to", "cc", "bcc", "sentAt", "receivedAt"],
   ...["textBody", "htmlBody", "attachments", "bodyValues"],
 ];
 
@@ -91,9 +96,12 @@ function answer(email: Email, kind: ReplyKind, account: Account, isRich: boolean
   const identity = identityFor(email, account.identities);
   const quoted = quote(email, kind, quoteWords());
   const subject = kind === "forward" ? forwardSubject(email.subject) : replySubject(email.subject);
-  const attachments = carriedAttachments(email, kind, quoted);
-  const isCut = Object.values(email.bodyValues).some(({ isTruncated }) => isTruncated);
-  if (kind === "forward" && isCut) attachments.push(wholeMessage(email));
+  const { html, attachments: all } = attachmentsOf(email, quoted.html);
+  const isTooMany = all.length > FILES_MAX;
+  // A reply takes only the images that its quote shows.
+  const carried = all.filter(({ cid }) => cid !== null || (kind === "forward" && !isTooMany));
+  const attachments = carried.slice(0, FILES_MAX);
+  if (kind === "forward" && (isTooMany || isCut(email))) attachments.push(wholeMessage(email));
   const own = account.identities.map((each) => each.email);
   const content: Content = {
     ...blank(identity?.id ?? "", isRich),
@@ -101,15 +109,23 @@ function answer(email: Email, kind: ReplyKind, account: Account, isRich: boolean
     ...threading(email, kind),
     subject,
     body: emptyBody(identity, isRich),
-    quote: quoted,
+    quote: { ...quoted, html },
     attachments,
     original: { id: email.id, keyword: kind === "forward" ? "$forwarded" : "$answered" },
   };
-  return { content, versions: noVersions() };
+  return { content: isRich ? content : { ...toPlain(content), body: content.body }, versions: noVersions() };
 }
 
+const isCut = (email: Email): boolean =>
+  Object.values(email.bodyValues).some(({ isTruncated }) => isTruncated);
+
 function wholeMessage(email: Email): Attachment {
-  const name = `${(email.subject ?? "").replace(/[^\p{L}\p{N} _-]+/gu, " ").trim() || "message"}.eml`;
+  const name = `${
+    (email.subject ?? "")
+      .replace(/[^\p{L}\p{N} _-]+/gu, " ")
+      .trim()
+      .match(/^.{1,100}/u)?.[0] ?? "message"
+  }.eml`;
   return { blobId: email.blobId, name, type: "message/rfc822", size: 0, cid: null };
 }
 
@@ -125,37 +141,26 @@ export function splitQuote(html: string): { body: string; quote: Quote | null } 
 }
 
 function fromDraft(email: Email, account: Account): Start {
-  const html = email.htmlBody.find((part) => part.type === "text/html");
-  const value = (id: string | null | undefined) => email.bodyValues[id ?? ""]?.value ?? "";
-  const text = html
-    ? splitQuote(value(html.partId))
-    : { body: value(email.textBody[0]?.partId), quote: null };
-  const shown = html ? value(html.partId) : "";
-  const attachments = email.attachments
-    .filter((part) => part.blobId)
-    .map(({ blobId, name, type, size, cid }) => {
-      return {
-        blobId: blobId!,
-        name: name ?? "",
-        type,
-        size,
-        cid: cid && shown.includes(`cid:${cid}`) ? cid : null,
-      };
-    });
+  const isRich = email.htmlBody.some((part) => part.type === "text/html");
+  // Other programs write a text before and behind each picture.
+  const whole = both(email);
+  const { html, attachments } = attachmentsOf(email, isRich ? whole.html : "");
+  const text = isRich ? splitQuote(html) : { body: whole.text, quote: null };
   const identity = identityFor({ ...email, to: email.from, cc: null, bcc: null }, account.identities);
   const { to, cc, bcc, subject, inReplyTo, references } = email;
   const content: Content = {
-    ...blank(identity?.id ?? "", html !== undefined),
+    ...blank(identity?.id ?? "", isRich),
     ...{
       to: to ?? [],
       cc: cc ?? [],
       bcc: bcc ?? [],
       subject: subject ?? "",
-      inReplyTo,
-      references,
+      inReplyTo: usableIds(inReplyTo),
+      references: usableIds(references),
       attachments,
       ...text,
     },
   };
-  return { content, versions: { emailId: email.id, messageIds: email.messageId ?? [] } };
+  // What does not fit into the editor stays in the draft that has it.
+  return { content, versions: { emailId: isCut(email) ? null : email.id, messageIds: [] } };
 }

@@ -56,4 +56,6 @@ export interface Versions {
   emailId: Id | null;
   /** Message-IDs of all versions that may be there: a request without a response may have been carried out. */
   messageIds: string[];
+  /** What this composer has saved under each of them. */
+  fingerprints?: Record<string, string>;
 }

@@ -12,7 +12,13 @@
   import { readInvitation, type Answer, type Invitation, type Person } from "./invitation";
   import { answerOf, respond } from "./respond";
 
-  let { email, part }: { email: EmailSummary; part: BodyPart } = $props();
+  interface Props {
+    email: EmailSummary;
+    part: BodyPart;
+    /** There is no event to show. */
+    onunreadable: () => void;
+  }
+  let { email, part, onunreadable }: Props = $props();
   const PEOPLE_MAX = 12;
   const BUTTONS: [Answer, Key][] = [
     ["ACCEPTED", "invitation.accept"],
@@ -26,6 +32,12 @@
     if (!part.blobId || part.size > CHARACTERS_MAX) return null;
     const response = await request(jmap.blobUrl(part.blobId, "", part.type), {}, { repeatable: true });
     return response.ok ? readInvitation(await response.text()) : null;
+  }
+
+  async function loadOrReport(): Promise<Invitation | null> {
+    const invitation = await load().catch(() => null);
+    if (!invitation) onunreadable();
+    return invitation;
   }
 
   /** What the message is about, in words. */
@@ -61,7 +73,7 @@
   }
 </script>
 
-{#await load().catch(() => null) then invitation}
+{#await loadOrReport() then invitation}
   {#if invitation}
     {@const { summary, location, start, end, repeats, organizer } = invitation}
     <section aria-label={t("invitation.label")}>

@@ -63,6 +63,7 @@ export interface EmailSummary {
 /** What the reader shows of an Email. */
 export interface Email extends EmailSummary {
   blobId: Id;
+  sender?: EmailAddress[] | null;
   cc: EmailAddress[] | null;
   bcc: EmailAddress[] | null;
   replyTo: EmailAddress[] | null;

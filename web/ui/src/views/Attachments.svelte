@@ -5,15 +5,18 @@
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import { jmap, type BodyPart } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
+  import { hasPreview, IMAGES, isRest } from "../mail/parts";
   import { fileSize, t } from "../text";
+  import Button from "../ui/Button.svelte";
 
   let { email, attachments }: { email: FullEmail; attachments: BodyPart[] } = $props();
   /** What the node gives to the browser as `inline`. */
-  const IMAGES = ["image/png", "image/jpeg", "image/gif", "image/webp", "image/avif"];
   const SHOWN = [...IMAGES, "application/pdf", "text/plain"];
-  const PREVIEW_BYTES_MAX = 8_000_000;
-  /** A message may have thousands; "Download all" has the rest. */
-  const SHOWN_MAX = 100;
+  /** A message may have thousands; the rest is listed on request. */
+  const FIRST_MAX = 100;
+  let isWhole = $state(false);
+  const listed = $derived(isWhole ? attachments : attachments.slice(0, FIRST_MAX));
+  const rest = $derived(attachments.find(isRest));
 
   const nameOf = (part: BodyPart) => part.name?.trim() || t("attachments.unnamed");
   const url = (part: BodyPart, inline: boolean) =>
@@ -28,8 +31,9 @@
     <h3>{t("attachments.label", { count: attachments.length })}</h3>
     {#if attachments.length > 1}<a href={all} download><Download size={15} />{t("attachments.all")}</a>{/if}
   </header>
+  {#if rest}<p role="note">{t("attachments.rest", { name: nameOf(rest) })}</p>{/if}
   <ul>
-    {#each attachments.slice(0, SHOWN_MAX) as part, index (index)}
+    {#each listed as part, index (index)}
       {@const name = nameOf(part)}
       {@const canShow = SHOWN.includes(part.type)}
       <li>
@@ -42,7 +46,7 @@
           title={name}
         >
           <span class="picture">
-            {#if IMAGES.includes(part.type) && part.size < PREVIEW_BYTES_MAX}
+            {#if hasPreview(part)}
               <img
                 src={url(part, true)}
                 alt=""
@@ -67,6 +71,13 @@
       </li>
     {/each}
   </ul>
+  {#if listed.length < attachments.length}
+    <footer>
+      <Button onclick={() => (isWhole = true)}
+        >{t("attachments.more", { count: attachments.length - listed.length })}</Button
+      >
+    </footer>
+  {/if}
 </section>
 
 <style>
@@ -91,6 +102,17 @@
     gap: var(--space-1);
     font-weight: 600;
     text-decoration: none;
+  }
+  p {
+    margin-block-end: var(--space-2);
+    padding: var(--space-2) var(--space-3);
+    border-radius: var(--radius);
+    background: var(--notice-back);
+    color: var(--notice-ink);
+    font-size: var(--text-s);
+  }
+  footer {
+    margin-block-start: var(--space-3);
   }
   ul {
     display: grid;

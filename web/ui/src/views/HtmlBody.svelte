@@ -1,6 +1,6 @@
 <!-- HTML of a message in a frame of its own origin, sanitised by the node. The frame reports its height and what was clicked. -->
 <script lang="ts">
-  import { jmap } from "../jmap/client";
+  import { jmap, type Id } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { nameOf } from "../mail/people";
   import { language, t } from "../text";
@@ -12,6 +12,7 @@
   type FrameMessage =
     | { type: "height"; height: number }
     | { type: "blocked"; count: number }
+    | { type: "shown"; blobs: Id[] }
     | { type: "mailto"; href: string }
     | { type: "key"; key: string; ctrlKey: boolean; altKey: boolean; metaKey: boolean };
   const HEIGHT_MAX = 200_000;
@@ -19,7 +20,12 @@
   const SILENCE_MS_MAX = 1_000;
   const ATTEMPTS_MAX = 6;
 
-  let { email }: { email: FullEmail } = $props();
+  interface Props {
+    email: FullEmail;
+    /** Called with the blob ids of the parts that are visible in the HTML. */
+    onshown: (blobs: Id[]) => void;
+  }
+  let { email, onshown }: Props = $props();
   let frame = $state<HTMLIFrameElement>();
   let height = $state(120);
   let blocked = $state(0);
@@ -41,6 +47,7 @@
     if (message?.type === "height")
       height = Math.min(HEIGHT_MAX, Math.max(0, Math.ceil(Number(message.height) || 0)));
     else if (message?.type === "blocked") blocked = Number(message.count) || 0;
+    else if (message?.type === "shown") onshown(Array.isArray(message.blobs) ? message.blobs : []);
     else if (message?.type === "mailto") void compose({ kind: "mailto", href: String(message.href) });
     else if (message?.type === "key") press(message);
   }
@@ -51,7 +58,11 @@
   /** Asks again when the node has died; another `attempt` makes a new frame. */
   function check() {
     const checked = frame;
-    const again = () => checked === frame && !isShown && attempt < ATTEMPTS_MAX && (attempt += 1);
+    const again = () => {
+      if (checked !== frame || isShown) return;
+      onshown([]);
+      if (attempt < ATTEMPTS_MAX) attempt += 1;
+    };
     setTimeout(again, SILENCE_MS_MAX * (attempt + 1));
   }
   function showAlways() {

@@ -1,10 +1,13 @@
 <!-- One message: a line when folded, else head, text and attachments. -->
 <script lang="ts">
+  import type { BodyPart, Id } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
+  import { filesOf, IMAGES } from "../mail/parts";
   import Attachments from "./Attachments.svelte";
   import ForgeryNotice from "./ForgeryNotice.svelte";
   import HtmlBody from "./HtmlBody.svelte";
   import MessageHead from "./MessageHead.svelte";
+  import ScheduledNotice from "./ScheduledNotice.svelte";
   import TextBody from "./TextBody.svelte";
 
   interface Props {
@@ -15,24 +18,29 @@
   let { email, isOpen, toggle }: Props = $props();
   const isHtml = $derived(email.htmlBody.some((part) => part.type === "text/html"));
   const calendar = $derived(email.attachments.find(({ type }) => type === "text/calendar"));
-  /** Images that the HTML refers to are in it already. */
+  let isCalendarShown = $state(true);
+  /** Blob ids of the images that are visible in the HTML; `null` until its frame has reported them. */
+  let inHtml = $state.raw<Id[] | null>(null);
+  const isShown = (part: BodyPart) =>
+    part === calendar
+      ? isCalendarShown
+      : isHtml && part.cid !== null && IMAGES.includes(part.type) && (inHtml?.includes(part.blobId!) ?? true);
   const attachments = $derived(
-    email.attachments.filter(
-      (part) => part.disposition === "attachment" || !(part === calendar || (isHtml && part.cid)),
-    ),
+    filesOf(email).filter((part) => part.disposition === "attachment" || !isShown(part)),
   );
 </script>
 
 <article class:folded={!isOpen}>
   <MessageHead {email} {isOpen} {toggle} />
   {#if isOpen}
+    <ScheduledNotice {email} />
     <ForgeryNotice {email} />
     {#if calendar}
       {#await import("../invitation/InvitationCard.svelte") then { default: InvitationCard }}
-        <InvitationCard {email} part={calendar} />
+        <InvitationCard {email} part={calendar} onunreadable={() => (isCalendarShown = false)} />
       {/await}
     {/if}
-    {#if isHtml}<HtmlBody {email} />{:else}<TextBody {email} />{/if}
+    {#if isHtml}<HtmlBody {email} onshown={(blobs) => (inHtml = blobs)} />{:else}<TextBody {email} />{/if}
     {#if attachments.length > 0}<Attachments {email} {attachments} />{/if}
   {/if}
 </article>

@@ -1,9 +1,11 @@
 <!-- The text of a row: names, marks and date, subject, and how the message begins. -->
 <script lang="ts">
+  import CalendarClock from "@lucide/svelte/icons/calendar-clock";
   import Clock from "@lucide/svelte/icons/clock";
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import Reply from "@lucide/svelte/icons/reply";
   import type { EmailSummary } from "../jmap/client";
+  import { isInTrash, scheduledOf } from "../mail/scheduled.svelte";
   import { view } from "../mail/view.svelte";
   import { comingDate, longDate, shortDate, t } from "../text";
   import Highlighted from "./Highlighted.svelte";
@@ -18,6 +20,8 @@
   }
   let { email, members, isOutgoing, isUnread, subject }: Props = $props();
   const until = $derived(view.mailbox?.role === "snoozed" && email.snoozed?.until);
+  const waiting = $derived(members.find((member) => scheduledOf(member.id) && !isInTrash(member)));
+  const sendAt = $derived(waiting && scheduledOf(waiting.id)?.sendAt);
   const snippet = $derived(view.list.snippets.get(email.id));
 </script>
 
@@ -28,7 +32,14 @@
     <Paperclip size={14} aria-label={t("mail.hasAttachment")} />
   {/if}
   {#if email.keywords.$new}<Clock size={14} aria-label={t("mail.returned")} />{/if}
-  {#if until}
+  {#if sendAt}
+    <span class="waiting">
+      <CalendarClock size={13} aria-label={t("scheduled.label")} />
+      <time datetime={sendAt} title={t("scheduled.waits", { date: longDate(sendAt) })}
+        >{comingDate(sendAt)}</time
+      >
+    </span>
+  {:else if until}
     <Clock size={14} aria-label={t("snooze.title")} />
     <time datetime={until} title={longDate(until)}>{comingDate(until)}</time>
   {:else}
@@ -59,6 +70,15 @@
     flex: none;
     margin-inline-start: var(--space-1);
     font-size: var(--text-s);
+  }
+  .waiting {
+    display: flex;
+    flex: none;
+    align-items: center;
+    padding-inline: var(--space-2);
+    border-radius: var(--radius-round);
+    background: var(--notice-back);
+    color: var(--notice-ink);
   }
   .text {
     display: block;

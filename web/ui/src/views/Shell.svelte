@@ -4,6 +4,7 @@
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { notifyOfNewMail } from "../mail/notify";
   import { isMail, route } from "../mail/route.svelte";
+  import { followScheduled } from "../mail/scheduled.svelte";
   import { onEmailChanges, startSync } from "../mail/sync.svelte";
   import { view } from "../mail/view.svelte";
   import { t } from "../text";
@@ -32,6 +33,7 @@
     void recoverMessages();
     const stops = [
       startSync(),
+      followScheduled(),
       onEmailChanges((changes) => {
         void view.list.refresh();
         if (changes) void notifyOfNewMail(changes.created);

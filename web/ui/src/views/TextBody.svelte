@@ -1,15 +1,22 @@
-<!-- Plain text of a message: text nodes only, with links, and quotes folded. -->
+<!-- Plain text of a message: text nodes only, with links, quotes folded, and the pictures between its texts. -->
 <script lang="ts">
+  import { jmap } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
+  import { hasPreview } from "../mail/parts";
   import { links, quotedBlocks } from "../mail/plainText";
   import { t } from "../text";
   import { compose } from "./onDemand";
 
   let { email }: { email: FullEmail } = $props();
   const values = $derived(email.textBody.map((part) => email.bodyValues[part.partId ?? ""]).filter(Boolean));
-  const blocks = $derived(values.flatMap((value) => quotedBlocks(value.value)));
+  const parts = $derived(
+    email.textBody.map((part) => {
+      const value = email.bodyValues[part.partId ?? ""];
+      return { part, blocks: value ? quotedBlocks(value.value) : [] };
+    }),
+  );
   /** A message that is only a quote would look empty. */
-  const folds = $derived(blocks.some((block) => !block.isQuoted));
+  const folds = $derived(parts.some(({ blocks }) => blocks.some((block) => !block.isQuoted)));
 
   function follow(event: MouseEvent, href: string) {
     if (!href.startsWith("mailto:")) return;
@@ -28,15 +35,26 @@
 {/snippet}
 
 <div class="text">
-  {#each blocks as block}
-    {#if block.isQuoted && folds}
-      <details>
-        <summary aria-label={t("reader.quoteShow")} title={t("reader.quoteShow")}>•••</summary>
-        <p dir="auto">{@render text(block.text)}</p>
-      </details>
-    {:else}
-      <p dir="auto">{@render text(block.text)}</p>
+  {#each parts as { part, blocks }}
+    {#if hasPreview(part)}
+      <!-- One that cannot be shown is among the attachments like the others. -->
+      <img
+        src={jmap.blobUrl(part.blobId!, part.name ?? "", part.type, true)}
+        alt={part.name ?? ""}
+        loading="lazy"
+        onerror={(event) => event.currentTarget.remove()}
+      />
     {/if}
+    {#each blocks as block}
+      {#if block.isQuoted && folds}
+        <details>
+          <summary aria-label={t("reader.quoteShow")} title={t("reader.quoteShow")}>•••</summary>
+          <p dir="auto">{@render text(block.text)}</p>
+        </details>
+      {:else}
+        <p dir="auto">{@render text(block.text)}</p>
+      {/if}
+    {/each}
   {/each}
   {#if values.some((value) => value.isTruncated)}<p class="note">{t("reader.truncated")}</p>{/if}
 </div>
@@ -51,6 +69,13 @@
     margin-block-end: var(--space-3);
     overflow-wrap: anywhere;
     white-space: pre-wrap;
+  }
+  img {
+    display: block;
+    max-width: 100%;
+    max-height: 70vh;
+    margin-block-end: var(--space-3);
+    border-radius: var(--radius);
   }
   summary {
     display: inline-block;

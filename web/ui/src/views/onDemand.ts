@@ -3,13 +3,18 @@ import type { Component } from "svelte";
 import { copies } from "../compose/local";
 import { CONTACTS, jmap } from "../jmap/client";
 import type { EmailAddress, Id } from "../jmap/types";
+import type { Scheduled } from "../mail/scheduled.svelte";
 
 export interface ComposeIntent {
   kind: "new" | "reply" | "replyAll" | "forward" | "draft" | "mailto";
   email?: Id;
   href?: string;
 }
-type Composer = { openComposer: (intent: ComposeIntent) => void; recoverComposers: () => void };
+type Composer = {
+  openComposer: (intent: ComposeIntent) => void;
+  editScheduled: (scheduled: Scheduled) => void;
+  recoverComposers: () => void;
+};
 type SettingsModule = { default: Component<{ section: string; close: () => void }> };
 
 type ContactsModule = {
@@ -23,6 +28,11 @@ const settings = import.meta.glob<SettingsModule>("../settings/Settings.svelte")
 
 export async function compose(intent: ComposeIntent): Promise<void> {
   for (const load of Object.values(composers)) (await load()).openComposer(intent);
+}
+
+/** Takes back a message that waits to be sent, and opens it. */
+export async function editScheduled(scheduled: Scheduled): Promise<void> {
+  for (const load of Object.values(composers)) (await load()).editScheduled(scheduled);
 }
 
 /** Opens messages that were being written when the page was closed or crashed. */

@@ -102,6 +102,11 @@ export const mail = {
   "snooze.title": "Zurückstellen bis",
   "move.title": "In Ordner verschieben",
   "move.filter": "Ordner suchen",
+  "scheduled.label": "Wartet auf den Versand",
+  "scheduled.waits": "Wird am {date} gesendet. Löschen bricht den Versand ab.",
+  "scheduled.deleted": "Diese Nachricht wird nur gesendet, wenn sie vor dem {date} den Papierkorb verlässt.",
+  "scheduled.edit": "Bearbeiten",
+
   "reader.label": "Nachricht",
   "reader.empty": "Keine Nachricht ausgewählt",
   "reader.gone": "Diese Nachricht gibt es nicht mehr.",
@@ -139,6 +144,9 @@ export const mail = {
   "images.always": "Immer bei diesem Absender",
   "attachments.label": { one: "{count} Anhang", other: "{count} Anhänge" },
   "attachments.all": "Alle herunterladen",
+  "attachments.more": { one: "{count} weiteren anzeigen", other: "{count} weitere anzeigen" },
+  "attachments.rest":
+    "Diese Nachricht hat zu viele Teile für die Liste. Die letzte Datei, {name}, enthält den Rest undekodiert.",
   "attachments.show": "Öffnen:",
   "attachments.save": "Herunterladen:",
   "attachments.download": "{name} herunterladen",

@@ -101,6 +101,11 @@ export const mail = {
   "snooze.title": "Snooze until",
   "move.title": "Move to folder",
   "move.filter": "Find a folder",
+  "scheduled.label": "Waiting to be sent",
+  "scheduled.waits": "Waiting to be sent on {date}. Deleting it cancels the sending.",
+  "scheduled.deleted": "This message will not be sent, unless you move it out of Trash before {date}.",
+  "scheduled.edit": "Edit",
+
   "reader.label": "Message",
   "reader.empty": "No message selected",
   "reader.gone": "This message does not exist any more.",
@@ -136,6 +141,9 @@ export const mail = {
   "images.always": "Always for this sender",
   "attachments.label": { one: "{count} attachment", other: "{count} attachments" },
   "attachments.all": "Download all",
+  "attachments.more": { one: "Show {count} more", other: "Show {count} more" },
+  "attachments.rest":
+    "This message has too many parts to list. The last file, {name}, contains the rest undecoded.",
   "attachments.show": "Open",
   "attachments.save": "Download",
   "attachments.download": "Download {name}",

@@ -1,0 +1,198 @@
+// Nothing in a message is hidden or destroyed (I17): mail as other programs write it is read, answered, forwarded and edited.
+import assert from "node:assert/strict";
+import { after, before, beforeEach, test } from "node:test";
+import { start, until } from "./harness.mjs";
+
+let world, context, page;
+before(async () => (world = await start()));
+after(() => world?.stop());
+beforeEach(async () => {
+  await context?.close();
+  const [{ ids }] = await world.ann(["Email/query", {}]);
+  await world.ann(["Email/set", { destroy: ids }]);
+  context = await world.context();
+  page = await world.open(context);
+});
+
+const PIXEL =
+  "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
+const text = (value, subtype = "plain") => `Content-Type: text/${subtype}\r\n\r\n${value}`;
+const file = (name, type, { cid, disposition = "inline" } = {}) =>
+  `Content-Type: ${type}\r\nContent-Disposition: ${disposition}; filename=${name}\r\n` +
+  `${cid ? `Content-ID: <${cid}>\r\n` : ""}Content-Transfer-Encoding: base64\r\n\r\n${PIXEL}`;
+const multipart = (subtype, ...parts) =>
+  `Content-Type: multipart/${subtype}; boundary=${subtype}\r\n\r\n` +
+  `${parts.map((part) => `--${subtype}\r\n${part}\r\n`).join("")}--${subtype}--\r\n`;
+const letter = (body, from = "bob") =>
+  `From: ${from}@example.org\r\nTo: bob@example.org\r\nSubject: Letter\r\nMessage-ID: <same@example.org>\r\n${body}`;
+
+const button = (name) => page.getByRole("button", { name, exact: true }).last();
+const row = () => page.locator(".list-pane li a").first();
+const tiles = () => page.locator("article section li bdi");
+
+async function read(message) {
+  await world.imap(["INBOX", message]);
+  await row().click();
+}
+
+async function emails(role) {
+  const [{ list }] = await world.ann(["Mailbox/get", {}]);
+  const inMailbox = list.find((mailbox) => mailbox.role === role).id;
+  const ids = { resultOf: "0", name: "Email/query", path: "/ids" };
+  const [, result] = await world.ann(
+    ["Email/query", { filter: { inMailbox } }],
+    ["Email/get", { "#ids": ids, fetchAllBodyValues: true }],
+  );
+  return result.list;
+}
+const textOf = (email) => email.textBody.map(({ partId }) => email.bodyValues[partId]?.value).join("");
+const filesOf = (email) => email.attachments.map(({ name, disposition }) => `${disposition} ${name}`).sort();
+
+async function forward(prepare = async () => {}) {
+  await button("Forward").click();
+  await page.getByRole("combobox", { name: "To" }).fill("bob@example.org,");
+  await prepare();
+  await button("Send").click();
+  return until("it is sent", async () => (await emails("sent"))[0]);
+}
+
+test("a photo between texts is shown in its place, offered and forwarded", async () => {
+  const parts = [text("Look:"), file("wall.png", "image/png"), file("memo.m4a", "audio/mp4"), text("Bye")];
+  await read(letter(multipart("mixed", ...parts)));
+  await row().getByLabel("Has attachments").waitFor();
+  const photo = page.locator("article .text p:has-text('Look:') + img:has(+ p:has-text('Bye'))");
+  await until("the photo is shown", () => photo.evaluate((image) => image.naturalWidth === 1));
+  assert.deepEqual(await tiles().allTextContents(), ["wall.png", "memo.m4a"]);
+  const all = await page.getByRole("link", { name: "Download all" }).evaluate((link) => link.href);
+  assert.match(await page.evaluate(async (url) => (await fetch(url)).text(), all), /wall\.png[^]*memo\.m4a/);
+  assert.deepEqual(filesOf(await forward()), ["attachment memo.m4a", "attachment wall.png"]);
+});
+
+const RELATED = multipart(
+  "related",
+  text('<p>Invoice <img src="cid:logo%20&amp;@x2"></p>', "html"),
+  file("logo.png", "image/png", { cid: "logo &@x2" }),
+  file("unused.png", "image/png", { cid: "logo &@x" }),
+  file("invoice.pdf", "application/pdf", { cid: "pdf@x" }),
+);
+
+test("of parts with a Content-ID only an image that the HTML shows is not offered", async () => {
+  await read(letter(RELATED));
+  await tiles().getByText("unused.png").waitFor();
+  assert.deepEqual(await tiles().allTextContents(), ["unused.png", "invoice.pdf"]);
+  const sent = await forward();
+  assert.deepEqual(filesOf(sent), ["attachment invoice.pdf", "attachment unused.png", "inline logo.png"]);
+  const { cid } = sent.attachments.find(({ name }) => name === "logo.png");
+  assert.ok(sent.bodyValues[sent.htmlBody[0].partId].value.includes(`src="cid:${cid}"`));
+});
+
+test("a forward as plain text has the images as files, though the original is deleted meanwhile", async () => {
+  await read(letter(RELATED));
+  let downloads = 0;
+  page.on("requestfinished", (request) => (downloads += request.url().endsWith("octet-stream")));
+  const sent = await forward(async () => {
+    await until("the files are in the browser", () => downloads === 3);
+    await button("More").click();
+    await page.getByRole("menuitemradio", { name: "Plain text" }).click();
+    await world.imap("SELECT INBOX", "STORE 1:* +FLAGS (\\Deleted)", "EXPUNGE");
+  });
+  assert.deepEqual(filesOf(sent), ["attachment invoice.pdf", "attachment logo.png", "attachment unused.png"]);
+});
+
+test("a calendar that is no invitation is offered as a file", async () => {
+  await read(letter(multipart("mixed", text("Dates"), file("dates.ics", "text/calendar"))));
+  await tiles().getByText("dates.ics").waitFor();
+});
+
+test("all of 1,100 attachments are listed and forwarded", async () => {
+  const files = Array.from({ length: 1_100 }, (_, number) => file(`${number}.bin`, "application/x-data"));
+  await read(letter(multipart("mixed", text("Many"), ...files)));
+  await button("Show 1,000 more").click();
+  await tiles().getByText("1099.bin").waitFor();
+  const [whole] = (await forward()).attachments;
+  assert.deepEqual([whole.type, whole.size], ["message/rfc822", (await emails("inbox"))[0].size]);
+});
+
+async function openDraft(...parts) {
+  await world.imap(["Drafts (\\Draft)", letter(multipart("mixed", ...parts), "ann")]);
+  await page.getByRole("link", { name: /Drafts/ }).click();
+  await row().click();
+  await page.getByLabel("Message text").click();
+}
+
+/** As an IMAP client saves: a changed copy with the same Message-ID, and the one before is expunged. */
+async function changeByImap() {
+  const [{ messageId }] = await emails("drafts");
+  const changed = letter(text("theirs"), "ann").replace("same@example.org", messageId[0]);
+  await world.imap("SELECT Drafts", "STORE 1:* +FLAGS (\\Deleted)", ["Drafts (\\Draft)", changed], "EXPUNGE");
+}
+
+test("a draft that an IMAP client has changed stays, and so do the composer's files", async () => {
+  const copied = page.waitForEvent("requestfinished", (request) => request.url().endsWith("octet-stream"));
+  await openDraft(text("start"), file("plan.pdf", "application/pdf", { disposition: "attachment" }));
+  await copied;
+  await changeByImap();
+  await page.keyboard.type(" mine");
+  await page.getByText("Both versions are kept").waitFor();
+  const drafts = (await emails("drafts")).map((email) => [textOf(email), ...filesOf(email)]);
+  assert.deepEqual(drafts.sort(), [["start mine", "attachment plan.pdf"], ["theirs"]]);
+});
+
+test("discarding leaves what an IMAP client has made of the page's own version", async () => {
+  await openDraft(text("start"));
+  await page.keyboard.type(" mine");
+  await page.getByText("Draft saved").first().waitFor();
+  await changeByImap();
+  await page.keyboard.type(" again");
+  await page.getByText("Both versions are kept").waitFor();
+  await button("Discard draft").click();
+  await until("one is left", async () => (await emails("drafts")).map(textOf).join() === "theirs");
+});
+
+test("a draft with a photo between texts keeps all three, also when discarding is undone", async () => {
+  await openDraft(text("before"), file("wall.png", "image/png"), text("behind"));
+  await button("Discard draft").click();
+  await until("it is gone", async () => (await emails("drafts")).length === 0);
+  await button("Undo").click();
+  const draft = await until("it is back", async () => (await emails("drafts"))[0]);
+  assert.deepEqual([textOf(draft), ...filesOf(draft)], ["before\n\nbehind", "attachment wall.png"]);
+});
+
+test("a draft stays when its next version is refused", async () => {
+  await context.route("**/jmap/api", (route) =>
+    route.continue({ postData: route.request().postData().replace('"subject":"Letter"', '"refused":1') }),
+  );
+  await openDraft(text("start"));
+  await page.keyboard.type(" more");
+  await page.getByText("The server did not accept this draft").waitFor();
+  assert.deepEqual((await emails("drafts")).map(textOf), ["start"]);
+});
+
+test("a message that is sent later is marked as waiting, and as not to be sent in Trash", async () => {
+  await openDraft(text("later"));
+  await button("Send later").click();
+  await page.getByRole("button", { name: "Tomorrow morning" }).click();
+  await page.getByRole("link", { name: "Sent" }).click();
+  await row().getByLabel("Waiting to be sent").click();
+  await page.getByText("Deleting it cancels the sending").waitFor();
+  const [{ list }] = await world.ann(["EmailSubmission/get", { ids: null }]);
+  const [sent] = await emails("sent");
+  assert.equal(sent.sentAt, list.find(({ emailId }) => emailId === sent.id).sendAt);
+  await button("Delete").click();
+  await page.getByRole("link", { name: "Trash" }).click();
+  await row().click();
+  await page.getByText("This message will not be sent").waitFor();
+});
+
+test("a reply to broken fields is sent without them", async () => {
+  const header = [
+    "From: Bob <bob@example.org>\r\nReply-To: Bob <\r\nTo: ann@example.org, undisclosed\r\nCc: <cut@",
+    "Date: Mon, 1 Jan 99999 10:00:00 +9999\r\nMessage-ID: <d@x.test>\r\nReferences: <a@x.test> <b@x\r\n <c@x.test>",
+  ];
+  await read(`${header.join("\r\n")}\r\n\r\ntext`);
+  await page.keyboard.press("a");
+  await button("Send").click();
+  const sent = await until("it is sent", async () => (await emails("sent"))[0]);
+  assert.deepEqual(sent.references, ["a@x.test", "c@x.test", "d@x.test"]);
+  assert.deepEqual([sent.to, sent.cc], [[{ name: "Bob", email: "bob@example.org" }], null]);
+});

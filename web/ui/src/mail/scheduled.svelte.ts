@@ -1,0 +1,58 @@
+// Which Emails wait on the server to be sent later. The server drops those that are deleted when their time comes.
+import { jmap, type EmailSummary, type Id } from "../jmap/client";
+import { mailboxes } from "./mailboxes.svelte";
+
+export interface Scheduled {
+  /** Of the EmailSubmission. */
+  id: Id;
+  emailId: Id;
+  sendAt: string;
+  envelope: {
+    mailFrom: { parameters: Record<string, string | null> | null };
+    rcptTo: { email: string }[];
+  };
+}
+
+/** A hold up to this long is the time for "Undo", and the message counts as sent. The server has the same limit. */
+const UNDO_SECONDS_MAX = 60;
+
+let byEmail = $state.raw(new Map<Id, Scheduled>());
+
+export const scheduledOf = (emailId: Id): Scheduled | undefined => byEmail.get(emailId);
+
+export const isInTrash = ({ mailboxIds }: Pick<EmailSummary, "mailboxIds">): boolean =>
+  Object.keys(mailboxIds).every((id) => id === mailboxes.byRole("trash")?.id);
+
+function isScheduled({ envelope }: Scheduled): boolean {
+  return Object.entries(envelope.mailFrom.parameters ?? {}).some(
+    ([name, value]) =>
+      /^HOLDUNTIL$/i.test(name) || (/^HOLDFOR$/i.test(name) && Number(value) > UNDO_SECONDS_MAX),
+  );
+}
+
+/** The next one first. */
+export async function readScheduled(): Promise<Scheduled[]> {
+  const ids = { resultOf: "query", name: "EmailSubmission/query", path: "/ids" };
+  const [, [, { list = [] }]] = await jmap.batch([
+    ["EmailSubmission/query", { filter: { undoStatus: "pending" } }, "query"],
+    ["EmailSubmission/get", { "#ids": ids, properties: ["emailId", "sendAt", "envelope"] }, "get"],
+  ]);
+  return (list as Scheduled[])
+    .filter(isScheduled)
+    .sort((one, other) => one.sendAt.localeCompare(other.sendAt));
+}
+
+/** Keeps `scheduledOf` up to date until the returned function is called. */
+export function followScheduled(): () => void {
+  let latest = 0;
+  const refresh = async () => {
+    const request = (latest += 1);
+    // Without a connection the marks stay; the next one reports a change.
+    const list = await readScheduled().catch(() => null);
+    if (list && request === latest) byEmail = new Map(list.map((each) => [each.emailId, each]));
+  };
+  void refresh();
+  return jmap.onChange((changed) => {
+    if ("EmailSubmission" in changed || changed.Email === "") void refresh();
+  });
+}
