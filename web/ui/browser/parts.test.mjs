@@ -1,6 +1,7 @@
 // Nothing in a message is hidden or destroyed (I17): mail as other programs write it is read, answered, forwarded and edited.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
+import { message } from "../../../tests/mail/generator.mjs";
 import { start, until } from "./harness.mjs";
 
 let world, context, page;
@@ -195,4 +196,38 @@ test("a reply to broken fields is sent without them", async () => {
   const sent = await until("it is sent", async () => (await emails("sent"))[0]);
   assert.deepEqual(sent.references, ["a@x.test", "c@x.test", "d@x.test"]);
   assert.deepEqual([sent.to, sent.cc], [[{ name: "Bob", email: "bob@example.org" }], null]);
+});
+
+/** With `MAIL_SEEDS=66` or more, every pair of a field and its form is among them. */
+const SEEDS = Number(process.env.MAIL_SEEDS ?? 22);
+
+test("generated messages are answered and forwarded, whatever their fields are", async () => {
+  for (let seed = 0; seed < 5 * SEEDS; seed += 5) {
+    const key = "raf"[seed % 3];
+    await world.imap(["INBOX", message(seed)]);
+    const [original] = await emails("inbox");
+    await page.locator(`.list-pane li a[href*="${original.id}"]`).click();
+    await button("Forward").waitFor();
+    await page.keyboard.press(key);
+    const to = page.getByRole("combobox", { name: "To" });
+    await to.waitFor();
+    const sender = [original.replyTo, original.from]
+      .flat()
+      .find((each) => /^\w+@sender\.example$/.test(each?.email));
+    if (key === "f" || !sender) await to.fill("bob@example.org,");
+    await button("Send").click();
+    const sent = await until(`seed ${seed} is sent`, async () => {
+      assert.deepEqual(await page.locator(".refusal").allTextContents(), [], `seed ${seed}`);
+      return (await emails("sent"))[0];
+    });
+    assert.equal(
+      textOf(sent).includes(`seed${seed}`),
+      textOf(original).includes(`seed${seed}`),
+      `seed ${seed}`,
+    );
+    if (key === "f") assert.ok(sent.hasAttachment || !original.hasAttachment, `seed ${seed}`);
+    await button("Close").click();
+    await world.ann(["Email/set", { destroy: [original.id, sent.id] }]);
+    await button("Forward").waitFor({ state: "detached" });
+  }
 });
