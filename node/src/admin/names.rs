@@ -11,11 +11,9 @@ use model::{Read, ReadError};
 
 pub(super) async fn add_domain(admin: &NodeAdmin, name: &str) -> Result<AdminReply, AdminError> {
     let added = new_domain(name)?;
-    admin.change_directory(DirectoryCommand::AddDomain { name: added.clone() }).await.map_err(about(name))?;
-    // The domain is there; without keys now it gets them later.
-    if let Err(error) = KeyMaker::of(&admin.services).ensure(&added).await {
-        tracing::warn!(domain = added, error, "DKIM keys were not made, will retry");
-    }
+    // Before the domain, so that none of its mail leaves unsigned. Keys that a failure leaves behind serve the next try.
+    KeyMaker::of(&admin.services).ensure(&added).await.map_err(AdminError::Unavailable)?;
+    admin.change_directory(DirectoryCommand::AddDomain { name: added }).await.map_err(about(name))?;
     Ok(AdminReply::Done)
 }
 

@@ -1,7 +1,8 @@
-//! What a new cluster starts with: a domain, an administrator, a secret for made-up SCRAM salts. Every step may be
+//! What a new cluster starts with: a domain with its DKIM keys, an administrator, a secret for made-up SCRAM salts. Every step may be
 //! repeated, so a start that was cut short is finished by the next.
 
 use crate::context::Services;
+use crate::dkim::KeyMaker;
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_WAIT};
 use cluster::{Clock, Cluster};
 use mail::accounts::Account;
@@ -51,6 +52,8 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
     if done.is_some() {
         return Ok(None);
     }
+    // Before the domain, so that none of its mail leaves unsigned.
+    KeyMaker::of(services).ensure(domain).await.map_err(|error| format!("DKIM keys for {domain}: {error}"))?;
     let name = domain.to_owned();
     match change(services, DirectoryCommand::AddDomain { name }).await? {
         Reply::Done | Reply::Refused(Refusal::Exists) => {}

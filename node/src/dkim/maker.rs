@@ -71,13 +71,13 @@ impl KeyMaker {
         if self.read(domain)?.is_empty() { Ok(()) } else { self.write(domain, Vec::new()).await.map(drop) }
     }
 
-    /// Gives keys to domains that an earlier release, an import or the first start made. The directory's leader does so. Never returns.
+    /// Gives keys to domains that an earlier release made. The directory's leader does so. Never returns.
     pub async fn run(self) {
         loop {
-            tokio::time::sleep(DKIM_LOOK_INTERVAL).await;
             if self.cluster.leads(GroupId::DIRECTORY) {
                 self.fill().await;
             }
+            tokio::time::sleep(DKIM_LOOK_INTERVAL).await;
         }
     }
 
