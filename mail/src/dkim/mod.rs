@@ -2,9 +2,11 @@
 //! signed: a message may be converted for its next host, and keys change while it waits.
 
 mod keys;
+mod own_domain;
 mod signatures;
 mod signing;
 
 pub use keys::{DomainKey, KeyState, UNPUBLISHED, kept, read, states, store};
+pub use own_domain::{fallback_domain, local_domain_above};
 pub use signatures::Signatures;
 pub use signing::SigningKeys;

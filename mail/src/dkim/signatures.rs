@@ -19,7 +19,8 @@ pub struct Signatures {
     /// Without it nothing is signed.
     by: Option<By>,
     as_it_is: OnceCell<String>,
-    converted: OnceCell<String>,
+    short_lines: OnceCell<String>,
+    seven_bit: OnceCell<String>,
 }
 
 #[derive(Clone)]
@@ -47,7 +48,11 @@ impl Signatures {
         if !by.keys.seals && body.in_memory().is_some_and(|bytes| by.author(bytes).is_none()) {
             return Ok(String::new());
         }
-        let cell = if matches!(form, Form::AsItIs(_)) { &self.as_it_is } else { &self.converted };
+        let cell = match form {
+            Form::AsItIs(_) => &self.as_it_is,
+            Form::ShortLines(_) => &self.short_lines,
+            Form::SevenBit(_) => &self.seven_bit,
+        };
         let sign = || async {
             let (by, body, form) = (by.clone(), Arc::clone(body), form.clone());
             blocking(move || by.sign(&body, form)).await?

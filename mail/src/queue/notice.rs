@@ -5,13 +5,15 @@ use super::Retry;
 use super::plan::{Notice, NoticeKind};
 use super::result::{RecipientResult, Verdict};
 use crate::body::beginning;
+use crate::directory::Directory;
+use crate::dkim::{fallback_domain, local_domain_above};
 use crate::ids;
 use crate::limits::queue::{RETURNED_BYTES_MAX, RETURNED_HEADER_BYTES_MAX};
 use cluster::{Bodies, BodyReader};
 use model::queue::NewQueued;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
-use model::{BodyRef, UnixMillis};
+use model::{BodyRef, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
 use protocols::smtp::header_peek::HeaderPeek;
@@ -23,6 +25,8 @@ use std::sync::Arc;
 pub struct Occasion<'a> {
     /// This node's name.
     pub hostname: &'a str,
+    /// The domain of the report's author: [`author_domain`].
+    pub domain: &'a str,
     /// The message reported on.
     pub row: &'a QueueRow,
     /// Until when it was to be delivered, if its sender said so.
@@ -65,6 +69,24 @@ pub fn compose(bodies: &Arc<Bodies>, occasion: &Occasion<'_>, notice: &Notice) -
     Ok(Some(NewQueued { message, body, row }))
 }
 
+/// The domain that a report on this message is from, in A-labels. It must be at or below a local domain, whose keys then sign the report:
+/// the host name, else the local domain that the message came from or went to, else any. May read all domains: not for an async worker.
+///
+/// # Errors
+/// When the directory cannot be read.
+pub fn author_domain(directory: &Directory, hostname: &str, row: &QueueRow) -> Result<String, ReadError> {
+    if local_domain_above(directory, hostname)?.is_some() {
+        return Ok(hostname.to_owned());
+    }
+    let recipients = row.recipients.iter().flat_map(|to| to.original.iter().chain([&to.address]));
+    for (_, domain) in [&row.sender].into_iter().chain(recipients).filter_map(|address| address.rsplit_once('@')) {
+        if let Some(domain) = local_domain_above(directory, domain)? {
+            return Ok(domain);
+        }
+    }
+    Ok(fallback_domain(directory)?.unwrap_or_else(|| hostname.to_owned()))
+}
+
 fn requires_tls(header: &[u8]) -> bool {
     let mut peek = HeaderPeek::new();
     peek.feed(header);
@@ -89,6 +111,7 @@ fn report(
     let random = model::hex::encode(&ids::random::<12>());
     bounce::compose(&Report {
         hostname: occasion.hostname,
+        domain: occasion.domain,
         to,
         envelope_id: row.dsn.envelope_id.as_deref(),
         arrival: Some(seconds(row.accepted_at)),

@@ -1,4 +1,4 @@
-//! A message for one host and the form in which that host can take it: as it is, or converted to 7 bits, below its DKIM signatures.
+//! A message for one host and the form in which that host can take it: as it is, with shorter lines or in 7 bits, below its DKIM signatures.
 //! Bodies on disk are read in pieces by blocking threads.
 
 use crate::dkim::Signatures;
@@ -7,7 +7,7 @@ use cluster::BodyReader;
 use cluster::runtime::blocking;
 use model::MessageId;
 use protocols::mime::ReadAt;
-use protocols::mime::seven_bit::{self, Converter, Survey};
+use protocols::mime::seven_bit::{self, Conversion, Converter, Survey};
 use protocols::smtp::header_peek::{HeaderFacts, HeaderPeek};
 use protocols::smtp::{Body, Mail, Recipient};
 use std::io;
@@ -25,9 +25,16 @@ pub struct Parcel {
     /// Its bytes.
     pub body: Arc<BodyReader>,
     /// What they hold, when it has been asked for.
-    pub survey: Arc<OnceCell<Survey>>,
+    pub survey: Arc<Surveys>,
     /// What is put above them.
     pub signatures: Arc<Signatures>,
+}
+
+/// What a body needs on its way, found once for all hosts.
+#[derive(Default)]
+pub struct Surveys {
+    seven_bit: OnceCell<Survey>,
+    short_lines: OnceCell<Option<Conversion>>,
 }
 
 /// A message in the form for one host.
@@ -52,8 +59,10 @@ pub struct Content {
 pub(crate) enum Form {
     /// From this offset of the body.
     AsItIs(u64),
-    /// From where the converter is.
-    Converted(Box<Converter>),
+    /// Without lines over 998 octets, from where the converter is.
+    ShortLines(Box<Converter>),
+    /// The same in 7 bits.
+    SevenBit(Box<Converter>),
 }
 
 impl Parcel {
@@ -85,23 +94,22 @@ impl Parcel {
     /// The form and its size; `mail` gets what it needs on the way.
     async fn form(&self, takes_eight_bit: bool, mail: &mut Mail) -> io::Result<Option<(Form, u64)>> {
         let as_it_is = Some((Form::AsItIs(0), self.body.len()));
-        let must_convert = !takes_eight_bit && mail.body != Body::Binary;
-        if !mail.smtputf8 && !must_convert {
-            return Ok(as_it_is);
+        if mail.smtputf8 {
+            // RFC 6531 section 3.4: SMTPUTF8 is for addresses and header fields. Clients name it for every message.
+            mail.smtputf8 = self.survey().await?.header_is_eight_bit;
         }
-        let survey = self.survey().await?;
-        // RFC 6531 section 3.4: SMTPUTF8 is for addresses and header fields. Clients name it for every message.
-        mail.smtputf8 &= survey.header_is_eight_bit;
-        if !must_convert {
-            return Ok(as_it_is);
+        if takes_eight_bit || mail.body == Body::Binary {
+            let Some(conversion) = self.short_lines().await? else { return Ok(as_it_is) };
+            let bytes = self.count(conversion.begin()).await?;
+            return Ok(Some((Form::ShortLines(Box::new(conversion.begin())), bytes)));
         }
         mail.body = Body::SevenBit;
-        match &survey.content {
+        match &self.survey().await?.content {
             seven_bit::Content::SevenBit => Ok(as_it_is),
             seven_bit::Content::Unconvertible => Ok(None),
             seven_bit::Content::Convertible(conversion) => {
                 let bytes = self.count(conversion.begin()).await?;
-                Ok(Some((Form::Converted(Box::new(conversion.begin())), bytes)))
+                Ok(Some((Form::SevenBit(Box::new(conversion.begin())), bytes)))
             }
         }
     }
@@ -133,7 +141,19 @@ impl Parcel {
             let read = blocking(move || seven_bit::survey(&mut Source(&body), body.len()));
             read.await?
         };
-        self.survey.get_or_try_init(read).await
+        self.survey.seven_bit.get_or_try_init(read).await
+    }
+
+    async fn short_lines(&self) -> io::Result<Option<&Conversion>> {
+        // Most messages are small and need no thread to find that out.
+        if self.body.in_memory().is_some_and(|bytes| !seven_bit::has_long_line(bytes)) {
+            return Ok(None);
+        }
+        let read = || async {
+            let (body, is_binary) = (self.body.clone(), self.mail.body == Body::Binary);
+            blocking(move || seven_bit::shorten_lines(&mut Source(&body), body.len(), is_binary)).await?
+        };
+        Ok(self.survey.short_lines.get_or_try_init(read).await?.as_ref())
     }
 
     /// The size of a converted message, for SIZE (RFC 1870 section 5).
@@ -179,7 +199,7 @@ impl Form {
                 piece.truncate(count);
                 *offset += count as u64;
             }
-            Form::Converted(converter) => {
+            Form::ShortLines(converter) | Form::SevenBit(converter) => {
                 while piece.len() < SEND_PIECE_BYTES && converter.next(&mut Source(body), piece)? {}
             }
         }

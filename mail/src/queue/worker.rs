@@ -5,7 +5,7 @@ use super::attempt::Cut;
 use super::destinations::{Destinations, Turn};
 use super::notice::{self, Occasion};
 use super::pace::Feedback;
-use super::parcel::Parcel;
+use super::parcel::{Parcel, Surveys};
 use super::plan::{Notice, NoticeKind, Plan};
 use super::result::{Obstacle, Protection, RecipientResult, Verdict};
 use super::sorting::Group;
@@ -31,7 +31,7 @@ use std::future::Future;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{OnceCell, Semaphore};
+use tokio::sync::Semaphore;
 
 /// What every attempt needs. Shared by all of them.
 pub struct Worker {
@@ -235,8 +235,11 @@ impl Worker {
         let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
         let sender_is_local = matches!(self.directory.resolve(&row.sender), Ok(Resolution::Targets(_)));
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry);
+        let directory = self.directory.clone();
         let composed = blocking(move || {
-            let occasion = Occasion { hostname: &hostname, row: &row, by, body: &body, sender_is_local, now, retry };
+            let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
+            let occasion =
+                Occasion { hostname: &hostname, domain, row: &row, by, body: &body, sender_is_local, now, retry };
             notice::compose(&bodies, &occasion, &notice)
         });
         composed.await?
@@ -249,7 +252,7 @@ pub(super) struct Errand<'a> {
     pub(super) row: &'a QueueRow,
     pub(super) by: Option<DeliverBy>,
     pub(super) body: Arc<BodyReader>,
-    pub(super) survey: Arc<OnceCell<protocols::mime::seven_bit::Survey>>,
+    pub(super) survey: Arc<Surveys>,
     pub(super) signatures: Arc<Signatures>,
     /// Places for destinations of this message that are not slow.
     pub(super) at_once: &'a Semaphore,

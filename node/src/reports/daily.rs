@@ -17,6 +17,7 @@ use futures::future::{BoxFuture, ready};
 use futures::stream::{StreamExt, iter};
 use mail::delivery::{Delivery, OwnMail};
 use mail::directory::Directory;
+use mail::dkim::{fallback_domain, local_domain_above};
 use mail::ids;
 use mail::propose::propose_until;
 use model::directory::DirectoryCommand;
@@ -49,7 +50,7 @@ pub struct Reporter {
     pub counts: Counts,
     /// This host's name, below the domain that reports.
     pub hostname: String,
-    /// The domain that reports when none is above that name.
+    /// The domain that reports when none is above that name, if it is local.
     pub domain: String,
 }
 
@@ -203,11 +204,8 @@ impl Reporter {
 
     /// The local domain in whose name reports are sent, in A-labels: its keys sign them. None for a machine without a domain.
     fn submitter(&self) -> Option<String> {
-        let above =
-            std::iter::successors(Some(self.hostname.as_str()), |name| name.split_once('.').map(|(_, above)| above));
-        let mut domains = above.chain([self.domain.as_str()]).filter(|name| name.contains('.'));
-        let is_local = |name: &&str| self.directory.is_local_domain(name).unwrap_or_default();
-        idna::domain_to_ascii(domains.find(is_local)?).ok()
+        let above = |name: &str| local_domain_above(&self.directory, name).ok().flatten();
+        above(&self.hostname).or_else(|| above(&self.domain)).or_else(|| fallback_domain(&self.directory).ok()?)
     }
 
     /// Notes how far reports are sent. Without that a new leader asks for their addresses again, and queues none twice.

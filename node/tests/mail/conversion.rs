@@ -66,3 +66,17 @@ async fn smtputf8_that_was_named_for_nothing_is_left_out() {
     let (taken, _) = sent(vec!["8BITMIME", "SMTPUTF8"], named(), "Subject: é\r\n\r\nx\r\n").await;
     assert!(taken[0].0.ends_with(" SMTPUTF8"), "{}", taken[0].0);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_host_gets_a_line_over_998_octets() {
+    // In one piece, and in many.
+    for count in [500, 100_000] {
+        let content = format!("Subject:{}\r\n\r\n{}\r\n", " word".repeat(400), "é word".repeat(count));
+        for offers in [vec!["SIZE", "8BITMIME"], vec!["SIZE"]] {
+            let (taken, _) = sent(offers, eight_bit(), &content).await;
+            let (sender, data) = &taken[0];
+            assert!(data.lines().all(|line| line.len() <= 998) && sender.contains(&format!("SIZE={}", data.len())));
+            assert_eq!(data.replace("=\r\n", "").matches("=C3=A9 word").count(), count);
+        }
+    }
+}

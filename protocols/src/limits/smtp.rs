@@ -27,6 +27,9 @@ pub const SKIPPED_LINE_BYTES_MAX: usize = 64 * 1024;
 /// HTML page on one line exist, lines beyond this bound are no mail.
 pub const TEXT_LINE_BYTES_MAX: u64 = 256 * 1024;
 
+/// Octets of a line that is sent to another host, without its CRLF (RFC 5321 section 4.5.3.1.6). Longer ones are encoded or folded.
+pub const SENT_LINE_BYTES_MAX: usize = 998;
+
 /// Bytes of the header section of a message, counted up to the empty line. Real ones rarely pass 64 KiB.
 pub const HEADER_BYTES_MAX: u64 = 512 * 1024;
 

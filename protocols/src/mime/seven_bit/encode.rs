@@ -1,6 +1,8 @@
-//! The encoders of the conversion to 7 bits: chunks of one range in, encoded octets out. Any chunking gives the same result.
+//! The encoders of the conversion: chunks of one range in, encoded octets out. Any chunking gives the same result.
 
 use super::Encoding;
+use super::fold::Folder;
+use crate::limits::smtp::SENT_LINE_BYTES_MAX;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
@@ -20,6 +22,9 @@ pub(super) struct Encoder {
     /// Content that does not fill a line of base64 yet.
     line: Vec<u8>,
     has_lines: bool,
+    /// Octets that still belong to an `=XX` of text that is quoted-printable already.
+    escape_left: usize,
+    folder: Folder,
 }
 
 impl Encoder {
@@ -27,7 +32,12 @@ impl Encoder {
     pub(super) fn encode(&mut self, encoding: Encoding, chunk: &[u8], into: &mut Vec<u8>) {
         match encoding {
             Encoding::Copied => into.extend_from_slice(chunk),
-            Encoding::Masked => into.extend(chunk.iter().map(|octet| if octet.is_ascii() { *octet } else { b'?' })),
+            Encoding::Folded => chunk.iter().for_each(|octet| self.folder.push(*octet, into)),
+            Encoding::Masked => {
+                chunk.iter().for_each(|octet| self.folder.push(if octet.is_ascii() { *octet } else { b'?' }, into));
+            }
+            Encoding::RewrappedQuotedPrintable => chunk.iter().for_each(|octet| self.rewrap_quoted(*octet, into)),
+            Encoding::RewrappedBase64 => chunk.iter().for_each(|octet| self.rewrap_base64(*octet, into)),
             Encoding::Filtered => into.extend(chunk.iter().filter(|octet| octet.is_ascii())),
             Encoding::Escaped => chunk.iter().for_each(|octet| match octet {
                 0..=127 => into.push(*octet),
@@ -43,8 +53,46 @@ impl Encoder {
         match encoding {
             Encoding::QuotedPrintable => self.release(true, into),
             Encoding::Base64 if !self.line.is_empty() => self.base64_line(into),
+            Encoding::Folded | Encoding::Masked => self.folder.finish(into),
             _ => {}
         }
+    }
+
+    fn rewrap_quoted(&mut self, octet: u8, into: &mut Vec<u8>) {
+        let breaks = match octet {
+            b'\r' | b'\n' => {
+                (self.column, self.escape_left) = (0, 0);
+                return into.push(octet);
+            }
+            // Perhaps padding at the end of the line, which decoders drop: it stays there as long as it fits.
+            b' ' | b'\t' => self.column + 4 > SENT_LINE_BYTES_MAX,
+            _ => self.column + 3 > QUOTED_LINE_CHARACTERS && (self.escape_left == 0 || octet == b'='),
+        };
+        if breaks {
+            into.extend_from_slice(b"=\r\n");
+            self.column = 0;
+        }
+        self.escape_left = if octet == b'=' { 2 } else { self.escape_left.saturating_sub(1) };
+        // A new line that begins with a dash could be a boundary.
+        let is_plain = octet.is_ascii() && !(breaks && octet == b'-');
+        let token: &[u8] = if is_plain { &[octet] } else { &escaped(octet) };
+        into.extend_from_slice(token);
+        self.column += token.len();
+    }
+
+    /// Decoders skip what is not in the alphabet (RFC 2045 section 6.8).
+    fn rewrap_base64(&mut self, octet: u8, into: &mut Vec<u8>) {
+        match octet {
+            b'\r' | b'\n' => self.column = 0,
+            128.. => return,
+            _ if self.column < BASE64_LINE_OCTETS / 3 * 4 => self.column += 1,
+            _ => {
+                // A new line that begins with a dash could be a boundary.
+                into.extend_from_slice(if octet == b'-' { b"\r\n " } else { b"\r\n" });
+                self.column = 1;
+            }
+        }
+        into.push(octet);
     }
 
     fn quote(&mut self, octet: u8, into: &mut Vec<u8>) {
@@ -66,7 +114,10 @@ impl Encoder {
             _ => {
                 self.release(false, into);
                 // A mailbox file, or a program that reads one, alters a line that begins with `From `.
-                let is_plain = matches!(octet, b'!'..=b'~') && octet != b'=' && !(self.column == 0 && octet == b'F');
+                let is_from = self.column == 0 && octet == b'F';
+                // After a soft line break a dash could begin a boundary.
+                let is_dash = self.column >= QUOTED_LINE_CHARACTERS && octet == b'-';
+                let is_plain = matches!(octet, b'!'..=b'~') && octet != b'=' && !is_from && !is_dash;
                 if is_plain { self.put(&[octet], into) } else { self.put(&escaped(octet), into) }
             }
         }

@@ -1,21 +1,19 @@
-//! Conversion of 8-bit content for a host without 8BITMIME (RFC 6152 section 3): which parts hold octets above 127, and the
-//! message again with those parts in quoted-printable or base64. A message is read by ranges and never held; what must not
-//! be altered (signed and encrypted parts, RFC 1847 section 2) makes it unconvertible. Header fields pass as they are.
+//! Conversion of a message for SMTP: 8-bit content for a host without 8BITMIME (RFC 6152 section 3), and lines over 998 octets for
+//! every host (RFC 5321 section 4.5.3.1.6). The parts concerned become quoted-printable or base64, long header fields are folded.
+//! A message is read by ranges and never held.
 
 mod encode;
+mod fold;
+mod plan;
 
 use std::collections::VecDeque;
 use std::io;
 use std::ops::Range;
 
-use super::header::fields;
-use super::parameters::find_parameter;
-use super::read_at::{RangeReader, ReadAt, read_range};
-use super::scanner::Scanner;
-use super::structure::{Part, Structure};
-use super::transfer::TransferEncoding;
-use crate::limits::mime::{HEADER_SECTION_BYTES_MAX, READ_CHUNK_BYTES};
+use super::read_at::{ReadAt, read_range};
+use crate::limits::mime::READ_CHUNK_BYTES;
 use encode::Encoder;
+use plan::{Findings, Target, plan};
 
 /// What a message's octets ask of the way it goes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,14 +25,14 @@ pub struct Survey {
     pub content: Content,
 }
 
-/// What the bodies hold.
+/// What a host without 8BITMIME needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Content {
-    /// Octets up to 127 only.
+    /// Nothing: octets up to 127 only, in lines that are short enough.
     SevenBit,
-    /// More, and it can be converted.
+    /// This conversion.
     Convertible(Conversion),
-    /// More, in a part that must stay as it is.
+    /// Octets above 127 are in a part that must stay as it is (signed and encrypted parts, RFC 1847 section 2).
     Unconvertible,
 }
 
@@ -55,12 +53,18 @@ enum Piece {
 enum Encoding {
     /// As it is.
     Copied,
-    /// Text that no reader shows: octets above 127 become `?`.
+    /// Long lines are folded like header fields.
+    Folded,
+    /// Text that no reader shows: the same, and octets above 127 become `?`.
     Masked,
     /// Quoted-printable already; octets above 127, which it must not hold, are encoded.
     Escaped,
     /// Base64 already; octets above 127, which decoders skip, are left out.
     Filtered,
+    /// As `Escaped`, with soft line breaks.
+    RewrappedQuotedPrintable,
+    /// As `Filtered`, with line breaks.
+    RewrappedBase64,
     QuotedPrintable,
     Base64,
 }
@@ -99,198 +103,40 @@ impl ContentEncoder {
     }
 }
 
-/// The part must stay as it is.
-struct Fixed;
-
-type Decided = io::Result<Result<(), Fixed>>;
-
-/// Reads a message of `bytes` octets, twice when it holds octets above 127.
+/// Reads a message of `bytes` octets for a host without 8BITMIME: once, unless it has octets above 127 or long lines.
 ///
 /// # Errors
 /// Those of the reader.
 pub fn survey(source: &mut dyn ReadAt, bytes: u64) -> io::Result<Survey> {
-    if is_ascii(source, 0..bytes)? {
-        return Ok(Survey { header_is_eight_bit: false, content: Content::SevenBit });
+    if Findings::of(source, 0..bytes)?.is_eight_bit {
+        return plan(source, bytes, Target::SevenBit);
     }
-    let mut scanner = Scanner::new();
-    let mut reader = RangeReader::new(source, 0..bytes);
-    while let Some(chunk) = reader.next_chunk()? {
-        scanner.push(chunk);
-    }
-    let structure = scanner.finish();
-    let mut planner = Planner {
-        source,
-        structure: &structure,
-        pieces: VecDeque::new(),
-        header_is_eight_bit: false,
-        is_altered: false,
-    };
-    let decided = match structure.root() {
-        Some(root) => planner.part(root, true)?,
-        None => Ok(()),
-    };
-    let content = match decided {
-        Err(Fixed) => Content::Unconvertible,
-        Ok(()) if planner.is_altered => Content::Convertible(Conversion { pieces: planner.pieces }),
-        Ok(()) => Content::SevenBit,
-    };
-    Ok(Survey { header_is_eight_bit: planner.header_is_eight_bit, content })
+    let content = shorten_lines(source, bytes, false)?.map_or(Content::SevenBit, Content::Convertible);
+    Ok(Survey { header_is_eight_bit: false, content })
 }
 
-fn is_ascii(source: &mut dyn ReadAt, range: Range<u64>) -> io::Result<bool> {
-    let mut reader = RangeReader::new(source, range);
-    while let Some(chunk) = reader.next_chunk()? {
-        if !chunk.is_ascii() {
-            return Ok(false);
-        }
+/// The conversion after which no line is longer than 998 octets; `None` when none is. Parts without such lines stay as they are.
+/// In a message that `is_binary` (RFC 3030), so do parts whose transfer encoding is `binary`.
+///
+/// # Errors
+/// Those of the reader.
+pub fn shorten_lines(source: &mut dyn ReadAt, bytes: u64, is_binary: bool) -> io::Result<Option<Conversion>> {
+    if !Findings::of(source, 0..bytes)?.has_long_line {
+        return Ok(None);
     }
-    Ok(true)
+    let target = if is_binary { Target::Binary } else { Target::EightBit };
+    Ok(match plan(source, bytes, target)?.content {
+        Content::SevenBit => None,
+        Content::Convertible(conversion) => Some(conversion),
+        Content::Unconvertible => Some(Conversion { pieces: [Piece::Range(0..bytes, Encoding::Folded)].into() }),
+    })
 }
 
-struct Planner<'a> {
-    source: &'a mut dyn ReadAt,
-    structure: &'a Structure,
-    pieces: VecDeque<Piece>,
-    header_is_eight_bit: bool,
-    is_altered: bool,
-}
-
-impl Planner<'_> {
-    /// A part with its header; `is_root` for a message rather than a part of one. Recursion is bounded by the scanner's depth.
-    fn part(&mut self, part: &Part, is_root: bool) -> Decided {
-        self.header_is_eight_bit |= !is_ascii(self.source, part.header.clone())?;
-        let eight_bit = !is_ascii(self.source, part.body.clone())?;
-        let (name, encoding) = match body_of(part, eight_bit) {
-            Ok(way) => way,
-            Err(Fixed) => {
-                // The headers behind are of no interest: such a message is not sent.
-                return Ok(Err(Fixed));
-            }
-        };
-        if let Err(Fixed) = self.header(part, name, is_root)? {
-            return Ok(Err(Fixed));
-        }
-        match encoding {
-            Some(encoding) => {
-                self.is_altered |= encoding != Encoding::Copied;
-                self.range(part.body.clone(), encoding);
-                Ok(Ok(()))
-            }
-            None => self.children(part),
-        }
-    }
-
-    /// The parts of a multipart or the message in a message, and the text between them.
-    fn children(&mut self, part: &Part) -> Decided {
-        let structure = self.structure;
-        let mut at = part.body.start;
-        for child in structure.children(part) {
-            if child.header.start < at || child.body.end > part.body.end {
-                return Ok(Err(Fixed));
-            }
-            self.between(at..child.header.start)?;
-            if let Err(Fixed) = self.part(child, part.is_message())? {
-                return Ok(Err(Fixed));
-            }
-            at = child.body.end;
-        }
-        self.between(at..part.body.end)?;
-        Ok(Ok(()))
-    }
-
-    /// Boundaries, and text before the first and behind the last one (RFC 2046 section 5.1.1: to be ignored).
-    fn between(&mut self, range: Range<u64>) -> io::Result<()> {
-        let encoding = if is_ascii(self.source, range.clone())? { Encoding::Copied } else { Encoding::Masked };
-        self.is_altered |= encoding == Encoding::Masked;
-        self.range(range, encoding);
-        Ok(())
-    }
-
-    fn range(&mut self, range: Range<u64>, encoding: Encoding) {
-        if !range.is_empty() {
-            self.pieces.push_back(Piece::Range(range, encoding));
-        }
-    }
-
-    fn text(&mut self, text: impl Into<String>) {
-        self.pieces.push_back(Piece::Text(text.into()));
-    }
-
-    /// A header section whose Content-Transfer-Encoding becomes `name`, if one is given.
-    fn header(&mut self, part: &Part, name: Option<&str>, is_root: bool) -> Decided {
-        let Some(name) = name else {
-            self.range(part.header.clone(), Encoding::Copied);
-            return Ok(Ok(()));
-        };
-        let Range { start, end } = part.header;
-        if end - start > HEADER_SECTION_BYTES_MAX as u64 {
-            return Ok(Err(Fixed));
-        }
-        let section = read_range(self.source, start..end, HEADER_SECTION_BYTES_MAX)?;
-        let (mut at, mut kept_from) = (start, start);
-        let (mut has_version, mut has_type) = (false, false);
-        for field in fields(&section) {
-            let next = at + field.whole.len() as u64;
-            has_version |= field.is("MIME-Version");
-            has_type |= field.is("Content-Type");
-            if field.is("Content-Transfer-Encoding") {
-                self.range(kept_from..at, Encoding::Copied);
-                kept_from = next;
-            }
-            at = next;
-        }
-        self.range(kept_from..at, Encoding::Copied);
-        let is_broken_off =
-            at > start && !section.get(..(at - start) as usize).is_some_and(|text| text.ends_with(b"\n"));
-        if is_broken_off {
-            self.text("\r\n");
-        }
-        if is_root && !has_version {
-            self.text("MIME-Version: 1.0\r\n");
-        }
-        if is_root && !has_type && part.is_text() {
-            // RFC 1428 section 3: nobody knows the charset of 8-bit text without MIME fields.
-            self.text("Content-Type: text/plain; charset=unknown-8bit\r\n");
-        }
-        self.text(format!("Content-Transfer-Encoding: {name}\r\n"));
-        self.range(at..end, Encoding::Copied);
-        if at == end {
-            self.text("\r\n");
-        }
-        Ok(Ok(()))
-    }
-}
-
-/// The transfer encoding that a part gets when it changes, and what happens to its body; `None` when it has parts itself.
-fn body_of(part: &Part, eight_bit: bool) -> Result<(Option<&'static str>, Option<Encoding>), Fixed> {
-    let is_named_so = matches!(part.encoding.as_deref(), Some("8bit" | "binary"));
-    // Without octets above 127 only the name of the encoding must go: the host may refuse `8bit` by its name.
-    let seven_bit = is_named_so.then_some("7bit");
-    if !eight_bit {
-        return Ok((seven_bit, Some(Encoding::Copied)));
-    }
-    if part.is_multipart() {
-        // RFC 1847 section 2.1: what is signed is opaque; RFC 1847 section 2.2: so is what is encrypted.
-        let is_fixed = matches!(&*part.subtype, "signed" | "encrypted") || part.children.is_empty();
-        let boundary = find_parameter(&part.parameters, "boundary").is_none_or(|found| found.value.is_ascii());
-        return if is_fixed || !boundary { Err(Fixed) } else { Ok((seven_bit, None)) };
-    }
-    if part.is_message() && !part.children.is_empty() {
-        return Ok((seven_bit, None));
-    }
-    // RFC 2046 sections 5.2.2 and 5.2.3: these are 7-bit, and composite types must not be encoded (RFC 2045 section 6.4).
-    if &*part.media_type == "message" && matches!(&*part.subtype, "rfc822" | "partial" | "external-body") {
-        return Err(Fixed);
-    }
-    match part.transfer_encoding() {
-        TransferEncoding::Identity if part.is_text() || &*part.media_type == "message" => {
-            Ok((Some("quoted-printable"), Some(Encoding::QuotedPrintable)))
-        }
-        TransferEncoding::Identity => Ok((Some("base64"), Some(Encoding::Base64))),
-        TransferEncoding::QuotedPrintable => Ok((None, Some(Encoding::Escaped))),
-        TransferEncoding::Base64 => Ok((None, Some(Encoding::Filtered))),
-        TransferEncoding::Unknown => Err(Fixed),
-    }
+/// Whether a message in memory has a line over 998 octets.
+pub fn has_long_line(message: &[u8]) -> bool {
+    let mut findings = Findings::default();
+    findings.push(message);
+    findings.has_long_line
 }
 
 /// The converted message as a stream.

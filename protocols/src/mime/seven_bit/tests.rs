@@ -1,7 +1,11 @@
 //! Messages before and after the conversion, and that it loses nothing.
 
 use super::super::transfer::Decoder;
+use super::super::{Scanner, decode_text, fields, unfold};
 use super::*;
+use crate::limits::mime::{DEPTH_MAX, PARTS_MAX};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use proptest::prelude::*;
 
 fn surveyed(message: &[u8]) -> Survey {
@@ -104,7 +108,152 @@ fn decoded(message: &[u8]) -> Vec<u8> {
     content
 }
 
+/// The message for a host with 8BITMIME.
+fn shortened(message: &str) -> String {
+    let mut source = message.as_bytes();
+    let Some(conversion) = shorten_lines(&mut source, message.len() as u64, false).unwrap() else {
+        return message.to_owned();
+    };
+    let (mut into, mut converter) = (Vec::new(), conversion.begin());
+    while converter.next(&mut source, &mut into).unwrap() {}
+    assert!(into.split(|octet| matches!(octet, b'\r' | b'\n')).all(|line| line.len() <= 998), "{message}");
+    String::from_utf8(into).unwrap()
+}
+
+/// The type and the decoded content of each part without children.
+fn leaves(message: &str) -> Vec<(String, Vec<u8>)> {
+    let mut scanner = Scanner::new();
+    scanner.push(message.as_bytes());
+    let leaf = |part: &crate::mime::Part| {
+        let (mut decoder, mut content) = (Decoder::new(part.transfer_encoding()).unwrap(), Vec::new());
+        decoder.push(&message.as_bytes()[part.body.start as usize..part.body.end as usize], &mut content);
+        decoder.finish(&mut content);
+        (format!("{}/{}", part.media_type, part.subtype), content)
+    };
+    scanner.finish().parts.iter().filter(|part| part.children.is_empty()).map(leaf).collect()
+}
+
+#[test]
+fn a_line_of_998_octets_stays_and_one_of_999_is_encoded() {
+    let message = |length| format!("Subject: s\r\n\r\n{}\r\n", "x".repeat(length));
+    assert_eq!(shortened(&message(998)), message(998));
+    assert!(!has_long_line(message(998).as_bytes()) && has_long_line(message(999).as_bytes()));
+    let expected = "Subject: s\r\nMIME-Version: 1.0\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\nxxx";
+    assert!(shortened(&message(999)).starts_with(expected));
+    assert_eq!(text(&message(999)), shortened(&message(999)));
+}
+
+#[test]
+fn long_lines_in_every_kind_of_part_keep_their_content() {
+    let html = "<td style=\"a=b\">grüße --b</td> ".repeat(2_000);
+    let parts = [
+        format!("Content-Type: text/html; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\n\r\n{html}"),
+        format!("Content-Type: application/json\r\n\r\n[{}1]", "1,".repeat(3_000)),
+        format!("Content-Type: image/png\r\nContent-Transfer-Encoding: base64\r\n\r\n{}", STANDARD.encode(&html)),
+        format!("Content-Transfer-Encoding: quoted-printable\r\n\r\n{}=\r\nend  ", "gr=C3=BC=C3=9Fe x".repeat(300)),
+        format!("Content-Transfer-Encoding: quoted-printable\r\n\r\n{}--b\r\n{}", "x".repeat(73), "y".repeat(2_000)),
+        format!("\r\n{}--b\r\n{}", "x".repeat(75), "y".repeat(2_000)),
+        format!("Content-Type: message/rfc822\r\n\r\nSubject: inner\r\n\r\n{html}"),
+        format!("Content-Type: multipart/signed; boundary=s\r\n\r\n--s\r\n\r\n{}\r\n--s--", "z".repeat(2_000)),
+    ];
+    let untouched = "--b\r\nContent-Transfer-Encoding: 8bit\r\n\r\nkurz und schön\r\n--b--\r\n";
+    for part in parts {
+        let preamble = format!("--b {}", "p".repeat(2_000));
+        let message =
+            format!("Content-Type: multipart/mixed; boundary=b\r\n\r\n{preamble}\r\n--b\r\n{part}\r\n{untouched}");
+        assert!(shortened(&message).ends_with(untouched));
+        for new in [shortened(&message), text(&message)] {
+            assert!(!has_long_line(new.as_bytes()) && leaves(&new) == leaves(&message), "{new}");
+        }
+    }
+}
+
+#[test]
+fn what_cannot_be_encoded_is_folded() {
+    let long = "word ".repeat(1_000) + "end";
+    let many =
+        format!("Content-Type: multipart/mixed; boundary=b\r\n\r\n{}--b\r\n", "--b\r\n\r\nx\r\n".repeat(PARTS_MAX));
+    for header in [
+        "Content-Type: message/delivery-status\r\n",
+        "Content-Type: message/partial; id=x; number=1\r\n",
+        "Content-Transfer-Encoding: x-uuencode\r\n",
+        &"Content-Type: message/rfc822\r\n\r\n".repeat(DEPTH_MAX),
+        &"X-Filler: x\r\n".repeat(30_000),
+        &many,
+    ] {
+        let message = format!("{header}\r\n{long}\r\n");
+        assert!(shortened(&message).replace("\r\n ", " ") == message, "{header:.60}");
+    }
+}
+
+#[test]
+fn binary_parts_of_a_binary_message_have_no_lines() {
+    let message = format!("Content-Type: image/png\r\nContent-Transfer-Encoding: binary\r\n\r\n{}", "x".repeat(2_000));
+    assert_eq!(shorten_lines(&mut message.as_bytes(), message.len() as u64, true).unwrap(), None);
+    assert!(shortened(&message).contains("Content-Transfer-Encoding: base64\r\n"));
+}
+
+#[test]
+fn long_header_fields_are_folded_and_keep_their_meaning() {
+    let folded = |value: &str| {
+        let new = shortened(&format!("Subject:{value}\r\nTo: a@b\r\n\r\ntext\r\n"));
+        assert!(new.ends_with("\r\nTo: a@b\r\n\r\ntext\r\n") && !new.contains("\n \r"), "{new}");
+        String::from_utf8(unfold(fields(new.as_bytes()).next().unwrap().value).into_owned()).unwrap()
+    };
+    let ids = "<0123456789@example.org> ".repeat(200);
+    assert_eq!(folded(&ids), ids.trim());
+    assert_eq!(folded(&ids.replace(' ', "")).replace("> <", "><"), ids.replace(' ', ""));
+    let addresses = "somebody@example.org,".repeat(200);
+    assert_eq!(folded(&addresses).replace(", ", ","), addresses);
+    assert_eq!(folded(&format!("a{}b", " ".repeat(5_000))).split_whitespace().collect::<Vec<_>>(), ["a", "b"]);
+    let subject = "会議のお知らせü".repeat(200);
+    assert_eq!(folded(&subject).replace(' ', ""), subject);
+    let quoted: String = subject.bytes().map(|octet| format!("={octet:02X}")).collect();
+    for value in [
+        format!(" =?UTF-8?B?{}?=", STANDARD.encode(&subject)),
+        format!("=?utf-8?q?{quoted}?="),
+        format!("=?UTF-8?B?{}?=", STANDARD.encode("会議のお知らせü")).repeat(200),
+    ] {
+        let words = folded(&value);
+        assert_eq!(decode_text(words.as_bytes()), subject);
+        // RFC 2047 section 5: each word has whole characters.
+        assert_eq!(words.split(' ').map(|word| decode_text(word.as_bytes()).to_string()).collect::<String>(), subject);
+    }
+}
+
 proptest! {
+    #[test]
+    fn no_message_keeps_a_long_line(
+        pieces in prop::collection::vec(
+            (
+                prop::sample::select(vec![
+                    "Content-Type: multipart/mixed; boundary=b\r\n", "Content-Type: message/rfc822\r\n", "\r\n", "\r\n\r\n", "\n", "\r",
+                    "--b\r\n", "--b--\r\n", "Content-Transfer-Encoding: base64\r\n", "Content-Transfer-Encoding: quoted-printable\r\n",
+                    "=?utf-8?b?", "=?x?q?", "?=", "",
+                ]),
+                prop::sample::select(vec!["", "", "", "x", "é", " ", "=", "-", "g", ",", "=A0", "x ", "= "]),
+                prop_oneof![0..3_usize, 970..1_010_usize, 0..2_500_usize],
+            ),
+            0..10,
+        ),
+    ) {
+        let message: String = pieces.iter().map(|(start, fill, count)| format!("{start}{}", fill.repeat(*count))).collect();
+        let (mut source, mut new) = (message.as_bytes(), Vec::new());
+        match shorten_lines(&mut source, message.len() as u64, false).unwrap() {
+            Some(conversion) => {
+                let mut converter = conversion.begin();
+                while converter.next(&mut source, &mut new).unwrap() {}
+            }
+            None => new.extend_from_slice(source),
+        }
+        prop_assert!(!has_long_line(&new));
+        match surveyed(source).content {
+            Content::SevenBit => prop_assert!(!has_long_line(source)),
+            Content::Convertible(_) => prop_assert!(!has_long_line(&converted(source))),
+            Content::Unconvertible => prop_assert!(!message.is_ascii()),
+        }
+    }
+
     #[test]
     fn any_text_is_converted_without_loss(lines in prop::collection::vec("[ -~é\t=.]{0,100}", 1..8), text in any::<bool>()) {
         let kind = if text { "text/plain" } else { "image/x" };

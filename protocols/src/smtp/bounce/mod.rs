@@ -60,6 +60,8 @@ pub enum Original<'facts> {
 pub struct Report<'facts> {
     /// The name of the reporting host.
     pub hostname: &'facts str,
+    /// The domain of the report's author, in ASCII.
+    pub domain: &'facts str,
     /// The sender of the original message.
     pub to: &'facts Address,
     /// The sender's name for the envelope (ENVID).
@@ -140,8 +142,8 @@ pub fn compose(report: &Report<'_>) -> Bounce {
 }
 
 fn header(report: &Report<'_>) -> String {
-    let Report { hostname, to, boundary, unique, .. } = report;
-    let mut header = format!("From: Mail Delivery System <MAILER-DAEMON@{hostname}>\r\n");
+    let Report { hostname, domain, to, boundary, unique, .. } = report;
+    let mut header = format!("From: Mail Delivery System <MAILER-DAEMON@{domain}>\r\n");
     // A UTF-8 address cannot stand in the header of a report that goes without SMTPUTF8; the envelope has it.
     if report.smtputf8 || to.is_ascii() {
         header.push_str(&format!("To: <{to}>\r\n"));
@@ -213,6 +215,7 @@ mod tests {
     ) -> Report<'facts> {
         Report {
             hostname: "mx.example.org",
+            domain: "mx.example.org",
             to,
             envelope_id: Some("e+1"),
             arrival: Some(999_999_000),
