@@ -89,7 +89,10 @@ impl RecipientResult {
             500..=599 => 5,
             _ => 4,
         };
-        self.reply.enhanced().filter(|enhanced| enhanced.class == class).unwrap_or(EnhancedCode::new(class, 0, 0))
+        let status = self.reply.enhanced().filter(|enhanced| enhanced.class == class);
+        let status = status.unwrap_or(EnhancedCode::new(class, 0, 0));
+        // Some 5xx replies are retried.
+        if self.verdict.is_deferred() { EnhancedCode { class: 4, ..status } } else { status }
     }
 }
 
@@ -162,7 +165,8 @@ mod tests {
             }
             .status()
         };
-        assert_eq!(status(Reply::plain(550, "no")), EnhancedCode::new(5, 0, 0));
+        assert_eq!(status(Reply::plain(550, "no")), EnhancedCode::new(4, 0, 0));
+        assert_eq!(status(Reply::new(552, EnhancedCode::new(5, 5, 3), "too many")), EnhancedCode::new(4, 5, 3));
         assert_eq!(status(Reply::new(450, EnhancedCode::new(5, 1, 1), "no")), EnhancedCode::new(4, 0, 0));
         assert_eq!(status(Reply::new(451, EnhancedCode::new(4, 7, 1), "grey")), EnhancedCode::new(4, 7, 1));
     }

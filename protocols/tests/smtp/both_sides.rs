@@ -192,6 +192,23 @@ fn recipients_behind_the_limit_of_a_host_are_not_named() {
 }
 
 #[test]
+fn reply_552_to_rcpt_is_final_unless_it_is_about_the_number_of_recipients() {
+    // What it means for the first recipient, and after one was accepted.
+    for (reply, expected) in [
+        ("552 5.2.2 The email account that you tried to reach is over quota\r\n", ['r', 'r']),
+        ("552 5.3.4 Message size exceeds fixed limit\r\n", ['r', 'r']),
+        ("552 5.5.3 Too many recipients\r\n", ['l', 'l']),
+        ("552 Requested mail action aborted: exceeded storage allocation\r\n", ['r', 'l']),
+    ] {
+        let messages = vec![message(&["a@c.org", "b@c.org", "c@c.org"], b"x\r\n", Body::SevenBit)];
+        let mut client = ClientDriver::new(client_driver::config(TlsPolicy::Never), messages, 100);
+        against(&mut client, &["220 x\r\n", "250-x\r\n250 ENHANCEDSTATUSCODES\r\n", "250 ok\r\n"]);
+        against(&mut client, &[reply, "250 ok\r\n", reply, "354 go\r\n", "250 taken\r\n"]);
+        assert_eq!(codes(&client.results[0]), [(expected[0], 552), ('d', 250), (expected[1], 552)], "{reply}");
+    }
+}
+
+#[test]
 fn an_old_host_is_spoken_to_in_its_way() {
     let messages = vec![message(&["b@example.org", "c@example.org"], "é\r\n".as_bytes(), Body::EightBit)];
     let mut client = ClientDriver::new(client_driver::config(TlsPolicy::Opportunistic), messages, 100);
@@ -375,7 +392,7 @@ fn a_host_that_takes_no_auth_plain_is_given_user_name_and_password_one_by_one() 
     let config = Config { credentials, peer_is_loopback: true, ..client_driver::config(TlsPolicy::Never) };
     let turns = ["220 x\r\n", "250-x\r\n250 AUTH XOAUTH2 LOGIN\r\n", "334 VXNlcm5hbWU6\r\n", "334 UGFzc3dvcmQ6\r\n"];
     let expected = ["EHLO client.example.net\r\n", "AUTH LOGIN\r\n", "YW5u\r\n", "c2VjcmV0\r\n"];
-    for (last, kind) in [("235 welcome\r\n", None), ("535 no\r\n", Some('r')), ("334 more\r\n", Some('l'))] {
+    for (last, kind) in [("235 welcome\r\n", None), ("535 no\r\n", Some('l')), ("334 more\r\n", Some('l'))] {
         let mut client = ClientDriver::new(config.clone(), Vec::new(), 100);
         assert_eq!(against(&mut client, &turns), expected);
         assert_eq!(against(&mut client, &[last]), ["QUIT\r\n"]);

@@ -64,11 +64,26 @@ impl Outcome {
 
     /// What a negative or unexpected reply of the host means.
     pub(super) fn from_reply(stage: Stage, reply: Reply) -> Outcome {
-        // RFC 5321 section 4.5.3.1.10: 552 to RCPT means 452.
-        let surplus = stage == Stage::Recipient && reply.code() == 552;
-        let permanent = reply.is_permanent() && !surplus;
+        // A refused login is a fault of this side's settings, not of the message.
+        let permanent = reply.is_permanent() && stage != Stage::Auth;
         let report = Report { stage, reply, from_remote: true };
         if permanent { Outcome::Refused(report) } else { Outcome::TryLater(report) }
+    }
+
+    /// What a negative reply to RCPT means; `is_first` while the host has accepted no recipient in this transaction.
+    ///
+    /// RFC 5321 section 4.5.3.1.10: 552 for too many recipients means 452. But 552 is also the reply for a full mailbox or a large
+    /// message. Where no enhanced code tells them apart, the next transaction does, in which the recipient comes first.
+    pub(super) fn from_recipient_reply(reply: Reply, is_first: bool) -> Outcome {
+        let is_surplus = match reply.enhanced() {
+            Some(EnhancedCode { subject: 5, detail: 3, .. }) => true,
+            None | Some(EnhancedCode { subject: 0 | 5, detail: 0, .. }) => !is_first,
+            Some(_) => false,
+        };
+        if reply.code() == 552 && is_surplus {
+            return Outcome::TryLater(Report { stage: Stage::Recipient, reply, from_remote: true });
+        }
+        Outcome::from_reply(Stage::Recipient, reply)
     }
 
     /// The connection or the host's part of the protocol broke down.

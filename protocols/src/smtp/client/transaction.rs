@@ -215,7 +215,7 @@ impl Client {
                 sending.next_recipient = sending.outcomes.len();
             }
             Some(Expected::Recipient(index)) if !good => {
-                let outcome = Outcome::from_reply(Stage::Recipient, reply);
+                let outcome = Outcome::from_recipient_reply(reply, sending.accepted.is_empty());
                 if outcome.is_recipient_surplus() && !sending.accepted.is_empty() {
                     sending.put_off_unnamed(&outcome);
                 }
