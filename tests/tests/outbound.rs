@@ -1,4 +1,5 @@
-//! Mail out of the built binary to fifty hosts, of which some hang, dribble or refuse, while the node is stopped, killed and
+//! Mail out of the built binary: through a relay with a password, from source addresses, and
+//! to fifty hosts, of which some hang, dribble or refuse, while the node is stopped, killed and
 //! started. The hosts listen on port 25 of addresses in 127.76.0.0/16, which takes root or `net.ipv4.ip_unprivileged_port_start`.
 
 use base64::Engine as _;
@@ -11,7 +12,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
+use tests::cluster::{Cluster, Shape};
 use tests::node::Node;
+use tests::sink::Sink;
 
 const HOSTS: u8 = 50;
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -184,4 +187,58 @@ fn every_living_destination_gets_one_copy_through_stops_and_a_kill() {
     assert_eq!(in_state(&node, "delivered"), 20);
     assert!(node.stop().0.success());
     assert_eq!(copies(), [1; 20]);
+}
+
+#[test]
+fn mail_waits_while_the_relay_refuses_the_password_and_status_says_why() {
+    let (directory, sink) = (tempfile::tempdir().unwrap(), Sink::start().unwrap());
+    let (dns, login) = (name_server().to_string(), directory.path().join("login"));
+    let start = |name: &str, relay: SocketAddr, more: &[&str]| {
+        let flags = ["--dns", &dns, "--relay", &relay.to_string()];
+        Node::start_with(&directory.path().join(name), &[&flags[..], more].concat()).unwrap()
+    };
+    let relay = start("relay", sink.address, &[]);
+    std::fs::write(&login, "ann@example.org\nsecret-at-the-relay\n").unwrap();
+    let node = start("node", relay.address("submission"), &["--relay-login", login.to_str().unwrap()]);
+    node.add_account("ann@example.org", "secret-of-ann");
+    let mut smtp = Smtp::connect(node.address("submission")).unwrap();
+    smtp.command("EHLO laptop.example.org").unwrap().expect(250).unwrap();
+    smtp.command(&format!("AUTH PLAIN {}", STANDARD.encode("\0ann@example.org\0secret-of-ann"))).unwrap();
+    let content = b"From: ann@example.org\r\n\r\nhello";
+    smtp.deliver("ann@example.org", &["x@example.net"], content).unwrap().expect(250).unwrap();
+    let status = || String::from_utf8(node.cli(&["status"]).stdout).unwrap();
+    until("it was tried", || status().contains("deferred") || status().contains("queue     0"));
+    let expected = "1 message is deferred: authentication at the relay 127.0.0.1 failed: 535 5.7.8";
+    assert!(status().contains(expected), "{}", status());
+
+    relay.add_account("ann@example.org", "secret-at-the-relay");
+    assert!(node.cli(&["queue", "retry", "--all"]).status.success());
+    until("it arrives", || sink.counts().taken == 1);
+    until("the note is gone", || !status().contains("deferred"));
+    assert!(node.stop().0.success() && relay.stop().0.success());
+}
+
+#[test]
+fn dns_covers_the_source_addresses_and_helo_names_of_all_nodes() {
+    let (mut cluster, dns) = (Cluster::first(Shape { relays: false }), name_server().to_string());
+    let (host, token) = cluster.invitation();
+    let [second, third] = [cluster.add_member(), cluster.add_member()];
+    cluster.spawn(second, &["--join", &host, "--token", &token, "--dns", &dns, "--source-address", "192.0.2.2,::"]);
+    cluster.ready(second);
+    let (host, token) = cluster.invitation();
+    cluster.spawn(third, &["--join", &host, "--token", &token, "--dns", &dns, "--source-address", "2001:db8::3"]);
+    cluster.ready(third);
+    let zone = || String::from_utf8(cluster.cli(second, &["dns", "example.org"]).stdout).unwrap();
+    until("it knows all nodes", || zone().contains("MX 10 n3.example.org.") && !zone().contains("unknown"));
+    let zone = zone();
+    for line in [
+        "example.org. IN TXT \"v=spf1 a:n1.example.org a:n2.example.org ip4:192.0.2.2 a:n3.example.org ip6:2001:db8::3 -all\"",
+        "n1.example.org. IN TXT \"v=spf1 a:n1.example.org -all\"",
+        "n3.example.org. IN TXT \"v=spf1 a:n3.example.org ip6:2001:db8::3 -all\"",
+        "n3.example.org. IN AAAA 2001:db8::3",
+        "; 2.2.0.192.in-addr.arpa. IN PTR n2.example.org.",
+    ] {
+        assert!(zone.lines().any(|printed| printed == line), "{line}\n{zone}");
+    }
+    cluster.finish();
 }

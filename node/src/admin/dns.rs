@@ -1,21 +1,22 @@
 //! The DNS records that a local domain needs, computed from the nodes, the listeners and the keys. Nothing is published here.
 
 use super::dkim::{items, local, strings};
-use super::dns_check::check;
+use super::dns_check::{check, spf_term};
 use super::service::{NodeAdmin, unreadable};
 use super::{AdminError, AdminReply, DnsRecordItem, ListenerItem};
 use crate::autoconfig::port;
 use crate::boot::resolver;
-use crate::context::Services;
 use crate::dkim::KeyMaker;
 use crate::http_client::authorities;
 use crate::limits::DNS_HOSTS_PATIENCE;
 use crate::own_policy::{self, host_names};
 use crate::queue::dns::Dns;
+use crate::queue::sources::{self, ClusterSources};
 use crate::tls::tlsa;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
 use protocols::address::is_at_or_below;
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::sync::Arc;
 use tokio::time::timeout;
@@ -37,6 +38,21 @@ const FOUND_BY_SRV: [(&str, &str); 8] = [
 struct Host {
     name: String,
     addresses: Vec<IpAddr>,
+    /// The source addresses of its nodes that are not among those.
+    sources: Vec<IpAddr>,
+}
+
+impl Host {
+    fn all_addresses(&self) -> impl Iterator<Item = IpAddr> {
+        self.addresses.iter().chain(&self.sources).copied()
+    }
+
+    fn add_sources(&mut self, all: &ClusterSources) {
+        let own = all.addresses.iter().filter(|(name, source)| *name == self.name && !self.addresses.contains(source));
+        self.sources = own.map(|(_, source)| *source).collect();
+        self.sources.sort_unstable();
+        self.sources.dedup();
+    }
 }
 
 pub(super) async fn records(admin: &NodeAdmin, name: &str, must_check: bool) -> Result<AdminReply, AdminError> {
@@ -45,15 +61,22 @@ pub(super) async fn records(admin: &NodeAdmin, name: &str, must_check: bool) -> 
     let ascii =
         idna::domain_to_ascii(&domain).map_err(|_| AdminError::Refused(format!("{name}: not a domain name")))?;
     let dns = resolver(&admin.services.config).map_err(|error| AdminError::Unavailable(error.to_string()))?;
-    let hosts = hosts(admin, &dns).await?;
-    let mut records = mail_records(&ascii, &hosts);
+    let services = &admin.services;
+    let (hosts, sources, certificates) = futures::join!(
+        hosts(admin, &dns),
+        sources::of_all_nodes(&services.cluster, &services.config.hostname, &services.config.source_addresses),
+        tlsa::of_all_nodes(&services.cluster, &services.config.hostname, &services.tls),
+    );
+    let mut hosts = hosts?;
+    hosts.iter_mut().for_each(|host| host.add_sources(&sources));
+    let mut records = mail_records(&ascii, &hosts, &sources.missing);
+    records.extend(helo_records(&ascii, &hosts, |name| services.directory.is_local_domain(name).unwrap_or_default()));
     let published = items(&domain, &keys, admin.services.clock.now()).into_iter().map(|key| key.record);
     records.extend(published.enumerate().map(|(place, record)| DnsRecordItem {
         comment: if place == 0 { "Signatures of outgoing mail (DKIM)".to_owned() } else { String::new() },
         ..record
     }));
     records.extend(policy_records(&ascii, admin.services.config.report_address.as_deref()));
-    let services = &admin.services;
     let authorities = tokio::task::spawn_blocking(authorities).await;
     let authorities = Arc::new(authorities.map_err(|error| AdminError::Unavailable(error.to_string()))?);
     // Without such a certificate the node has no policy to show.
@@ -62,12 +85,12 @@ pub(super) async fn records(admin: &NodeAdmin, name: &str, must_check: bool) -> 
     }
     records.extend(service_records(&ascii, &hosts, &admin.facts.listeners));
     records.extend(hosts.first().map(|host| autoconfig_record(&ascii, host)));
-    records.extend(tlsa_records(services, &hosts).await);
+    records.extend(tlsa_records(certificates, &hosts));
     records.push(caa_record(&ascii));
     records.extend(hosts.iter().flat_map(host_records));
     if must_check {
         let addresses: Vec<IpAddr> = hosts.iter().flat_map(|host| host.addresses.clone()).collect();
-        check(&dns, &ascii, &addresses, &mut records).await;
+        check(&dns, &addresses, &mut records).await;
     }
     Ok(AdminReply::DnsRecords(records))
 }
@@ -79,7 +102,7 @@ async fn hosts(admin: &NodeAdmin, dns: &Dns) -> Result<Vec<Host>, AdminError> {
         let found = timeout(DNS_HOSTS_PATIENCE, dns.addresses(&name)).await;
         let mut addresses = found.ok().and_then(Result::ok).unwrap_or_default();
         addresses.sort_unstable();
-        Host { name, addresses }
+        Host { name, addresses, sources: Vec::new() }
     };
     Ok(join_all(names.into_iter().map(host)).await)
 }
@@ -88,8 +111,8 @@ fn record(name: String, kind: &str, value: String, comment: &str) -> DnsRecordIt
     DnsRecordItem { name, kind: kind.to_owned(), value, comment: comment.to_owned(), check: None }
 }
 
-/// Where mail for the domain goes, and from where it comes.
-fn mail_records(domain: &str, hosts: &[Host]) -> Vec<DnsRecordItem> {
+/// Where mail for the domain goes, and from where it comes. The source addresses of the `unanswered` nodes are unknown.
+fn mail_records(domain: &str, hosts: &[Host], unanswered: &[String]) -> Vec<DnsRecordItem> {
     let mut records: Vec<DnsRecordItem> = hosts
         .iter()
         .enumerate()
@@ -98,23 +121,40 @@ fn mail_records(domain: &str, hosts: &[Host]) -> Vec<DnsRecordItem> {
             record(format!("{domain}."), "MX", format!("10 {}.", host.name), comment)
         })
         .collect();
-    let sources: Vec<String> = hosts.iter().flat_map(sources).collect();
-    let policy = format!("v=spf1 {}{}-all", sources.join(" "), if sources.is_empty() { "" } else { " " });
-    let comment = "Hosts that send mail of the domain (SPF): add the others that you use";
-    records.push(record(format!("{domain}."), "TXT", strings(&policy), comment));
+    let mut comment = "Hosts that send mail of the domain (SPF): add the others that you use".to_owned();
+    if hosts.iter().flat_map(|host| &host.sources).any(|source| !is_public(*source)) {
+        comment.push_str(", and the public address that a private source address is translated to");
+    }
+    if !unanswered.is_empty() {
+        comment.push_str(&format!(". The source addresses of {} are unknown: no answer", unanswered.join(", ")));
+    }
+    records.push(record(format!("{domain}."), "TXT", spf(hosts), &comment));
     records
 }
 
-/// Addresses, which cost readers of the record no question to the DNS; the name while there are none.
-fn sources(host: &Host) -> Vec<String> {
-    if host.addresses.is_empty() {
-        return vec![format!("a:{}", host.name)];
+/// An SPF record for these hosts. Addresses cost its readers no query; the name serves while there are none.
+fn spf(hosts: &[Host]) -> String {
+    let mut terms = vec!["v=spf1".to_owned()];
+    for host in hosts {
+        let name = host.addresses.is_empty().then(|| format!("a:{}", host.name));
+        for term in name.into_iter().chain(host.all_addresses().map(spf_term)) {
+            if !terms.contains(&term) {
+                terms.push(term);
+            }
+        }
     }
-    let source = |address: &IpAddr| match address {
-        IpAddr::V4(address) => format!("ip4:{address}"),
-        IpAddr::V6(address) => format!("ip6:{address}"),
+    strings(&format!("{} -all", terms.join(" ")))
+}
+
+/// Mail from the null sender is checked by the name in EHLO (RFC 7208 section 10.1.3). A name has one SPF record only, so a host that
+/// is also a local domain has that of the domain.
+fn helo_records(domain: &str, hosts: &[Host], is_local: impl Fn(&str) -> bool) -> Vec<DnsRecordItem> {
+    let mut comment = "Bounces and automatic replies are checked by the name of the host that sends them (SPF)";
+    let helo_record = |host: &Host| {
+        let senders = if is_local(&host.name) { hosts } else { std::slice::from_ref(host) };
+        record(format!("{}.", host.name), "TXT", spf(senders), std::mem::take(&mut comment))
     };
-    host.addresses.iter().map(source).collect()
+    hosts.iter().filter(|host| host.name != domain).map(helo_record).collect()
 }
 
 /// RFC 9989 section 5.1.4: a new domain begins with `p=none`. `address` is where the operator wants reports.
@@ -180,10 +220,9 @@ fn autoconfig_record(domain: &str, host: &Host) -> DnsRecordItem {
 }
 
 /// RFC 7672 section 2.2.3.
-async fn tlsa_records(services: &Services, hosts: &[Host]) -> Vec<DnsRecordItem> {
+fn tlsa_records(answers: Result<BTreeSet<(String, String)>, String>, hosts: &[Host]) -> Vec<DnsRecordItem> {
     let advice =
         "Optional, for zones with DNSSEC (DANE): publish a new key before a certificate gets it, or no mail arrives";
-    let answers = tlsa::of_all_nodes(&services.cluster, &services.config.hostname, &services.tls).await;
     let (keys, mut comment) = match answers {
         Ok(keys) => (keys, advice.to_owned()),
         Err(node) => {
@@ -203,17 +242,37 @@ fn caa_record(domain: &str) -> DnsRecordItem {
     record(format!("{domain}."), "CAA", "0 issue \"letsencrypt.org\"".to_owned(), comment)
 }
 
-/// The names of a host's addresses, which belong to the zones of its network.
+/// The addresses that a host's name lacks, and the names of its addresses, which belong to the zones of its network.
 fn host_records(host: &Host) -> Vec<DnsRecordItem> {
-    if host.addresses.is_empty() {
+    let name = format!("{}.", host.name);
+    let public_sources = || host.sources.iter().copied().filter(|source| is_public(*source));
+    let mut comment = "Source addresses of the host: others expect the name of an address to lead back to it";
+    let forward = |source: IpAddr| {
+        let kind = if source.is_ipv4() { "A" } else { "AAAA" };
+        record(name.clone(), kind, source.to_string(), std::mem::take(&mut comment))
+    };
+    let mut records: Vec<DnsRecordItem> = public_sources().map(forward).collect();
+    if records.is_empty() && host.addresses.is_empty() {
         let comment =
             "No address was found for this host: without an A or AAAA record it can neither take nor send mail";
-        return vec![record(format!("{}.", host.name), "A", String::new(), comment)];
+        return vec![record(name, "A", String::new(), comment)];
     }
     let mut comment =
         "The network's owner names the addresses of each host, which others expect of hosts that send mail";
-    let names = host.addresses.iter().map(|address| (Name::from(*address).to_ascii(), format!("{}.", host.name)));
-    names.map(|(name, host)| record(name, "PTR", host, std::mem::take(&mut comment))).collect()
+    let reverse = host.addresses.iter().copied().chain(public_sources()).map(|address| Name::from(address).to_ascii());
+    records.extend(reverse.map(|reverse| record(reverse, "PTR", name.clone(), std::mem::take(&mut comment))));
+    records
+}
+
+/// Whether other hosts see a source address as it is, not behind NAT.
+fn is_public(address: IpAddr) -> bool {
+    match address {
+        IpAddr::V4(address) => {
+            let is_carrier_grade = matches!(address.octets(), [100, 64..=127, ..]);
+            !(address.is_private() || address.is_loopback() || address.is_link_local() || is_carrier_grade)
+        }
+        IpAddr::V6(address) => !(address.is_unique_local() || address.is_loopback() || address.is_unicast_link_local()),
+    }
 }
 
 #[cfg(test)]
@@ -239,13 +298,14 @@ mod tests {
         let host = |name: &str, addresses: &[&str]| Host {
             name: name.into(),
             addresses: addresses.iter().map(|address| address.parse().unwrap()).collect(),
+            sources: Vec::new(),
         };
         let hosts = [host("a.example.org", &["192.0.2.1", "2001:db8::1"]), host("b.example.org", &[])];
         let listener =
             |name: &str, port| ListenerItem { name: name.into(), address: format!("[::]:{port}"), tls: String::new() };
         let listeners =
             [listener("imaps", 993), listener("smtp", 25), listener("pop3s", 995), listener("managesieve", 4190)];
-        let mut records = mail_records("example.org", &hosts);
+        let mut records = mail_records("example.org", &hosts, &[]);
         records.extend(service_records("example.org", &hosts[..1], &listeners));
         records.extend(hosts.iter().flat_map(host_records));
         let lines: Vec<String> =
@@ -262,5 +322,33 @@ mod tests {
             "b.example.org. A ",
         ];
         assert_eq!(lines, expected);
+    }
+
+    #[test]
+    fn source_addresses_and_helo_names_are_covered() {
+        let address = |text: &str| text.parse::<IpAddr>().unwrap();
+        let host = |name: &str, at| Host { name: name.into(), addresses: vec![address(at)], sources: Vec::new() };
+        let mut hosts = [host("a.example.net", "192.0.2.1"), host("example.org", "192.0.2.2")];
+        let addresses = [("a.example.net", "192.0.2.7"), ("example.org", "192.0.2.2"), ("example.org", "10.0.0.2")];
+        let addresses = addresses.map(|(name, source)| (name.to_owned(), address(source))).to_vec();
+        let sources = ClusterSources { addresses, missing: vec!["c".into()] };
+        hosts.iter_mut().for_each(|host| host.add_sources(&sources));
+        let mut records = mail_records("example.org", &hosts, &sources.missing).split_off(2);
+        assert!(records[0].comment.contains("private") && records[0].comment.contains("addresses of c are unknown"));
+        records.extend(helo_records("example.org", &hosts, |name| name == "example.org"));
+        records.extend(hosts.iter().flat_map(host_records));
+        let lines: Vec<String> =
+            records.iter().map(|record| format!("{} {} {}", record.name, record.kind, record.value)).collect();
+        let expected = [
+            "example.org. TXT \"v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 ip4:192.0.2.2 ip4:10.0.0.2 -all\"",
+            "a.example.net. TXT \"v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 -all\"",
+            "a.example.net. A 192.0.2.7",
+            "1.2.0.192.in-addr.arpa. PTR a.example.net.",
+            "7.2.0.192.in-addr.arpa. PTR a.example.net.",
+            "2.2.0.192.in-addr.arpa. PTR example.org.",
+        ];
+        assert_eq!(lines, expected);
+        let of_another_domain = helo_records("other.example", &hosts, |name| name == "example.org");
+        assert_eq!(of_another_domain[1].value, records[0].value);
     }
 }

@@ -12,16 +12,16 @@ use protocols::tlsa::Tlsa;
 use std::net::IpAddr;
 use tokio::time::{Instant, timeout_at};
 
-/// Fills in the result for each record of `domain`, whose mail comes from `addresses`.
-pub async fn check(dns: &Dns, domain: &str, addresses: &[IpAddr], records: &mut [DnsRecordItem]) {
+/// Fills in the result for each record. `addresses` are those of the hosts.
+pub async fn check(dns: &Dns, addresses: &[IpAddr], records: &mut [DnsRecordItem]) {
     let deadline = Instant::now() + DNS_CHECK_PATIENCE;
-    let compared = records.iter().map(|record| timeout_at(deadline, compare(dns, domain, addresses, record)));
+    let compared = records.iter().map(|record| timeout_at(deadline, compare(dns, addresses, record)));
     let results = join_all(compared).await.into_iter().map(|result| result.unwrap_or_else(|_| unknown()));
     let results: Vec<DnsCheckItem> = results.collect();
     records.iter_mut().zip(results).for_each(|(record, result)| record.check = Some(result));
 }
 
-async fn compare(dns: &Dns, domain: &str, addresses: &[IpAddr], record: &DnsRecordItem) -> DnsCheckItem {
+async fn compare(dns: &Dns, addresses: &[IpAddr], record: &DnsRecordItem) -> DnsCheckItem {
     let name = record.name.trim_end_matches('.').to_owned();
     match record.kind.as_str() {
         "MX" => named(dns.answer(&Question::Exchanges(name)).await, record, "mail for the domain goes to"),
@@ -35,12 +35,17 @@ async fn compare(dns: &Dns, domain: &str, addresses: &[IpAddr], record: &DnsReco
             Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
             _ => item("missing", ""),
         },
-        "TXT" => match dns.answer(&Question::Texts(name)).await {
-            Answer::Texts(found) => text(dns, domain, addresses, &joined(&record.value), &found).await,
+        "TXT" => match dns.answer(&Question::Texts(name.clone())).await {
+            Answer::Texts(found) => text(dns, &name, &joined(&record.value), &found).await,
             Answer::Trouble => unknown(),
             _ => item("missing", ""),
         },
-        _ => item("missing", "the host has no address"),
+        _ if record.value.is_empty() => item("missing", "the host has no address"),
+        _ => match dns.addresses(&name).await {
+            Ok(found) if found.iter().any(|address| address.to_string() == record.value) => item("ok", ""),
+            Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
+            _ => item("missing", ""),
+        },
     }
 }
 
@@ -97,7 +102,7 @@ fn issuers(found: &[String]) -> DnsCheckItem {
 }
 
 /// The version at the start of a text says what it is for; other texts of the name do not matter.
-async fn text(dns: &Dns, domain: &str, addresses: &[IpAddr], expected: &str, found: &[Vec<u8>]) -> DnsCheckItem {
+async fn text(dns: &Dns, name: &str, expected: &str, found: &[Vec<u8>]) -> DnsCheckItem {
     let version = expected.split([' ', ';']).next().unwrap_or_default();
     let texts: Vec<String> = found.iter().map(|text| String::from_utf8_lossy(text).into_owned()).collect();
     let same: Vec<&String> =
@@ -107,7 +112,7 @@ async fn text(dns: &Dns, domain: &str, addresses: &[IpAddr], expected: &str, fou
         ("v=DKIM1", _) if texts.iter().any(|text| public_key(text) == public_key(expected)) => item("ok", ""),
         ("v=DKIM1", _) => item("wrong", "another key is published: replace it"),
         (_, []) => item("missing", ""),
-        ("v=spf1", [_]) => sources(dns, domain, addresses).await,
+        ("v=spf1", [_]) => sources(dns, name, expected).await,
         // Its id says that the list of hosts has changed.
         ("v=STSv1", [only]) if id_of(only) != id_of(expected) => {
             item("wrong", "the policy has changed: replace the record")
@@ -121,14 +126,20 @@ fn id_of(text: &str) -> Option<String> {
     record_id(&[text.as_bytes().to_vec()])
 }
 
-/// Whether the published SPF record covers every host.
-async fn sources(dns: &Dns, domain: &str, addresses: &[IpAddr]) -> DnsCheckItem {
+/// The mechanism of an SPF record that names this address.
+pub(super) fn spf_term(address: IpAddr) -> String {
+    format!("{}:{address}", if address.is_ipv4() { "ip4" } else { "ip6" })
+}
+
+/// Whether the published SPF record covers every address of the expected one.
+async fn sources(dns: &Dns, domain: &str, expected: &str) -> DnsCheckItem {
+    let addresses: Vec<IpAddr> = expected.split(' ').filter_map(|term| term.split_once(':')?.1.parse().ok()).collect();
     let outcomes = join_all(addresses.iter().map(|address| outcome(dns, domain, *address))).await;
     let refused: Vec<String> = addresses
         .iter()
         .zip(&outcomes)
         .filter(|(_, outcome)| !matches!(outcome, Outcome::Pass | Outcome::TempError))
-        .map(|(address, _)| format!("{}:{address}", if address.is_ipv4() { "ip4" } else { "ip6" }))
+        .map(|(address, _)| spf_term(*address))
         .collect();
     match outcomes.first() {
         _ if outcomes.contains(&Outcome::PermError) => item("wrong", "the record has an error: replace it"),

@@ -4,7 +4,7 @@ use super::accounts::time;
 use super::service::{NodeAdmin, accepted, target_address, unreadable};
 use super::{AdminError, AdminReply, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
 use crate::limits::ADMIN_PAGE_ITEMS_MAX;
-use crate::queue::relay;
+use crate::queue::{relay, relay_fault};
 use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;
@@ -132,20 +132,45 @@ fn target(admin: &NodeAdmin, text: &str) -> Result<String, AdminError> {
     }
 }
 
-/// Messages in all queues that can be read now, counted up to `most`.
-pub(super) async fn count(admin: &NodeAdmin, most: usize) -> Result<u64, AdminError> {
+/// What `status` shows of the queue.
+#[derive(Default)]
+pub(super) struct Summary {
+    /// Messages.
+    pub count: u64,
+    /// Those that wait because of the relay's settings.
+    pub waiting_for_relay: u64,
+    /// Why the newest of them waits.
+    pub relay_fault: Option<(MessageId, String)>,
+}
+
+/// Summarises all queues that can be read now, up to `most` messages.
+pub(super) async fn summary(admin: &NodeAdmin, most: u64) -> Result<Summary, AdminError> {
     let views: Vec<_> = open_all(admin).await.into_iter().filter_map(Result::ok).collect();
-    let count = blocking(move || {
-        let mut count = 0;
+    blocking(move || {
+        let mut summary = Summary::default();
         for (_, rows) in &views {
-            model::txn::scan_prefix(rows, b"Q", &mut |_, _| {
-                count += 1;
-                if count < most { std::ops::ControlFlow::Continue(()) } else { std::ops::ControlFlow::Break(()) }
-            })?;
+            let mut after = None;
+            while summary.count < most {
+                let page = view::list(rows, after, ADMIN_PAGE_ITEMS_MAX.min((most - summary.count) as usize))?;
+                let Some((last, _)) = page.last() else { break };
+                after = Some(*last);
+                page.iter().for_each(|(message, row)| summary.add(*message, row));
+            }
         }
-        Ok(count)
-    });
-    Ok(count.await? as u64)
+        Ok(summary)
+    })
+    .await
+}
+
+impl Summary {
+    fn add(&mut self, message: MessageId, row: &QueueRow) {
+        self.count += 1;
+        let mut pending = row.recipients.iter().filter(|recipient| recipient.progress.is_pending() && !is_held(row));
+        if let Some(reason) = pending.find_map(|recipient| relay_fault::reason(&recipient.last_text)) {
+            self.waiting_for_relay += 1;
+            self.relay_fault = self.relay_fault.take().max(Some((message, reason.to_owned())));
+        }
+    }
 }
 
 async fn find(admin: &NodeAdmin, message: MessageId) -> Result<(GroupId, QueueRow), AdminError> {

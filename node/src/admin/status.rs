@@ -15,7 +15,7 @@ use model::directory::view;
 use storage::{RewriteStatus, SpaceStatus};
 
 /// Queued messages are counted up to here.
-const QUEUE_COUNTED_MAX: usize = 10_000;
+const QUEUE_COUNTED_MAX: u64 = 10_000;
 
 pub(super) async fn report(admin: &NodeAdmin) -> Result<AdminReply, AdminError> {
     let services = &admin.services;
@@ -29,6 +29,7 @@ pub(super) async fn report(admin: &NodeAdmin) -> Result<AdminReply, AdminError> 
     let obstacle = obstacle(services);
     // Nothing else is held up when this cannot be read.
     let recovered = services.cluster.recovered().await.ok().flatten();
+    let queued = queue::summary(admin, QUEUE_COUNTED_MAX).await?;
     let report = StatusReport {
         outlook: outlook(&nodes, &shards),
         nodes,
@@ -46,6 +47,7 @@ pub(super) async fn report(admin: &NodeAdmin) -> Result<AdminReply, AdminError> 
             .chain(notes(&cluster, space))
             .chain(repair::notes(admin, &cluster.groups))
             .chain(elsewhere)
+            .chain(relay_fault(&queued))
             .chain(rewriting(services.cluster.store().rewrite_status()))
             .chain(indexing(admin.facts.search.backlog()))
             .chain(recovered.and_then(lost_mail))
@@ -58,13 +60,23 @@ pub(super) async fn report(admin: &NodeAdmin) -> Result<AdminReply, AdminError> 
         domains,
         accounts,
         aliases,
-        queued: queue::count(admin, QUEUE_COUNTED_MAX).await?,
+        queued: queued.count,
         disk_free_bytes: space.space.map(|space| space.free),
         disk_full: space.full,
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),
     };
     Ok(AdminReply::Status(Box::new(report)))
+}
+
+/// Why mail does not get through the relay.
+fn relay_fault(queued: &queue::Summary) -> Option<String> {
+    let (_, reason) = queued.relay_fault.as_ref()?;
+    let waiting = match queued.waiting_for_relay {
+        1 => "1 message is".to_owned(),
+        count => format!("{} messages are", grouped(count)),
+    };
+    Some(format!("{waiting} deferred: {reason}; correct the relay's settings, then: mailnode queue retry --all"))
 }
 
 /// Who lost mail when the cluster went on with one node.

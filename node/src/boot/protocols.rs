@@ -202,7 +202,8 @@ pub async fn start_queue(
         directory: services.directory.clone(),
         delivery,
         outside: Arc::new(Sender {
-            router: Router::new(dns, config.routes.clone(), &config.hostname, MX_PORT),
+            router: Router::new(dns, config.routes.clone(), &config.hostname, MX_PORT)
+                .coming_from(&config.source_addresses),
             connector: Connector::new(&own_ports, authorities)
                 .map_err(not_started)?
                 .coming_from(&config.source_addresses),

@@ -47,7 +47,8 @@ pub struct Settings {
     /// File with the user name and the password for a host that --route names, as --relay-login for the relay; may be repeated
     #[arg(long, value_name = "HOST:PORT=FILE", env = "MAILNODE_ROUTE_LOGIN", hide_env = true, value_delimiter = ',', value_parser = parse::host_login)]
     pub route_login: Option<Vec<(HostPort, PathBuf)>>,
-    /// Address of this machine that outgoing mail comes from, one IPv4 and one IPv6 address at most [default: the system's choice]
+    /// Address of this machine that outgoing mail comes from, one IPv4 and one IPv6 address at most; a family without one is not used.
+    /// 0.0.0.0 and :: let the system choose, so 0.0.0.0 alone switches IPv6 off [default: 0.0.0.0,::]
     #[arg(long, value_name = "ADDR", env = "MAILNODE_SOURCE_ADDRESS", hide_env = true, value_delimiter = ',', value_parser = parse::address)]
     pub source_address: Option<Vec<IpAddr>>,
     /// Report the results of SPF, DKIM and DMARC in each message, but refuse and sort nothing by the policies of other domains

@@ -89,7 +89,9 @@ impl Connector {
     async fn open(&self, address: SocketAddr) -> io::Result<TcpStream> {
         // A program on this machine that trusts its own address would take a public one for a stranger.
         let fits = |source: &&IpAddr| {
-            source.is_ipv4() == address.is_ipv4() && (source.is_loopback() || !address.ip().is_loopback())
+            source.is_ipv4() == address.is_ipv4()
+                && !source.is_unspecified()
+                && (source.is_loopback() || !address.ip().is_loopback())
         };
         let Some(source) = self.sources.iter().find(fits) else { return TcpStream::connect(address).await };
         let socket = if source.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };

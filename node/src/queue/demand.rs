@@ -1,6 +1,7 @@
 //! What the connection to a host must be before mail goes over it, and what came of it.
 
 use super::conversation::Conversation;
+use super::relay_fault;
 use mail::queue::result::{Obstacle, Protection, bounded};
 use protocols::smtp::client::{Report, TlsPolicy};
 use protocols::smtp::{EnhancedCode, Reply};
@@ -77,7 +78,7 @@ impl Demand {
     pub fn unmet(&self, enhanced: Option<EnhancedCode>, text: &str) -> Obstacle {
         let by = match self {
             Demand::Opportunistic | Demand::Observed => String::new(),
-            Demand::Relay => " (TLS is required for the relay's password)".to_owned(),
+            Demand::Relay => relay_fault::TLS_REQUIRED.to_owned(),
             Demand::Message => " (TLS is required by the sender of the message)".to_owned(),
             Demand::Records(records) => format!(" (TLS is required by the TLSA records of {})", records.host),
             Demand::Encryption(host) => format!(" (TLS is required by the TLSA records of {host})"),

@@ -2,11 +2,10 @@
 //! It decides nothing about delivery; it tells "no such", "not now" and answers apart.
 
 use super::dnssec::{Validated, Validator};
+use super::name_servers::NameServers;
 use crate::limits::{DNS_ATTEMPTS, DNS_QUERIES_MAX, DNS_TIMEOUT};
-use hickory_resolver::TokioResolver;
 use hickory_resolver::config::{NameServerConfig, ResolveHosts, ResolverConfig, ResolverOpts};
 use hickory_resolver::net::NetError;
-use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::dnssec::{Proof, TrustAnchors};
 use hickory_resolver::proto::op::ResponseCode;
 use hickory_resolver::proto::rr::domain::Label;
@@ -21,9 +20,7 @@ use std::sync::Arc;
 /// A resolver with its cache. Clones share it.
 #[derive(Clone)]
 pub struct Dns {
-    resolver: TokioResolver,
-    /// Where it asks, and how.
-    source: Arc<(ResolverConfig, ResolverOpts)>,
+    servers: Arc<NameServers>,
     /// Checks signatures, for those who rely on them.
     validator: Option<Arc<Validator>>,
 }
@@ -77,9 +74,20 @@ impl Dns {
     /// # Errors
     /// When the resolver cannot be made.
     pub fn at(server: SocketAddr) -> Result<Self, DnsError> {
-        let mut name_server = NameServerConfig::udp_and_tcp(server.ip());
-        name_server.connections.iter_mut().for_each(|connection| connection.port = server.port());
-        let config = ResolverConfig::from_name_servers(vec![name_server]);
+        Self::among(&[server])
+    }
+
+    /// As [`Self::at`], with several servers.
+    ///
+    /// # Errors
+    /// When the resolver cannot be made.
+    pub fn among(servers: &[SocketAddr]) -> Result<Self, DnsError> {
+        let name_server = |server: &SocketAddr| {
+            let mut name_server = NameServerConfig::udp_and_tcp(server.ip());
+            name_server.connections.iter_mut().for_each(|connection| connection.port = server.port());
+            name_server
+        };
+        let config = ResolverConfig::from_name_servers(servers.iter().map(name_server).collect());
         let mut options = ResolverOpts::default();
         options.use_hosts_file = ResolveHosts::Never;
         Self::build(config, options)
@@ -90,10 +98,7 @@ impl Dns {
         options.attempts = DNS_ATTEMPTS;
         options.max_active_requests = DNS_QUERIES_MAX;
         options.preserve_intermediates = false;
-        let mut builder = TokioResolver::builder_with_config(config.clone(), TokioRuntimeProvider::default());
-        *builder.options_mut() = options.clone();
-        let resolver = builder.build().map_err(|error| DnsError::Trouble(error.to_string()))?;
-        Ok(Dns { resolver, source: Arc::new((config, options)), validator: None })
+        Ok(Dns { servers: Arc::new(NameServers::new(config, options, None)?), validator: None })
     }
 
     /// From now on signatures of MX records are checked, if the name server sends them. `anchors` are the keys of the root zone; by
@@ -102,8 +107,7 @@ impl Dns {
     /// # Errors
     /// When the resolver cannot be made.
     pub fn validating(self, anchors: Option<Arc<TrustAnchors>>) -> Result<Self, DnsError> {
-        let (config, options) = &*self.source;
-        let validator = Validator::new(config.clone(), options, anchors.unwrap_or_default())?;
+        let validator = Validator::new(self.servers.validating(anchors.unwrap_or_default())?);
         Ok(Dns { validator: Some(Arc::new(validator)), ..self })
     }
 
@@ -234,7 +238,7 @@ impl Dns {
     }
 
     async fn records(&self, name: &Name, kind: RecordType) -> Result<Vec<RData>, DnsError> {
-        let answer = self.resolver.lookup(name.clone(), kind).await.map_err(|error| classify(&error))?;
+        let answer = self.servers.lookup(name, kind).await?;
         Ok(answer.answers().iter().map(|record| record.data.clone()).collect())
     }
 }

@@ -1,21 +1,17 @@
 //! Validated answers of the DNS (RFC 4035): whether a record is signed all the way from the root, and the TLSA records of a host
 //! (RFC 7672 section 2.2). Answers that fail validation are errors: nobody may use them.
 
-use super::dns::{DnsError, classify, name, plain};
+use super::dns::{DnsError, name, plain};
+use super::name_servers::NameServers;
 use crate::limits::{DNS_ALIASES_MAX, DNS_TIMEOUT, DNSSEC_RETRY_WAIT, DNSSEC_TROUBLE_WAIT};
-use hickory_resolver::config::{ResolverConfig, ResolverOpts};
-use hickory_resolver::net::runtime::TokioRuntimeProvider;
-use hickory_resolver::proto::dnssec::TrustAnchors;
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
-use hickory_resolver::{Resolver, TokioResolver};
 use protocols::tlsa::Tlsa;
-use std::sync::Arc;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
 /// Asks for signatures and checks them.
 pub struct Validator {
-    resolver: TokioResolver,
+    servers: NameServers,
     state: Mutex<State>,
 }
 
@@ -56,19 +52,9 @@ impl Validated {
 }
 
 impl Validator {
-    /// Asks the servers of `config`. `anchors` are the keys of the root zone.
-    pub fn new(
-        config: ResolverConfig,
-        options: &ResolverOpts,
-        anchors: Arc<TrustAnchors>,
-    ) -> Result<Validator, DnsError> {
-        let mut builder = Resolver::builder_with_config(config, TokioRuntimeProvider::default());
-        *builder.options_mut() = options.clone();
-        // Aliases have to be signed as well.
-        builder.options_mut().preserve_intermediates = true;
-        let resolver = builder.with_trust_anchor(anchors).build();
-        let resolver = resolver.map_err(|error| DnsError::Trouble(error.to_string()))?;
-        Ok(Validator { resolver, state: Mutex::new(State::Off { until: Instant::now() }) })
+    /// `servers` validate their answers.
+    pub(super) fn new(servers: NameServers) -> Validator {
+        Validator { servers, state: Mutex::new(State::Off { until: Instant::now() }) }
     }
 
     /// Whether answers can be validated here. Many name servers of home networks and containers drop signatures, and then every
@@ -140,7 +126,7 @@ impl Validator {
     }
 
     async fn ask(&self, name: &Name, kind: RecordType) -> Result<Validated, DnsError> {
-        let answer = self.resolver.lookup(name.clone(), kind).await.map_err(|error| classify(&error))?;
+        let answer = self.servers.lookup(name, kind).await?;
         let counts = |record: &&Record| record.record_type() == kind || record.record_type() == RecordType::CNAME;
         Ok(Validated { records: answer.answers().iter().filter(counts).cloned().collect(), kind })
     }

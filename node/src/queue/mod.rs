@@ -12,13 +12,17 @@ pub mod dns;
 mod dnssec;
 pub mod hosts;
 pub mod idle;
+mod name_servers;
 pub mod relay;
+pub mod relay_fault;
 pub mod route;
 pub mod sender;
 mod sessions;
 pub mod shard;
+pub mod sources;
 pub mod sts;
 pub mod supervisor;
+mod tally;
 mod tls_fault;
 mod verifier;
 

@@ -4,9 +4,11 @@
 use super::demand::{Demand, Records};
 use super::dns::{Dns, DnsError, Exchange};
 use super::relay::{self, Relay, Route};
+use super::sources::Families;
 use crate::limits::HOST_ADDRESSES_MAX;
 use mail::ids;
 use mail::queue::result::Obstacle;
+use protocols::authentication::{Answer, Question};
 use protocols::tlsa::TlsaRecords;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -29,12 +31,24 @@ pub struct Router {
     routes: Arc<[Route]>,
     hostname: String,
     port: u16,
+    families: Families,
 }
 
 impl Router {
     /// `hostname` is this node's own, so that it is never its own next host; `port` is where MX hosts listen: 25.
     pub fn new(dns: Dns, routes: Vec<Route>, hostname: &str, port: u16) -> Self {
-        Router { dns, routes: routes.into(), hostname: hostname.to_ascii_lowercase(), port }
+        Router { dns, routes: routes.into(), hostname: hostname.to_ascii_lowercase(), port, families: Families::Both }
+    }
+
+    /// The same, for connections from these addresses: only their families are used.
+    #[must_use]
+    pub fn coming_from(self, sources: &[IpAddr]) -> Router {
+        Router { families: Families::of(sources), ..self }
+    }
+
+    /// The address families in which mail is sent.
+    pub fn families(&self) -> Families {
+        self.families
     }
 
     /// What deliveries to a domain compete for: the domain, or the relay that its mail goes through.
@@ -84,21 +98,47 @@ impl Router {
         }))
     }
 
-    /// Where a host of a domain is; at most [`HOST_ADDRESSES_MAX`] addresses, both families taking turns, each in random order.
+    /// Where a host of a domain is, within `families`; at most [`HOST_ADDRESSES_MAX`] addresses, both families taking turns, each in random order.
     ///
     /// # Errors
     /// The obstacle in the way to this host; another host of the domain may still do.
-    pub async fn addresses(&self, domain: &str, host: &NextHost) -> Result<Vec<SocketAddr>, Obstacle> {
-        let found = match host.name.parse::<IpAddr>() {
+    pub async fn addresses(
+        &self,
+        domain: &str,
+        host: &NextHost,
+        families: Families,
+    ) -> Result<Vec<SocketAddr>, Obstacle> {
+        let is_relay = self.relay(domain).is_some();
+        let all = match host.name.parse::<IpAddr>() {
             Ok(address) => vec![address],
-            Err(_) => {
-                let is_relay = self.relay(domain).is_some();
-                self.dns.addresses(&host.name).await.map_err(|error| no_address(&host.name, &error, is_relay))?
-            }
+            Err(_) => self.dns.addresses(&host.name).await.map_err(|error| no_address(&host.name, &error, is_relay))?,
         };
-        let mut found = found;
+        // The operator has named the relay: the source addresses do not rule it out, on this machine or in the other family.
+        let is_exempt = is_relay && families == self.families;
+        let fits = |address: &IpAddr| families.include(*address) || (is_exempt && address.is_loopback());
+        let mut found: Vec<IpAddr> = all.iter().copied().filter(fits).collect();
+        if found.is_empty() && !is_exempt {
+            return Err(self.other_family(&host.name, families).await);
+        }
+        if found.is_empty() {
+            found = all;
+        }
         shuffle(&mut found, draw);
         Ok(take_turns(found).into_iter().map(|address| SocketAddr::new(address, host.port)).collect())
+    }
+
+    /// What stands in the way to a host that has no address in `families`.
+    async fn other_family(&self, host: &str, families: Families) -> Obstacle {
+        let text = format!("{host} has no {} address", if families == Families::Ipv6 { "IPv6" } else { "IPv4" });
+        if families == self.families {
+            return Obstacle::later(4, 4, format!("{text}, and --source-address allows no other"));
+        }
+        // The retry after a refusal over IPv6.
+        let is_name = host.parse::<IpAddr>().is_err();
+        if is_name && matches!(self.dns.answer(&Question::Addresses4(host.to_owned())).await, Answer::Trouble) {
+            return Obstacle::later(4, 3, format!("{host}: name server trouble"));
+        }
+        Obstacle::refused(4, 4, text)
     }
 }
 

@@ -10,9 +10,12 @@ use super::dns::DnsError;
 use super::hosts::{Hosts, Place};
 use super::idle::IdleSessions;
 use super::relay::Relay;
+use super::relay_fault::defer_failed_login;
 use super::route::{NextHost, Router, no_records};
 use super::sessions::Sessions;
+use super::sources::Families;
 use super::sts::Policies;
+use super::tally::{Session, Tally, milder};
 use crate::limits::{CONTENT_RATE_MIN, DESTINATION_TIMEOUT, MX_HOSTS_MAX, SESSIONS_PER_ATTEMPT};
 use crate::reports::Counts;
 use futures::FutureExt;
@@ -20,7 +23,7 @@ use futures::future::BoxFuture;
 use mail::limits::queue::SLOW_AFTER;
 use mail::queue::Outside;
 use mail::queue::parcel::Parcel;
-use mail::queue::result::{Obstacle, Protection, RecipientResult, Verdict, bounded};
+use mail::queue::result::{Obstacle, RecipientResult, Verdict, bounded};
 use mail::queue::shares::Shares;
 use protocols::mta_sts::{Mode, Policy};
 use protocols::smtp::EnhancedCode;
@@ -65,6 +68,8 @@ struct Errand<'a> {
     policy: Option<&'a Policy>,
     /// Counts sessions for reports.
     sessions: Option<&'a Sessions<'a>>,
+    /// The addresses of a host that are tried.
+    families: Families,
     /// When it must be over: [`DESTINATION_TIMEOUT`].
     deadline: Instant,
 }
@@ -129,18 +134,25 @@ impl Sender {
         let deadline = Instant::now() + DESTINATION_TIMEOUT + content;
         let relay = self.router.relay(domain);
         let mut tally = Tally::new(places);
-        let mut sessions = 0;
-        for host in hosts.iter().take(MX_HOSTS_MAX) {
+        let (mut sessions, mut families) = (0, self.router.families());
+        let mut untried = hosts.iter().take(MX_HOSTS_MAX);
+        let mut again = None;
+        while let Some(host) = again.take().or_else(|| untried.next()) {
             if sessions == SESSIONS_PER_ATTEMPT || Instant::now() >= deadline {
                 break;
             }
             let open = tally.open();
             let parcel = parcel.to_some(&open);
-            let errand = Errand { domain, relay, parcel: &parcel, policy, sessions: counted.as_ref(), deadline };
+            let errand =
+                Errand { domain, relay, parcel: &parcel, policy, sessions: counted.as_ref(), families, deadline };
             match self.try_host(host, errand).await {
                 Ok(session) => {
-                    sessions += 1;
-                    tally.take(host, &open, session);
+                    if tally.take(host, &open, session, families == Families::Both) {
+                        tracing::info!(id = %parcel.message, host = host.name, "IPv6 address refused, retrying over IPv4");
+                        (again, families) = (Some(host), Families::Ipv4);
+                    } else {
+                        sessions += 1;
+                    }
                 }
                 Err(obstacle) => tally.obstruct(errand.unprotected(obstacle)),
             }
@@ -207,7 +219,7 @@ impl Sender {
             Err(_) if waives_tls(errand.parcel).await => Demand::Opportunistic,
             demand => demand?,
         };
-        let addresses = self.router.addresses(errand.domain, host).boxed().await?;
+        let addresses = self.router.addresses(errand.domain, host, errand.families).boxed().await?;
         // What was verified for one domain says nothing about another one that has the same host: the demand names its domain.
         let fits = |open: &OpenSession| {
             let demand = errand.demand_at(open.address, &demand);
@@ -220,10 +232,10 @@ impl Sender {
         let (place, open) = self.idle.enter(&self.hosts.allowing(share.deliveries), host, fits).boxed().await?;
         let began = Instant::now();
         if let Some(open) = open {
-            let demand = open.demand.clone();
+            let (demand, address) = (open.demand.clone(), open.address);
             let conversation = open.send(errand.parcel, errand.deadline).boxed().await;
             if !conversation.needs_new_session() {
-                return Ok(self.leave(host, place, began, judge(host, &demand, conversation)?));
+                return Ok(self.leave(host, place, began, judge((host, address), errand, &demand, conversation)?));
             }
             tracing::debug!(host = host.name, "an open session was of no use, a new one is opened");
         }
@@ -285,7 +297,7 @@ impl Sender {
         } else {
             first
         };
-        judge(host, demand, conversation)
+        judge((host, address), errand, demand, conversation)
     }
 
     /// A conversation, and the address of this node in it.
@@ -318,14 +330,16 @@ impl Sender {
     }
 }
 
-/// A conversation that came as far as deciding about a recipient.
-struct Session {
-    conversation: Conversation,
-    protection: Protection,
-}
-
-/// `Err` when it did not come so far.
-fn judge(host: &NextHost, demand: &Demand, conversation: Conversation) -> Result<Session, Obstacle> {
+/// `Err` when the conversation did not come as far as deciding about a recipient.
+fn judge(
+    (host, address): (&NextHost, SocketAddr),
+    errand: Errand<'_>,
+    demand: &Demand,
+    mut conversation: Conversation,
+) -> Result<Session, Obstacle> {
+    if errand.relay.is_some() {
+        conversation.outcomes.iter_mut().for_each(|outcome| defer_failed_login(&host.name, outcome));
+    }
     match conversation.outcomes.first().filter(|_| conversation.broke_early).and_then(report) {
         Some((_, report)) if report.stage == Stage::StartTls && !demand.is_opportunistic() => {
             Err(demand.obstacle(&host.name, &conversation, report))
@@ -335,54 +349,10 @@ fn judge(host: &NextHost, demand: &Demand, conversation: Conversation) -> Result
             reply: bounded(report.reply.clone()),
             host: report.from_remote.then(|| host.name.clone()),
         }),
-        None => Ok(Session { protection: demand.protection(conversation.is_encrypted), conversation }),
-    }
-}
-
-/// What hosts said of each recipient so far.
-struct Tally {
-    places: Vec<u32>,
-    /// Pairwise with `places`: the result, and whether it is the last word of this attempt.
-    results: Vec<(Option<RecipientResult>, bool)>,
-    obstacle: Option<Obstacle>,
-}
-
-impl Tally {
-    fn new(places: &[u32]) -> Self {
-        Tally { places: places.to_vec(), results: vec![(None, false); places.len()], obstacle: None }
-    }
-
-    /// The recipients that another host may still take, by their index.
-    fn open(&self) -> Vec<usize> {
-        let open = self.results.iter().enumerate().filter(|(_, (_, is_last))| !is_last);
-        open.map(|(index, _)| index).collect()
-    }
-
-    /// Something that stands in the way to one host.
-    fn obstruct(&mut self, obstacle: Obstacle) {
-        self.obstacle = Some(milder(self.obstacle.take(), obstacle));
-    }
-
-    /// What one host said to recipients with these indexes. RFC 5321 section 5.1: after 4xx the next host is tried, as Postfix
-    /// does. After the end of the data without a reply it is not: that may be a second copy (RFC 1047).
-    fn take(&mut self, host: &NextHost, indexes: &[usize], session: Session) {
-        let Session { conversation, protection } = session;
-        let reports = conversation.offers_dsn;
-        for (index, outcome) in indexes.iter().zip(conversation.outcomes) {
-            let (Some(place), Some((kept, is_last))) = (self.places.get(*index), self.results.get_mut(*index)) else {
-                continue;
-            };
-            *is_last = !matches!(outcome, Outcome::TryLater(_));
-            let result = result(host, *place, outcome, reports);
-            *kept = Some(RecipientResult { protection: Some(protection), ..result });
+        None => {
+            let protection = demand.protection(conversation.is_encrypted);
+            Ok(Session { conversation, protection, address: address.ip() })
         }
-    }
-
-    fn results(self, domain: &str) -> Vec<RecipientResult> {
-        let obstacle =
-            self.obstacle.unwrap_or_else(|| Obstacle::later(4, 4, format!("no host for {domain} was reached")));
-        let pairs = self.places.into_iter().zip(self.results);
-        pairs.map(|(place, (result, _))| result.unwrap_or_else(|| obstacle.result(place))).collect()
     }
 }
 
@@ -408,79 +378,5 @@ fn report(outcome: &Outcome) -> Option<(Verdict, &Report)> {
         Outcome::Delivered(_) => None,
         Outcome::Refused(report) => Some((Verdict::Refused, report)),
         Outcome::TryLater(report) | Outcome::Unknown(report) => Some((Verdict::Later, report)),
-    }
-}
-
-/// While one host may still take it, the message is not refused.
-fn milder(before: Option<Obstacle>, now: Obstacle) -> Obstacle {
-    match before {
-        Some(before) if before.verdict == Verdict::Later && now.verdict == Verdict::Refused => before,
-        _ => now,
-    }
-}
-
-fn result(host: &NextHost, recipient: u32, outcome: Outcome, reports: bool) -> RecipientResult {
-    let (verdict, reply, from_remote) = match outcome {
-        Outcome::Delivered(reply) => (Verdict::Relayed { reports }, reply, true),
-        Outcome::Refused(report) => (Verdict::Refused, report.reply, report.from_remote),
-        Outcome::TryLater(report) | Outcome::Unknown(report) => (Verdict::Later, report.reply, report.from_remote),
-    };
-    let host = from_remote.then(|| host.name.clone());
-    RecipientResult { recipient, verdict, reply: bounded(reply), host, protection: None, expired: false }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn one_host_to_try_later_outweighs_another_that_refuses() {
-        let (later, refused) = (Obstacle::later(4, 1, "down"), Obstacle::refused(7, 1, "go away"));
-        assert_eq!(milder(Some(later.clone()), refused.clone()), later);
-        assert_eq!(milder(Some(refused.clone()), later.clone()), later);
-        assert_eq!(milder(None, refused.clone()), refused);
-    }
-
-    fn said(code: u16) -> Outcome {
-        let report =
-            Report { stage: Stage::Recipient, reply: protocols::smtp::Reply::plain(code, "x"), from_remote: true };
-        match code {
-            250 => Outcome::Delivered(report.reply),
-            400..=499 => Outcome::TryLater(report),
-            _ => Outcome::Refused(report),
-        }
-    }
-
-    fn verdicts(conversations: &[&[u16]], obstacle: Option<Obstacle>) -> Vec<(u32, Verdict)> {
-        let host = NextHost { name: "mx.example".into(), port: 25, is_signed: false };
-        let mut tally = Tally::new(&[7, 8]);
-        obstacle.into_iter().for_each(|obstacle| tally.obstruct(obstacle));
-        for codes in conversations {
-            let outcomes = codes.iter().map(|code| said(*code)).collect();
-            let open = tally.open();
-            let conversation = Conversation {
-                outcomes,
-                offers_dsn: false,
-                broke_early: false,
-                is_encrypted: false,
-                tls_fault: None,
-                session: None,
-            };
-            tally.take(&host, &open, Session { conversation, protection: Protection::None });
-        }
-        tally.results("example").iter().map(|result| (result.recipient, result.verdict)).collect()
-    }
-
-    #[test]
-    fn after_4xx_the_next_host_decides() {
-        let relayed = Verdict::Relayed { reports: false };
-        assert_eq!(verdicts(&[&[450, 250], &[250]], None), [(7, relayed), (8, relayed)]);
-        assert_eq!(verdicts(&[&[450, 550], &[550]], None), [(7, Verdict::Refused), (8, Verdict::Refused)]);
-        assert_eq!(verdicts(&[&[450, 250], &[450]], None), [(7, Verdict::Later), (8, relayed)]);
-        let down = Obstacle::later(4, 1, "down");
-        assert_eq!(verdicts(&[&[550, 250]], Some(down.clone())), [(7, Verdict::Refused), (8, relayed)]);
-        assert_eq!(verdicts(&[], Some(down)), [(7, Verdict::Later), (8, Verdict::Later)]);
-        let gone = Obstacle::refused(1, 2, "gone");
-        assert_eq!(verdicts(&[&[450, 250]], Some(gone)), [(7, Verdict::Later), (8, relayed)]);
     }
 }

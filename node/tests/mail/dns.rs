@@ -3,10 +3,10 @@
 use crate::signing::Signing;
 use hickory_resolver::proto::dnssec::TrustAnchors;
 use hickory_resolver::proto::op::{Message, MessageType, ResponseCode};
-use hickory_resolver::proto::rr::rdata::{A, CAA, MX, NS, PTR, SRV, TLSA, TXT};
+use hickory_resolver::proto::rr::rdata::{A, AAAA, CAA, MX, NS, PTR, SRV, TLSA, TXT};
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 use std::collections::HashMap;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use tokio::net::UdpSocket;
 
@@ -14,6 +14,7 @@ use tokio::net::UdpSocket;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Trouble {
     ServFail,
+    Refused,
     Silence,
     /// The answer ends in the middle of its header.
     Garbage,
@@ -33,6 +34,11 @@ impl Zone {
 
     pub fn host(mut self, name: &str, address: Ipv4Addr) -> Self {
         self.0.entry(absolute(name)).or_default().push(RData::A(A(address)));
+        self
+    }
+
+    pub fn host6(mut self, name: &str, address: Ipv6Addr) -> Self {
+        self.0.entry(absolute(name)).or_default().push(RData::AAAA(AAAA(address)));
         self
     }
 
@@ -127,8 +133,9 @@ impl Zone {
     fn answer(&self, query: Message) -> Message {
         let mut answer = Message::new(query.metadata.id, MessageType::Response, query.metadata.op_code);
         let Some(question) = query.queries.first().cloned() else { return answer };
-        if self.trouble_with(&query) == Some(Trouble::ServFail) {
-            answer.metadata.response_code = ResponseCode::ServFail;
+        if let Some(trouble @ (Trouble::ServFail | Trouble::Refused)) = self.trouble_with(&query) {
+            answer.metadata.response_code =
+                if trouble == Trouble::Refused { ResponseCode::Refused } else { ResponseCode::ServFail };
             answer.add_query(question);
             return answer;
         }

@@ -6,6 +6,7 @@ mod conversion;
 mod dane;
 mod deliver_by;
 mod dns;
+mod families;
 mod filters;
 mod forwarding;
 mod hanging;

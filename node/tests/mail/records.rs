@@ -19,7 +19,7 @@ async fn compared(zone: Zone, records: &[(&str, &str, &str)]) -> Vec<(String, St
         check: None,
     };
     let mut records: Vec<_> = records.iter().map(item).collect();
-    check_dns(&dns, "x.example", &[IpAddr::from(HERE)], &mut records).await;
+    check_dns(&dns, &[IpAddr::from(HERE)], &mut records).await;
     let checks = records.into_iter().map(|record| record.check.unwrap());
     checks.map(|check| (check.result, check.remark)).collect()
 }
@@ -75,6 +75,17 @@ async fn what_is_missing_or_wrong_is_said_with_the_remedy() {
         ("wrong", "the name of the address is host-1.network.example"),
     ];
     assert_eq!(compared(zone, &RECORDS).await, expected.map(|(result, remark)| (result.into(), remark.into())));
+}
+
+#[tokio::test]
+async fn the_spf_record_of_a_host_and_its_source_address_are_compared_at_its_own_name() {
+    let records =
+        [("a.y.example", "TXT", "\"v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 -all\""), ("a.y.example", "A", "192.0.2.7")];
+    let zone = || Zone::default().host("a.y.example", HERE).text("a.y.example", "v=spf1 a -all");
+    let expected = [("wrong".into(), "add to the record: ip4:192.0.2.7".into()), ("missing".into(), String::new())];
+    assert_eq!(compared(zone(), &records).await, expected);
+    let results = compared(zone().host("a.y.example", Ipv4Addr::new(192, 0, 2, 7)), &records).await;
+    assert!(results.iter().all(|(result, _)| result == "ok"), "{results:?}");
 }
 
 #[tokio::test]

@@ -10,6 +10,7 @@ use mail::queue::Retry;
 use model::queue::row::Progress;
 use node::queue::connection::Connector;
 use node::queue::demand::Demand;
+use node::queue::dns::{Dns, DnsError};
 use rustls::RootCertStore;
 use std::net::{IpAddr, Ipv4Addr};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -205,4 +206,38 @@ async fn a_relay_that_gets_a_password_must_show_a_certificate_of_a_known_authori
         let shaken = connector.start_tls("sink.example", sink.address, Box::new(stream.into_inner()), &demand).await;
         assert_eq!(shaken.is_ok(), is_taken);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_relay_that_demands_a_login_makes_mail_wait() {
+    let script = Script { recipient: ["530 5.7.0 Authentication required"].into(), ..Script::default() };
+    let sink = Sink::start(script).await;
+    let world = World::start(patient(Plan::relay(sink.address))).await;
+    world.send(Some(ANN.0), &["x@example.net"]).await;
+    until("it was tried", || world.recipients().values().all(|(_, text)| !text.is_empty())).await;
+    let expected = "451 4.7.8 authentication at the relay 127.0.0.1 failed: 530 5.7.0 Authentication required";
+    assert_eq!(world.recipients()["x@example.net"], (Progress::Pending, expected.to_owned()));
+    world.stop().await;
+}
+
+#[tokio::test]
+async fn the_next_name_server_is_asked_after_servfail_or_refused() {
+    // Whichever servers the resolver prefers, most names fail at the first that answers.
+    let names: Vec<String> = (0..9).map(|number| format!("d{number}.test")).collect();
+    let mut servers = Vec::new();
+    for (server, trouble) in [Trouble::ServFail, Trouble::Refused, Trouble::ServFail].into_iter().enumerate() {
+        let mut zone = Zone::default().trouble("broken.test", RecordType::MX, trouble);
+        for (number, name) in names.iter().enumerate() {
+            let knows = number % 3 == server;
+            zone = if knows { zone.mx(name, 10, "mx.test") } else { zone.trouble(name, RecordType::MX, trouble) };
+        }
+        zone = if server == 2 { zone } else { zone.trouble("gone.test", RecordType::MX, trouble) };
+        servers.push(zone.serve().await);
+    }
+    let dns = Dns::among(&servers).unwrap();
+    for name in &names {
+        assert_eq!(dns.exchanges(name).await.unwrap()[0].host, "mx.test");
+    }
+    assert_eq!(dns.exchanges("gone.test").await, Err(DnsError::NoSuchName));
+    assert!(matches!(dns.exchanges("broken.test").await, Err(DnsError::Trouble(_))));
 }

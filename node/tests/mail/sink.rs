@@ -3,7 +3,7 @@
 use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
 use std::collections::VecDeque;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
@@ -93,6 +93,16 @@ impl Sink {
             let port = listeners[0].local_addr().unwrap().port();
             let sinks = listeners.into_iter().zip(scripts).map(|(listener, script)| Sink::at(listener, script));
             return (port, sinks.collect());
+        }
+    }
+
+    /// One host with a script for 127.0.0.1 and one for ::1, at one port.
+    pub async fn start_dual(ipv4: Script, ipv6: Script) -> (Sink, Sink) {
+        loop {
+            let six = TcpListener::bind((Ipv6Addr::LOCALHOST, 0)).await.expect("the loopback interface has IPv6");
+            if let Ok(four) = TcpListener::bind((Ipv4Addr::LOCALHOST, six.local_addr().unwrap().port())).await {
+                return (Sink::at(four, ipv4), Sink::at(six, ipv6));
+            }
         }
     }
 

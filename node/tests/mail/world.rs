@@ -195,7 +195,7 @@ impl World {
             directory: self.directory.clone(),
             delivery: self.delivery.clone(),
             outside: Arc::new(Sender {
-                router: Router::new(dns, routes, "node.example.org", plan.port),
+                router: Router::new(dns, routes, "node.example.org", plan.port).coming_from(&plan.sources),
                 connector: Connector::new(&plan.own_ports, plan.authorities.clone())
                     .unwrap()
                     .coming_from(&plan.sources),
