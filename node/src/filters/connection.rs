@@ -64,7 +64,7 @@ impl Connection {
     ///
     /// # Errors
     /// When the filter does not answer in time or breaks the protocol.
-    pub async fn ask(&mut self, step: Step<'_>, macros: &[(&str, &str)]) -> io::Result<Answer> {
+    pub async fn ask(&mut self, step: Step<'_>, macros: &[(&str, String)]) -> io::Result<Answer> {
         if !self.filter.send(&step, macros, &mut self.output) {
             if self.output.len() > GATHERED_BYTES_MAX {
                 timeout(STEP_TIMEOUT, self.flush()).await.map_err(|_| io::ErrorKind::TimedOut)??;

@@ -13,7 +13,7 @@ mod top;
 
 pub use authentication::Authenticator;
 pub use score::Thresholds;
-pub use screening::{DnsList, Greylist, NEWS_FORMAT, Screening};
+pub use screening::{DnsList, Greylist, HostName, NEWS_FORMAT, Screening};
 
 use crate::config::FilterAddress;
 use crate::net::{Connection, Pool, Protocol, SessionContext, SessionSummary};

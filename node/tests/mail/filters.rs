@@ -91,7 +91,7 @@ async fn a_filter_hears_the_whole_message_and_adds_fields_or_sends_it_to_junk() 
     assert!(bring(&node, "Subject: a\r\n b\r\n\r\nhello").await.starts_with("250"));
     until("the filter hears the end", || heard.lock().last().is_some_and(|step| step.starts_with('Q'))).await;
     let said: Vec<String> = heard.lock().iter().filter(|step| !step.starts_with('D')).cloned().collect();
-    assert!(said[0].starts_with("C[127.0.0.1]|4") && said[0].ends_with("127.0.0.1|"), "{said:?}");
+    assert!(said[0].starts_with("Clocalhost|4") && said[0].ends_with("127.0.0.1|"), "{said:?}");
     let rest = [
         "Hother.example|",
         "M<bob@example.net>|",
@@ -170,6 +170,15 @@ async fn without_a_filter_mail_waits_or_passes_as_configured() {
     let node = filtered(&[dying.to_string()]).await;
     assert!(bring(&node, "Subject: x\r\n\r\nhello").await.starts_with("451 4.7.1 The content filter"));
     assert!(node.world.inbox(0).is_empty());
+    node.stop().await;
+    // A failure at one recipient must not let the message pass unfiltered for the next.
+    let (early, _) = filter(|letter, _| if letter == b'R' { None } else { go_on() }).await;
+    let node = filtered(&[early.to_string()]).await;
+    let mut client = node.connect("smtp").await;
+    client.expect("EHLO other.example", "250-").await;
+    client.expect("MAIL FROM:<bob@example.net>", "250").await;
+    client.expect("RCPT TO:<ben@example.org>", "451 4.7.1").await;
+    client.expect("RCPT TO:<ann@example.org>", "451 4.7.1").await;
     node.stop().await;
     let node = filtered(&[nowhere.to_owned()]).await;
     let mut client = node.connect("smtp").await;

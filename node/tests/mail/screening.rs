@@ -48,6 +48,33 @@ async fn hosts_on_a_dns_list_are_refused_unless_the_list_is_broken() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn error_codes_of_a_dns_list_and_entries_without_trust_count_for_nothing() {
+    // The last octet of the client, the codes of the block list and of the allow list, and the reply.
+    let cases = [
+        (1, "127.0.0.2", "127.0.0.255", "550"),
+        (2, "127.0.0.2", "127.0.5.0", "550"),
+        (3, "127.0.0.2", "127.255.255.254", "550"),
+        (4, "127.0.0.2", "127.0.5.1", "250"),
+        (5, "127.0.0.255", "127.0.5.0", "250"),
+        (6, "127.0.0.1", "127.0.5.0", "250"),
+    ];
+    let mut zone =
+        Zone::default().host("2.0.0.127.block.test", LISTED).host("2.0.0.127.allow.test", Ipv4Addr::new(127, 0, 10, 0));
+    for (host, block, allow, _) in cases {
+        zone = zone.host(&format!("{host}.8.8.8.block.test"), block.parse().unwrap());
+        zone = zone.host(&format!("{host}.8.8.8.allow.test"), allow.parse().unwrap());
+    }
+    let plan = Plan { dns: Some(zone.serve().await), ..Plan::relay("127.0.0.1:9".parse().unwrap()) };
+    let (dnsbl, dnswl) = (vec![("block.test".to_owned(), None)], vec!["allow.test".to_owned()]);
+    let node = Node::start(Plan { dnsbl, dnswl, ..plan }).await;
+    for (host, block, allow, reply) in cases {
+        let said = recipient_from(&node, &format!("8.8.8.{host}"), ANN.0).await;
+        assert!(said.starts_with(reply), "{block} {allow}: {said}");
+    }
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn unknown_hosts_come_back_once_and_large_senders_from_anywhere() {
     let zone = Zone::default().text("sender.example", "v=spf1 ip4:9.9.9.0/24 ip4:8.8.8.8 -all");
     let plan = Plan { dns: Some(zone.serve().await), ..Plan::relay("127.0.0.1:9".parse().unwrap()) };

@@ -65,6 +65,7 @@ pub(super) fn parse(letter: u8, data: &[u8]) -> Result<Said, Broken> {
         b'r' => Answer::Refuse(rejected()),
         b't' => Answer::Refuse(later()),
         b'y' => Answer::Refuse(reply(data)),
+        b'4' => Answer::Refuse(Reply::new(421, EnhancedCode::new(4, 7, 0), "A content filter closes the connection")),
         b'p' => Answer::Progress,
         b'h' => return field(data).map(|(name, value)| Said::Change(Change::AddField { name, value })),
         b'i' | b'm' => {
@@ -94,7 +95,8 @@ fn later() -> Reply {
 /// A reply of the filter's own; one that is neither 4xx nor 5xx refuses all the same.
 fn reply(data: &[u8]) -> Reply {
     let (mut code, mut enhanced, mut lines) = (0, None, Vec::new());
-    for line in text(data).lines() {
+    // Sendmail uses the text as a format string, so filters double each percent sign.
+    for line in text(data).replace("%%", "%").lines() {
         let (digits, rest) = line.split_at_checked(3).unwrap_or((line, ""));
         code = digits.parse().unwrap_or(0);
         let rest = rest.strip_prefix(['-', ' ']).unwrap_or(rest);
@@ -163,6 +165,7 @@ mod tests {
         assert_eq!(refused("550 5.7.1 Spam"), "550 5.7.1 Spam");
         assert_eq!(refused("451 Greylisted"), "451 4.7.1 Greylisted");
         assert_eq!(refused("554-5.7.1 One\r\n554 5.7.1 Two"), "554 5.7.1 One Two");
+        assert_eq!(refused("550 5.7.1 99%% spam, 1% ham"), "550 5.7.1 99% spam, 1% ham");
         assert_eq!(refused("550 4.0.0 Odd"), "550 5.7.1 Odd");
         for odd in ["250 2.0.0 Ok", "", "xyz", "5", "99999 x", "\u{20ac}\u{20ac}"] {
             assert_eq!(refused(odd), "550 5.7.1 Rejected by a content filter", "{odd}");

@@ -14,12 +14,20 @@ const PROTOCOL: u32 = 0x1f_ffff & !(REJECTED_RECIPIENTS | LEADING_SPACE | UNKNOW
 const REJECTED_RECIPIENTS: u32 = 0x800;
 const LEADING_SPACE: u32 = 0x10_0000;
 const UNKNOWN_COMMANDS: u32 = 0x2_0000;
+/// `SMFIP_NODATA`, and the version that introduced this step.
+const NO_DATA: u32 = 0x200;
+const DATA_VERSION: u32 = 4;
 
 /// What a filter is asked about, in this order. `Mail` begins anew for every message.
 #[derive(Clone, Copy, Debug)]
 pub enum Step<'a> {
     /// A client has connected.
-    Connect(SocketAddr),
+    Connect {
+        /// Its address.
+        peer: SocketAddr,
+        /// Its confirmed reverse name; without one the filter gets `[address]`.
+        name: Option<&'a str>,
+    },
     /// What it calls itself.
     Helo(&'a str),
     /// The reverse path without angle brackets; empty for the null sender.
@@ -42,11 +50,11 @@ impl Step<'_> {
     /// Its letter, and the bits with which a filter leaves it out and answers nothing to it (`SMFIP_NO*`, `SMFIP_NR_*`).
     fn terms(&self) -> (u8, u32, u32) {
         match self {
-            Step::Connect(_) => (b'C', 0x01, 0x1000),
+            Step::Connect { .. } => (b'C', 0x01, 0x1000),
             Step::Helo(_) => (b'H', 0x02, 0x2000),
             Step::Mail(_) => (b'M', 0x04, 0x4000),
             Step::Recipient(_) => (b'R', 0x08, 0x8000),
-            Step::Data => (b'T', 0x200, 0x1_0000),
+            Step::Data => (b'T', NO_DATA, 0x1_0000),
             Step::Field(..) => (b'L', 0x20, 0x80),
             Step::HeaderEnd => (b'N', 0x40, 0x4_0000),
             Step::Body(_) => (b'B', 0x10, 0x8_0000),
@@ -92,32 +100,36 @@ impl Filter {
             if !(2..=VERSION).contains(&version) {
                 return Err(Broken("a version that is not spoken"));
             }
-            self.chosen = Some(protocol & PROTOCOL);
+            self.chosen = Some((protocol & PROTOCOL) | if version < DATA_VERSION { NO_DATA } else { 0 });
         }
         Ok(self.chosen.is_some())
     }
 
-    /// Appends a step with its macros, unless the filter leaves it out. Returns whether it answers.
-    pub fn send(&self, step: &Step<'_>, macros: &[(&str, &str)], output: &mut Vec<u8>) -> bool {
+    /// Appends a step, unless the filter leaves it out, and its macros, which a filter may read at a later step. Returns
+    /// whether it answers.
+    pub fn send(&self, step: &Step<'_>, macros: &[(&str, String)], output: &mut Vec<u8>) -> bool {
         let (letter, leaves_out, is_silent) = step.terms();
         let chosen = self.chosen.unwrap_or_default();
-        if chosen & leaves_out != 0 {
-            return false;
-        }
-        if !macros.is_empty() {
+        let is_left_out = chosen & leaves_out != 0;
+        // libmilter keeps no macros of these steps.
+        let is_content = matches!(step, Step::Field(..) | Step::Body(_));
+        if !(macros.is_empty() || is_left_out && is_content) {
             let mut data = vec![letter];
-            for text in macros.iter().flat_map(|(name, value)| [name, value]) {
+            for text in macros.iter().flat_map(|(name, value)| [*name, value.as_str()]) {
                 data.extend(text.bytes().filter(|byte| *byte != 0));
                 data.push(0);
             }
             write(output, b'D', &[&data]);
         }
+        if is_left_out {
+            return false;
+        }
         match step {
-            Step::Connect(peer) => {
+            Step::Connect { peer, name } => {
                 let family: &[u8] = if peer.is_ipv6() { b"6" } else { b"4" };
                 let address = peer.ip().to_string();
-                let parts =
-                    [b"[", address.as_bytes(), b"]\0", family, &peer.port().to_be_bytes(), address.as_bytes(), b"\0"];
+                let name = name.map_or_else(|| format!("[{address}]"), str::to_owned);
+                let parts = [name.as_bytes(), b"\0", family, &peer.port().to_be_bytes(), address.as_bytes(), b"\0"];
                 write(output, letter, &parts);
             }
             Step::Helo(name) => write(output, letter, &[name.as_bytes(), b"\0"]),
@@ -185,7 +197,8 @@ mod tests {
     #[test]
     fn steps_are_written_as_libmilter_reads_them() {
         let (filter, mut wire) = (ready(0), Vec::new());
-        assert!(filter.send(&Step::Connect("192.0.2.1:9".parse().unwrap()), &[("j", "mx.test")], &mut wire));
+        let connect = Step::Connect { peer: "192.0.2.1:9".parse().unwrap(), name: None };
+        assert!(filter.send(&connect, &[("j", "mx.test".into())], &mut wire));
         assert_eq!(wire, b"\0\0\0\x0cDCj\0mx.test\0\0\0\0\x1aC[192.0.2.1]\x004\0\x09192.0.2.1\0");
         wire.clear();
         assert!(filter.send(&Step::Mail("ann@x"), &[], &mut wire));
@@ -196,10 +209,18 @@ mod tests {
     #[test]
     fn a_filter_chooses_what_it_hears_and_answers() {
         let (filter, mut wire) = (ready(0x02 | 0x80), Vec::new());
-        assert!(!filter.send(&Step::Helo("x"), &[("i", "1")], &mut wire), "left out");
-        assert!(wire.is_empty());
+        assert!(!filter.send(&Step::Helo("x"), &[("i", "1".into())], &mut wire), "left out");
+        assert_eq!(std::mem::take(&mut wire), b"\0\0\0\x06DHi\x001\0", "its macros are sent");
         assert!(!filter.send(&Step::Field(b"A", b""), &[], &mut wire), "without an answer");
         assert!(!wire.is_empty());
+    }
+
+    #[test]
+    fn a_filter_of_version_2_gets_no_data_step() {
+        let (mut filter, mut wire) = (Filter::new(&mut Vec::new()), Vec::new());
+        filter.handle_input(b"\0\0\0\x0dO\0\0\0\x02\0\0\0\0\0\0\0\0");
+        assert!(filter.is_ready().unwrap());
+        assert!(!filter.send(&Step::Data, &[], &mut wire) && wire.is_empty());
     }
 
     #[test]

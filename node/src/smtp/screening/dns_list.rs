@@ -22,6 +22,17 @@ pub struct DnsList {
     pub points: Option<u32>,
     /// When it was tested and whether it worked, for IPv4 and IPv6.
     tested: Mutex<[Option<(Instant, bool)>; 2]>,
+    /// When a refused query was last logged.
+    refusal_logged: Mutex<Option<Instant>>,
+}
+
+/// What a list is asked for, which decides what its codes mean.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// Hosts that send unwanted mail.
+    Block,
+    /// Hosts that send good mail.
+    Allow,
 }
 
 /// What the DNS has for an address.
@@ -29,14 +40,16 @@ pub struct DnsList {
 enum Entry {
     Nothing,
     Listed,
-    /// `127.255.255.*`: a code by which lists refuse to answer, such as one for public resolvers.
+    /// `127.0.x.0` of an allow list: the host is known and has the trust level "none" (RFC 8904 appendix B).
+    Untrusted,
+    /// A code by which lists refuse to answer, such as one for public resolvers or for too many queries.
     QueryRefused,
 }
 
 impl DnsList {
     /// The list in this zone, which decides alone.
     pub fn new(zone: String) -> DnsList {
-        DnsList { zone, points: None, tested: Mutex::default() }
+        DnsList { zone, points: None, tested: Mutex::default(), refusal_logged: Mutex::default() }
     }
 
     /// The same with so many points.
@@ -54,10 +67,24 @@ impl DnsList {
     }
 
     /// Whether it lists an address. Without an answer in time it does not.
-    pub async fn has(&self, dns: &Dns, address: IpAddr) -> bool {
-        let asked = async { join!(self.entry(dns, address), self.works(dns, address.is_ipv6())) };
+    pub async fn has(&self, dns: &Dns, purpose: Purpose, address: IpAddr) -> bool {
+        let asked = async { join!(self.entry(dns, purpose, address), self.works(dns, purpose, address.is_ipv6())) };
         let answer = timeout(DNS_LIST_PATIENCE, asked).await;
+        if matches!(answer, Ok((Some(Entry::QueryRefused), true))) {
+            self.log_refusal();
+        }
         matches!(answer, Ok((Some(Entry::Listed), true)))
+    }
+
+    fn log_refusal(&self) {
+        let mut logged = self.refusal_logged.lock();
+        if logged.is_none_or(|at| at.elapsed() >= DNS_LIST_CHECK_INTERVAL) {
+            *logged = Some(Instant::now());
+            tracing::warn!(
+                list = self.name(),
+                "DNS list ignored: it refuses queries (over quota, or a public resolver)"
+            );
+        }
     }
 
     /// Why it lists an address, in its own words.
@@ -70,16 +97,16 @@ impl DnsList {
     }
 
     /// `None` when the DNS gives no answer now.
-    async fn entry(&self, dns: &Dns, address: IpAddr) -> Option<Entry> {
+    async fn entry(&self, dns: &Dns, purpose: Purpose, address: IpAddr) -> Option<Entry> {
         match dns.answer(&Question::Addresses4(entry_name(address, &self.zone))).await {
             Answer::Trouble => None,
-            Answer::Addresses(found) => Some(entry(&found)),
+            Answer::Addresses(found) => Some(entry(&found, purpose)),
             _ => Some(Entry::Nothing),
         }
     }
 
     /// Whether its test entries are as they must be, tested now and then.
-    async fn works(&self, dns: &Dns, is_ipv6: bool) -> bool {
+    async fn works(&self, dns: &Dns, purpose: Purpose, is_ipv6: bool) -> bool {
         let known = self.tested.lock()[usize::from(is_ipv6)];
         if let Some((_, works)) = known.filter(|(at, _)| at.elapsed() < DNS_LIST_CHECK_INTERVAL) {
             return works;
@@ -88,10 +115,13 @@ impl DnsList {
             true => IpAddr::V6(address.to_ipv6_mapped()),
             false => IpAddr::V4(address),
         };
-        let (Some(always), Some(never)) = join!(self.entry(dns, test(ALWAYS)), self.entry(dns, test(NEVER))) else {
+        let (Some(always), Some(never)) =
+            join!(self.entry(dns, purpose, test(ALWAYS)), self.entry(dns, purpose, test(NEVER)))
+        else {
             return false;
         };
-        let works = always == Entry::Listed && never == Entry::Nothing;
+        // The test entry of an allow list may have any trust level.
+        let works = matches!(always, Entry::Listed | Entry::Untrusted) && never == Entry::Nothing;
         self.tested.lock()[usize::from(is_ipv6)] = Some((Instant::now(), works));
         // Many lists have no IPv6 addresses at all.
         let is_for_ipv4 = is_ipv6 && never == Entry::Nothing;
@@ -108,16 +138,20 @@ impl DnsList {
 }
 
 /// Answers outside of 127.0.0.0/8 are those of a domain that was sold, or of a resolver that invents addresses.
-fn entry(found: &[IpAddr]) -> Entry {
-    let codes =
-        || found.iter().filter_map(|address| if let IpAddr::V4(code) = address { Some(code.octets()) } else { None });
-    if codes().any(|code| code.starts_with(&[127, 255, 255])) {
-        Entry::QueryRefused
-    } else if codes().any(|code| code[0] == 127) {
-        Entry::Listed
-    } else {
-        Entry::Nothing
-    }
+fn entry(found: &[IpAddr], purpose: Purpose) -> Entry {
+    let meaning = |address: &IpAddr| {
+        let IpAddr::V4(code) = address else { return Entry::Nothing };
+        match (code.octets(), purpose) {
+            // Spamhaus; RFC 8904 section 5.1; URIBL and SURBL.
+            ([127, 255, 255, _] | [127, 0, 0, 255], _) | ([127, 0, 0, 1], Purpose::Block) => Entry::QueryRefused,
+            ([127, 0, _, 0], Purpose::Allow) => Entry::Untrusted,
+            ([127, ..], _) => Entry::Listed,
+            _ => Entry::Nothing,
+        }
+    };
+    let strongest_first = [Entry::QueryRefused, Entry::Listed, Entry::Untrusted];
+    let is_found = |entry: &Entry| found.iter().any(|address| meaning(address) == *entry);
+    strongest_first.into_iter().find(is_found).unwrap_or(Entry::Nothing)
 }
 
 /// RFC 5782 sections 2.1 and 2.4: octets or nibbles from the last to the first.
@@ -147,7 +181,8 @@ mod tests {
 
     #[test]
     fn only_answers_of_a_list_count() {
-        let of = |codes: &[&str]| entry(&codes.iter().map(|code| code.parse().unwrap()).collect::<Vec<_>>());
+        let of =
+            |codes: &[&str]| entry(&codes.iter().map(|code| code.parse().unwrap()).collect::<Vec<_>>(), Purpose::Block);
         assert_eq!(of(&["127.0.0.2"]), Entry::Listed);
         assert_eq!(of(&["192.0.2.1", "127.0.1.3"]), Entry::Listed);
         assert_eq!(of(&["192.0.2.1", "::1"]), Entry::Nothing);

@@ -3,26 +3,27 @@
 
 mod dns_list;
 mod greylist;
+mod host_name;
 
 pub use dns_list::DnsList;
 pub use greylist::{Greylist, NEWS_FORMAT};
+pub use host_name::HostName;
 
 use super::SmtpServices;
 use super::score::{Score, Thresholds};
 use crate::http_client::is_public;
-use crate::limits::{DNS_LIST_PATIENCE, HOST_NAMES_MAX};
 use crate::queue::dns::Dns;
+use dns_list::Purpose;
 use futures::future::join_all;
 use futures::join;
 use greylist::Origin;
-use protocols::authentication::{Answer, Client, Question, Results};
+use protocols::authentication::{Client, Results};
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::srs::is_rewritten;
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
 
 /// What it takes, and what is asked of hosts.
@@ -82,15 +83,15 @@ impl Screening {
     }
 
     /// The lists that have an address.
-    async fn listing<'a>(&self, lists: &'a [DnsList], address: IpAddr) -> Vec<&'a DnsList> {
-        let answers = join_all(lists.iter().map(|list| list.has(&self.dns, address))).await;
+    async fn listing<'a>(&self, lists: &'a [DnsList], purpose: Purpose, address: IpAddr) -> Vec<&'a DnsList> {
+        let answers = join_all(lists.iter().map(|list| list.has(&self.dns, purpose, address))).await;
         lists.iter().zip(answers).filter(|(_, is_listed)| *is_listed).map(|(list, _)| list).collect()
     }
 
     async fn standing(&self, address: IpAddr) -> Standing {
         let (allowed, blocked, is_named) = join!(
-            self.listing(&self.allow_lists, address),
-            self.listing(&self.block_lists, address),
+            self.listing(&self.allow_lists, Purpose::Allow, address),
+            self.listing(&self.block_lists, Purpose::Block, address),
             self.is_named(address)
         );
         if !allowed.is_empty() {
@@ -122,24 +123,7 @@ impl Screening {
     /// Whether a name of the address has this address, where that matters. Trouble with the DNS is no fault of the
     /// host.
     async fn is_named(&self, address: IpAddr) -> bool {
-        if !self.needs_name() {
-            return true;
-        }
-        let ask = async {
-            let names = match self.dns.answer(&Question::Names(address)).await {
-                Answer::Names(names) => names,
-                Answer::Trouble => return true,
-                _ => return false,
-            };
-            let ask = if address.is_ipv4() { Question::Addresses4 } else { Question::Addresses6 };
-            let questions: Vec<Question> = names.into_iter().take(HOST_NAMES_MAX).map(ask).collect();
-            let answers = join_all(questions.iter().map(|question| self.dns.answer(question))).await;
-            answers.iter().any(|answer| match answer {
-                Answer::Addresses(found) => found.contains(&address),
-                answer => *answer == Answer::Trouble,
-            })
-        };
-        timeout(DNS_LIST_PATIENCE, ask).await.unwrap_or(true)
+        !self.needs_name() || !HostName::look_up(&self.dns, address).await.has_failed()
     }
 }
 

@@ -5,6 +5,7 @@ use crate::filters;
 use crate::smtp::policy;
 use mail::metrics::Refusal;
 use protocols::limits::smtp::{RECIPIENTS_MAX, SUBMITTED_RECIPIENTS_MAX};
+use protocols::sasl::Mechanism;
 use protocols::smtp::server::{NotAwaited, Service};
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
 
@@ -22,7 +23,7 @@ impl Session {
             checked = self.shared.metrics.count(Refusal::Host, known);
         }
         if checked.is_ok() && !self.filters.is_empty() {
-            let client = self.filters_client();
+            let client = self.filters_client().await;
             let sender = mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
             checked = self.shared.metrics.count(Refusal::Filter, self.filters.mail(&client, &sender).await);
         }
@@ -68,12 +69,16 @@ impl Session {
     }
 
     /// Who sends, as content filters hear it.
-    fn filters_client(&self) -> filters::Client {
+    async fn filters_client(&mut self) -> filters::Client {
+        let name = self.filters.client_name(&self.shared.screening.dns, self.context.peer.ip()).await;
+        let user = self.user.as_ref().map(|user| user.address.clone());
         filters::Client {
             peer: self.context.peer,
+            name,
+            local: self.connection.local(),
             helo: self.machine.helo().unwrap_or_default().to_owned(),
             hostname: self.shared.hostname.clone(),
-            user: self.user.as_ref().map(|user| user.address.clone()),
+            login: user.zip(self.machine.mechanism().map(Mechanism::name)),
             tls: self.connection.tls().map(|tls| (tls.version.to_owned(), tls.cipher.to_owned())),
         }
     }

@@ -58,6 +58,11 @@ impl Server {
         }
     }
 
+    /// The mechanism by which the user has logged in.
+    pub fn mechanism(&self) -> Option<Mechanism> {
+        self.session.authenticated.as_ref().and(self.session.mechanism)
+    }
+
     /// Begins an exchange, or says why not.
     pub(super) fn start_auth(&mut self, mechanism: &str, initial: Option<&[u8]>) {
         if let Some(reply) = self.auth_refusal() {
@@ -157,6 +162,7 @@ impl Server {
                 self.reply(&Reply::new(235, EnhancedCode::new(2, 7, 0), "Authentication successful"));
                 self.fact(Fact::Authenticated { username: username.clone() });
                 self.session.authenticated = Some(username);
+                self.session.mechanism = Some(exchange.mechanism());
                 self.session.idle_commands = 0;
             }
             sasl::Step::Failed(failure) => self.exchange_failed(&exchange, failure),

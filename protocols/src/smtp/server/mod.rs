@@ -45,6 +45,7 @@ struct Session {
     helo: Option<String>,
     extended: bool,
     authenticated: Option<String>,
+    mechanism: Option<sasl::Mechanism>,
     errors: u32,
     refused_recipients: u32,
     idle_commands: u32,
