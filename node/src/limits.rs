@@ -181,6 +181,12 @@ pub const PUSH_TIMEOUT: Duration = Duration::from_secs(45);
 pub const PUSH_TTL_SECONDS: u64 = 24 * 3600;
 /// How long a signed token is valid, in seconds: half of what RFC 8292 section 2 allows, for clocks that differ.
 pub const PUSH_TOKEN_SECONDS: u64 = 12 * 3600;
+/// How long a signed token is reused, in seconds. Apple's service asks for a new one no more than once an hour.
+pub const PUSH_TOKEN_REUSE_SECONDS: u64 = 3600;
+/// The least time between two log lines about failures of one push service, in seconds.
+pub const PUSH_FAILURE_LOG_SECONDS: u64 = 300;
+/// Push services for which a token, or the time of a log line, is kept.
+pub const PUSH_ORIGINS_MAX: usize = 1000;
 /// The pause between looks for the cluster's key at a first start.
 pub const PUSH_KEY_WAIT: Duration = Duration::from_millis(500);
 

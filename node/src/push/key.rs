@@ -1,7 +1,8 @@
 //! The key by which push services recognise the cluster (VAPID, RFC 8292). It is a setting of the directory, so that each node signs
 //! with the same one, and announced to JMAP clients (RFC 9749).
 
-use crate::limits::{PUSH_KEY_WAIT, PUSH_TOKEN_SECONDS};
+use super::recent::Recent;
+use crate::limits::{PUSH_KEY_WAIT, PUSH_TOKEN_REUSE_SECONDS, PUSH_TOKEN_SECONDS};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cluster::Cluster;
@@ -33,6 +34,8 @@ type Parsed = (String, Arc<Pair>);
 struct Pair {
     pair: EcdsaKeyPair,
     public: String,
+    /// `Authorization` fields that were signed with it.
+    fields: Recent<String>,
 }
 
 impl PushKey {
@@ -47,14 +50,20 @@ impl PushKey {
     }
 
     /// The header field `Authorization` of a request to the server with this origin (RFC 8292 sections 2 and 3). `contact` is a URI
-    /// where its operator reaches the one of this cluster.
+    /// where its operator reaches the one of this cluster, the same in every call. A field is reused, so that the server can cache
+    /// its validation (section 5).
     pub fn authorization(&self, origin: &str, contact: &str, now_seconds: u64) -> Option<String> {
         let pair = self.pair()?;
+        if let Some(field) = pair.fields.get(origin, now_seconds) {
+            return Some(field);
+        }
         let claims = json!({ "aud": origin, "exp": now_seconds.saturating_add(PUSH_TOKEN_SECONDS), "sub": contact });
         let encode = |part: &serde_json::Value| URL_SAFE_NO_PAD.encode(part.to_string());
         let signed = format!("{}.{}", encode(&json!({ "typ": "JWT", "alg": "ES256" })), encode(&claims));
         let signature = pair.pair.sign(&SystemRandom::new(), signed.as_bytes()).ok()?;
-        Some(format!("vapid t={signed}.{}, k={}", URL_SAFE_NO_PAD.encode(signature.as_ref()), pair.public))
+        let field = format!("vapid t={signed}.{}, k={}", URL_SAFE_NO_PAD.encode(signature.as_ref()), pair.public);
+        pair.fields.insert(origin, now_seconds, field.clone());
+        Some(field)
     }
 
     /// Read each time: the setting is a row in memory, and another node may have made it.
@@ -94,7 +103,7 @@ fn parse(setting: &str) -> Option<Pair> {
     let document = URL_SAFE_NO_PAD.decode(setting).ok()?;
     let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &document, &SystemRandom::new()).ok()?;
     let public = URL_SAFE_NO_PAD.encode(pair.public_key().as_ref());
-    Some(Pair { pair, public })
+    Some(Pair { pair, public, fields: Recent::new(PUSH_TOKEN_REUSE_SECONDS) })
 }
 
 #[cfg(test)]
@@ -137,5 +146,10 @@ mod tests {
         let expected =
             json!({ "aud": "https://push.example.net", "exp": 1_453_523_768, "sub": "https://mail.example.org" });
         assert_eq!(parse(claims), expected);
+        let later =
+            |origin, seconds: u64| key.authorization(origin, "https://mail.example.org", 1_453_480_568 + seconds);
+        assert_eq!(later("https://push.example.net", 3599).as_ref(), Some(&field));
+        assert_ne!(later("https://other.example.net", 1).as_ref(), Some(&field));
+        assert_ne!(later("https://push.example.net", 3600).as_ref(), Some(&field));
     }
 }

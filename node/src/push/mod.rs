@@ -6,6 +6,7 @@
 
 mod encryption;
 mod key;
+mod recent;
 mod service;
 
 pub use key::PushKey;

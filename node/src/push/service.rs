@@ -2,8 +2,9 @@
 
 use super::encryption::encrypt;
 use super::key::PushKey;
+use super::recent::Recent;
 use crate::http_client::{self, Destinations, NoAddress, Response};
-use crate::limits::{PUSH_TIMEOUT, PUSH_TTL_SECONDS, PUSHES_AT_ONCE_MAX};
+use crate::limits::{PUSH_FAILURE_LOG_SECONDS, PUSH_TIMEOUT, PUSH_TTL_SECONDS, PUSHES_AT_ONCE_MAX};
 use crate::queue::hosts::Hosts;
 use crate::queue::route::NextHost;
 use bytes::Bytes;
@@ -14,8 +15,8 @@ use http_body_util::Full;
 use hyper::Request;
 use hyper::header::{AUTHORIZATION, CONTENT_ENCODING, CONTENT_TYPE, HOST};
 use mail::push::{PushMessage, PushService, Pushed, Urgency};
-use mail::queue::result::Obstacle;
 use protocols::jmap::push_subscription::{Keys, PushUrl};
+use std::fmt::Display;
 use std::io;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
@@ -32,6 +33,7 @@ pub struct HttpPush {
     tls: TlsConnector,
     hosts: Hosts,
     requests: Semaphore,
+    logged_failures: Recent<()>,
 }
 
 impl HttpPush {
@@ -53,6 +55,7 @@ impl HttpPush {
             tls: http_client::tls()?,
             hosts: Hosts::default(),
             requests: Semaphore::new(PUSHES_AT_ONCE_MAX),
+            logged_failures: Recent::new(PUSH_FAILURE_LOG_SECONDS),
         })
     }
 
@@ -62,38 +65,50 @@ impl HttpPush {
             tracing::info!(origin, "a push message cannot be encrypted with the keys of the subscription");
             return Pushed::Gone;
         };
-        let place = match self.hosts.enter(&NextHost { name: url.host.clone(), port: url.port, is_signed: false }).await
-        {
-            Ok(place) => place,
-            Err(Obstacle { reply, .. }) => {
-                tracing::debug!(origin, %reply, "a push message waits");
-                return Pushed::Later(None);
-            }
+        // Only the number of requests to a host is shared. Each subscription backs off by itself, so that no failure
+        // delays the messages of others.
+        let host = NextHost { name: url.host.clone(), port: url.port, is_signed: false };
+        let Ok(_place) = self.hosts.enter(&host).await else {
+            self.log_failure(&origin, &"too many requests are waiting");
+            return Pushed::Later(None);
         };
         // It is never closed.
         let _request = self.requests.acquire().await;
-        match timeout(PUSH_TIMEOUT, self.send_to(url, request))
-            .await
-            .unwrap_or(Err(Failure::Io(io::ErrorKind::TimedOut.into())))
-        {
+        let sending = async {
+            match self.send_to(url, request.clone()).await {
+                // Balancers drop a connection now and then, and a message that arrives twice does no harm.
+                Err(Failure::Io(error)) if error.kind() != io::ErrorKind::TimedOut => {
+                    tracing::debug!(origin, %error, "push request failed, retrying once");
+                    self.send_to(url, request).await
+                }
+                sent => sent,
+            }
+        };
+        match timeout(PUSH_TIMEOUT, sending).await.unwrap_or(Err(Failure::Io(io::ErrorKind::TimedOut.into()))) {
             Ok(response) => {
-                place.answered();
                 tracing::debug!(origin, status = response.status, "a push message was sent");
-                outcome(response)
+                let pushed = outcome(response);
+                if matches!(pushed, Pushed::Later(_)) {
+                    self.log_failure(&origin, &format!("HTTP status {}", response.status));
+                }
+                pushed
             }
             Err(Failure::Address(NoAddress::Forbidden)) => {
                 tracing::info!(origin, "{}", NoAddress::Forbidden);
                 Pushed::Gone
             }
-            Err(Failure::Address(error)) => {
-                tracing::debug!(origin, %error, "the address of a push service is not known");
+            Err(error) => {
+                self.log_failure(&origin, &error);
                 Pushed::Later(None)
             }
-            Err(Failure::Io(error)) => {
-                tracing::debug!(origin, %error, "a push service was not reached");
-                place.is_silent(Obstacle::later(4, 1, error.to_string()));
-                Pushed::Later(None)
-            }
+        }
+    }
+
+    fn log_failure(&self, origin: &str, error: &dyn Display) {
+        let now_seconds = self.clock.now() / 1000;
+        if self.logged_failures.get(origin, now_seconds).is_none() {
+            self.logged_failures.insert(origin, now_seconds, ());
+            tracing::warn!(origin, %error, "push service failed, will retry");
         }
     }
 

@@ -31,6 +31,8 @@ const PATIENCE: Duration = Duration::from_secs(120);
 struct PushService {
     port: u16,
     status: Arc<AtomicU16>,
+    /// How many of the next connections are closed at once.
+    drops: Arc<AtomicU16>,
     requests: Receiver<Request>,
 }
 
@@ -54,9 +56,14 @@ impl PushService {
         let (config, listener) = (Arc::new(config), TcpListener::bind("127.0.0.1:0").unwrap());
         let (port, status) = (listener.local_addr().unwrap().port(), Arc::new(AtomicU16::new(201)));
         let (sender, requests) = mpsc::channel();
-        let answered = status.clone();
+        let drops = Arc::new(AtomicU16::new(0));
+        let (answered, dropped) = (status.clone(), drops.clone());
         thread::spawn(move || {
             for stream in listener.incoming() {
+                if dropped.load(Ordering::SeqCst) > 0 {
+                    dropped.fetch_sub(1, Ordering::SeqCst);
+                    continue;
+                }
                 let connection = ServerConnection::new(config.clone()).unwrap();
                 let mut stream = BufReader::new(StreamOwned::new(connection, stream.unwrap()));
                 let request = read(&mut stream);
@@ -67,7 +74,7 @@ impl PushService {
                 }
             }
         });
-        PushService { port, status, requests }
+        PushService { port, status, drops, requests }
     }
 
     fn next(&self) -> Request {
@@ -208,6 +215,30 @@ fn a_verified_client_is_sent_encrypted_news_of_its_mail() {
     assert_ne!(client.decrypt(&service.next().body), change);
     let get = || ask(&world, "--http2", json!([["PushSubscription/get", { "ids": null }, "g"]])).remove(0);
     wait_until("the subscription is destroyed", PATIENCE, || get()["list"] == json!([]));
+}
+
+#[test]
+fn dropped_connections_delay_no_other_subscription() {
+    let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
+    let service = PushService::start(&world);
+    server_key(&world);
+    let subscribe = |device: &str| {
+        let url = format!("https://localhost:{}/{device}", service.port);
+        let create = json!({ "create": { "k": { "deviceClientId": device, "url": url } } });
+        ask(&world, "--http2", json!([["PushSubscription/set", create, "s"]]));
+    };
+    let request_for = |device: &str| {
+        subscribe(device);
+        let head = std::iter::repeat_with(|| service.next().head).find(|head| head.contains(device)).unwrap();
+        head.lines().find(|line| line.starts_with("authorization: vapid")).unwrap().to_owned()
+    };
+    service.drops.store(1, Ordering::SeqCst);
+    let token = request_for("phone");
+    assert!(!world.log().contains("push service failed"), "one dropped connection is retried at once");
+    service.drops.store(2, Ordering::SeqCst);
+    subscribe("tablet");
+    wait_until("the failure is logged", PATIENCE, || world.log().contains("push service failed"));
+    assert_eq!(request_for("laptop"), token);
 }
 
 /// RFC 8620 section 7.2.
