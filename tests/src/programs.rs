@@ -131,6 +131,33 @@ fn collect(pipe: Option<Receiver<Vec<u8>>>, ends: Instant, child: &Child) -> Str
     String::from_utf8_lossy(&bytes.unwrap_or_default()).into_owned()
 }
 
+/// A program that runs beside a test. Dropping it kills it and the processes that it has started.
+pub struct Server(Child);
+
+impl Server {
+    /// Starts it in a process group of its own.
+    ///
+    /// # Panics
+    /// When it cannot be started.
+    pub fn start(mut command: Command) -> Server {
+        command.stdin(Stdio::null()).stdout(Stdio::null()).process_group(0);
+        Server(command.spawn().unwrap_or_else(|error| panic!("{command:?}: {error}")))
+    }
+
+    /// Whether it has not ended.
+    pub fn is_running(&mut self) -> bool {
+        matches!(self.0.try_wait(), Ok(None))
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        // Both fail only when it has ended already.
+        let _ = kill_process_group(Pid::from_child(&self.0), Signal::KILL);
+        let _ = self.0.wait();
+    }
+}
+
 /// A program that has ended.
 #[derive(Debug)]
 pub struct Finished {

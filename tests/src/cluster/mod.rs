@@ -45,6 +45,8 @@ pub struct Cluster {
     members: Vec<Member>,
     relays: Option<Relays>,
     directory: TempDir,
+    /// Given to every node at every start.
+    flags: Vec<String>,
     _turn: File,
 }
 
@@ -76,7 +78,15 @@ impl Cluster {
     /// # Panics
     /// When it does not come to be.
     pub fn start(nodes: usize) -> Cluster {
-        let mut cluster = Cluster::first(Shape { relays: true });
+        Cluster::start_with(nodes, Shape { relays: true }, &[])
+    }
+
+    /// A whole cluster whose nodes all have these flags.
+    ///
+    /// # Panics
+    /// When it does not come to be.
+    pub fn start_with(nodes: usize, shape: Shape, flags: &[&str]) -> Cluster {
+        let mut cluster = Cluster::first_with(shape, flags);
         while cluster.size() < nodes {
             cluster.grow();
         }
@@ -89,12 +99,17 @@ impl Cluster {
     /// # Panics
     /// When it does not come to be.
     pub fn first(shape: Shape) -> Cluster {
+        Cluster::first_with(shape, &[])
+    }
+
+    fn first_with(shape: Shape, flags: &[&str]) -> Cluster {
         let turn = File::create(env::temp_dir().join("mailnode-cluster-tests.lock")).expect("a lock file");
         turn.lock().expect("a turn");
         let mut cluster = Cluster {
             members: Vec::new(),
             relays: shape.relays.then(|| Relays::new().expect("relays")),
             directory: tempfile::tempdir().expect("a directory"),
+            flags: flags.iter().map(|flag| (*flag).to_owned()).collect(),
             _turn: turn,
         };
         let node = cluster.add_member();
@@ -207,6 +222,7 @@ impl Cluster {
         let mut flags = vec!["--name", &member.name, "--hostname", &hostname, "--domain", "example.org"];
         flags.extend(["--bind", &home, "--port-offset", &offset, "--advertise", &advertised]);
         flags.extend(["--config", file.to_str().expect("a plain path")]);
+        flags.extend(self.flags.iter().map(String::as_str));
         flags.extend(more);
         let file = self.directory.path().join(format!("{}.clock", member.name));
         clock::set(&file, i64::from(member.hours_ahead) * 3600).expect("a file");
