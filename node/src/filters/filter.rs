@@ -117,7 +117,11 @@ impl Filter {
 
     /// The session ends.
     pub(super) async fn quit(&mut self) {
-        if let Some(connection) = self.connection.take() {
+        if let Some(mut connection) = self.connection.take() {
+            // rspamd scans a message that a quit interrupts, and sends that verdict to its next connection or crashes.
+            if self.has_message {
+                connection.abort();
+            }
             connection.quit().await;
         }
     }

@@ -101,6 +101,7 @@ async fn a_filter_hears_the_whole_message_and_adds_fields_or_sends_it_to_junk() 
         "N",
         "Bhello\r\n",
         "E",
+        "A",
         "Q",
     ];
     assert_eq!(said[1..], rest);
