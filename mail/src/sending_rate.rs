@@ -21,6 +21,7 @@ pub struct SendingRate(Option<Arc<Mutex<State>>>);
 
 struct State {
     counters: Counters,
+    recipients_max: u32,
     /// Recipients that the other nodes have not been told of.
     news: HashMap<Key, u32>,
 }
@@ -30,15 +31,19 @@ impl SendingRate {
     pub fn new(recipients_per_hour: u32) -> SendingRate {
         let one = HOUR_MS.checked_div(recipients_per_hour.into()).map(Duration::from_millis);
         let rule = one.map(|forgiven_every| Rule { failures_max: recipients_per_hour, forgiven_every });
-        let state = |rule| State { counters: Counters::new(rule, ACCOUNTS_MAX), news: HashMap::new() };
+        let state = |rule| State {
+            counters: Counters::new(rule, ACCOUNTS_MAX),
+            recipients_max: recipients_per_hour,
+            news: HashMap::new(),
+        };
         SendingRate(rule.map(|rule| Arc::new(Mutex::new(state(rule)))))
     }
 
-    /// Counts recipients of one message. Whether there was room for the first.
+    /// Counts recipients of one message if there is room for all of them, and returns whether there was.
     pub fn take(&self, account: AccountId, recipients: u32, now: UnixMillis) -> bool {
         let Some(state) = &self.0 else { return true };
         let (mut state, key) = (state.lock(), Key::from_bytes(u128::from(account.0).to_be_bytes()));
-        let has_room = !state.counters.is_full(key, now);
+        let has_room = state.counters.failures(key, now).saturating_add(recipients) <= state.recipients_max;
         if has_room {
             state.counters.add(key, recipients, now);
             let untold = state.news.entry(key).or_default();
@@ -81,6 +86,13 @@ mod tests {
         assert_eq!((0..100).filter(|_| rate.take(ann, 1, now + 10 * HOUR_MS)).count(), 60);
         let unlimited = SendingRate::new(0);
         assert!((0..10_000).all(|_| unlimited.take(ann, 1, now)) && unlimited.take_news().is_none());
+    }
+
+    #[test]
+    fn a_message_that_would_pass_the_limit_is_refused_and_not_counted() {
+        let (rate, ann, now) = (SendingRate::new(2_000), AccountId(1), HOUR_MS);
+        let taken = [900, 900, 900, 201, 200, 1].map(|recipients| rate.take(ann, recipients, now));
+        assert_eq!(taken, [true, true, false, false, true, false]);
     }
 
     #[test]

@@ -3,7 +3,7 @@
 
 use crate::net::SessionContext;
 use mail::logins::{Attempt, Client};
-use mail::passwords::{AuthError, Passwords, ScramStart};
+use mail::passwords::{AuthError, Grant, Passwords, ScramStart};
 use protocols::sasl::exchange::{Answer, Question};
 use protocols::sasl::{Denial, Mechanism, PasswordVerdict, ScramVerdict};
 
@@ -15,12 +15,14 @@ pub struct Login {
     context: SessionContext,
     /// A SCRAM exchange whose outcome is awaited.
     attempt: Option<Attempt>,
+    /// Of the latest password or SCRAM exchange.
+    grant: Option<Grant>,
 }
 
 impl Login {
     /// Nobody has tried yet.
     pub fn new(passwords: Passwords, protocol: &'static str, context: SessionContext) -> Login {
-        Login { passwords, protocol, context, attempt: None }
+        Login { passwords, protocol, context, attempt: None, grant: None }
     }
 
     /// Answers one question; after a failure as late as [`mail::logins`] wants.
@@ -30,7 +32,8 @@ impl Login {
             Question::Password { mechanism, username, password } => {
                 // One that was begun and not finished is given up.
                 self.attempt = None;
-                let verified = self.passwords.verify(&self.client(mechanism), &username, &password).await;
+                let verified = self.passwords.identify(&self.client(mechanism), &username, &password).await;
+                self.grant = verified.as_ref().ok().map(|(_, grant)| grant.clone());
                 Answer::Password(match verified {
                     Ok(_) => PasswordVerdict::Correct,
                     Err(AuthError::BadCredentials) => PasswordVerdict::Wrong,
@@ -58,17 +61,20 @@ impl Login {
         }
     }
 
-    /// The client has proven to be this user.
+    /// The client has proven to be this user. The session ends when the credential is revoked.
     pub fn succeeded(&mut self, username: &str) {
         if let Some(attempt) = self.attempt.take() {
             attempt.succeeded(username);
+        }
+        if let Some(grant) = self.grant.take() {
+            self.context.permit.end_with(self.passwords.watch(&grant));
         }
     }
 
     async fn scram_keys(&mut self, username: &str) -> ScramVerdict {
         match self.passwords.scram_keys(&self.client(Mechanism::ScramSha256), username).await {
-            Ok(ScramStart { keys, denied, attempt }) => {
-                self.attempt = Some(attempt);
+            Ok(ScramStart { keys, grant, denied, attempt }) => {
+                (self.attempt, self.grant) = (Some(attempt), grant);
                 match (keys, denied) {
                     (None, _) => ScramVerdict::Unknown,
                     (Some(keys), None) => ScramVerdict::Keys(keys),

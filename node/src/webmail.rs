@@ -3,13 +3,13 @@
 mod contacts;
 mod owner;
 mod passkeys;
+mod revocation;
 mod signed;
 mod websocket;
 
 pub use owner::otpauth;
 
 use crate::http_client::Foreign;
-use crate::limits::DISMISSAL_LOOK_INTERVAL;
 use crate::own_policy::OwnPolicy;
 use crate::push::PushKey;
 use crate::tls::Tls;
@@ -22,13 +22,12 @@ use mail::logins::Client;
 use mail::mailbox::{Mailboxes, Uploading};
 use mail::outbox::Outbox;
 use mail::passkeys::Passkeys;
-use mail::passwords::{AuthError, LogInError, PAGE, Passwords, credential};
+use mail::passwords::{AuthError, Grant, LogInError, Origin, PAGE, Passwords};
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
 use mail_api::mail::{
     Answer, Blob, ByteRange, Content, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn, SocketMessage,
-    StateChange,
+    StateChange, TokenIn,
 };
-use model::directory::access::AccessId;
 use model::{AccountId, OperationId};
 use parking_lot::Mutex;
 use protocols::imap::store::StoreError;
@@ -120,24 +119,12 @@ impl WebMail {
         SessionId(self.logins.fetch_add(1, Ordering::Relaxed))
     }
 
-    /// The mail of somebody who has logged in, by this session if there is one, and with the credential that has this name.
-    fn mail_of(&self, owner: Account, session: Option<AccessId>, credential: Option<String>) -> Arc<dyn MailAccount> {
+    /// The mail of somebody who has logged in.
+    fn mail_of(&self, owner: Account, grant: Grant) -> Arc<dyn MailAccount> {
         let (passwords, mailboxes, outbox) = (self.passwords.clone(), self.mailboxes.clone(), self.outbox.clone());
         let (uploads, push_key) = (self.uploads.clone(), self.push_key.clone());
         let (passkeys, tls, login) = (self.passkeys.clone(), self.tls.clone(), self.next_login());
-        let user = UserMail {
-            owner,
-            session,
-            credential,
-            login,
-            passwords,
-            passkeys,
-            tls,
-            mailboxes,
-            outbox,
-            uploads,
-            push_key,
-        };
+        let user = UserMail { owner, grant, login, passwords, passkeys, tls, mailboxes, outbox, uploads, push_key };
         Arc::new(user)
     }
 }
@@ -145,11 +132,12 @@ impl WebMail {
 impl MailService for WebMail {
     fn open<'a>(&'a self, peer: IpAddr, login: LogIn, agent: &'a str) -> BoxFuture<'a, Result<String, LoginError>> {
         async move {
-            let LogIn { name, password, code } = login;
+            let LogIn { name, password, code, bearer } = login;
+            let origin = if bearer { Origin::Bearer } else { Origin::Page };
             let password = prepare_password(&password).map_err(|_| LoginError::Wrong)?;
             let client = self.client(PAGE, peer);
             let code = code.as_deref().filter(|code| !code.is_empty());
-            let opened = self.passwords.log_in(&client, &name, &password, code, agent).await;
+            let opened = self.passwords.log_in(&client, &name, &password, code, agent, origin).await;
             opened.map_err(|error| match error {
                 LogInError::Auth(error) => login_error(error),
                 LogInError::CodeNeeded => LoginError::CodeNeeded,
@@ -173,10 +161,13 @@ impl MailService for WebMail {
         self.log_in_by_passkey(peer, server, login, agent).boxed()
     }
 
-    fn resume<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
+    fn resume<'a>(&'a self, token: &'a str, place: TokenIn) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
         async move {
-            let (owner, session) = self.passwords.resume(token).await.map_err(login_error)?;
-            Ok(self.mail_of(owner, Some(session), Some(credential::of_access(session))))
+            let (owner, grant) = self.passwords.resume(token).await.map_err(login_error)?;
+            if place == TokenIn::Cookie && grant.is_bearer() {
+                return Err(LoginError::Wrong);
+            }
+            Ok(self.mail_of(owner, grant))
         }
         .boxed()
     }
@@ -184,7 +175,10 @@ impl MailService for WebMail {
     fn close<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<(), LoginError>> {
         async move {
             match self.passwords.resume(token).await {
-                Ok((owner, id)) => self.passwords.end_session(owner.id, id).await.map_err(login_error),
+                Ok((owner, grant)) => {
+                    let session = grant.session().ok_or(LoginError::Wrong)?;
+                    self.passwords.end_session(owner.id, session).await.map_err(login_error)
+                }
                 Err(AuthError::Unavailable) => Err(LoginError::Unavailable),
                 Err(_) => Ok(()),
             }
@@ -201,8 +195,8 @@ impl MailService for WebMail {
         async move {
             let password = prepare_password(password).map_err(|_| LoginError::Wrong)?;
             let client = self.client("jmap", peer);
-            let (owner, credential) = self.passwords.identify(&client, name, &password).await.map_err(login_error)?;
-            Ok(self.mail_of(owner, None, credential))
+            let (owner, grant) = self.passwords.identify(&client, name, &password).await.map_err(login_error)?;
+            Ok(self.mail_of(owner, grant))
         }
         .boxed()
     }
@@ -219,8 +213,8 @@ impl MailService for WebMail {
         self.passwords.derived_key(b"signed addresses")
     }
 
-    fn blob<'a>(&'a self, account: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>> {
-        self.signed_blob(account, blob).boxed()
+    fn blob<'a>(&'a self, holder: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>> {
+        self.signed_blob(holder, blob).boxed()
     }
 
     fn fetch_image<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<Content, String>> {
@@ -243,9 +237,8 @@ fn login_error(error: AuthError) -> LoginError {
 
 struct UserMail {
     owner: Account,
-    session: Option<AccessId>,
-    /// Names what the owner has logged in with.
-    credential: Option<String>,
+    /// What the owner has logged in with.
+    grant: Grant,
     /// Names it in the log.
     login: SessionId,
     passwords: Passwords,
@@ -260,22 +253,13 @@ struct UserMail {
 impl UserMail {
     /// Carries out a parsed request.
     async fn carry_out(&self, request: Request) -> Result<Value, StoreError> {
-        let exchange = self.mailboxes.exchange(&self.owner, self.credential.as_deref(), &self.outbox, request).await?;
+        let credential = self.grant.name();
+        let exchange = self.mailboxes.exchange(&self.owner, Some(&credential), &self.outbox, request).await?;
         Ok(exchange.response(&session::state(self.owner.id, self.push_key.public().as_deref())))
     }
 
-    /// Whether the account is there and enabled and the credential not revoked, as far as this node knows.
-    async fn may_stay(&self) -> bool {
-        let (passwords, owner, credential) = (self.passwords.clone(), self.owner.id, self.credential.clone());
-        match tokio::task::spawn_blocking(move || passwords.may_stay(owner, credential.as_deref())).await {
-            Ok(Ok(may_stay)) => may_stay,
-            // Without its copy of the directory the node knows no better.
-            Ok(Err(_)) | Err(_) => true,
-        }
-    }
-
     async fn keep(&self, content: Content) -> Result<(OperationId, u64), StoreError> {
-        receive(content, self.mailboxes.upload(&self.owner)).await?.finish().await
+        receive(self.until_revoked(content), self.mailboxes.upload(&self.owner)).await?.finish().await
     }
 
     async fn import_message(&self, account: &str, properties: &str, message: Content) -> Answer {
@@ -288,6 +272,7 @@ impl UserMail {
         let Some(_place) = self.uploads.begin(self.owner.id) else {
             return RequestError::Limit("maxConcurrentUpload").into_answer();
         };
+        let message = self.until_revoked(message);
         let imported =
             async { receive(message, self.mailboxes.import(&self.owner)).await?.finish_as_email(email).await };
         match imported.boxed().await {
@@ -296,7 +281,7 @@ impl UserMail {
             }
             Err(StoreError::Limit) => problem(413, "about:blank", "the message is too large"),
             Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
-            Err(error) => unavailable(error),
+            Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),
         }
     }
 }
@@ -310,6 +295,9 @@ impl MailAccount for UserMail {
 
     fn request(self: Arc<Self>, request: Vec<u8>) -> BoxFuture<'static, Answer> {
         async move {
+            if let Some(refusal) = self.refusal() {
+                return refusal;
+            }
             let request = match Request::parse(&request) {
                 Ok(request) => request,
                 Err(error) => return error.into_answer(),
@@ -326,13 +314,12 @@ impl MailAccount for UserMail {
         websocket::message(self, text)
     }
 
-    fn ended(self: Arc<Self>) -> BoxFuture<'static, ()> {
-        async move {
-            while self.may_stay().await {
-                tokio::time::sleep(DISMISSAL_LOOK_INTERVAL).await;
-            }
-        }
-        .boxed()
+    fn ended(self: Arc<Self>) -> BoxFuture<'static, &'static str> {
+        self.passwords.watch(&self.grant).revoked().map(|reason| reason.text()).boxed()
+    }
+
+    fn link_holder(&self) -> String {
+        signed::holder(self.owner.id, &self.grant)
     }
 
     fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer> {
@@ -353,7 +340,7 @@ impl MailAccount for UserMail {
                     problem(413, "about:blank", "the upload, or all of the account, is too large")
                 }
                 Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
-                Err(error) => unavailable(error),
+                Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),
             }
         }
         .boxed()
@@ -391,7 +378,8 @@ impl MailAccount for UserMail {
             };
             let found = self.mailboxes.download(&self.owner, &self.outbox, blob).await.map_err(io::Error::other)?;
             let Some(download) = found else { return Ok(None) };
-            let pieces = |download| stream::try_unfold(download, mail::mailbox::Download::next).boxed();
+            let pieces =
+                |download| self.until_revoked(stream::try_unfold(download, mail::mailbox::Download::next).boxed());
             let Some(range) = range else {
                 return Ok(Some(Blob { size: download.size(), range: None, content: pieces(download) }));
             };
@@ -404,11 +392,11 @@ impl MailAccount for UserMail {
     }
 
     fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
-        async move { self.export_contacts(is_version_4).await }.boxed()
+        async move { Ok(self.until_revoked(self.clone().export_contacts(is_version_4).await?)) }.boxed()
     }
 
     fn import_contacts(self: Arc<Self>, file: Content) -> BoxFuture<'static, Answer> {
-        async move { self.import_file(file).await }.boxed()
+        async move { self.import_file(self.until_revoked(file)).await }.boxed()
     }
 
     fn manage(

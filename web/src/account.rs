@@ -47,6 +47,8 @@ pub struct Present {
 struct NewPassword {
     password: String,
     new: String,
+    #[serde(default, rename = "revokeAppPasswords")]
+    revokes_app_passwords: bool,
 }
 
 #[derive(Deserialize)]
@@ -97,8 +99,8 @@ async fn show(owner: Owner, from: From) -> Response {
 
 async fn set_password(owner: Owner, from: From, headers: HeaderMap, Json(form): Json<NewPassword>) -> Response {
     let agent = headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default().to_owned();
-    let NewPassword { password: present, new } = form;
-    carry_out(owner, from, AccountCommand::SetPassword { present, new, agent }).await
+    let NewPassword { password: present, new, revokes_app_passwords } = form;
+    carry_out(owner, from, AccountCommand::SetPassword { present, new, revokes_app_passwords, agent }).await
 }
 
 async fn add_app_password(owner: Owner, from: From, Json(form): Json<NewAppPassword>) -> Response {

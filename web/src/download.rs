@@ -1,6 +1,7 @@
 //! Downloads of blobs (RFC 8620 section 6.2), whole or one range of bytes (RFC 9110 section 14).
 
 use crate::login::User;
+use crate::media_type::MediaType;
 use axum::body::Body;
 use axum::extract::{Path, Query};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
@@ -8,19 +9,11 @@ use axum::response::{IntoResponse, Response};
 use mail_api::mail::{Blob, ByteRange};
 use std::collections::HashMap;
 
-/// What browsers show by themselves, without running anything that is in it. Not SVG, which has scripts.
-const SAFE: [&str; 7] =
-    ["image/png", "image/jpeg", "image/gif", "image/webp", "image/avif", "text/plain", "application/pdf"];
 /// Browsers show a PDF by pages of their own, which do not work in a sandbox.
-const INLINE_POLICY: &str =
-    "default-src 'none'; img-src 'self' data:; object-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'self'";
+const INLINE_POLICY: &str = "default-src 'none'; img-src 'self' data:; object-src 'self'; style-src 'unsafe-inline'; \
+    form-action 'none'; base-uri 'none'; frame-ancestors 'self'";
 
-fn is_safe(media_type: &str) -> bool {
-    let plain = media_type.split(';').next().unwrap_or_default().trim();
-    SAFE.iter().any(|safe| safe.eq_ignore_ascii_case(plain))
-}
-
-/// Serves a blob. The type is the one that was asked for, and never found out from the content.
+/// Serves a blob. The type is the one that was asked for if it is on our list, and never found out from the content.
 pub async fn download(
     User(account): User,
     Path((owner, id, name)): Path<(String, String, String)>,
@@ -40,12 +33,10 @@ pub async fn download(
     };
     let mut response = part(blob);
     let wanted = asked.get("type").or_else(|| asked.get("accept"));
-    let media_type = wanted.and_then(|value| HeaderValue::from_str(value).ok());
-    let is_inline =
-        asked.get("inline").is_some_and(|inline| inline == "1") && wanted.is_some_and(|wanted| is_safe(wanted));
-    let media_type = media_type.unwrap_or(HeaderValue::from_static("application/octet-stream"));
+    let media_type = MediaType::closest_to(wanted.map_or("", String::as_str));
+    let is_inline = asked.get("inline").is_some_and(|inline| inline == "1") && media_type.may_be_inline();
     let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, media_type);
+    set(headers, header::CONTENT_TYPE, &media_type.field());
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("private, immutable, max-age=31536000"));
     headers.insert(header::ACCEPT_RANGES, HeaderValue::from_static("bytes"));
     set(headers, header::ETAG, &tag);
@@ -143,7 +134,30 @@ mod tests {
             let policy = headers["content-security-policy"].to_str().unwrap();
             assert!(headers["content-disposition"].to_str().unwrap().starts_with(disposition), "{asked}");
             assert!(headers["x-content-type-options"] == "nosniff" && policy.contains("default-src 'none'"), "{asked}");
+            assert!(policy.contains("form-action 'none'"), "{asked}");
             assert_eq!(policy.contains("sandbox"), disposition == "attachment", "{asked}");
+        }
+    }
+
+    #[tokio::test]
+    async fn the_type_is_from_our_list_and_never_the_callers_text() {
+        for (asked, sent) in [
+            ("text/plain;,text/html", "text/plain"),
+            ("text/plain;charset=utf-8,text/html", "text/plain"),
+            ("image/png;x=%22,text/html;charset=utf-8", "image/png"),
+            ("Text/Plain;%20format=flowed;%20Charset=%22ISO-8859-2%22", "text/plain; charset=iso-8859-2"),
+            ("text/plain;charset=utf-7", "text/plain"),
+            ("message/rfc822", "message/rfc822"),
+            ("text/plain,text/html", "application/octet-stream"),
+            ("text/html", "application/octet-stream"),
+            ("text/javascript", "application/octet-stream"),
+            ("text/css", "application/octet-stream"),
+            ("image/svg%2Bxml", "application/octet-stream"),
+            ("", "application/octet-stream"),
+        ] {
+            let request = Request::get(format!("/jmap/download/A1/B1/a.txt?inline=1&type={asked}"));
+            let (_, headers, _) = ask_as(node().await, Some(PASSWORD), request.body(Body::empty()).unwrap()).await;
+            assert_eq!(headers["content-type"], sent, "{asked}");
         }
     }
 

@@ -8,7 +8,8 @@ use axum::extract::Query;
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::Response;
 use futures::StreamExt;
-use futures::stream::{BoxStream, unfold};
+use futures::future::BoxFuture;
+use futures::stream::{BoxStream, TakeUntil, unfold};
 use mail_api::mail::StateChange;
 use std::collections::HashMap;
 use std::convert::Infallible;
@@ -46,7 +47,7 @@ impl Wanted {
 /// The stream of events.
 pub async fn events(User(account): User, Query(asked): Query<HashMap<String, String>>, headers: HeaderMap) -> Response {
     let last = headers.get("last-event-id").and_then(|id| id.to_str().ok()).map(str::to_owned);
-    let changes = account.clone().events(last).take_until(account.ended()).boxed();
+    let changes = account.clone().events(last).take_until(account.ended());
     let wanted = Wanted::new(&asked);
     let mut response = Response::new(Body::from_stream(texts(wanted, changes)));
     let headers = response.headers_mut();
@@ -57,7 +58,7 @@ pub async fn events(User(account): User, Query(asked): Query<HashMap<String, Str
 
 fn texts(
     wanted: Wanted,
-    changes: BoxStream<'static, StateChange>,
+    changes: TakeUntil<BoxStream<'static, StateChange>, BoxFuture<'static, &'static str>>,
 ) -> impl futures::Stream<Item = Result<String, Infallible>> {
     unfold(Some((wanted, changes)), |state| async {
         let (wanted, mut changes) = state?;
@@ -65,7 +66,11 @@ fn texts(
             let Ok(change) = timeout(wanted.ping.unwrap_or(PING_INTERVAL_MAX), changes.next()).await else {
                 return Some((Ok(wanted.sign_of_life()), Some((wanted, changes))));
             };
-            if let Some(event) = wanted.types.event(change?) {
+            let Some(change) = change else {
+                // A comment, because RFC 8620 has no event for it.
+                return changes.take_result().map(|reason| (Ok(format!(": {reason}\n\n")), None));
+            };
+            if let Some(event) = wanted.types.event(change) {
                 let next = (!wanted.closes_after_state).then_some((wanted, changes));
                 return Some((Ok(event), next));
             }

@@ -17,17 +17,17 @@ use std::io;
 /// `/inline/…` and `/remote/…`.
 pub fn routes() -> Router<Mail> {
     Router::new()
-        .route("/inline/{until}/{signature}/{account}/{blob}", get(inline))
+        .route("/inline/{until}/{signature}/{holder}/{blob}", get(inline))
         .route("/remote/{until}/{signature}/{url}", get(remote))
 }
 
 async fn inline(
     State(mail): State<Mail>,
-    Path((until, signature, account, blob)): Path<(u64, String, String, String)>,
+    Path((until, signature, holder, blob)): Path<(u64, String, String, String)>,
 ) -> Response {
-    let target = format!("{account}/{blob}");
+    let target = format!("{holder}/{blob}");
     let Some(left) = links::of(&mail).check(Kind::Inline, until, &signature, &target) else { return forbidden() };
-    match mail.blob(&account, &blob).await {
+    match mail.blob(&holder, &blob).await {
         Ok(Some(content)) => image(content, left).await,
         Ok(None) => not_found(),
         Err(_) => StatusCode::SERVICE_UNAVAILABLE.into_response(),

@@ -15,6 +15,7 @@ mod links;
 mod listener;
 mod login;
 mod mail;
+mod media_type;
 mod message;
 mod page;
 mod passkey;

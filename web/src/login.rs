@@ -13,8 +13,7 @@ use axum::routing::{MethodRouter, post};
 use axum::{Json, Router};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use mail_api::mail::{LogIn, LoginError, MailAccount};
-use serde::Deserialize;
+use mail_api::mail::{LogIn, LoginError, MailAccount, TokenIn};
 use serde_json::json;
 use std::sync::Arc;
 
@@ -65,10 +64,10 @@ impl FromRequestParts<Mail> for User {
             ConnectInfo::<Peer>::from_request_parts(parts, mail).await.map_err(IntoResponse::into_response)?;
         let (account, scheme) = match Credentials::of(&parts.headers) {
             Some(Credentials::Password(name, password)) => (mail.login(peer, &name, &password).await, "Basic"),
-            Some(Credentials::Token(token)) => (mail.resume(&token).await, "Bearer"),
+            Some(Credentials::Token(token)) => (mail.resume(&token, TokenIn::Authorization).await, "Bearer"),
             Some(Credentials::Cookie(_)) if !is_own_page(parts) => return Err(foreign_page()),
             // With `Basic` a browser would ask for a password in a window of its own.
-            Some(Credentials::Cookie(token)) => (mail.resume(&token).await, "Bearer"),
+            Some(Credentials::Cookie(token)) => (mail.resume(&token, TokenIn::Cookie).await, "Bearer"),
             None if parts.headers.contains_key(FETCH_SITE) => (Err(LoginError::Wrong), "Bearer"),
             None => (Err(LoginError::Wrong), "Basic"),
         };
@@ -107,28 +106,19 @@ pub fn is_own_page(parts: &Parts) -> bool {
     }
 }
 
-/// What a page or a program sends to log in.
-#[derive(Deserialize)]
-struct Form {
-    #[serde(flatten)]
-    login: LogIn,
-    /// A program wants the token itself and no cookie.
-    #[serde(default)]
-    bearer: bool,
-}
-
 async fn log_in(
     State(mail): State<Mail>,
     ConnectInfo(Peer(peer)): ConnectInfo<Peer>,
     parts: Parts,
-    Json(form): Json<Form>,
+    Json(login): Json<LogIn>,
 ) -> Response {
     if !is_own_page(&parts) {
         return foreign_page();
     }
     let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    match mail.open(peer, form.login, agent).await {
-        Ok(token) if form.bearer => Json(json!({ "token": token })).into_response(),
+    let is_bearer = login.bearer;
+    match mail.open(peer, login, agent).await {
+        Ok(token) if is_bearer => Json(json!({ "token": token })).into_response(),
         Ok(token) => (StatusCode::NO_CONTENT, [(header::SET_COOKIE, session_cookie(&token))]).into_response(),
         Err(error) => not_logged_in(error),
     }

@@ -64,7 +64,10 @@ async fn harden(mut response: Response) -> Response {
     let headers = response.headers_mut();
     let fixed = [
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        (header::CONTENT_SECURITY_POLICY, "default-src 'none'; sandbox; frame-ancestors 'none'"),
+        (
+            header::CONTENT_SECURITY_POLICY,
+            "default-src 'none'; sandbox; form-action 'none'; base-uri 'none'; frame-ancestors 'none'",
+        ),
         (header::REFERRER_POLICY, "no-referrer"),
         (header::STRICT_TRANSPORT_SECURITY, "max-age=31536000"),
     ];
@@ -78,7 +81,10 @@ pub fn respond(answer: Answer) -> Response {
     let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let headers =
         [(header::CONTENT_TYPE, answer.media_type), (header::CACHE_CONTROL, "no-cache, no-store, must-revalidate")];
-    (status, headers, answer.body).into_response()
+    // RFC 9110 section 15.5.2. With `Basic` a browser would ask for a password in a window of its own.
+    let challenge =
+        (status == StatusCode::UNAUTHORIZED).then_some([(header::WWW_AUTHENTICATE, "Bearer realm=\"mail\"")]);
+    (status, headers, challenge, answer.body).into_response()
 }
 
 /// The address under which the client reached this server; it goes back to this client only.
@@ -279,11 +285,11 @@ pub mod tests {
 
     #[tokio::test]
     async fn a_blob_has_the_type_that_was_asked_for() {
-        let (status, headers, body) = ask(PASSWORD, get("/jmap/download/A1/B1/caf%C3%A9.txt?type=text/html")).await;
+        let (status, headers, body) = ask(PASSWORD, get("/jmap/download/A1/B1/caf%C3%A9.txt?type=text/plain")).await;
         assert_eq!((status, body.as_bytes()), (200, BLOB.1));
         assert_eq!(
             (&headers["content-type"], &headers["content-disposition"]),
-            (&"text/html".parse().unwrap(), &"attachment; filename*=UTF-8''caf%C3%A9.txt".parse().unwrap())
+            (&"text/plain".parse().unwrap(), &"attachment; filename*=UTF-8''caf%C3%A9.txt".parse().unwrap())
         );
         assert_eq!(ask(PASSWORD, get("/jmap/download/A1/B9/x")).await.0, 404);
     }

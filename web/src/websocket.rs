@@ -50,8 +50,15 @@ pub async fn websocket(
         .max_frame_size(SOCKET_MESSAGE_BYTES_MAX)
         .max_message_size(SOCKET_MESSAGE_BYTES_MAX)
         .on_upgrade(|socket| async {
+            let ended = account.clone().ended();
             let mut connection = Connection::new(socket, account);
-            let reason = connection.serve(stopping).await;
+            // Around everything: a send that waits for the client must not delay the end (I18).
+            let reason = tokio::select! {
+                biased;
+                reason = ended => Some((close_code::POLICY, reason)),
+                reason = connection.serve(stopping) => reason,
+            };
+            connection.requests.abort_all();
             if let Some((code, reason)) = reason {
                 let frame = CloseFrame { code, reason: reason.into() };
                 // A client that is gone needs no farewell.
@@ -85,7 +92,6 @@ impl Connection {
 
     /// Returns when the connection is to end.
     async fn serve(&mut self, Stopping(mut stopping): Stopping) -> Closed {
-        let mut ended = self.account.clone().ended();
         let mut pings = interval(PING_INTERVAL_MAX);
         pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
         pings.reset();
@@ -94,7 +100,6 @@ impl Connection {
             let has_room = self.requests.len() < REQUESTS_PER_SOCKET_MAX && self.request_bytes < REQUEST_BYTES_MAX;
             let goes_on = tokio::select! {
                 _ = stopping.changed() => Err(Some((close_code::AWAY, "the server stops"))),
-                () = &mut ended => Err(Some((close_code::POLICY, "the login has ended"))),
                 Some(done) = self.requests.join_next() => self.respond(done).await,
                 change = next(&mut self.push) => self.push(change).await,
                 _ = pings.tick() => self.ping().await,

@@ -15,6 +15,8 @@ pub enum AccountCommand {
         present: String,
         /// The new one.
         new: String,
+        /// Whether the app passwords are removed too.
+        revokes_app_passwords: bool,
         /// What opens the new session.
         agent: String,
     },
@@ -34,7 +36,7 @@ pub enum AccountCommand {
         /// The account's password.
         present: String,
     },
-    /// Puts it in force, for an owner who shows a one-time password made of it.
+    /// Puts it in force, for an owner who shows a one-time password made of it. All other sessions end.
     ActivateSecondFactor {
         /// The one-time password.
         code: String,

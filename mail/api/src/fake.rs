@@ -4,7 +4,7 @@ use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, Ow
 use crate::admin::{AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, DomainItem, Page};
 use crate::mail::{
     Answer, Blob, ByteRange, Content, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn, SocketMessage,
-    StateChange,
+    StateChange, TokenIn,
 };
 use crate::{AdminService, Health};
 use futures::future::{self, BoxFuture};
@@ -82,7 +82,7 @@ impl MailService for FakeNode {
         async move { if is_right { Ok(format!("{TOKEN}{name}")) } else { Err(LoginError::Wrong) } }.boxed()
     }
 
-    fn resume<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
+    fn resume<'a>(&'a self, token: &'a str, _: TokenIn) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
         async move {
             let name = token.strip_prefix(TOKEN).ok_or(LoginError::Wrong)?;
             Ok(Arc::new(FakeAccount(name.to_owned())) as Arc<dyn MailAccount>)
@@ -197,8 +197,12 @@ impl MailAccount for FakeAccount {
         }
     }
 
-    fn ended(self: Arc<Self>) -> BoxFuture<'static, ()> {
+    fn ended(self: Arc<Self>) -> BoxFuture<'static, &'static str> {
         future::pending().boxed()
+    }
+
+    fn link_holder(&self) -> String {
+        "A1".to_owned()
     }
 
     fn upload(self: Arc<Self>, _: String, media_type: String, content: Content) -> BoxFuture<'static, Answer> {

@@ -20,6 +20,18 @@ pub struct LogIn {
     /// The one-time password, where the account has a second factor.
     #[serde(default)]
     pub code: Option<String>,
+    /// A program wants the token itself and no cookie.
+    #[serde(default)]
+    pub bearer: bool,
+}
+
+/// Where a request has the token of a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TokenIn {
+    /// In `Authorization` (RFC 6750).
+    Authorization,
+    /// In the cookie of pages, where a token that was issued to a program is refused.
+    Cookie,
 }
 
 /// What a browser returns when somebody logs in with a passkey (WebAuthn section 5.2.2).
@@ -64,7 +76,7 @@ pub trait MailService: Send + Sync + 'static {
     ///
     /// # Errors
     /// [`LoginError::Wrong`] when it is not valid any more.
-    fn resume<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>>;
+    fn resume<'a>(&'a self, token: &'a str, place: TokenIn) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>>;
 
     /// Ends a session. One that has ended before is no error.
     ///
@@ -92,11 +104,12 @@ pub trait MailService: Send + Sync + 'static {
     /// The key by which addresses are signed that any node honours without a login.
     fn link_key(&self) -> [u8; 32];
 
-    /// A blob for somebody with such an address; `None` when the account has no such one, or may not be used.
+    /// A blob for somebody with such an address; `None` when the account has no such one, or the login of `holder`
+    /// ([`MailAccount::link_holder`]) has ended.
     ///
     /// # Errors
     /// When it cannot be had now.
-    fn blob<'a>(&'a self, account: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>>;
+    fn blob<'a>(&'a self, holder: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>>;
 
     /// Fetches an image from another server, which learns nothing of the reader. What comes may be no image.
     ///
@@ -218,8 +231,11 @@ pub trait MailAccount: Send + Sync + 'static {
     /// Parses a message of a JMAP WebSocket (RFC 8887 section 4.3).
     fn message(self: Arc<Self>, text: &str) -> SocketMessage;
 
-    /// Completes when the owner may not go on: the account was disabled or removed, or the session has ended.
-    fn ended(self: Arc<Self>) -> BoxFuture<'static, ()>;
+    /// Completes with the reason when the login has ended: its credential was revoked, or the account was disabled or removed.
+    fn ended(self: Arc<Self>) -> BoxFuture<'static, &'static str>;
+
+    /// Names the account and this login in signed addresses; one segment of a path.
+    fn link_holder(&self) -> String;
 
     /// Keeps bytes that the client sends, for a message that it writes (RFC 8620 section 6.1).
     fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer>;

@@ -7,10 +7,11 @@ use crate::accounts::Account;
 use crate::limits::PASSKEYS_PER_ACCOUNT_MAX;
 use crate::logins::{Client, Reason, Refused};
 use crate::mailbox::Mailboxes;
-use crate::passwords::{AuthError, Owner, OwnerError, Passwords};
+use crate::passwords::{AuthError, Origin, Owner, OwnerError, Passwords};
 use challenge::Challenges;
 use futures::FutureExt;
 use model::AccountId;
+use model::directory::access::{AccessId, AccessRow};
 use model::limits::ACCESS_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectResult, ObjectRow};
@@ -98,7 +99,7 @@ impl Passkeys {
             Ok(account) => {
                 attempt.succeeded(&tried);
                 tracing::info!(account = account.address, address = %client.peer, "login with a passkey");
-                self.passwords.open_proven(account.id, name).await
+                self.open_session(&account, id, name).await
             }
             Err(Failure::Refused(refusal)) => {
                 attempt.failed(Reason::Passkey(refusal)).await;
@@ -109,6 +110,18 @@ impl Passkeys {
                 Err(AuthError::Unavailable)
             }
         }
+    }
+
+    async fn open_session(&self, account: &Account, id: u64, name: &str) -> Result<String, AuthError> {
+        let token = self.passwords.open_proven(account.id, name, Origin::Passkey(id)).await?;
+        // Removing a passkey ends the sessions that exist; this one may have been added just after that.
+        let error = match self.find(account, id).await {
+            Ok(Some(_)) => return Ok(token.write()),
+            Ok(None) => AuthError::BadCredentials,
+            Err(_) => AuthError::Unavailable,
+        };
+        self.passwords.end_session(account.id, token.id).await?;
+        Err(error)
     }
 
     async fn check(&self, site: &Site, assertion: &Assertion, id: u64) -> Result<Account, Failure> {
@@ -187,12 +200,19 @@ impl Passkeys {
         Ok(all)
     }
 
-    /// Removes one; `false` when there is no such one.
+    /// Removes one and ends the sessions that it has opened, except `kept`; `false` when there is no such one.
     ///
     /// # Errors
     /// `Unavailable` without a quorum.
-    pub async fn remove(&self, account: &Account, id: u64) -> Result<bool, StoreError> {
-        Ok(self.change(account, id, ObjectAction::Destroy).await? == ObjectResult::Done)
+    pub async fn remove(&self, account: &Account, id: u64, kept: Option<AccessId>) -> Result<bool, StoreError> {
+        let is_its_session =
+            |session, row: &AccessRow| Origin::of(row) == Some(Origin::Passkey(id)) && Some(session) != kept;
+        let end_sessions = || self.passwords.remove_accesses(account.id, is_its_session).boxed();
+        // Before, so that a failure leaves the passkey to be removed again; after, for sessions opened in between.
+        end_sessions().await.map_err(|_| StoreError::Unavailable)?;
+        let is_removed = self.change(account, id, ObjectAction::Destroy).await? == ObjectResult::Done;
+        end_sessions().await.map_err(|_| StoreError::Unavailable)?;
+        Ok(is_removed)
     }
 
     async fn find(&self, account: &Account, id: u64) -> Result<Option<(ObjectRow, Passkey)>, StoreError> {

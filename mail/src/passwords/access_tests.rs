@@ -25,28 +25,27 @@ async fn a_session_is_honoured_by_every_node_until_it_ends() {
     let rows = imported();
     let nodes = [passwords_over(&rows, rows.clone()), passwords_over(&rows, rows.clone())];
     let [one, other] = &nodes;
-    let token = one.log_in(&page(), ANN, &password(SECRET), None, "a browser").await.unwrap();
-    let (account, id) = other.resume(&token).await.unwrap();
+    let token = one.log_in(&page(), ANN, &password(SECRET), None, "a browser", Origin::Page).await.unwrap();
+    let (account, grant) = other.resume(&token).await.unwrap();
     assert_eq!(account.address, ANN);
     let mut changed = token.clone().into_bytes();
     changed[40] = if changed[40] == b'A' { b'B' } else { b'A' };
     for wrong in ["", "x", &String::from_utf8(changed).unwrap()] {
         assert_eq!(one.resume(wrong).await, Err(AuthError::BadCredentials));
     }
-    let session = credential::of_access(id);
-    assert_eq!(one.may_stay(account.id, Some(&session)), Ok(true));
-    other.end_session(account.id, id).await.unwrap();
+    assert_eq!(one.revocation(&grant), None);
+    other.end_session(account.id, grant.session().unwrap()).await.unwrap();
     assert_eq!(one.resume(&token).await, Err(AuthError::BadCredentials));
-    assert_eq!((one.may_stay(account.id, Some(&session)), one.may_stay(account.id, None)), (Ok(false), Ok(true)));
+    assert_eq!(one.revocation(&grant), Some(protocols::sasl::Revocation::SessionEnded));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_new_password_ends_sessions_and_a_wrong_one_opens_none() {
     let rows = imported();
     let passwords = passwords_over(&rows, rows.clone());
-    let wrong = passwords.log_in(&page(), ANN, &password("wrong"), None, "").await;
+    let wrong = passwords.log_in(&page(), ANN, &password("wrong"), None, "", Origin::Page).await;
     assert_eq!(wrong, Err(LogInError::Auth(AuthError::BadCredentials)));
-    let token = passwords.log_in(&page(), ANN, &password(SECRET), None, "").await.unwrap();
+    let token = passwords.log_in(&page(), ANN, &password(SECRET), None, "", Origin::Page).await.unwrap();
     let credentials = Passwords::derive("changed").unwrap();
     let command = DirectoryCommand::SetCredentials { address: ANN.into(), credentials };
     apply(&mut *rows.0.lock(), 2, &command, &mut Outcome::default()).unwrap();
@@ -63,7 +62,7 @@ async fn an_app_password_opens_its_protocols_and_no_page() {
     assert!(passwords.verify(&client(), ANN, &typed).await.is_ok());
     let submission = Client { protocol: "submission", ..client() };
     assert_eq!(passwords.verify(&submission, ANN, &typed).await, Err(AuthError::BadCredentials));
-    let opened = passwords.log_in(&page(), ANN, &typed, None, "").await;
+    let opened = passwords.log_in(&page(), ANN, &typed, None, "", Origin::Page).await;
     assert_eq!(opened, Err(LogInError::Auth(AuthError::BadCredentials)));
     while !passwords.shared.noted.lock().is_empty() {
         tokio::time::sleep(std::time::Duration::from_millis(5)).await;
@@ -77,7 +76,7 @@ async fn tokens_of_sessions_and_app_passwords_log_mail_programs_in_and_the_passw
     let rows = imported();
     let nodes = [passwords_over(&rows, rows.clone()), passwords_over(&rows, rows.clone())];
     let [one, other] = &nodes;
-    let session = one.log_in(&page(), ANN, &password(SECRET), None, "a browser").await.unwrap();
+    let session = one.log_in(&page(), ANN, &password(SECRET), None, "a browser", Origin::Page).await.unwrap();
     let (app, row) = app_password("telephone".into(), vec!["imap".into()], 1);
     change(&rows, AccessCommand::Add(row));
     let program = Client { mechanism: Mechanism::OauthBearer, ..client() };
@@ -89,36 +88,9 @@ async fn tokens_of_sessions_and_app_passwords_log_mail_programs_in_and_the_passw
     assert_eq!(other.verify(&submission, ANN, &password(&app)).await, Err(AuthError::BadCredentials));
     assert_eq!(other.verify(&program, ANN, &password(SECRET)).await, Err(AuthError::BadCredentials));
     assert_eq!(other.verify(&program, "bob@example.org", &password(&session)).await, Err(AuthError::BadCredentials));
-    let (account, id) = one.resume(&session).await.unwrap();
-    one.end_session(account.id, id).await.unwrap();
+    let (account, grant) = one.resume(&session).await.unwrap();
+    one.end_session(account.id, grant.session().unwrap()).await.unwrap();
     assert_eq!(other.verify(&program, ANN, &password(&session)).await, Err(AuthError::BadCredentials));
-}
-
-/// Of the password, an app password and a session each ends by itself.
-#[tokio::test(start_paused = true)]
-async fn a_credential_that_is_revoked_lets_nobody_stay() {
-    let rows = imported();
-    let passwords = passwords_over(&rows, rows.clone());
-    let set = |secret: &str| {
-        let credentials = Passwords::derive(secret).unwrap();
-        let command = DirectoryCommand::SetCredentials { address: ANN.into(), credentials };
-        apply(&mut *rows.0.lock(), 2, &command, &mut Outcome::default()).unwrap();
-    };
-    set("first");
-    let (secret, row) = app_password("telephone".into(), Vec::new(), 1);
-    change(&rows, AccessCommand::Add(row));
-    let mut names = Vec::new();
-    for secret in ["first", &secret, "first"] {
-        names.push(passwords.identify(&client(), ANN, &password(secret)).await.unwrap().1.unwrap());
-    }
-    assert!(names[0] == names[2] && names[0] != names[1], "{names:?}");
-    let stay = || [0, 1].map(|at: usize| passwords.may_stay(AccountId(1), Some(&names[at])).unwrap());
-    assert_eq!(stay(), [true, true]);
-    set("first");
-    assert_eq!(stay(), [false, true], "it is another password, though the same text");
-    let id = accesses(&*rows.0.lock(), AccountId(1)).unwrap()[0].0;
-    change(&rows, AccessCommand::Remove(id));
-    assert_eq!(stay(), [false, false]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -133,7 +105,7 @@ async fn with_a_second_factor_pages_need_a_code_and_programs_an_app_password() {
     change(&rows, AccessCommand::SetFactor(Some(factor)));
     for node in &nodes {
         assert_eq!(node.verify(&client(), ANN, &password(SECRET)).await, Err(AuthError::AppPassword));
-        let none = node.log_in(&page(), ANN, &password(SECRET), None, "").await;
+        let none = node.log_in(&page(), ANN, &password(SECRET), None, "", Origin::Page).await;
         assert_eq!(none, Err(LogInError::CodeNeeded));
     }
     let (app, row) = app_password("laptop".into(), Vec::new(), 1);
@@ -142,12 +114,12 @@ async fn with_a_second_factor_pages_need_a_code_and_programs_an_app_password() {
 
     let now = one.shared.logins.unix_millis();
     let code = second_factor::one_time_password(&secret, now / 30_000).unwrap();
-    assert!(one.log_in(&page(), ANN, &password(SECRET), Some(&code), "").await.is_ok());
-    let again = other.log_in(&page(), ANN, &password(SECRET), Some(&code), "").await;
+    assert!(one.log_in(&page(), ANN, &password(SECRET), Some(&code), "", Origin::Page).await.is_ok());
+    let again = other.log_in(&page(), ANN, &password(SECRET), Some(&code), "", Origin::Page).await;
     assert_eq!(again, Err(LogInError::WrongCode), "none is good twice, on no node");
-    assert!(other.log_in(&page(), ANN, &password(SECRET), Some(&codes[3]), "").await.is_ok());
+    assert!(other.log_in(&page(), ANN, &password(SECRET), Some(&codes[3]), "", Origin::Page).await.is_ok());
     for used in [&codes[3], "000000x", ""] {
-        let again = one.log_in(&page(), ANN, &password(SECRET), Some(used), "").await;
+        let again = one.log_in(&page(), ANN, &password(SECRET), Some(used), "", Origin::Page).await;
         assert_eq!(again, Err(LogInError::WrongCode));
     }
 }

@@ -1,22 +1,103 @@
-//! Names of credentials: of passwords, app passwords and sessions. What belongs to one ends with it (RFC 8620 section 7.2).
+//! What a login rests on (a password, an app password, a session) and whether the directory still honours it (I18).
+//! Credentials have names, by which push subscriptions (RFC 8620 section 7.2) and signed links refer to them.
 
-use model::directory::access::{self, AccessId};
+use super::accesses::Origin;
+use model::directory::access::{self, AccessId, AccessRow};
 use model::directory::row::AccountRow;
 use model::{AccountId, Read, ReadError, UnixMillis, hex};
+use protocols::sasl::Revocation;
 
 /// Before the number of a session or app password.
 const ACCESS: &str = "access-";
+/// The name of the password that an account was imported with, before and after its hash is replaced by our own.
+const IMPORTED: &str = "password-imported";
+/// Begins the Argon2 salt of a hash that replaces an imported one, by which every node knows that the password is still the same.
+pub(super) const RENEWED_SALT_PREFIX: &[u8] = b"imported:";
+/// The same in the hash's PHC string: nine bytes are twelve characters of base64, whatever follows.
+const RENEWED_IN_HASH: &str = "$aW1wb3J0ZWQ6";
 
-/// The name of a session or app password.
-pub fn of_access(id: AccessId) -> String {
-    format!("{ACCESS}{id}")
+/// A successful login: the account, and the credential as it was when it was checked.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Grant {
+    pub(super) account: AccountId,
+    pub(super) credential: Credential,
 }
 
-/// The name of the account's own password, by the salt of its SCRAM keys: each new password has another one. `None` for a hash of another
-/// server, which has no keys until the first login.
-pub fn of_password(row: &AccountRow) -> Option<String> {
-    let salt = &row.credentials.scram.salt;
-    (!salt.is_empty()).then(|| format!("password-{}", hex::encode(salt)))
+/// What a client has logged in with.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Credential {
+    /// The account's password, by its name.
+    Password(String),
+    AppPassword(AccessId),
+    /// `password` names the account's password at the time: a new one is why a session is gone.
+    Session {
+        id: AccessId,
+        origin: Origin,
+        password: String,
+    },
+    /// By its serial number on this node.
+    Temporary(u64),
+}
+
+impl Grant {
+    /// A login with the password that `row` has.
+    pub(super) fn by_password(account: AccountId, row: &AccountRow) -> Grant {
+        Grant { account, credential: Credential::Password(of_password(row)) }
+    }
+
+    /// The name of the credential, for [`is_valid`].
+    pub fn name(&self) -> String {
+        match &self.credential {
+            Credential::Password(name) => name.clone(),
+            Credential::AppPassword(id) | Credential::Session { id, .. } => format!("{ACCESS}{id}"),
+            Credential::Temporary(serial) => format!("temporary-{serial}"),
+        }
+    }
+
+    /// The session whose token was shown.
+    pub fn session(&self) -> Option<AccessId> {
+        match self.credential {
+            Credential::Session { id, .. } => Some(id),
+            _ => None,
+        }
+    }
+
+    /// Whether the token was issued to a program, which must not pass for a page.
+    pub fn is_bearer(&self) -> bool {
+        matches!(self.credential, Credential::Session { origin: Origin::Bearer, .. })
+    }
+
+    /// Why the directory does not honour it any more. Temporary passwords are not in the directory.
+    pub(super) fn revocation(&self, rows: &dyn Read, now: UnixMillis) -> Result<Option<Revocation>, ReadError> {
+        let Some(row) = model::directory::view::account(rows, self.account)? else {
+            return Ok(Some(Revocation::AccountRemoved));
+        };
+        let exists = |id| access::access(rows, self.account, id).map(|found| is_current(found, now));
+        Ok(match &self.credential {
+            _ if !row.enabled => Some(Revocation::AccountDisabled),
+            Credential::Temporary(_) => None,
+            Credential::AppPassword(id) => (!exists(*id)?).then_some(Revocation::AppPasswordRemoved),
+            Credential::Session { id, .. } if exists(*id)? => None,
+            Credential::Password(password) | Credential::Session { password, .. } if *password != of_password(&row) => {
+                Some(Revocation::PasswordChanged)
+            }
+            Credential::Password(_) => access::second_factor(rows, self.account)?.map(|_| Revocation::SecondFactor),
+            Credential::Session { .. } => Some(Revocation::SessionEnded),
+        })
+    }
+}
+
+/// The name of the account's own password, by the salt of its SCRAM keys: each new password has another one.
+pub(super) fn of_password(row: &AccountRow) -> String {
+    let credentials = &row.credentials;
+    if credentials.is_foreign() || credentials.argon2.contains(RENEWED_IN_HASH) {
+        return IMPORTED.to_owned();
+    }
+    format!("password-{}", hex::encode(&credentials.scram.salt))
+}
+
+fn is_current(access: Option<AccessRow>, now: UnixMillis) -> bool {
+    access.is_some_and(|access| access.expires_at.is_none_or(|at| now < at))
 }
 
 /// Whether programs can still log in to an account with the credential that has this name.
@@ -30,9 +111,8 @@ pub fn is_valid(
     now: UnixMillis,
 ) -> Result<bool, ReadError> {
     if let Some(id) = name.strip_prefix(ACCESS).and_then(|id| id.parse().ok()) {
-        let found = access::access(rows, account, AccessId(id))?;
-        return Ok(found.is_some_and(|access| access.expires_at.is_none_or(|at| now < at)));
+        return Ok(is_current(access::access(rows, account, AccessId(id))?, now));
     }
     // With a second factor programs need an app password.
-    Ok(of_password(row).as_deref() == Some(name) && access::second_factor(rows, account)?.is_none())
+    Ok(of_password(row) == name && access::second_factor(rows, account)?.is_none())
 }

@@ -23,12 +23,17 @@ mod temporary;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod watch;
+#[cfg(test)]
+mod watch_tests;
 mod writer;
 
-pub use accesses::{PAGE, app_password};
-pub use owner::{Owner, OwnerError, Ways};
+pub use accesses::{Origin, PAGE, app_password};
+pub use credential::Grant;
+pub use owner::{NewPassword, Owner, OwnerError, Ways};
 pub use second_factor::{LogInError, second_factor};
 pub use temporary::TooMany;
+pub use watch::Watch;
 pub use writer::{ReadOnly, Writer};
 
 use super::directory::{Directory, unquoted};
@@ -78,13 +83,12 @@ struct Shared {
     /// Accesses whose use is being noted.
     noted: Mutex<HashSet<AccessId>>,
     temporary: temporary::Temporary,
+    watches: watch::Watches,
 }
 
 /// What a password turned out to be.
 enum Checked {
-    Right(Account),
-    /// One for mail programs, which needs no second factor.
-    AppPassword(Account, AccessId),
+    Right(Account, Grant),
     Wrong {
         reason: Reason,
         /// This node's copy of the directory is up to date.
@@ -113,6 +117,8 @@ pub enum AuthError {
 pub struct ScramStart {
     /// The keys of the account; `None` lets the exchange go on with made-up keys.
     pub keys: Option<ScramKeys>,
+    /// What a client has that proves to know the password of these keys.
+    pub grant: Option<Grant>,
     /// Why the account may not log in so, which a client learns that proves to know its password.
     pub denied: Option<AuthError>,
     /// The exchange brings its outcome.
@@ -157,7 +163,7 @@ impl Passwords {
             directory,
             metrics,
             fake_salt_key,
-            nobody: hash(&ids::random::<32>())?,
+            nobody: hash(&ids::random::<32>(), &[])?,
             logins,
             memory_key: ids::random(),
             verified: Mutex::default(),
@@ -165,6 +171,7 @@ impl Passwords {
             replacements: replacement::Replacements::default(),
             noted: Mutex::default(),
             temporary: temporary::Temporary::new(),
+            watches: watch::Watches::default(),
         };
         Ok(Passwords { shared: Arc::new(shared), offers_sha1: false })
     }
@@ -174,53 +181,45 @@ impl Passwords {
     ///
     /// # Errors
     /// See [`AuthError`].
-    pub async fn verify(&self, client: &Client, username: &str, password: &Password) -> Result<Account, AuthError> {
-        Ok(self.identify(client, username, password).await?.0)
-    }
-
-    /// As [`Self::verify`], with the name of the credential that the password is ([`credential`]), if it has one.
-    ///
-    /// # Errors
-    /// See [`AuthError`].
     pub async fn identify(
         &self,
         client: &Client,
         username: &str,
         password: &Password,
-    ) -> Result<(Account, Option<String>), AuthError> {
+    ) -> Result<(Account, Grant), AuthError> {
         if client.mechanism.takes_token() {
             return self.by_token(client, username, password).await;
         }
         let first = self.known(username)?;
-        let own = |known: Option<Known>| known.and_then(|(_, row)| credential::of_password(&row));
         // Who has just shown the right password is not slowed down by others who guess at it.
-        if let Some(account) = self.remembered(first.as_ref(), password) {
+        if let Some((account, grant)) = self.remembered(first.as_ref(), password) {
             self.for_programs(account.id)?;
             self.shared.metrics.logins.increment();
-            return Ok((account, own(first)));
+            return Ok((account, grant));
         }
-        if let Some(account) = self.by_temporary(client, first.as_ref(), password) {
+        if let Some((account, grant)) = self.by_temporary(client, first.as_ref(), password) {
             tracing::info!(account = account.address, address = %client.peer, "login with a temporary password");
             self.shared.metrics.logins.increment();
-            return Ok((account, None));
+            return Ok((account, grant));
         }
-        if let Some((account, access)) = self.by_app_password(client, first.as_ref(), password)? {
+        if let Some(found) = self.by_app_password(client, first.as_ref(), password)? {
             self.shared.metrics.logins.increment();
-            return Ok((account, Some(credential::of_access(access))));
+            return Ok(found);
         }
-        let (attempt, account, app_password) = self.attempt(client, username, password).await?;
-        if app_password.is_none()
+        let (attempt, account, grant) = self.attempt(client, username, password).await?;
+        if matches!(grant.credential, credential::Credential::Password(_))
             && let Err(error) = self.for_programs(account.id)
         {
             attempt.not_checked();
             return Err(error);
         }
         attempt.succeeded(username);
-        let name = match app_password {
-            Some(access) => Some(credential::of_access(access)),
-            None => own(self.known(username)?),
-        };
-        Ok((account, name))
+        Ok((account, grant))
+    }
+
+    #[cfg(test)]
+    async fn verify(&self, client: &Client, username: &str, password: &Password) -> Result<Account, AuthError> {
+        Ok(self.identify(client, username, password).await?.0)
     }
 
     /// The account's own password is not for programs when it has a second factor.
@@ -228,18 +227,16 @@ impl Passwords {
         if self.second_factor(account)?.is_some() { Err(AuthError::AppPassword) } else { Ok(()) }
     }
 
-    /// Checks a password within the bounds of [`super::logins`]. The attempt is still open when it is right; an app password
-    /// is named.
+    /// Checks a password within the bounds of [`super::logins`]. The attempt is still open when it is right.
     async fn attempt(
         &self,
         client: &Client,
         username: &str,
         password: &Password,
-    ) -> Result<(Attempt, Account, Option<AccessId>), AuthError> {
+    ) -> Result<(Attempt, Account, Grant), AuthError> {
         let attempt = self.shared.logins.begin(client, username).await.map_err(|Refused| AuthError::Unavailable)?;
         match self.check_twice(client, attempt.queue(), username, password).await {
-            Ok(Checked::Right(account)) => Ok((attempt, account, None)),
-            Ok(Checked::AppPassword(account, access)) => Ok((attempt, account, Some(access))),
+            Ok(Checked::Right(account, grant)) => Ok((attempt, account, grant)),
             Ok(Checked::Wrong { reason, certain }) => {
                 attempt.failed(reason).await;
                 // In a minority nobody knows whether it is wrong: a client must not throw it away (I10).
@@ -261,7 +258,7 @@ impl Passwords {
     ) -> Result<Checked, AuthError> {
         let first = self.known(username)?;
         let is_disabled = match self.verify_by(queue, first.as_ref(), password).await {
-            Ok(Some(account)) => return Ok(Checked::Right(account)),
+            Ok(Some((account, grant))) => return Ok(Checked::Right(account, grant)),
             Ok(None) => false,
             Err(AuthError::Disabled) => true,
             Err(error) => return Err(error),
@@ -269,15 +266,15 @@ impl Passwords {
         // Made, enabled or given a new password a moment ago on another node?
         let certain = self.shared.directory.catch_up().await;
         let second = self.known(username)?;
-        if let Some((account, access)) = self.by_app_password(client, second.as_ref(), password)? {
-            return Ok(Checked::AppPassword(account, access));
+        if let Some((account, grant)) = self.by_app_password(client, second.as_ref(), password)? {
+            return Ok(Checked::Right(account, grant));
         }
         if standing(second.as_ref()) == standing(first.as_ref()) {
             if is_disabled {
                 return Err(AuthError::Disabled);
             }
-        } else if let Some(account) = self.verify_by(queue, second.as_ref(), password).await? {
-            return Ok(Checked::Right(account));
+        } else if let Some((account, grant)) = self.verify_by(queue, second.as_ref(), password).await? {
+            return Ok(Checked::Right(account, grant));
         }
         let reason = if second.is_some() { Reason::WrongPassword } else { Reason::NoAccount };
         Ok(Checked::Wrong { reason, certain })
@@ -289,7 +286,7 @@ impl Passwords {
         self.shared.directory.account(&plain).map_err(unreadable)
     }
 
-    fn remembered(&self, known: Option<&Known>, password: &Password) -> Option<Account> {
+    fn remembered(&self, known: Option<&Known>, password: &Password) -> Option<(Account, Grant)> {
         let (id, row) = known.filter(|(_, row)| row.enabled)?;
         if !self.remembers(&self.memory_of(&row.credentials.argon2, password)) {
             return None;
@@ -298,7 +295,7 @@ impl Passwords {
             // The replacement behind the first login has failed.
             self.replace_foreign(row, password);
         }
-        Some(account(*id, row.clone()))
+        Some((account(*id, row.clone()), Grant::by_password(*id, row)))
     }
 
     async fn verify_by(
@@ -306,7 +303,7 @@ impl Passwords {
         queue: Queue,
         known: Option<&Known>,
         password: &Password,
-    ) -> Result<Option<Account>, AuthError> {
+    ) -> Result<Option<(Account, Grant)>, AuthError> {
         let hash = hash_of(known).unwrap_or(&self.shared.nobody);
         let correct = self.check(queue, hash.to_owned(), password.clone()).await?;
         let Some((id, row)) = known.filter(|_| correct) else { return Ok(None) };
@@ -319,7 +316,7 @@ impl Passwords {
         } else {
             self.complete_sha1_keys((*id, &row.address), password);
         }
-        Ok(Some(account(*id, row.clone())))
+        Ok(Some((account(*id, row.clone()), Grant::by_password(*id, row))))
     }
 
     /// The SCRAM keys of an account for the client's mechanism. One whose hash came from another server has none: SCRAM works after its first
@@ -343,6 +340,7 @@ impl Passwords {
             Some((id, _)) => self.for_programs(*id).err(),
             None => None,
         };
+        let grant = known.as_ref().map(|(id, row)| Grant::by_password(*id, row));
         let keys = known.filter(|(_, row)| !row.credentials.is_foreign()).and_then(|(id, row)| {
             if client.mechanism.is_sha1() {
                 return self.sha1_keys(id, row.credentials.scram);
@@ -351,7 +349,7 @@ impl Passwords {
             Some(ScramKeys { salt, iterations, stored_key, server_key })
         });
         let reason = if keys.is_some() { Reason::WrongPassword } else { Reason::NoAccount };
-        Ok(ScramStart { keys, denied, attempt: attempt.wrong_means(reason) })
+        Ok(ScramStart { keys, grant, denied, attempt: attempt.wrong_means(reason) })
     }
 
     /// How often may be tried.
@@ -399,7 +397,7 @@ impl Passwords {
     /// # Errors
     /// When the password cannot be used.
     pub fn derive(password: &str) -> Result<Credentials, DeriveError> {
-        Self::derive_prepared(&prepared(password)?)
+        Self::derive_prepared(&prepared(password)?, &[])
     }
 
     /// As [`Self::derive`], on a blocking thread, when it is this password's turn among logins and imports.
@@ -407,17 +405,22 @@ impl Passwords {
     /// # Errors
     /// As [`Self::derive`].
     pub async fn derive_in_turn(&self, password: Password) -> Result<Credentials, DeriveError> {
+        self.derive_salted(password, &[]).await
+    }
+
+    /// The salt of the Argon2 hash begins with `salt_prefix`.
+    async fn derive_salted(&self, password: Password, salt_prefix: &'static [u8]) -> Result<Credentials, DeriveError> {
         let _turn = self.shared.logins.turns().take(Queue::Own).await.ok_or(DeriveError::Hash)?;
-        let derived = blocking(move || Self::derive_prepared(&password)).await;
+        let derived = blocking(move || Self::derive_prepared(&password, salt_prefix)).await;
         derived.map_err(|_| DeriveError::Hash)?
     }
 
-    fn derive_prepared(prepared: &Password) -> Result<Credentials, DeriveError> {
+    fn derive_prepared(prepared: &Password, salt_prefix: &[u8]) -> Result<Credentials, DeriveError> {
         let salt: [u8; SCRAM_SALT_BYTES] = ids::random();
         let keys = ScramKeys::derive(prepared, &salt, SCRAM_ITERATIONS).map_err(|_| DeriveError::Hash)?;
         let ScramKeys { salt, iterations, stored_key, server_key } = keys;
         let scram = KeptKeys { salt, iterations, stored_key, server_key };
-        Ok(Credentials { argon2: hash(prepared.as_bytes())?, scram })
+        Ok(Credentials { argon2: hash(prepared.as_bytes(), salt_prefix)?, scram })
     }
 
     async fn check(&self, queue: Queue, hash: String, password: Password) -> Result<bool, AuthError> {
@@ -499,9 +502,9 @@ pub(crate) fn keyed(key: &[u8; 32], parts: &[&[u8]]) -> [u8; 32] {
     mac.finalize().into_bytes().into()
 }
 
-fn hash(password: &[u8]) -> Result<String, DeriveError> {
+fn hash(password: &[u8], salt_prefix: &[u8]) -> Result<String, DeriveError> {
     let params = Params::new(ARGON2_MEMORY_KIB, ARGON2_PASSES, ARGON2_LANES, None).map_err(|_| DeriveError::Hash)?;
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
-    let salt: [u8; 16] = ids::random();
+    let salt = [salt_prefix, &ids::random::<16>()[..]].concat();
     Ok(argon2.hash_password_with_salt(password, &salt).map_err(|_| DeriveError::Hash)?.to_string())
 }

@@ -1,6 +1,7 @@
 //! What owners change of their own account on a page: the password, sessions, app passwords, the second factor. Who changes a way
 //! into the account shows its password again: a session that somebody else got hold of must not become more than a session.
 
+use super::accesses::{Origin, Token};
 use super::second_factor::{factor_with, step_of};
 use super::strength::{self, Weak};
 use super::{Account, AuthError, DeriveError, Passwords, account, app_password, keyed, prepared, unreadable};
@@ -20,6 +21,15 @@ pub struct Owner {
     pub account: Account,
     /// The session.
     pub session: AccessId,
+}
+
+/// What an owner asks for when changing the password.
+#[derive(Clone, Copy)]
+pub struct NewPassword<'a> {
+    /// As it was typed.
+    pub text: &'a str,
+    /// Whether the app passwords are removed too.
+    pub revokes_app_passwords: bool,
 }
 
 /// The ways into an account beside its password.
@@ -80,14 +90,20 @@ impl Passwords {
         client: &Client,
         owner: &Owner,
         present: &Password,
-        new: &str,
+        new: NewPassword<'_>,
         name: &str,
     ) -> Result<String, OwnerError> {
         self.confirm(client, owner, present).await?;
         let address = owner.account.address.clone();
-        strength::check(&address, new)?;
-        let new = prepared(new)?;
+        let NewPassword { text, revokes_app_passwords } = new;
+        strength::check(&address, text)?;
+        let new = prepared(text)?;
         let credentials = self.derive_in_turn(new.clone()).await?;
+        let is_app_password = |_, row: &AccessRow| row.kind == AccessKind::AppPassword;
+        // Before, so that a failure cannot leave the new password with the old app passwords; after, for those added in between.
+        if revokes_app_passwords {
+            self.remove_accesses(owner.account.id, is_app_password).await?;
+        }
         let written = self.shared.writer.write(DirectoryCommand::SetCredentials { address, credentials }).await;
         match written {
             Ok(Reply::Done) => {}
@@ -97,9 +113,12 @@ impl Passwords {
                 return Err(AuthError::Unavailable.into());
             }
         }
+        if revokes_app_passwords && let Err(error) = self.remove_accesses(owner.account.id, is_app_password).await {
+            tracing::warn!(account = owner.account.address, %error, "app passwords added meanwhile may remain");
+        }
         self.keep_sha1_keys(&owner.account.address, &new).await;
         tracing::info!(account = owner.account.address, address = %client.peer, "the owner has changed the password");
-        Ok(self.open_session(owner.account.id, name).await?)
+        Ok(self.open_session(owner.account.id, name, Origin::Page).await?.write())
     }
 
     /// Makes a password for a mail program.
@@ -115,10 +134,15 @@ impl Passwords {
     ) -> Result<(AccessId, String), OwnerError> {
         self.confirm(client, owner, present).await?;
         let (password, row) = app_password(name, Vec::new(), self.shared.logins.unix_millis());
-        match self.change_access(owner.account.id, AccessCommand::Add(row)).await? {
-            Reply::Access(id) => Ok((id, password)),
-            _ => Err(OwnerError::Limit),
+        let Reply::Access(id) = self.change_access(owner.account.id, AccessCommand::Add(row)).await? else {
+            return Err(OwnerError::Limit);
+        };
+        // A new password may have revoked this session, and all app passwords, while the present one was checked.
+        if !self.ways(owner).await?.accesses.iter().any(|(known, _)| *known == owner.session) {
+            self.change_access(owner.account.id, AccessCommand::Remove(id)).await?;
+            return Err(AuthError::BadCredentials.into());
         }
+        Ok((id, password))
     }
 
     /// Makes a session or an app password worthless.
@@ -151,7 +175,7 @@ impl Passwords {
         Ok(self.secret(owner, self.shared.logins.unix_millis() / SECRET_PERIOD_MILLIS))
     }
 
-    /// Puts the prepared secret in force. Gives the codes for an owner who has lost the device.
+    /// Puts the prepared secret in force and ends all other sessions. Gives the codes for an owner who has lost the device.
     ///
     /// # Errors
     /// See [`OwnerError`].
@@ -174,7 +198,7 @@ impl Passwords {
         };
         attempt.not_checked();
         let (factor, codes) = factor_with(secret, step);
-        self.set_factor(owner, AccessCommand::SetFactor(Some(factor))).await?;
+        self.set_second_factor(owner.account.id, factor, Some(owner.session)).await?;
         tracing::info!(account = owner.account.address, address = %client.peer, "the owner has set a second factor");
         Ok(codes)
     }
@@ -190,16 +214,11 @@ impl Passwords {
         present: &Password,
     ) -> Result<(), OwnerError> {
         self.confirm(client, owner, present).await?;
-        self.set_factor(owner, AccessCommand::SetFactor(None)).await?;
+        if !matches!(self.change_access(owner.account.id, AccessCommand::SetFactor(None)).await?, Reply::Done) {
+            return Err(AuthError::Unavailable.into());
+        }
         tracing::info!(account = owner.account.address, address = %client.peer, "the owner has removed the second factor");
         Ok(())
-    }
-
-    async fn set_factor(&self, owner: &Owner, command: AccessCommand) -> Result<(), OwnerError> {
-        match self.change_access(owner.account.id, command).await? {
-            Reply::Done => Ok(()),
-            _ => Err(AuthError::Unavailable.into()),
-        }
     }
 
     /// Checks the account's own password, within the bounds of [`crate::logins`].
@@ -228,13 +247,11 @@ impl Passwords {
     ///
     /// # Errors
     /// See [`AuthError`].
-    pub(crate) async fn open_proven(&self, id: AccountId, name: &str) -> Result<String, AuthError> {
+    pub(crate) async fn open_proven(&self, id: AccountId, name: &str, origin: Origin) -> Result<Token, AuthError> {
         // Disabled a moment ago on another node?
-        if !self.shared.directory.catch_up().await {
-            return Err(AuthError::Unavailable);
-        }
+        self.catch_up().await?;
         let account = self.enabled(id)?;
-        self.open_session(account.id, name).await
+        self.open_session(account.id, name, origin).await
     }
 
     /// A secret of the cluster for another purpose than that of the one it is made from.

@@ -13,10 +13,10 @@ fn page() -> Client {
     Client { protocol: PAGE, ..client() }
 }
 
-async fn owner(passwords: &Passwords) -> Owner {
-    let token = passwords.log_in(&page(), ANN, &password(SECRET), None, "a browser").await.unwrap();
-    let (account, session) = passwords.resume(&token).await.unwrap();
-    Owner { account, session }
+pub(super) async fn owner(passwords: &Passwords) -> Owner {
+    let token = passwords.log_in(&page(), ANN, &password(SECRET), None, "a browser", Origin::Page).await.unwrap();
+    let (account, grant) = passwords.resume(&token).await.unwrap();
+    Owner { account, session: grant.session().unwrap() }
 }
 
 fn nodes(rows: &Shared) -> [Passwords; 2] {
@@ -28,9 +28,11 @@ async fn a_new_password_ends_all_sessions_but_the_one_that_it_opens() {
     let rows = imported();
     let [one, other] = nodes(&rows);
     let owner = owner(&one).await;
-    let second = other.log_in(&page(), ANN, &password(SECRET), None, "another").await.unwrap();
-    let change =
-        async |present: &str, new: &str| one.change_password(&page(), &owner, &password(present), new, "x").await;
+    let second = other.log_in(&page(), ANN, &password(SECRET), None, "another", Origin::Page).await.unwrap();
+    let change = async |present: &str, text: &str| {
+        let new = NewPassword { text, revokes_app_passwords: false };
+        one.change_password(&page(), &owner, &password(present), new, "x").await
+    };
     assert_eq!(change("wrong", "correct horse").await, Err(OwnerError::Auth(AuthError::BadCredentials)));
     assert_eq!(change(SECRET, "short").await, Err(OwnerError::Weak(Weak::Short)));
     assert!(other.resume(&second).await.is_ok());
@@ -59,7 +61,7 @@ async fn app_passwords_and_sessions_come_and_go() {
     other.remove_access(&owner, AccessKind::AppPassword, id).await.unwrap();
     assert!(one.verify(&client(), ANN, &password(&secret)).await.is_err());
     one.remove_access(&owner, AccessKind::Session, owner.session).await.unwrap();
-    assert_eq!(one.may_stay(owner.account.id, Some(&credential::of_access(owner.session))), Ok(false));
+    assert!(one.ways(&owner).await.unwrap().accesses.is_empty());
 }
 
 #[tokio::test(start_paused = true)]
@@ -71,7 +73,7 @@ async fn a_second_factor_is_in_force_once_a_code_of_it_was_shown_to_any_node() {
     assert_eq!(wrong, Err(OwnerError::Auth(AuthError::BadCredentials)));
     let secret = one.prepare_second_factor(&page(), &owner, &password(SECRET)).await.unwrap();
     assert_eq!(other.activate_second_factor(&page(), &owner, "x").await, Err(OwnerError::WrongCode));
-    let log_in = async |code: Option<&str>| one.log_in(&page(), ANN, &password(SECRET), code, "").await;
+    let log_in = async |code: Option<&str>| one.log_in(&page(), ANN, &password(SECRET), code, "", Origin::Page).await;
     assert!(log_in(None).await.is_ok());
     let code = one_time_password(&secret, one.shared.logins.unix_millis() / 30_000).unwrap();
     let recovery = other.activate_second_factor(&page(), &owner, &code).await.unwrap();

@@ -2,6 +2,7 @@
 //! login, which neither waits for it nor fails with it: what does not succeed is tried again at the next login.
 
 use super::Passwords;
+use super::credential::RENEWED_SALT_PREFIX;
 use model::directory::DirectoryCommand;
 use model::directory::row::AccountRow;
 use model::{Refusal, Reply};
@@ -45,7 +46,8 @@ impl Passwords {
     }
 
     async fn replace_now(&self, address: String, expected: String, password: Password) -> Result<bool, String> {
-        let credentials = self.derive_in_turn(password.clone()).await.map_err(|error| error.to_string())?;
+        let derived = self.derive_salted(password.clone(), RENEWED_SALT_PREFIX).await;
+        let credentials = derived.map_err(|error| error.to_string())?;
         let command = DirectoryCommand::ReplaceHash { address: address.clone(), expected, credentials };
         match self.shared.writer.write(command).await? {
             Reply::Done => {

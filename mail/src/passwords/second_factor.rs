@@ -2,11 +2,11 @@
 //! ask for one; programs use app passwords then.
 
 use super::generated::{self, typed};
-use super::{AuthError, Passwords, unreadable};
+use super::{AuthError, Grant, Origin, Passwords, unreadable};
 use crate::ids;
 use crate::logins::{Client, Reason};
 use hmac::{Hmac, Mac};
-use model::directory::access::{self, AccessCommand, SecondFactor};
+use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
 use model::{AccountId, Reply, UnixMillis};
 use protocols::sasl::Password;
 use sha1::Sha1;
@@ -46,18 +46,20 @@ impl Passwords {
         password: &Password,
         code: Option<&str>,
         name: &str,
+        origin: Origin,
     ) -> Result<String, LogInError> {
-        let (attempt, account, _) = self.attempt(client, username, password).await?;
+        let (attempt, account, grant) = self.attempt(client, username, password).await?;
         // A second factor may have been set a moment ago on another node.
         if !self.shared.directory.catch_up().await {
             attempt.not_checked();
             return Err(AuthError::Unavailable.into());
         }
-        let checked = match (self.second_factor(account.id), code) {
-            (Err(error), _) => Err(error.into()),
+        let factor = self.second_factor(account.id);
+        let checked = match (&factor, code) {
+            (Err(error), _) => Err((*error).into()),
             (Ok(None), _) => Ok(()),
             (Ok(Some(_)), None) => Err(LogInError::CodeNeeded),
-            (Ok(Some(factor)), Some(code)) => self.use_up(account.id, &factor, code).await,
+            (Ok(Some(factor)), Some(code)) => self.use_up(account.id, factor, code).await,
         };
         match checked {
             Ok(()) => attempt.succeeded(username),
@@ -65,7 +67,49 @@ impl Passwords {
             Err(_) => attempt.not_checked(),
         }
         checked?;
-        Ok(self.open_session(account.id, name).await?)
+        let token = self.open_session(account.id, name, origin).await?;
+        // A new password or second factor ends the sessions that exist; this one may have been added just after that.
+        if let Err(error) = self.check_unchanged(&grant, factor?).await {
+            self.end_session(account.id, token.id).await?;
+            return Err(error);
+        }
+        Ok(token.write())
+    }
+
+    /// Fails unless the account still has the password and the second factor with which a page has logged in.
+    async fn check_unchanged(&self, grant: &Grant, factor: Option<SecondFactor>) -> Result<(), LogInError> {
+        self.catch_up().await?;
+        let row = self.shared.directory.account_by_id(grant.account).map_err(unreadable)?;
+        if row.is_none_or(|row| Grant::by_password(grant.account, &row) != *grant) {
+            return Err(AuthError::BadCredentials.into());
+        }
+        match self.second_factor(grant.account)? {
+            Some(current) if factor.is_none_or(|shown| shown.secret != current.secret) => Err(LogInError::CodeNeeded),
+            _ => Ok(()),
+        }
+    }
+
+    /// Puts a second factor in force and ends all sessions but `kept`.
+    ///
+    /// # Errors
+    /// `Unavailable` when it is not certain that the factor is in force.
+    pub async fn set_second_factor(
+        &self,
+        account: AccountId,
+        factor: SecondFactor,
+        kept: Option<AccessId>,
+    ) -> Result<(), AuthError> {
+        let is_other_session = |id, row: &AccessRow| row.kind == AccessKind::Session && Some(id) != kept;
+        // Before, so that a crash cannot leave the factor with the old sessions; after, for those opened in between.
+        self.remove_accesses(account, is_other_session).await?;
+        if !matches!(self.change_access(account, AccessCommand::SetFactor(Some(factor))).await?, Reply::Done) {
+            return Err(AuthError::Unavailable);
+        }
+        // No error from here on: the owner needs the recovery codes.
+        if let Err(error) = self.remove_accesses(account, is_other_session).await {
+            tracing::warn!(account = account.0, %error, "sessions opened while a second factor was set may remain");
+        }
+        Ok(())
     }
 
     /// The second factor of an account, if it has one.

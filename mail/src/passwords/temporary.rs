@@ -1,6 +1,7 @@
 //! Temporary passwords: with one an operator opens a mailbox by IMAP without the owner's password, to copy mail into it or
 //! out of it. They exist in the memory of this node only, as keyed hashes, and end with their time or with the process.
 
+use super::credential::{Credential, Grant};
 use super::{Account, Known, Passwords, account, keyed};
 use crate::ids;
 use crate::limits::TEMPORARY_PASSWORDS_MAX;
@@ -24,6 +25,8 @@ pub(super) struct Temporary {
 struct Entry {
     hash: [u8; 32],
     until: Instant,
+    /// Random; distinguishes it from the account's earlier ones.
+    serial: u64,
 }
 
 /// Too many temporary passwords are valid.
@@ -55,16 +58,33 @@ impl Passwords {
         if passwords.len() >= TEMPORARY_PASSWORDS_MAX {
             return Err(TooMany);
         }
-        passwords.insert(account, Entry { hash, until: now + valid });
+        let replaced =
+            passwords.insert(account, Entry { hash, until: now + valid, serial: u64::from_be_bytes(ids::random()) });
+        drop(passwords);
+        if let Some(Entry { serial, .. }) = replaced {
+            self.revocation(&Grant { account, credential: Credential::Temporary(serial) });
+        }
         Ok(())
     }
 
     /// The account when this is its temporary password. The hash is compared without care for time: it is keyed.
-    pub(super) fn by_temporary(&self, client: &Client, known: Option<&Known>, password: &Password) -> Option<Account> {
+    pub(super) fn by_temporary(
+        &self,
+        client: &Client,
+        known: Option<&Known>,
+        password: &Password,
+    ) -> Option<(Account, Grant)> {
         let (id, row) = known.filter(|(_, row)| row.enabled && client.protocol == PROTOCOL)?;
         let hash = self.shared.temporary.hash(password.as_bytes());
         let passwords = self.shared.temporary.passwords.lock();
         let entry = passwords.get(id).filter(|entry| entry.until > Instant::now())?;
-        (entry.hash == hash).then(|| account(*id, row.clone()))
+        let grant = Grant { account: *id, credential: Credential::Temporary(entry.serial) };
+        (entry.hash == hash).then(|| (account(*id, row.clone()), grant))
+    }
+
+    /// Whether the temporary password with this serial number is still valid.
+    pub(super) fn has_temporary(&self, account: AccountId, serial: u64) -> bool {
+        let passwords = self.shared.temporary.passwords.lock();
+        passwords.get(&account).is_some_and(|entry| entry.serial == serial && entry.until > Instant::now())
     }
 }

@@ -276,7 +276,7 @@ pub(super) fn imported() -> Shared {
 }
 
 impl Shared {
-    fn credentials(&self) -> Credentials {
+    pub(super) fn credentials(&self) -> Credentials {
         let rows = self.0.lock();
         view::account_by_address(&*rows, "ann@example.org").unwrap().unwrap().1.credentials
     }
@@ -289,7 +289,7 @@ pub(super) fn passwords_over(rows: &Shared, writer: impl Writer) -> Passwords {
 }
 
 /// Waits until no replacement is under way.
-async fn settled(passwords: &Passwords) {
+pub(super) async fn settled(passwords: &Passwords) {
     while passwords.replacing() > 0 {
         tokio::time::sleep(std::time::Duration::from_millis(5)).await;
     }

@@ -2,12 +2,12 @@
 //! The account's own password is none.
 
 use super::accesses::Token;
-use super::{Account, AuthError, Passwords, credential};
+use super::{Account, AuthError, Grant, Passwords};
 use crate::logins::{Client, Reason, Refused};
 use protocols::sasl::Password;
 
 impl Passwords {
-    /// The account that a token opens, with the name of the credential. `username` must name the same account.
+    /// The account that a token opens. `username` must name the same account.
     ///
     /// # Errors
     /// See [`AuthError`].
@@ -16,7 +16,7 @@ impl Passwords {
         client: &Client,
         username: &str,
         token: &Password,
-    ) -> Result<(Account, Option<String>), AuthError> {
+    ) -> Result<(Account, Grant), AuthError> {
         if let Some(found) = self.owner_of(client, username, token)? {
             self.shared.metrics.logins.increment();
             return Ok(found);
@@ -45,13 +45,12 @@ impl Passwords {
         client: &Client,
         username: &str,
         token: &Password,
-    ) -> Result<Option<(Account, Option<String>)>, AuthError> {
+    ) -> Result<Option<(Account, Grant)>, AuthError> {
         let known = self.known(username)?;
-        if let Some((account, access)) = self.by_app_password(client, known.as_ref(), token)? {
-            return Ok(Some((account, Some(credential::of_access(access)))));
+        if let Some(found) = self.by_app_password(client, known.as_ref(), token)? {
+            return Ok(Some(found));
         }
         let (Some((id, _)), Some(token)) = (known, Token::read(token.as_str())) else { return Ok(None) };
-        let account = self.holder(&token)?.filter(|account| account.id == id);
-        Ok(account.map(|account| (account, Some(credential::of_access(token.id)))))
+        Ok(self.holder(&token)?.filter(|(account, _)| account.id == id))
     }
 }

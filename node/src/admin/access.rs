@@ -50,7 +50,9 @@ pub(super) async fn change(admin: &NodeAdmin, name: &str, change: AccessChange) 
             let secret = BASE32_NOPAD.encode(&factor.secret);
             let uri = otpauth(&admin.services.config.hostname, &row.address, &secret);
             let told = SecondFactorItem { uri, secret, recovery_codes };
-            (AccessCommand::SetFactor(Some(factor)), AdminReply::SecondFactor(told))
+            let set = admin.services.passwords.set_second_factor(account, factor, None).boxed().await;
+            set.map_err(|_| AdminError::Unavailable("the directory cannot be changed now".to_owned()))?;
+            return Ok(AdminReply::SecondFactor(told));
         }
         AccessChange::RemoveSecondFactor => (AccessCommand::SetFactor(None), AdminReply::Done),
     };
@@ -62,7 +64,7 @@ async fn passkeys(admin: &NodeAdmin, owner: &Account, change: AccessChange) -> R
     let passkeys = &admin.facts.passkeys;
     let unavailable = |error: StoreError| AdminError::Unavailable(error.to_string());
     if let AccessChange::RemovePasskey { id } = change {
-        return match passkeys.remove(owner, id).await.map_err(unavailable)? {
+        return match passkeys.remove(owner, id, None).await.map_err(unavailable)? {
             true => Ok(AdminReply::Done),
             false => Err(AdminError::Refused(format!("{}: there is no such passkey", owner.address))),
         };
@@ -85,15 +87,15 @@ async fn propose(admin: &NodeAdmin, name: &str, account: AccountId, command: Acc
 }
 
 fn item((id, row): (AccessId, AccessRow)) -> AccessItem {
-    let kind = match row.kind {
-        AccessKind::Session => "session",
-        AccessKind::AppPassword => "app-password",
+    let (kind, protocols) = match row.kind {
+        AccessKind::Session => ("session", Vec::new()),
+        AccessKind::AppPassword => ("app-password", row.protocols),
     };
     AccessItem {
         id: id.0,
         kind: kind.to_owned(),
         name: row.name,
-        protocols: row.protocols,
+        protocols,
         created: time(row.created_at),
         used: row.used_at.map(time),
         expires: row.expires_at.map(time),

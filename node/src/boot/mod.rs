@@ -330,7 +330,7 @@ async fn serve(
     let transfers = Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone() };
     let commands = Arc::new(NodeAdmin::new(services.clone(), facts));
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
-    let page = Page::new(services.clone(), permits.clone(), started);
+    let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
     let push_key = push::start(services, &mailboxes)?;
     let mail = Arc::new(WebMail::new(
@@ -357,7 +357,7 @@ async fn serve(
         }
     }
     services.tasks.spawn(policies::run(services.clone(), policies));
-    start_background(services, files, permits);
+    start_background(services, files);
     Ok(Running { network, queue, listeners, last })
 }
 
@@ -377,13 +377,13 @@ fn web_listeners(sockets: &Sockets) -> Result<Vec<(Service, BoundListener)>, Net
 }
 
 /// Work that belongs to no session. Each ends with `services.stop`.
-fn start_background(services: &Services, files: &CertificateFiles, permits: Permits) {
+fn start_background(services: &Services, files: &CertificateFiles) {
     let (tls, files, stop) = (services.tls.clone(), files.clone(), services.stop.clone());
     services.tasks.spawn(tls::reload_when_changed(tls, files, stop));
     let in_background = |work: BoxFuture<'static, ()>| {
         services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(work));
     };
-    in_background(dismissals::watch(services.clone(), permits).boxed());
+    in_background(dismissals::watch(services.clone()).boxed());
     in_background(standing::watch(services.clone()).boxed());
     in_background(standing::watch_quorums(services.clone()).boxed());
     in_background(arrival::tell(services.clone()).boxed());

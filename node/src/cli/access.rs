@@ -27,8 +27,15 @@ pub fn app_password(client: &mut Client, command: AppPasswordCommand) -> Result<
             listing::print(&format!("{password}\n"))
         }
         AppPasswordCommand::List { address, listing: how } => list(client, address, "app-password", how),
-        AppPasswordCommand::Remove { address, id } => {
-            done(client, AdminCommand::Access { address, change: AccessChange::Remove { id } })
+        AppPasswordCommand::Remove { address, id, all: _ } => {
+            let ids = match id {
+                Some(id) => vec![id],
+                None => items(client, address.clone(), "app-password")?.iter().map(|item| item.id).collect(),
+            };
+            for id in ids {
+                client.call(AdminCommand::Access { address: address.clone(), change: AccessChange::Remove { id } })?;
+            }
+            Ok(Exit::Done)
         }
     }
 }
@@ -61,10 +68,14 @@ pub fn second_factor(client: &mut Client, command: SecondFactorCommand) -> Resul
 }
 
 fn list(client: &mut Client, address: String, kind: &str, how: Listing) -> Result<Exit, Failure> {
+    listing::accesses(&items(client, address, kind)?, how)
+}
+
+fn items(client: &mut Client, address: String, kind: &str) -> Result<Vec<AccessItem>, Failure> {
     let change = if kind == "passkey" { AccessChange::ListPasskeys } else { AccessChange::List };
     let AdminReply::Accesses(mut items) = client.call(AdminCommand::Access { address, change })? else {
         return Err(unexpected());
     };
     items.retain(|item: &AccessItem| item.kind == kind);
-    listing::accesses(&items, how)
+    Ok(items)
 }

@@ -11,7 +11,7 @@ use futures::future::BoxFuture;
 use mail::directory::login_name;
 use mail::logins::{Attempt, Client};
 use mail::mailbox::{MailboxSession, News, Piece};
-use mail::passwords::{AuthError, Passwords, ScramStart};
+use mail::passwords::{AuthError, Grant, Passwords, ScramStart};
 use protocols::imap::fetch::FetchPlan;
 use protocols::imap::store::{Reply, Request, StoreError};
 use protocols::imap::{Output, Session};
@@ -43,6 +43,8 @@ pub struct Driver {
     stop: CancellationToken,
     /// A SCRAM exchange whose outcome is awaited.
     attempt: Option<Attempt>,
+    /// Of the latest password or SCRAM exchange. Boxed: idle sessions have none.
+    grant: Option<Box<Grant>>,
     /// The SCRAM exchange under way is about an account that programs open with an app password only.
     needs_app_password: bool,
     /// For the rest of a command that has begun.
@@ -86,6 +88,7 @@ impl Driver {
             stop: context.stop.clone(),
             context,
             attempt: None,
+            grant: None,
             needs_app_password: false,
             waited: Waited::default(),
             summary: SessionSummary::default(),
@@ -141,6 +144,9 @@ impl Driver {
     async fn work(&mut self) -> io::Result<Pause> {
         loop {
             self.transport.unpack_waiting(&mut self.input)?;
+            if let Some(reason) = self.context.permit.revocation() {
+                self.machine.revoke(reason);
+            }
             let news = self.store.take_news();
             self.tell(news);
             self.machine.handle_input(&mut self.input);
@@ -193,6 +199,8 @@ impl Driver {
                 self.summary.end = SessionEnd::TimedOut;
                 self.machine.timeout();
             }
+            // `work` says why.
+            Event::Stop if self.context.permit.revocation().is_some() => self.stop = CancellationToken::new(),
             Event::Stop => {
                 self.summary.end = SessionEnd::Stopped;
                 self.machine.shutdown();
@@ -344,6 +352,9 @@ impl Driver {
         if let Some(attempt) = self.attempt.take() {
             attempt.succeeded(username);
         }
+        if let Some(grant) = self.grant.take() {
+            self.context.permit.end_with(self.passwords.watch(&grant));
+        }
         let account = login_name(username);
         if let Some(client) = self.machine.client_id() {
             tracing::info!(session = %self.context.id, address = %self.context.peer.ip(), account, client, "login with CLIENTID");
@@ -359,8 +370,8 @@ impl Driver {
         let asked = self.passwords.scram_keys(&self.client(mechanism), username).await;
         self.machine.scram_keys(match asked {
             // Whether the account is disabled or needs an app password is said when it is opened.
-            Ok(ScramStart { keys, attempt, denied }) => {
-                self.attempt = Some(attempt);
+            Ok(ScramStart { keys, grant, attempt, denied }) => {
+                (self.attempt, self.grant) = (Some(attempt), grant.map(Box::new));
                 self.needs_app_password = denied == Some(AuthError::AppPassword);
                 Ok(keys)
             }
@@ -385,7 +396,8 @@ impl Driver {
         // One that was begun and not finished is given up.
         self.attempt = None;
         self.needs_app_password = false;
-        let verified = self.passwords.verify(&self.client(mechanism), username, password).await;
+        let verified = self.passwords.identify(&self.client(mechanism), username, password).await;
+        self.grant = verified.as_ref().ok().map(|(_, grant)| Box::new(grant.clone()));
         self.machine.password_result(match verified {
             Ok(_) => Ok(true),
             Err(AuthError::BadCredentials) => Ok(false),

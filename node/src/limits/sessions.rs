@@ -72,6 +72,8 @@ pub const POOL_SESSIONS_MIN: usize = 16;
 pub const LOGIN_TIME_MAX: Duration = Duration::from_secs(2 * 60);
 /// How long a session may take to say goodbye when that time is over, before it is cut.
 pub const LOGIN_OVERDUE_GRACE: Duration = Duration::from_secs(10);
+/// How long a session whose login was revoked may take to finish its response and say goodbye, before it is cut.
+pub const REVOKED_GRACE: Duration = Duration::from_secs(1);
 /// A session gives up its actor after one to two such times without work. A new actor takes microseconds. The time is short
 /// because the clients of a failed node arrive all at once, and the allocator keeps the memory of the most actors that ever ran.
 pub const HIBERNATE_AFTER: Duration = Duration::from_millis(100);

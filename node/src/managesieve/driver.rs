@@ -28,7 +28,7 @@ pub struct Driver {
     mailboxes: Mailboxes,
     /// Those of the account that has logged in.
     scripts: Option<AccountScripts>,
-    /// The account that logged in first. It holds the permit, and its removal ends the session.
+    /// The account that logged in first. It holds the permit.
     account: Option<String>,
     context: SessionContext,
     stop: CancellationToken,
@@ -101,7 +101,9 @@ impl Driver {
         if let Some(event) = self.machine.poll() {
             return self.carry_out(event).await;
         }
-        if !self.machine.handle_input(&mut self.input) {
+        if let Some(reason) = self.context.permit.revocation() {
+            self.machine.revoke(reason);
+        } else if !self.machine.handle_input(&mut self.input) {
             self.transport.flush().await?;
             return self.wait().await;
         }
@@ -122,7 +124,9 @@ impl Driver {
             }
             () = sleep_until(login_by.unwrap_or(self.idle_until)) => self.machine.timeout(),
             () = self.stop.cancelled() => {
-                self.machine.shutdown();
+                if self.context.permit.revocation().is_none() {
+                    self.machine.shutdown();
+                }
                 // The token stays cancelled: it is not waited for again.
                 self.stop = CancellationToken::new();
             }

@@ -162,7 +162,7 @@ impl Actor for ListenerActor {
 fn new_session(start: &ListenerStart, stream: TcpStream, peer: SocketAddr, admission: Admission) -> Session {
     let id = SessionId(start.next_session.fetch_add(1, Ordering::Relaxed));
     let stop = admission.stop.child_token();
-    let permit = Arc::new(admission.permit.with_stop(stop.clone()));
+    let permit = Arc::new(admission.permit);
     let login_by = permit.pool().has_login().then(|| Instant::now() + LOGIN_TIME_MAX);
     let session = SessionStart {
         stream,

@@ -13,8 +13,10 @@ use crate::limits::sessions::{
     DESCRIPTORS_RESERVED, IMAP_POOL, LMTP_POOL, MANAGESIEVE_POOL, POOL_SESSIONS_MIN, POP3_POOL, RELAY_POOL,
     SUBMISSION_POOL,
 };
+use mail::passwords::Watch;
 use parking_lot::Mutex;
-use std::collections::{BTreeSet, HashMap};
+use protocols::sasl::Revocation;
+use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -101,17 +103,17 @@ struct Places {
     bounds: PoolBounds,
     in_use: usize,
     strangers: Strangers,
-    /// The sessions of each account by their numbers, and what ends them.
+    /// How many sessions each account has.
     by_account: ByAccount,
 }
 
-type ByAccount = HashMap<Box<str>, HashMap<u64, CancellationToken>>;
+type ByAccount = HashMap<Box<str>, usize>;
 
 /// Gives back a session's place of an account.
-fn leave(by_account: &mut ByAccount, account: &str, number: u64) {
+fn leave(by_account: &mut ByAccount, account: &str) {
     if let Some(sessions) = by_account.get_mut(account) {
-        sessions.remove(&number);
-        if sessions.is_empty() {
+        *sessions -= 1;
+        if *sessions == 0 {
             by_account.remove(account);
         }
     }
@@ -124,8 +126,9 @@ pub struct Permit {
     /// Its number among the strangers.
     number: u64,
     displaced: CancellationToken,
-    /// Asks the session to say goodbye and end.
-    stop: CancellationToken,
+    /// Follows the credential of the latest login.
+    watch: Mutex<Option<Watch>>,
+    watch_changed: Notify,
     /// Whose place it takes.
     account: Mutex<Option<Box<str>>>,
 }
@@ -211,8 +214,8 @@ impl Permits {
             strangers.add(peer, displaced.clone())
         };
         self.shared.total.fetch_add(1, Ordering::AcqRel);
-        let (stop, account) = (CancellationToken::new(), Mutex::new(None));
-        Ok(Permit { shared: Arc::clone(&self.shared), pool, number, displaced, stop, account })
+        let (watch, watch_changed, account) = (Mutex::new(None), Notify::new(), Mutex::new(None));
+        Ok(Permit { shared: Arc::clone(&self.shared), pool, number, displaced, watch, watch_changed, account })
     }
 
     /// Permits that are out, those of displaced sessions that have not ended yet included.
@@ -224,25 +227,6 @@ impl Permits {
     pub fn of_pool(&self, pool: Pool) -> (usize, usize) {
         let places = self.shared.places(pool).lock();
         (places.in_use, places.strangers.len())
-    }
-
-    /// The accounts that have sessions.
-    pub fn accounts(&self) -> BTreeSet<String> {
-        let names = |pool| {
-            let places = self.shared.places(pool).lock();
-            places.by_account.keys().map(|account| account.to_string()).collect::<Vec<_>>()
-        };
-        Pool::ALL.into_iter().flat_map(names).collect()
-    }
-
-    /// Asks every session of an account to say goodbye and end; how many there are.
-    pub fn end_sessions_of(&self, account: &str) -> usize {
-        let end = |pool| {
-            let places = self.shared.places(pool).lock();
-            let sessions = places.by_account.get(account);
-            sessions.into_iter().flat_map(HashMap::values).inspect(|stop| stop.cancel()).count()
-        };
-        Pool::ALL.into_iter().map(end).sum()
     }
 
     /// Waits until every permit is back, `patience` at most; says whether they are.
@@ -286,12 +270,6 @@ impl Permit {
         self.pool
     }
 
-    /// Cancel `stop` to have the session say goodbye and end.
-    pub fn with_stop(mut self, stop: CancellationToken) -> Permit {
-        self.stop = stop;
-        self
-    }
-
     /// Counts a session that came through a balancer under its client's address; once.
     ///
     /// # Errors
@@ -318,15 +296,15 @@ impl Permit {
         if held.as_deref() == Some(account) {
             return Ok(());
         }
-        if by_account.get(account).map_or(0, HashMap::len) >= bounds.per_account_max {
+        if by_account.get(account).copied().unwrap_or(0) >= bounds.per_account_max {
             return Err(Refused::TooManyOfAccount);
         }
         match held.as_deref() {
-            Some(former) => leave(by_account, former, self.number),
+            Some(former) => leave(by_account, former),
             None if !strangers.log_in(self.number, now) => return Err(Refused::Full),
             None => {}
         }
-        by_account.entry(account.into()).or_default().insert(self.number, self.stop.clone());
+        *by_account.entry(account.into()).or_default() += 1;
         *held = Some(account.into());
         Ok(())
     }
@@ -334,6 +312,33 @@ impl Permit {
     /// Whether [`Self::logged_in`] has let it.
     pub fn is_logged_in(&self) -> bool {
         self.account.lock().is_some()
+    }
+
+    /// The account that it has logged in to.
+    pub fn account(&self) -> Option<String> {
+        self.account.lock().as_deref().map(str::to_owned)
+    }
+
+    /// The session ends with this credential, in place of that of an earlier login.
+    pub fn end_with(&self, watch: Watch) {
+        *self.watch.lock() = Some(watch);
+        self.watch_changed.notify_one();
+    }
+
+    /// Why the session must end. Drivers ask before each command: a client that keeps sending never lets them wait.
+    pub fn revocation(&self) -> Option<Revocation> {
+        self.watch.lock().as_ref().and_then(Watch::revocation)
+    }
+
+    /// Waits until the credential of the session is revoked. For one waiter only.
+    pub async fn revoked(&self) -> Revocation {
+        loop {
+            let watch = self.watch.lock().clone();
+            tokio::select! {
+                Some(reason) = async { Some(watch?.revoked().await) } => return reason,
+                () = self.watch_changed.notified() => {}
+            }
+        }
     }
 
     /// While `kept`, the session is not displaced: what it does must not be cut off.
@@ -373,7 +378,7 @@ impl Drop for Permit {
             match self.account.get_mut() {
                 Some(account) => {
                     places.in_use -= 1;
-                    leave(&mut places.by_account, account, self.number);
+                    leave(&mut places.by_account, account);
                 }
                 // A displaced one has given its place away already; what took it has it counted.
                 None => places.in_use -= usize::from(was_stranger),

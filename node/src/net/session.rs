@@ -3,6 +3,7 @@
 use super::{Connection, Permit, Pool, TlsInfo, Traffic};
 use futures::future::BoxFuture;
 use mail::ids::SessionId;
+use protocols::sasl::Revocation;
 use std::fmt;
 use std::io;
 use std::net::SocketAddr;
@@ -43,7 +44,7 @@ pub struct SessionContext {
     pub id: SessionId,
     /// Who connected.
     pub peer: SocketAddr,
-    /// Cancelled when the node stops: say goodbye (421, BYE) and end.
+    /// Cancelled when the node stops or the login is revoked ([`Permit::revocation`]): say goodbye (421, BYE) and end.
     pub stop: CancellationToken,
     /// When a session that has not logged in is to end; `None` where there is no login.
     pub login_by: Option<Instant>,
@@ -80,6 +81,8 @@ pub enum SessionEnd {
     TimedOut,
     /// The node is stopping.
     Stopped,
+    /// The credential that the client logged in with was revoked.
+    Revoked(Revocation),
     /// The server gave up on the client: too many errors, a failed handshake, a broken rule.
     Refused(&'static str),
     /// The connection broke.
@@ -106,6 +109,7 @@ impl fmt::Display for SessionEnd {
             SessionEnd::Closed => out.write_str("closed"),
             SessionEnd::TimedOut => out.write_str("timed out"),
             SessionEnd::Stopped => out.write_str("node stops"),
+            SessionEnd::Revoked(reason) => write!(out, "revoked: {}", reason.text()),
             SessionEnd::Refused(reason) => write!(out, "refused: {reason}"),
             SessionEnd::Broken(reason) => write!(out, "broken: {reason}"),
             SessionEnd::Panicked(reason) => write!(out, "panicked: {reason}"),

@@ -4,7 +4,7 @@
 use super::hibernation::Session;
 use super::listener::{ListenerMessage, Security, turn_away};
 use super::{Connection, Origin, Protocol, SessionContext, SessionEnd, SessionSummary, proxy};
-use crate::limits::sessions::LOGIN_OVERDUE_GRACE;
+use crate::limits::sessions::{LOGIN_OVERDUE_GRACE, REVOKED_GRACE};
 use crate::tls::Tls;
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -102,7 +102,11 @@ impl SessionStart {
             }
         };
         tokio::select! {
-            summary = served => summary,
+            summary = served => match context.permit.revocation() {
+                Some(reason) => SessionSummary { end: SessionEnd::Revoked(reason), ..summary },
+                None => summary,
+            },
+            end = revoked(context) => SessionSummary { end, user: context.permit.account(), ..SessionSummary::default() },
             () = context.permit.displaced() => refused("its place was needed for another network"),
             () = overdue(context) => SessionSummary { end: SessionEnd::TimedOut, ..SessionSummary::default() },
         }
@@ -144,6 +148,15 @@ async fn overdue(context: &SessionContext) {
     if context.permit.is_logged_in() {
         std::future::pending::<()>().await;
     }
+}
+
+/// Stops the driver when its login is revoked, and returns when it has had its time to say so: one that waits for a slow client, or
+/// is in the middle of a long response, is cut off (I18).
+async fn revoked(context: &SessionContext) -> SessionEnd {
+    let reason = context.permit.revoked().await;
+    context.stop.cancel();
+    tokio::time::sleep(REVOKED_GRACE).await;
+    SessionEnd::Revoked(reason)
 }
 
 fn refused(reason: &'static str) -> SessionSummary {

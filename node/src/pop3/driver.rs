@@ -118,6 +118,9 @@ impl Driver {
     /// Does everything the machine wants with what has arrived, and sends the answers.
     async fn work(&mut self) -> io::Result<Pause> {
         loop {
+            if let Some(reason) = self.context.permit.revocation() {
+                self.machine.revoke(reason);
+            }
             let taken = self.machine.handle_input(&self.input);
             self.input.advance(taken);
             match self.machine.poll() {

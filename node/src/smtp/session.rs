@@ -19,6 +19,7 @@ use mail::delivery::{Answers, Resolved, listed};
 use mail::ids;
 use mail::limits::MESSAGE_BYTES_MAX;
 use mail::logins::Attempt;
+use mail::passwords::Grant;
 use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
 use protocols::limits::smtp::SERVER_TIMEOUT;
@@ -45,7 +46,7 @@ pub(super) struct Session {
     host: Option<Host>,
     /// Who logged in, and who is about to.
     user: Option<Account>,
-    candidate: Option<Account>,
+    candidate: Option<Grant>,
     /// A SCRAM exchange whose outcome is awaited.
     attempt: Option<Attempt>,
     /// The failure that the machine is about to state is logged already.
@@ -124,7 +125,7 @@ impl Session {
             return session.refuse_interruption().await;
         }
         loop {
-            while let Some(event) = session.machine.poll() {
+            while let Some(event) = session.poll() {
                 match session.act(event).await {
                     Next::Go(same) => session = same,
                     Next::End(summary) => return summary,
@@ -144,6 +145,13 @@ impl Session {
                 Err(error) => return session.summary(SessionEnd::Broken(error.to_string())),
             };
         }
+    }
+
+    fn poll(&mut self) -> Option<Event> {
+        if let Some(reason) = self.context.permit.revocation() {
+            self.machine.revoke(reason);
+        }
+        self.machine.poll()
     }
 
     /// Reads once; 0 when the machine was told of something else instead.

@@ -4,7 +4,7 @@ use super::{UserMail, login_error};
 use crate::admin::time;
 use data_encoding::{BASE32_NOPAD, BASE64};
 use mail::logins::Client;
-use mail::passwords::{Owner, OwnerError, PAGE};
+use mail::passwords::{self, Owner, OwnerError, PAGE};
 use mail_api::account::{
     AccountCommand, AccountError, AccountReply, NewPassword, NewSecret, OwnAccount, OwnAppPassword, OwnSession,
 };
@@ -20,14 +20,15 @@ const QR_BORDER: i32 = 4;
 
 impl UserMail {
     pub(super) async fn manage_own(&self, peer: IpAddr, command: AccountCommand) -> Result<AccountReply, AccountError> {
-        let session = self.session.ok_or(LoginError::Wrong)?;
+        let session = self.grant.session().filter(|_| self.revocation().is_none()).ok_or(LoginError::Wrong)?;
         let owner = Owner { account: self.owner.clone(), session };
         let client = Client { protocol: PAGE, mechanism: Mechanism::Plain, session: self.login, peer };
         let passwords = &self.passwords;
         Ok(match command {
             AccountCommand::Show => AccountReply::Account(self.show_own(&owner).await?),
-            AccountCommand::SetPassword { present, new, agent } => {
-                let changed = passwords.change_password(&client, &owner, &read(&present)?, &new, &agent).await;
+            AccountCommand::SetPassword { present, new, revokes_app_passwords, agent } => {
+                let new = passwords::NewPassword { text: &new, revokes_app_passwords };
+                let changed = passwords.change_password(&client, &owner, &read(&present)?, new, &agent).await;
                 AccountReply::Session(changed.map_err(refused)?)
             }
             AccountCommand::AddAppPassword { present, name } => {

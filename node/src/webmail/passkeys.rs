@@ -56,7 +56,7 @@ impl UserMail {
     }
 
     pub(super) async fn remove_passkey(&self, id: u64) -> Result<(), AccountError> {
-        let is_removed = self.passkeys.remove(&self.owner, id).await.map_err(not_stored)?;
+        let is_removed = self.passkeys.remove(&self.owner, id, self.grant.session()).await.map_err(not_stored)?;
         is_removed.then_some(()).ok_or(AccountError::NotFound)
     }
 

@@ -1,16 +1,30 @@
-//! What the frame of a message gets without a login: parts of the message, by signed addresses.
+//! What the frame of a message gets without a login: parts of the message, by signed addresses. They end with the credential
+//! for which they were made (I18).
 
 use super::{AuthError, WebMail};
 use futures::{StreamExt, stream};
+use mail::passwords::Grant;
 use mail_api::mail::Content;
+use model::AccountId;
 use protocols::jmap::ids::{self, BlobId};
 use std::io;
 
+/// Names an account and a credential in a signed address.
+pub fn holder(account: AccountId, grant: &Grant) -> String {
+    format!("{}.{}", ids::account(account), grant.name())
+}
+
 impl WebMail {
-    pub(super) async fn signed_blob(&self, account: &str, blob: &str) -> io::Result<Option<Content>> {
+    pub(super) async fn signed_blob(&self, holder: &str, blob: &str) -> io::Result<Option<Content>> {
+        // A node of an earlier release names no credential.
+        let (account, credential) = holder.split_once('.').map_or((holder, None), |(id, name)| (id, Some(name)));
         let found = ids::parse_account(account).and_then(|id| BlobId::parse(blob).map(|blob| (id, blob)));
         let Some((id, blob)) = found else { return Ok(None) };
-        let owner = match self.passwords.enabled(id) {
+        let owner = match credential {
+            Some(name) => self.passwords.by_credential_name(id, name).await,
+            None => self.passwords.enabled(id),
+        };
+        let owner = match owner {
             Ok(owner) => owner,
             Err(AuthError::Unavailable) => return Err(io::ErrorKind::NotConnected.into()),
             Err(_) => return Ok(None),

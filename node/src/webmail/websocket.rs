@@ -1,5 +1,6 @@
 //! What the messages of a JMAP WebSocket (RFC 8887) ask of an account. `web` carries them.
 
+use super::revocation::UNAUTHORIZED;
 use super::{UserMail, details, status_of};
 use futures::FutureExt;
 use mail_api::mail::SocketMessage;
@@ -14,6 +15,9 @@ pub fn message(account: Arc<UserMail>, text: &str) -> SocketMessage {
         Message::PushDisable => return SocketMessage::PushDisable,
     };
     let answer = async move {
+        if let Some(reason) = account.revocation() {
+            return websocket::error(details(UNAUTHORIZED, "about:blank", reason.text()), id);
+        }
         let request = match request {
             Ok(request) => request,
             Err(error) => return websocket::error(error.to_problem(), id),

@@ -12,7 +12,7 @@ use crate::limits::managesieve::{
     BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX,
 };
 use crate::sasl::exchange::{self, Answer, Exchange, Turn};
-use crate::sasl::{ChannelBinding, Denial, Failure, Mechanism, wire};
+use crate::sasl::{ChannelBinding, Denial, Failure, Mechanism, Revocation, wire};
 use bytes::{Buf, BytesMut};
 use zeroize::Zeroizing;
 
@@ -89,6 +89,11 @@ impl Session {
     /// Ends the session.
     pub fn shutdown(&mut self) {
         self.bye("TRYLATER", "This server is going out of service, connect again", CloseReason::Shutdown);
+    }
+
+    /// The login has ended: ends the session.
+    pub fn revoke(&mut self, reason: Revocation) {
+        self.bye("", reason.text(), CloseReason::Shutdown);
     }
 
     /// The client was silent for too long.

@@ -10,6 +10,7 @@ mod all_nodes_are_killed;
 mod all_nodes_move;
 mod any_node_serves;
 mod client_moves_between_nodes;
+mod credentials_are_revoked;
 mod destination_limits;
 mod disks_fail;
 mod follower_falls_behind;

@@ -67,9 +67,18 @@ test("a passkey replaces password and code until it is removed", async () => {
   await press("Log in with a passkey");
   await isOpen();
 
+  // A second session by the same passkey ends with it; that of the page which removes it does not.
+  const sessions = () => JSON.parse(node.run("session", "list", "ann@example.org", "--json").stdout).length;
+  await page.context().clearCookies();
+  await page.reload();
+  await press("Log in with a passkey");
+  await isOpen();
+  assert.equal(sessions(), 2);
   await page.evaluate(() => (location.hash = "#/settings/security"));
   await press("Remove passkey My laptop");
   await page.getByText("My laptop", { exact: true }).waitFor({ state: "detached" });
+  assert.equal(sessions(), 1);
+  assert.equal(await page.evaluate(async () => (await fetch("/account")).status), 200);
   await logOut();
   await press("Log in with a passkey");
   await page.getByText("This passkey was not accepted.").waitFor();

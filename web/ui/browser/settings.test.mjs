@@ -154,14 +154,36 @@ test("two-step login is turned on with a code, and off with the password", async
   await page.getByRole("button", { name: "Turn on", exact: true }).waitFor();
 });
 
-test("the password is changed, and this browser stays logged in", async () => {
+test("the password is changed, app passwords go with it on request, and this browser stays logged in", async () => {
+  await page.request.post(new URL("/account/app-passwords", page.url()).href, {
+    data: { password: PASSWORD, name: "Tablet" },
+  });
   await section("security");
+  await page.reload();
+  // The event stream ends with the old session, and the page asks why before it has the new cookie.
+  const refused = page.waitForResponse((response) => response.status() === 401);
+  await page.route("**/account/password", async (route) => {
+    const { origin, ...headers } = await route.request().allHeaders();
+    const changed = await fetch(route.request().url(), {
+      method: "POST",
+      headers,
+      body: route.request().postData(),
+    });
+    await refused;
+    await route.fulfill({
+      status: changed.status,
+      headers: { "set-cookie": changed.headers.get("set-cookie") },
+    });
+  });
   await press("Change");
   await fill("Current password", PASSWORD);
   await fill("New password", "harbour over seven lamps");
   await fill("New password again", "harbour over seven lamps");
+  await dialog().getByLabel("Also revoke all app passwords").check();
   await submit("Change");
   await page.getByText("Password changed").waitFor();
+  await page.getByRole("button", { name: "New app password" }).waitFor();
+  assert.equal(await page.getByRole("button", { name: "Revoke Tablet" }).count(), 0);
   await page.reload();
   await page.getByRole("button", { name: "New message" }).waitFor();
 });

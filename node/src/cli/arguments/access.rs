@@ -54,12 +54,16 @@ pub enum AppPasswordCommand {
         #[command(flatten)]
         listing: Listing,
     },
-    /// Make one worthless
+    /// Remove one and end the connections that use it
     Remove {
         /// Whose
         address: String,
         /// The number in the list
-        id: u64,
+        #[arg(required_unless_present = "all")]
+        id: Option<u64>,
+        /// Every app password of the account
+        #[arg(long, conflicts_with = "id")]
+        all: bool,
     },
 }
 
@@ -74,7 +78,7 @@ pub enum PasskeyCommand {
         #[command(flatten)]
         listing: Listing,
     },
-    /// Remove one; its sessions go on until they are revoked
+    /// Remove one and end the sessions that it has opened
     Remove {
         /// Whose
         address: String,
@@ -88,7 +92,7 @@ pub enum PasskeyCommand {
 pub enum SecondFactorCommand {
     /// Ask for a one-time password on pages; mail programs need app passwords then
     #[command(
-        after_help = "Prints the secret for an authenticator program and codes for who has lost it. An earlier second factor ends."
+        after_help = "Prints the secret for an authenticator program and codes for who has lost it. An earlier second factor ends,\nand so do all sessions and the connections that logged in with the password."
     )]
     On {
         /// Whose

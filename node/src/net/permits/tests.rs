@@ -106,10 +106,10 @@ fn a_session_that_logs_in_again_moves_to_its_new_account() {
     let session = take(&permits, "192.0.2.1").ok().unwrap();
     assert_eq!(session.logged_in("ann@example.org"), Ok(()));
     assert_eq!(session.logged_in("bob@example.org"), Ok(()));
-    assert_eq!(permits.accounts(), BTreeSet::from(["bob@example.org".to_owned()]));
-    assert_eq!((permits.end_sessions_of("ann@example.org"), permits.end_sessions_of("bob@example.org")), (0, 1));
+    let accounts = || permits.shared.places(Pool::Imap).lock().by_account.clone();
+    assert_eq!(accounts(), HashMap::from([("bob@example.org".into(), 1)]));
     drop(session);
-    assert_eq!((permits.accounts().len(), permits.of_pool(Pool::Imap)), (0, (0, 0)));
+    assert_eq!((accounts().len(), permits.of_pool(Pool::Imap)), (0, (0, 0)));
 }
 
 #[test]
@@ -173,22 +173,4 @@ async fn waiting_for_all_ends_with_the_last() {
     });
     drop(held);
     assert!(waiting.await.unwrap());
-}
-
-#[test]
-fn the_sessions_of_an_account_are_ended_in_every_service_and_no_others() {
-    let permits = permits(bounds(8, 8, 8, 8));
-    let session = |pool, account| {
-        let stop = CancellationToken::new();
-        let permit = permits.take(pool, peer("192.0.2.1")).ok().unwrap().with_stop(stop.clone());
-        permit.logged_in(account).unwrap();
-        (permit, stop)
-    };
-    let ann = [session(Pool::Imap, "ann"), session(Pool::Imap, "ann"), session(Pool::Submission, "ann")];
-    let bob = session(Pool::Imap, "bob");
-    assert_eq!(permits.accounts().into_iter().collect::<Vec<_>>(), ["ann", "bob"]);
-    assert_eq!(permits.end_sessions_of("ann"), 3);
-    assert!(ann.iter().all(|(_, stop)| stop.is_cancelled()) && !bob.1.is_cancelled());
-    drop(ann);
-    assert_eq!((permits.accounts().len(), permits.end_sessions_of("ann")), (1, 0));
 }

@@ -21,11 +21,11 @@ impl Session {
     ) -> Result<(), NotAwaited> {
         // One that was begun and not finished is given up.
         self.attempt = None;
-        let verified = self.shared.passwords.verify(&self.client(mechanism), username, password).await;
-        self.failure_noted = verified == Err(AuthError::BadCredentials);
+        let verified = self.shared.passwords.identify(&self.client(mechanism), username, password).await;
+        self.failure_noted = matches!(verified, Err(AuthError::BadCredentials));
         let verdict = match verified {
-            Ok(account) => {
-                self.candidate = Some(account);
+            Ok((_, grant)) => {
+                self.candidate = Some(grant);
                 PasswordVerdict::Correct
             }
             Err(AuthError::BadCredentials) => PasswordVerdict::Wrong,
@@ -40,8 +40,8 @@ impl Session {
     pub(super) async fn scram_keys(&mut self, username: &str) -> Result<(), NotAwaited> {
         let asked = self.shared.passwords.scram_keys(&self.client(Mechanism::ScramSha256), username).await;
         let verdict = match asked {
-            Ok(ScramStart { keys, denied, attempt }) => {
-                self.attempt = Some(attempt);
+            Ok(ScramStart { keys, grant, denied, attempt }) => {
+                (self.attempt, self.candidate) = (Some(attempt), grant);
                 match (keys, denied) {
                     (None, _) => ScramVerdict::Unknown,
                     (Some(keys), None) => ScramVerdict::Keys(keys),
@@ -67,9 +67,10 @@ impl Session {
             let _ = self.write(b"421 4.7.0 Too many sessions of this account, try again later\r\n").await;
             return Err(SessionEnd::Refused("too many sessions of this account"));
         }
-        let candidate = self.candidate.take();
-        // After SCRAM nobody has looked at the account yet.
-        self.user = candidate.or_else(|| self.shared.passwords.proven(username).ok());
+        if let Some(grant) = self.candidate.take() {
+            self.context.permit.end_with(self.shared.passwords.watch(&grant));
+        }
+        self.user = self.shared.passwords.proven(username).ok();
         Ok(())
     }
 

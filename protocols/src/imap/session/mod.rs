@@ -16,7 +16,7 @@ use super::output::Output;
 use super::parser::framing::Framer;
 use super::store::{Reply, StoreError};
 use crate::limits::imap::{BAD_COMMANDS_MAX, WRITE_BYTES_MAX};
-use crate::sasl::{ChannelBinding, Material, ScramKeys};
+use crate::sasl::{ChannelBinding, Material, Revocation, ScramKeys};
 
 /// One IMAP connection. See the module's documentation for how to drive it.
 pub struct Session {
@@ -25,7 +25,7 @@ pub struct Session {
     phase: Phase,
     work: Option<Work>,
     queue: VecDeque<Output>,
-    goodbye: Option<&'static str>,
+    goodbye: Option<Box<str>>,
     commands: u64,
     spoke_http: bool,
 }
@@ -213,8 +213,22 @@ impl Session {
 
     /// The server stops: says BYE as soon as the running command is over.
     pub fn shutdown(&mut self) {
-        self.goodbye = Some("BYE [UNAVAILABLE] Server is shutting down");
+        self.goodbye = Some("BYE [UNAVAILABLE] Server is shutting down".into());
         if matches!(self.phase, Phase::Line | Phase::Idle { .. } | Phase::Sasl { .. }) && self.work.is_none() {
+            self.honour_goodbye();
+        }
+    }
+
+    /// The login has ended: says BYE as soon as the store is not at work, and gives up a message that is being appended. Call it
+    /// before each `handle_input` from then on.
+    pub fn revoke(&mut self, reason: Revocation) {
+        // RFC 5530 section 3.
+        let is_account = matches!(reason, Revocation::AccountDisabled | Revocation::AccountRemoved);
+        let code = if is_account { "CONTACTADMIN" } else { "EXPIRED" };
+        self.goodbye = Some(format!("BYE [{code}] {}", reason.text()).into());
+        let can_speak =
+            !matches!(self.phase, Phase::StartTls | Phase::SwitchCompression | Phase::Closing | Phase::Over);
+        if can_speak && self.work.is_none() && self.queue.is_empty() {
             self.honour_goodbye();
         }
     }
@@ -422,7 +436,7 @@ impl Session {
 
     fn honour_goodbye(&mut self) {
         if let Some(text) = self.goodbye.take() {
-            self.say_goodbye(text);
+            self.say_goodbye(&text);
         }
     }
 

@@ -16,6 +16,7 @@ use crate::foreign;
 use crate::input::{Input, Line};
 use crate::limits::lines::OUTPUT_BYTES_MAX;
 use crate::limits::pop3::{AUTH_LINE_BYTES_MAX, BAD_COMMANDS_MAX, COMMAND_LINE_BYTES_MAX};
+use crate::sasl::Revocation;
 use crate::sasl::exchange::Exchange;
 use listing::Listing;
 use zeroize::Zeroizing;
@@ -31,6 +32,7 @@ pub struct Session {
     mode: Mode,
     state: State,
     stopping: bool,
+    revoked: Option<Revocation>,
     commands: u64,
     /// Commands in a row that were answered `-ERR`.
     bad_commands: u32,
@@ -88,6 +90,7 @@ impl Session {
             mode: Mode::Command,
             state: State::Authorization(None),
             stopping: false,
+            revoked: None,
             commands: 0,
             bad_commands: 0,
             login_failures: 0,
@@ -140,6 +143,11 @@ impl Session {
         self.stopping = true;
     }
 
+    /// The login has ended: ends the session before its next command. Nothing is deleted.
+    pub fn revoke(&mut self, reason: Revocation) {
+        (self.stopping, self.revoked) = (true, Some(reason));
+    }
+
     /// The client was silent for too long. RFC 1939 section 3: nothing is deleted, and nothing is sent.
     pub fn timeout(&mut self) {
         self.close(CloseReason::Timeout);
@@ -158,7 +166,11 @@ impl Session {
     fn step(&mut self) -> Step {
         match std::mem::replace(&mut self.mode, Mode::Command) {
             Mode::Command | Mode::Sasl(_) if self.stopping => {
-                self.error("[SYS/TEMP] This server is going out of service, connect again");
+                match self.revoked {
+                    // RFC 3206 section 5.
+                    Some(reason) => self.error(&format!("[AUTH] {}", reason.text())),
+                    None => self.error("[SYS/TEMP] This server is going out of service, connect again"),
+                }
                 self.close(CloseReason::Shutdown);
                 Step::Again
             }

@@ -13,8 +13,17 @@ use crate::limits::smtp::{
     AUTH_LINE_BYTES_MAX, COMMAND_LINE_BYTES_MAX, DISCARD_BYTES_MAX, RECIPIENTS_MAX, SKIPPED_LINE_BYTES_MAX,
     SUBMITTED_RECIPIENTS_MAX,
 };
+use crate::sasl::Revocation;
 
 impl Server {
+    /// The login has ended: takes no more commands, says 421 and gives up a message that is coming in. Does nothing while the machine
+    /// waits for the driver, so call it before each `poll` from then on.
+    pub fn revoke(&mut self, reason: Revocation) {
+        if !matches!(self.mode, Mode::Waiting(_) | Mode::StartTls { .. } | Mode::Closed) {
+            self.close_with(&Reply::new(421, EnhancedCode::new(4, 7, 0), reason.text()), CloseReason::Shutdown);
+        }
+    }
+
     /// Takes one command line, if it is complete.
     pub(super) fn read_command(&mut self) -> Step {
         let is_auth = self.input.pending().get(..5).is_some_and(|verb| verb.eq_ignore_ascii_case(b"AUTH "));
