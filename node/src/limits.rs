@@ -32,9 +32,9 @@ pub const CERTIFICATE_FILE_BYTES_MAX: u64 = 1024 * 1024;
 pub const ARRIVAL_LOOK_INTERVAL: Duration = Duration::from_secs(2);
 /// Bytes of a vCard file that is imported at once: the largest address book without pictures. The page sends larger ones in parts.
 pub const CONTACTS_FILE_BYTES_MAX: usize = 10_000_000;
-/// How often sessions of disabled accounts are looked for, when the directory does not change.
+/// How often logins are checked for expiry, when the directory does not change.
 pub const DISMISSAL_LOOK_INTERVAL: Duration = Duration::from_secs(30);
-/// Changes of the directory that come this close together are looked at once: an import makes many.
+/// The longest pause between two checks of all logins while the directory keeps changing, as in an import.
 pub const DISMISSAL_GATHER: Duration = Duration::from_millis(250);
 /// The pause between looks of a node that has just joined for its copy of the directory.
 pub const DIRECTORY_WAIT: Duration = Duration::from_millis(500);

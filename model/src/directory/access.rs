@@ -33,7 +33,8 @@ pub struct AccessRow {
     pub hash: [u8; 32],
     /// What the owner calls it.
     pub name: String,
-    /// The protocols that take it, in small letters; empty for all.
+    /// The protocols that take it, in small letters; empty for all. A session is for all, and may have a tag here that says how it
+    /// was opened (`mail::passwords::Origin`).
     pub protocols: Vec<String>,
     /// When it was made.
     pub created_at: UnixMillis,

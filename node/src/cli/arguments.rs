@@ -255,6 +255,9 @@ pub enum AccountCommand {
         admin: bool,
     },
     /// Change a password
+    #[command(
+        after_help = "Sessions and connections that logged in with the old one end. App passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
+    )]
     Password {
         /// Whose
         address: String,
