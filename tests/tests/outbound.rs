@@ -232,9 +232,9 @@ fn dns_covers_the_source_addresses_and_helo_names_of_all_nodes() {
     until("it knows all nodes", || zone().contains("MX 10 n3.example.org.") && !zone().contains("unknown"));
     let zone = zone();
     for line in [
-        "example.org. IN TXT \"v=spf1 a:n1.example.org a:n2.example.org ip4:192.0.2.2 a:n3.example.org ip6:2001:db8::3 -all\"",
-        "n1.example.org. IN TXT \"v=spf1 a:n1.example.org -all\"",
-        "n3.example.org. IN TXT \"v=spf1 a:n3.example.org ip6:2001:db8::3 -all\"",
+        "example.org. IN TXT \"v=spf1 ip4:127.76.0.1 ip4:127.76.0.2 ip4:192.0.2.2 ip4:127.76.0.3 ip6:2001:db8::3 -all\"",
+        "n1.example.org. IN TXT \"v=spf1 ip4:127.76.0.1 -all\"",
+        "n3.example.org. IN TXT \"v=spf1 ip4:127.76.0.3 ip6:2001:db8::3 -all\"",
         "n3.example.org. IN AAAA 2001:db8::3",
         "; 2.2.0.192.in-addr.arpa. IN PTR n2.example.org.",
     ] {
