@@ -11,6 +11,7 @@ mod jmap_clients;
 mod logins;
 mod managesieve;
 mod mbsync;
+mod milters;
 mod neomutt;
 mod pop3;
 mod push;
