@@ -18,8 +18,9 @@ const LINES_WAITING_MAX: usize = 16 * 1024;
 /// Lines are written together up to `PIPE_BUF`, so that a pipe does not mix them with those of other processes.
 const WRITE_BYTES: usize = 4096;
 /// Logged by default; `MAILNODE_LOG` changes it in the notation of tracing's `EnvFilter`. What openraft calls errors is
-/// logged by `cluster` with the group it is about, and each group that stops as it should has some.
-const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn";
+/// logged by `cluster` with the group it is about, and each group that stops as it should has some. html5ever warns about
+/// the markup of mail, once for each misplaced tag in a table.
+const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn,html5ever=error";
 
 /// Writes what is left when dropped.
 pub struct Telemetry {
