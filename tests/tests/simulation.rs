@@ -39,6 +39,17 @@ fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() 
     assert_eq!(run(7805, Settings::default()).violations, Vec::<String>::new());
 }
 
+#[test]
+fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
+    let mut cancelled = 0;
+    for seed in 0..8 {
+        let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, ..Settings::default() });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
+    }
+    assert!(cancelled > 0);
+}
+
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
     let settings = Settings { sessions_percent, jmap_percent: 0, disk_errors_percent, ..Settings::default() };
     let (first, second) = (run(seed, settings), run(seed, settings));

@@ -3,6 +3,7 @@
 
 use super::network::Machine;
 use super::random::Random;
+use super::sessions::here::Owners;
 use super::world::{SHARDS, World};
 use cluster::runtime::{sleep, spawn, timeout};
 use cluster::{Clock, Cluster};
@@ -54,7 +55,8 @@ pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<
         let worker = Worker {
             readers: Default::default(),
             cluster: cluster.clone(),
-            directory: Directory::new(NobodyHere),
+            // Knows the accounts that send scheduled messages; all recipients are in other domains.
+            directory: Directory::new(Owners),
             delivery: Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default()),
             outside: Arc::new(way),
             hostname: "node.example.org".into(),

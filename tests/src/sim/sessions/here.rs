@@ -73,7 +73,7 @@ pub fn outbox(proposer: &Proposer) -> Outbox {
 }
 
 /// A directory with the accounts that are used through sessions.
-struct Owners;
+pub struct Owners;
 
 impl DirectorySource for Owners {
     fn rows(&self) -> Result<Box<dyn model::Read + '_>, ReadError> {
