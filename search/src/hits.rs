@@ -4,7 +4,7 @@ use tantivy::collector::{Collector, SegmentCollector};
 use tantivy::columnar::Column;
 use tantivy::{DocId, Score, SegmentOrdinal, SegmentReader};
 
-/// Collects one number of each document that matches, in ascending order.
+/// Collects one number of each document that matches: ascending, each once.
 pub struct Hits(pub &'static str);
 
 /// The part of one segment.
@@ -28,6 +28,7 @@ impl Collector for Hits {
     fn merge_fruits(&self, segments: Vec<Vec<u64>>) -> tantivy::Result<Vec<u64>> {
         let mut all = segments.concat();
         all.sort_unstable();
+        all.dedup();
         Ok(all)
     }
 }

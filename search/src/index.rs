@@ -12,7 +12,7 @@ use tantivy::{Index, ReloadPolicy};
 
 /// The folder of this version; those of others are deleted. To be raised when the schema changes, words are cut differently,
 /// or a search for strings reads or folds messages differently.
-pub const VERSION: &str = "3";
+pub const VERSION: &str = "4";
 
 /// Opens the index in `folder`. One that is damaged or of another version is deleted and begun anew. Blocks while all of it is
 /// read.

@@ -9,6 +9,7 @@ mod error;
 mod hits;
 mod index;
 mod limits;
+mod prefix;
 mod reader;
 mod schema;
 mod tokens;

@@ -3,14 +3,16 @@
 use crate::Error;
 use crate::hits::Hits;
 use crate::limits::{GRAMS_COMPARED_MAX, GRAMS_SEARCHED_MAX};
+use crate::prefix::{self, Terms};
 use crate::schema::{Columns, Progress};
+use crate::tokens::of_account;
 use model::AccountId;
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use tantivy::query::{BooleanQuery, PhrasePrefixQuery, PhraseQuery, Query, TermQuery};
+use tantivy::query::{BooleanQuery, Query, TermQuery};
 use tantivy::schema::{IndexRecordOption, Term};
 use tantivy::{IndexReader, Searcher};
-use words::{Condition, Field, Grams, Phrase, Question};
+use words::{Condition, Grams, Question};
 
 /// Searches the index. Clones share it. Every method blocks.
 #[derive(Clone)]
@@ -26,6 +28,8 @@ pub struct Found {
     pub progress: Progress,
     /// Their [`model::mailbox::email::EmailId::short`], ascending.
     pub emails: Vec<u64>,
+    /// The same of Emails whose texts could not be indexed: they have to be read.
+    pub unread: Vec<u64>,
 }
 
 impl Found {
@@ -65,16 +69,12 @@ impl Reader {
         without_panic(|| {
             let searcher = self.reader.searcher();
             let Some(progress) = self.progress_in(&searcher, account)? else { return Ok(None) };
-            let asked = match question {
-                Question::Words(condition) if condition.phrase.words.is_empty() => {
-                    return Ok(Some(Found { progress, emails: Vec::new() }));
-                }
-                Question::Words(condition) => self.words(condition),
+            let emails = match question {
+                Question::Words(condition) => self.words(&searcher, account, condition)?,
                 Question::Grams(grams) if grams.is_empty() => return Ok(None),
-                Question::Grams(grams) => self.grams(&searcher, grams)?,
+                Question::Grams(grams) => self.grams(&searcher, account, grams)?,
             };
-            let query = BooleanQuery::intersection(vec![is(self.columns.all_of(account)), asked]);
-            Ok(Some(Found { progress, emails: searcher.search(&query, &Hits("email"))? }))
+            Ok(Some(Found { progress, emails, unread: self.unread(&searcher, account)? }))
         })
     }
 
@@ -104,35 +104,57 @@ impl Reader {
         Ok(state.zip(covered).map(|(state, covered)| Progress { state, covered }))
     }
 
-    fn words(&self, condition: &Condition) -> Box<dyn Query> {
-        let anywhere = condition.fields().map(|field| self.phrase(field, &condition.phrase));
-        Box::new(BooleanQuery::union(anywhere.collect()))
+    /// Queries are built by hand: no text of a client is parsed by tantivy.
+    fn words(&self, searcher: &Searcher, account: AccountId, condition: &Condition) -> Result<Vec<u64>, Error> {
+        let phrase = &condition.phrase;
+        if phrase.words.is_empty() {
+            return Ok(Vec::new());
+        }
+        let in_fields = condition.fields().map(|field| {
+            let term = |word: &str| Term::from_field_text(self.columns.text(field), &of_account(account, word));
+            phrase.words.iter().map(|word| (word.place, term(&word.word))).collect::<Terms>()
+        });
+        if !phrase.is_open {
+            let anywhere = BooleanQuery::union(in_fields.map(prefix::exactly).collect());
+            return Ok(searcher.search(&anywhere, &Hits("email"))?);
+        }
+        let mut emails = Vec::new();
+        for terms in in_fields {
+            prefix::find(searcher, &terms, &mut emails)?;
+        }
+        emails.sort_unstable();
+        emails.dedup();
+        Ok(emails)
     }
 
     /// Of many sequences the rarest are enough.
-    fn grams(&self, searcher: &Searcher, grams: &Grams) -> Result<Box<dyn Query>, Error> {
-        let term = |character: char| Term::from_field_text(self.columns.grams, character.encode_utf8(&mut [0; 4]));
+    fn grams(&self, searcher: &Searcher, account: AccountId, grams: &Grams) -> Result<Vec<u64>, Error> {
         let mut found = Vec::new();
-        for term in grams.characters().take(GRAMS_COMPARED_MAX).map(term) {
+        for term in grams.characters().take(GRAMS_COMPARED_MAX).map(|gram| self.gram(gram)) {
             found.push((searcher.doc_freq(&term)?, term));
         }
         found.sort_unstable();
-        let rarest = found.into_iter().take(GRAMS_SEARCHED_MAX).map(|(_, term)| is(term)).collect();
-        let all: Box<dyn Query> = Box::new(BooleanQuery::intersection(rarest));
-        Ok(Box::new(BooleanQuery::union(vec![all, is(term(words::anything()))])))
+        self.with_all(searcher, account, found.into_iter().take(GRAMS_SEARCHED_MAX).map(|(_, term)| term))
     }
 
-    /// Built by hand: no text of a client is parsed by tantivy.
-    fn phrase(&self, field: Field, phrase: &Phrase) -> Box<dyn Query> {
-        let column = self.columns.text(field);
-        let words = phrase.words.iter().map(|word| (word.place, Term::from_field_text(column, &word.word)));
-        let mut words: Vec<(usize, Term)> = words.collect();
-        match words.pop() {
-            // With one word it is a range of the dictionary. With several it would need memory for as many words as it may find.
-            Some((_, word)) if phrase.is_open => Box::new(PhrasePrefixQuery::new(vec![word])),
-            Some((_, word)) if words.is_empty() => is(word),
-            last => Box::new(PhraseQuery::new_with_offset(words.into_iter().chain(last).collect())),
-        }
+    fn unread(&self, searcher: &Searcher, account: AccountId) -> Result<Vec<u64>, Error> {
+        let term = self.gram(words::anything());
+        if searcher.doc_freq(&term)? == 0 { Ok(Vec::new()) } else { self.with_all(searcher, account, [term]) }
+    }
+
+    /// The Emails of an account that have all of these terms.
+    fn with_all(
+        &self,
+        searcher: &Searcher,
+        account: AccountId,
+        terms: impl IntoIterator<Item = Term>,
+    ) -> Result<Vec<u64>, Error> {
+        let all = terms.into_iter().chain([self.columns.all_of(account)]).map(is).collect();
+        Ok(searcher.search(&BooleanQuery::intersection(all), &Hits("email"))?)
+    }
+
+    fn gram(&self, character: char) -> Term {
+        Term::from_field_text(self.columns.grams, character.encode_utf8(&mut [0; 4]))
     }
 }
 

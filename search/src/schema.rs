@@ -1,4 +1,5 @@
-//! What the index keeps: one document for each Email, and one for each account that records how far it is indexed.
+//! What the index keeps: one document for each Email, more for a long one, and one for each account that records how far it is
+//! indexed.
 
 use crate::tokens;
 use model::mailbox::email::EmailId;

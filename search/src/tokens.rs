@@ -1,7 +1,9 @@
 //! Hands the words of a text to tantivy, and counts what its indexing thread has taken, so that texts do not pile up before it.
 
 use crate::limits::{WAIT_MS, WAITING_BYTES_MAX};
+use model::AccountId;
 use parking_lot::{Condvar, Mutex};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::str::Chars;
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +15,13 @@ pub const WORDS: &str = "words";
 /// The name under which the index knows [`Characters`].
 pub const CHARACTERS: &str = "characters";
 
-/// Cuts texts for the index.
+/// A text for [`Tokens`], or the term of a word. Every term begins with its account, so that a prefix is expanded to the words
+/// of that account alone.
+pub fn of_account(account: AccountId, text: &str) -> String {
+    format!("{:x} {text}", account.0)
+}
+
+/// Cuts texts for the index; they come from [`of_account`].
 #[derive(Clone, Default)]
 pub struct Tokens {
     waiting: Waiting,
@@ -57,12 +65,14 @@ impl Tokenizer for Tokens {
     fn token_stream<'a>(&'a mut self, text: &'a str) -> Stream<'a> {
         self.waiting.take(text.len());
         self.token.reset();
-        Stream { lexer: Lexer::new(text), token: &mut self.token, word: &mut self.word }
+        let (account, text) = text.split_at(text.find(' ').map_or(0, |space| space + 1));
+        Stream { account, lexer: Lexer::new(text), token: &mut self.token, word: &mut self.word }
     }
 }
 
 /// The words of one text.
 pub struct Stream<'a> {
+    account: &'a str,
     lexer: Lexer<'a>,
     token: &'a mut Token,
     word: &'a mut String,
@@ -70,8 +80,11 @@ pub struct Stream<'a> {
 
 impl TokenStream for Stream<'_> {
     fn advance(&mut self) -> bool {
-        let Some(word) = self.lexer.next(self.word) else { return false };
-        std::mem::swap(&mut self.token.text, self.word);
+        // A panic would end tantivy's thread, and again each time this text is retried (I16).
+        let Ok(Some(word)) = catch_unwind(AssertUnwindSafe(|| self.lexer.next(self.word))) else { return false };
+        self.token.text.clear();
+        self.token.text.push_str(self.account);
+        self.token.text.push_str(self.word);
         self.token.position = self.token.position.wrapping_add(1);
         (self.token.offset_from, self.token.offset_to) = (word.range.start, word.range.end);
         true

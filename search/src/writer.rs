@@ -3,7 +3,7 @@
 use crate::limits::{DELETED_MAX, WRITER_BYTES};
 use crate::reader::without_panic;
 use crate::schema::{Columns, Progress};
-use crate::tokens::Waiting;
+use crate::tokens::{Waiting, of_account};
 use crate::{Error, Reader};
 use model::AccountId;
 use model::mailbox::email::EmailId;
@@ -31,11 +31,21 @@ impl Writer {
     /// # Errors
     /// When the disk is full or fails.
     pub fn add(&mut self, account: AccountId, email: EmailId, texts: &Texts) -> Result<(), Error> {
+        self.remove(account, email)?;
+        self.extend(account, email, texts)
+    }
+
+    /// Adds further texts of an Email.
+    ///
+    /// # Errors
+    /// As [`Self::add`].
+    pub fn extend(&mut self, account: AccountId, email: EmailId, texts: &Texts) -> Result<(), Error> {
         let mut document = self.document(account, Some(email));
         document.add_u64(self.columns.email, email.short());
         for field in Field::ALL {
             let text = texts.of(field);
             if !text.is_empty() {
+                let text = of_account(account, text);
                 self.waiting.add(text.len());
                 document.add_text(self.columns.text(field), text);
             }
@@ -47,7 +57,7 @@ impl Writer {
             self.waiting.add(grams.len());
             document.add_text(self.columns.grams, grams);
         }
-        self.replace((account, Some(email)), document)
+        self.with_writer(|writer| writer.add_document(document).map(drop))
     }
 
     /// Removes an Email.
@@ -82,7 +92,11 @@ impl Writer {
         let mut document = self.document(account, None);
         document.add_u64(self.columns.state, progress.state);
         document.add_u64(self.columns.covered, progress.covered);
-        self.replace((account, None), document)
+        let key = self.columns.key(account, None);
+        self.with_writer(|writer| {
+            writer.delete_term(key);
+            writer.add_document(document).map(drop)
+        })
     }
 
     /// Makes everything so far durable, together, and shows it to readers.
@@ -115,18 +129,6 @@ impl Writer {
         document.add_u64(self.columns.account, account.0);
         document.add_bytes(self.columns.key, &crate::schema::key(account, email));
         document
-    }
-
-    fn replace(
-        &mut self,
-        (account, email): (AccountId, Option<EmailId>),
-        document: TantivyDocument,
-    ) -> Result<(), Error> {
-        let key = self.columns.key(account, email);
-        self.with_writer(|writer| {
-            writer.delete_term(key);
-            writer.add_document(document).map(drop)
-        })
     }
 
     fn with_writer(&mut self, work: impl FnOnce(&mut IndexWriter) -> tantivy::Result<()>) -> Result<(), Error> {

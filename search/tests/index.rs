@@ -90,7 +90,7 @@ fn what_was_not_committed_is_forgotten() {
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
-    fs::read_dir(folder.join("3")).unwrap().map(|entry| entry.unwrap().path()).collect()
+    fs::read_dir(folder.join("4")).unwrap().map(|entry| entry.unwrap().path()).collect()
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn a_damaged_index_is_an_error_or_begun_anew() {
             }
             drop((writer, reader));
             fs::remove_dir_all(folder.path()).unwrap();
-            fs::create_dir_all(folder.path().join("3")).unwrap();
+            fs::create_dir_all(folder.path().join("4")).unwrap();
             sound.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
         }
         let (_, reader) = open(folder.path()).unwrap();
@@ -127,24 +127,108 @@ fn a_damaged_index_is_an_error_or_begun_anew() {
 }
 
 #[test]
-fn a_message_that_could_not_be_read_may_have_any_string() {
+fn a_message_that_could_not_be_read_may_have_any_string_or_word() {
     let folder = tempfile::tempdir().unwrap();
     let (mut writer, reader) = open(folder.path()).unwrap();
     writer.add(ANN, id(1), &Texts::of_unknown()).unwrap();
     writer.add(ANN, id(2), &texts("", "another")).unwrap();
     record(&mut writer, 1);
     let found = reader.find(ANN, &Question::Grams(Grams::of(b"invoice"))).unwrap().unwrap();
-    assert_eq!((is_among(1, &found), is_among(2, &found), find(&reader, ANN, "invoice")), (true, false, vec![]));
+    assert_eq!((found.emails, found.unread), (vec![], vec![id(1).short()]));
+    let unread = |account| reader.find(account, &question("invoice")).unwrap().unwrap().unread;
+    assert_eq!((unread(ANN), unread(BOB)), (vec![id(1).short()], vec![]));
+}
+
+#[test]
+fn a_prefix_finds_all_its_words_whatever_other_accounts_have() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    for number in 0..80 {
+        writer.add(ANN, id(number), &texts("", &format!("invoice10{number:02} ann@host{number}.example"))).unwrap();
+    }
+    writer.add(ANN, id(80), &texts("", "ann@elsewhere host1")).unwrap();
+    writer.add(BOB, id(81), &texts("", "invoices")).unwrap();
+    record(&mut writer, 1);
+    let all: Vec<u8> = (0..80).collect();
+    assert_eq!((find(&reader, ANN, "invoice"), find(&reader, ANN, "ann@host")), (all.clone(), all));
+    assert_eq!(find(&reader, BOB, "invoice"), [81]);
+}
+
+#[test]
+fn the_pieces_of_a_long_email_are_found_and_removed_together() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    writer.add(ANN, id(1), &texts("", "first both")).unwrap();
+    writer.extend(ANN, id(1), &texts("", "both last")).unwrap();
+    record(&mut writer, 1);
+    let count = |text| reader.find(ANN, &question(text)).unwrap().unwrap().len();
+    assert_eq!(["first", "both", "\"both\"", "last"].map(count), [1; 4]);
+    writer.remove(ANN, id(1)).unwrap();
+    record(&mut writer, 2);
+    assert_eq!(["first", "last"].map(count), [0; 2]);
+}
+
+/// Resident memory of this process without mapped files, which the kernel may drop at any time.
+fn memory_kib() -> u64 {
+    let status = fs::read_to_string("/proc/self/status").unwrap();
+    let line = status.lines().find(|line| line.starts_with("RssAnon")).unwrap();
+    line.split_whitespace().nth(1).unwrap().parse().unwrap()
+}
+
+/// The search runs in a process of its own, where it cannot use memory that indexing or other tests have freed.
+#[cfg(target_os = "linux")]
+#[test]
+fn a_prefix_of_a_million_terms_is_answered_in_bounded_memory() {
+    const FOLDER: &str = "MILLION_TERMS_INDEX";
+    if let Some(folder) = std::env::var_os(FOLDER) {
+        let (_, reader) = open(Path::new(&folder)).unwrap();
+        assert_eq!(find(&reader, ANN, "other"), [200]);
+        let before = memory_kib();
+        let searches = std::thread::spawn(move || {
+            for (account, text, expected) in [(ANN, "invoice", 200), (ANN, "no.invoice", 200), (BOB, "invoice", 1)] {
+                let started = std::time::Instant::now();
+                assert_eq!(reader.find(account, &question(text)).unwrap().unwrap().len(), expected, "{text}");
+                println!("{text} in account {}: {:?}", account.0, started.elapsed());
+            }
+        });
+        let mut peak = before;
+        while !searches.is_finished() {
+            peak = peak.max(memory_kib());
+            std::thread::park_timeout(std::time::Duration::from_millis(1));
+        }
+        searches.join().unwrap();
+        let growth = peak.max(memory_kib()) - before;
+        println!("peak memory grew by {growth} KiB from {before} KiB");
+        // Less than two bytes for a term.
+        assert!(growth < 1_900, "{growth} KiB");
+        return;
+    }
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, _) = open(folder.path()).unwrap();
+    for email in 0..200 {
+        let words: String = (0..5_000).map(|word| format!("invoice{} ", word * 200 + u32::from(email))).collect();
+        writer.add(ANN, id(email), &texts("", &format!("no {words}"))).unwrap();
+    }
+    writer.add(ANN, id(200), &texts("", "no other")).unwrap();
+    writer.add(BOB, id(201), &texts("", "invoices")).unwrap();
+    record(&mut writer, 1);
+    writer.rest();
+    let mut search = std::process::Command::new(std::env::current_exe().unwrap());
+    let output =
+        search.args(["a_prefix_of_a_million_terms", "--nocapture"]).env(FOLDER, folder.path()).output().unwrap();
+    let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    println!("{text}");
+    assert!(output.status.success() && text.contains("peak memory"));
 }
 
 #[test]
 fn another_version_is_deleted() {
     let folder = tempfile::tempdir().unwrap();
-    fs::create_dir(folder.path().join("0")).unwrap();
+    fs::create_dir(folder.path().join("3")).unwrap();
     fs::write(folder.path().join("file"), "").unwrap();
     open(folder.path()).unwrap();
     let left: Vec<_> = fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
-    assert_eq!(left, ["3"]);
+    assert_eq!(left, ["4"]);
 }
 
 /// Texts of few different words, so that searches find some.

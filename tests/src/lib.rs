@@ -8,6 +8,7 @@ pub mod kills;
 pub mod name_server;
 pub mod node;
 pub mod programs;
+pub mod real_mail;
 pub mod relay;
 pub mod rspamd;
 pub mod scrape;

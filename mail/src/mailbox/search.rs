@@ -7,15 +7,18 @@ use super::narrowing::{self, Narrowed};
 use super::{Mailboxes, on_blocking_thread, unread};
 use crate::accounts::Account;
 use crate::limits::LOOKUP_MESSAGES;
+use crate::optional::Step;
 use cluster::runtime::Instant;
 use model::mailbox::row;
 use model::{FolderId, Read, Uid};
 use protocols::imap::search::{self, SearchNeeds, SearchPlan};
 use protocols::imap::store::{MessageState, StoreError};
+use protocols::mime::{is_lost, search_undecoded};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
+use words::Question;
 
 /// The UIDs of the candidates in `folder`, whatever the plan calls it, that match, ascending, and whether the rows were
 /// stale. Candidates that are gone do not match; one that exists and cannot be read now is an error, not one that does
@@ -126,6 +129,8 @@ impl Searching {
         match matches_one((&self.lookup, &self.plan), state, message, part, self.now) {
             Ok(true) => self.matched.push(state.uid),
             Ok(false) => {}
+            // As in JMAP: a lost message must not fail every search for words. The index has reported it.
+            Err(error) if is_lost(&error) && self.has_indexed_words_only() => {}
             Err(error) if error.kind() == io::ErrorKind::NotFound => self.absent.push(state.uid),
             // Nobody hears of it.
             Err(_) if self.lookup.cancelled.is_cancelled() => return Err(StoreError::Unavailable),
@@ -135,6 +140,11 @@ impl Searching {
             }
         }
         if self.lookup.cancelled.is_cancelled() { Err(StoreError::Unavailable) } else { Ok(()) }
+    }
+
+    fn has_indexed_words_only(&self) -> bool {
+        let program = &self.plan.program;
+        program.answers.any() && program.questions.iter().all(|question| matches!(question, Question::Words(_)))
     }
 }
 
@@ -146,8 +156,15 @@ fn matches_one(
     now: i64,
 ) -> io::Result<bool> {
     let body = lookup.source(found);
-    let digest = part.map(|part| lookup.digest(found, &body, part)).transpose()?;
-    search::matches(&plan.program, state, &found.facts(digest.as_ref()), now, &mut &body)
+    let decoded = Step::Index.run(format_args!("UID {}", state.uid), || {
+        let digest = part.map(|part| lookup.digest(found, &body, part)).transpose()?;
+        search::matches(&plan.program, state, &found.facts(digest.as_ref()), now, &mut &body)
+    });
+    decoded.unwrap_or_else(|| {
+        search_undecoded(body.size(), &mut &body, |digest, body| {
+            search::matches(&plan.program, state, &found.facts(Some(digest)), now, body)
+        })
+    })
 }
 
 fn wanted(needs: SearchNeeds) -> Wanted {

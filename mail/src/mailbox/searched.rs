@@ -12,6 +12,7 @@ use protocols::limits::jmap::INDEX_CHANGES_MAX;
 use protocols::mime::searched_texts;
 use std::collections::BTreeSet;
 use std::io;
+use std::ops::ControlFlow;
 use words::{Question, Texts};
 
 /// The full-text index, which a node may have or not.
@@ -26,14 +27,16 @@ pub struct Matches {
     pub covered: ModSeq,
     /// [`EmailId::short`] of those found, ascending.
     pub emails: Vec<u64>,
+    /// The same of those whose texts could not be indexed.
+    pub unread: Vec<u64>,
 }
 
 /// What the index knows about a question, in one state of the rows.
 pub struct Answer {
     /// [`EmailId::short`] of the Emails found, ascending.
     found: Vec<u64>,
-    /// Emails that are not indexed yet.
-    later: BTreeSet<EmailId>,
+    /// The same of Emails that are not indexed, or not yet.
+    unknown: BTreeSet<u64>,
     /// A message with all parts of a string need not have the string.
     is_certain: bool,
 }
@@ -41,25 +44,26 @@ pub struct Answer {
 impl Answer {
     /// [`EmailId::short`] of every Email for which the answer is not "no".
     pub fn possible(&self) -> impl Iterator<Item = u64> {
-        self.found.iter().copied().chain(self.later.iter().map(|email| email.short()))
+        self.found.iter().chain(&self.unknown).copied()
     }
 
     /// The form that the protocols ask.
     pub fn into_indexed(self) -> Indexed {
         Box::new(move |email| {
-            let has = (!self.later.contains(&email)).then(|| self.found.binary_search(&email.short()).is_ok());
+            let has =
+                (!self.unknown.contains(&email.short())).then(|| self.found.binary_search(&email.short()).is_ok());
             has.filter(|has| self.is_certain || !has)
         })
     }
 }
 
-/// The texts of a message in which words are searched. Blocks.
+/// Feeds the texts of a message in which words are searched to `visit`, as [`searched_texts`] does. Blocks.
 ///
 /// # Errors
 /// When its bytes are not here and cannot be fetched now; `NotFound` when no node has them.
-pub fn texts_of(bodies: &Bodies, email: &Email) -> io::Result<Texts> {
+pub fn texts_of(bodies: &Bodies, email: &Email, visit: &mut dyn FnMut(Texts) -> ControlFlow<()>) -> io::Result<()> {
     let source = MessageSource::new(bodies, email.hash, email.size);
-    searched_texts(&digests::make(&source)?, &mut &source)
+    searched_texts(&digests::make(&source)?, &mut &source, visit)
 }
 
 /// What the index knows of an account in the state of these rows: Emails that came since the latest commit are read instead.
@@ -81,7 +85,8 @@ pub fn search(
         }
     };
     let is_certain = matches!(question, Question::Words(_));
-    Ok(Some(Answer { found: found.emails, later: later.into_iter().collect(), is_certain }))
+    let unknown = later.into_iter().map(EmailId::short).chain(found.unread).collect();
+    Ok(Some(Answer { found: found.emails, unknown, is_certain }))
 }
 
 #[cfg(test)]
@@ -96,7 +101,7 @@ mod tests {
 
     impl FullText for Covered {
         fn find(&self, _: AccountId, _: &Question) -> Option<Matches> {
-            Some(Matches { covered: self.0, emails: Vec::new() })
+            Some(Matches { covered: self.0, emails: Vec::new(), unread: Vec::new() })
         }
     }
 

@@ -5,14 +5,14 @@ use super::feeder::{Feeder, Trouble};
 use crate::limits::{INDEXED_EMAILS_AT_ONCE, INDEXED_EMAILS_LISTED};
 use cluster::ReadView;
 use mail::mailbox::texts_of;
+use mail::optional::Step;
 use model::mailbox::changes::{self, Since};
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::{AccountId, GroupId, ModSeq, ReadError};
-use search::{Progress, Texts};
-use std::io;
-use std::ops::RangeInclusive;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use protocols::mime::is_lost;
+use search::{Progress, Texts, Writer};
+use std::ops::{ControlFlow, RangeInclusive};
 
 impl From<ReadError> for Trouble {
     fn from(error: ReadError) -> Self {
@@ -112,24 +112,38 @@ impl Feeder {
         emails: impl Iterator<Item = EmailId>,
     ) -> Result<(), Trouble> {
         self.check()?;
-        let (rows, bodies) = (self.rows(shard)?, self.cluster.bodies());
+        let rows = self.rows(shard)?;
         for id in emails {
             // One that is gone meanwhile is among the changes that follow.
             if let Some(email) = lookup::email(&rows, account, id)? {
-                // What one odd message does to a parser must not end the indexing of others.
-                let texts = catch_unwind(AssertUnwindSafe(|| texts_of(&bodies, &email)));
-                match texts.unwrap_or_else(|_| Ok(Texts::of_unknown())) {
-                    Ok(texts) => self.writer.add(account, id, &texts)?,
-                    // A search for a string reads it, and reports that it is lost.
-                    Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                        self.writer.add(account, id, &Texts::of_unknown())?;
-                    }
-                    Err(error) => return Err(Trouble::Account(error.to_string())),
-                }
+                self.index_email(account, &email)?;
             }
             self.shared.backlog.lock().done += 1;
         }
         Ok(())
+    }
+
+    /// An Email whose texts cannot be had is recorded as unknown, so that searches read it and the others are indexed (I16).
+    fn index_email(&mut self, account: AccountId, email: &lookup::Email) -> Result<(), Trouble> {
+        let (bodies, writer) = (self.cluster.bodies(), &mut self.writer);
+        let (mut written, mut is_first) = (Ok(()), true);
+        let mut write = |texts: Texts| {
+            let add = if std::mem::take(&mut is_first) { Writer::add } else { Writer::extend };
+            written = add(writer, account, email.id, &texts);
+            if written.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        };
+        let read = Step::Index.run(email.id, || texts_of(&bodies, email, &mut write));
+        written?;
+        match read {
+            Some(Ok(())) => return Ok(()),
+            // The node that has the body may be back at the second attempt.
+            Some(Err(error)) if !is_lost(&error) && self.unreadable.entry(account).or_default().insert(email.id) => {
+                return Err(Trouble::Account(error.to_string()));
+            }
+            Some(Err(error)) => Step::Index.report_failure(email.id, error),
+            None => {}
+        }
+        Ok(self.writer.add(account, email.id, &Texts::of_unknown())?)
     }
 
     fn add_to_backlog(&self, emails: usize) {

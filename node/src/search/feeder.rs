@@ -7,6 +7,7 @@ use crate::limits::{
     INDEX_COMMIT_INTERVAL, INDEX_GATHER, INDEX_IDLE_WAIT, INDEXED_ACCOUNTS_AT_ONCE, INDEXING_RETRY_WAIT,
 };
 use cluster::Cluster;
+use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::{AccountId, GroupId};
 use search::{Error, Progress, Reader, Writer};
@@ -29,6 +30,8 @@ pub struct Feeder {
     committed: Instant,
     /// Accounts that could not be read, to be tried again.
     failed: BTreeMap<AccountId, GroupId>,
+    /// Their Emails that could not be read once.
+    pub(super) unreadable: HashMap<AccountId, BTreeSet<EmailId>>,
     retried: Instant,
 }
 
@@ -68,6 +71,7 @@ impl Feeder {
             is_changed: false,
             committed: now,
             failed,
+            unreadable: HashMap::new(),
             retried: now,
         })
     }
@@ -155,7 +159,10 @@ impl Feeder {
                 self.failed.insert(account, shard);
                 Ok(())
             }
-            done => done,
+            done => {
+                self.unreadable.remove(&account);
+                done
+            }
         }
     }
 

@@ -11,6 +11,7 @@ use crate::context::Services;
 use cluster::Cluster;
 use feeder::Feeder;
 use mail::mailbox::{FullText, Matches};
+use mail::optional::Step;
 use model::AccountId;
 use news::News;
 use parking_lot::{Mutex, RwLock};
@@ -85,7 +86,7 @@ impl FullText for SearchIndex {
         match reader.find(account, question) {
             Ok(found) => {
                 let found = found?;
-                Some(Matches { covered: found.progress.covered, emails: found.emails })
+                Some(Matches { covered: found.progress.covered, emails: found.emails, unread: found.unread })
             }
             Err(error) => {
                 tracing::warn!(%error, "a search reads messages instead");
@@ -103,7 +104,8 @@ fn run(shared: &Arc<Shared>, cluster: &Cluster, folder: PathBuf) {
         tracing::debug!(%error, "the indexing thread keeps its priority");
     }
     while !shared.news.is_over() {
-        let followed = Feeder::open(&folder, cluster.clone(), shared.clone()).and_then(Feeder::run);
+        let follow = || Feeder::open(&folder, cluster.clone(), shared.clone()).and_then(Feeder::run);
+        let followed = Step::Index.run("none", follow).unwrap_or_else(|| Err(io::Error::other("panic").into()));
         *shared.reader.write() = None;
         match followed {
             Ok(()) => return,

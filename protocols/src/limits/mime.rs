@@ -43,9 +43,14 @@ pub const READ_CHUNK_BYTES: usize = 32 * 1024;
 /// Octets of a search needle after folding. An IMAP line bound is of the same size; longer needles match nothing.
 pub const NEEDLE_BYTES_MAX: usize = 8 * 1024;
 
-/// Octets of the text of one message in which words are searched, markup included: a long book. It bounds the memory of a search
-/// and of the full-text index.
+/// Octets of the HTML of one message that are searched for references to its images.
 pub const SEARCHED_BYTES_MAX: usize = 1024 * 1024;
+
+/// Octets of the text of a message whose words are searched or indexed at once. A longer text is read in pieces.
+pub const SEARCHED_PIECE_BYTES: usize = 1024 * 1024;
+
+/// Octets that consecutive pieces share, so that a phrase is whole in one of them: far more than anybody types.
+pub const SEARCHED_OVERLAP_BYTES: usize = 16 * 1024;
 
 /// White space held back at a line's end by the quoted-printable decoder until it knows whether the line ends
 /// there; RFC 2045 section 6.7 allows 76 octets in a line, so a longer run is content.

@@ -25,9 +25,16 @@ pub struct PartText {
 /// # Errors
 /// The reader's.
 pub fn part_text(part: &Part, source: &mut dyn ReadAt, bytes_max: usize) -> io::Result<PartText> {
-    let mut found = PartText::default();
+    let (mut found, mut is_after_cr) = (PartText::default(), false);
     visit_text(part, source, |piece| {
-        found.text.extend(piece.chars().filter(|character| *character != '\r'));
+        for character in piece.chars() {
+            // A carriage return alone ends a line too, as old Macs write it.
+            if is_after_cr && !matches!(character, '\r' | '\n') {
+                found.text.push('\n');
+            }
+            is_after_cr = character == '\r';
+            found.text.extend((!is_after_cr).then_some(character));
+        }
         if found.text.len() > bytes_max { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })?;
     found.is_cut = found.text.len() > bytes_max;
@@ -73,5 +80,18 @@ pub(super) fn visit_text(
         if visit(&text).is_break() || is_last {
             return Ok(());
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::mime::testing::structure_of;
+
+    #[test]
+    fn every_kind_of_line_end_is_one_line_feed() {
+        let message = "\r\none\r\ntwo\rthree\nfour\r\r\nfive";
+        let text = part_text(&structure_of(message).parts[0], &mut message.as_bytes(), 100).unwrap().text;
+        assert_eq!(text, "one\ntwo\nthree\nfour\nfive");
     }
 }

@@ -1,6 +1,10 @@
 //! Encoded words (RFC 2047) in raw header text: finding them, and decoding the text around and in them.
 //! Work is linear in the text: a word is looked for in `ENCODED_WORD_BYTES_MAX` octets at most.
+//!
+//! mail-parser decodes the octets of a word. Joining words and reading charsets is done here: it breaks characters that are cut
+//! between words and adds spaces around words (`tests/tests/clients/second_opinion.rs` lists the differences).
 
+use mail_parser::parsers::MessageStream;
 use memchr::{memchr, memmem};
 
 use super::charset;
@@ -35,33 +39,63 @@ impl<'a> EncodedWord<'a> {
         let length = raw.len() - rest.len() + text.len() + 2;
         Some(Self { charset, is_base64, text, length })
     }
+
+    /// The octets of the encoded text; of base64 only if it has whole groups of four digits.
+    fn octets(&self) -> Vec<u8> {
+        let closed = [self.text, b"?="].concat();
+        let mut stream = MessageStream::new(&closed);
+        // mail-parser rejects a word with a stray character, and drops an escape that is cut short.
+        if self.is_base64 {
+            return stream.decode_base64_word().unwrap_or_else(|| {
+                let mut octets = Vec::new();
+                decode_base64(self.text, &mut octets);
+                octets
+            });
+        }
+        let is_cut = self.text.iter().rev().take(2).any(|octet| *octet == b'=');
+        stream.decode_quoted_printable_word().filter(|_| !is_cut).unwrap_or_else(|| {
+            let text: Vec<u8> = self.text.iter().map(|&octet| if octet == b'_' { b' ' } else { octet }).collect();
+            unescape(&text, b'=')
+        })
+    }
+}
+
+/// A piece of a raw header text.
+pub(super) enum Piece<'a> {
+    /// What is between encoded words; never empty.
+    Plain(&'a [u8]),
+    /// An encoded word, and all its octets.
+    Word(EncodedWord<'a>, &'a [u8]),
+}
+
+/// The pieces of a text, in order.
+pub(super) fn pieces(mut rest: &[u8]) -> impl Iterator<Item = Piece<'_>> {
+    std::iter::from_fn(move || {
+        let word = EncodedWord::at_start_of(rest);
+        let next_word = || memmem::find_iter(rest, b"=?").find(|at| EncodedWord::at_start_of(&rest[*at..]).is_some());
+        let length = word.as_ref().map(|word| word.length).or_else(next_word).unwrap_or(rest.len());
+        let piece;
+        (piece, rest) = rest.split_at(length);
+        (length > 0).then(|| word.map_or(Piece::Plain(piece), |word| Piece::Word(word, piece)))
+    })
 }
 
 /// Decodes a raw header text: encoded words, and around them UTF-8 (RFC 6532) with stray octets as windows-1252.
 /// White space between two encoded words is not shown (RFC 2047 section 6.2).
 pub fn decode_text(raw: &[u8]) -> String {
-    let mut text = String::new();
-    let mut run = Run::default();
-    let mut rest = raw;
-    // Where to look for the next encoded word; what lies before it in `rest` is plain.
-    let mut from = 0;
-    while let Some(found) = memmem::find(&rest[from..], b"=?") {
-        let start = from + found;
-        let Some(word) = EncodedWord::at_start_of(&rest[start..]) else {
-            from = start + 2;
-            continue;
-        };
-        let plain = &rest[..start];
-        if run.charset.is_none() || !plain.iter().all(u8::is_ascii_whitespace) {
-            run.finish(&mut text);
-            text.push_str(&charset::decode(None, plain));
+    let (mut text, mut run, mut pieces) = (String::new(), Run::default(), pieces(raw).peekable());
+    while let Some(piece) = pieces.next() {
+        match piece {
+            Piece::Word(word, _) => run.push(&word, &mut text),
+            Piece::Plain(plain)
+                if run.charset.is_some() && plain.trim_ascii().is_empty() && pieces.peek().is_some() => {}
+            Piece::Plain(plain) => {
+                run.finish(&mut text);
+                text.push_str(&charset::decode(None, plain));
+            }
         }
-        run.push(&word, &mut text);
-        rest = &rest[start + word.length..];
-        from = 0;
     }
     run.finish(&mut text);
-    text.push_str(&charset::decode(None, rest));
     text
 }
 
@@ -77,22 +111,19 @@ struct Run<'a> {
 
 impl<'a> Run<'a> {
     fn push(&mut self, word: &EncodedWord<'a>, into: &mut String) {
-        if self.charset.is_some_and(|charset| !charset.eq_ignore_ascii_case(word.charset)) {
+        let is_same_charset = self.charset.is_some_and(|charset| charset.eq_ignore_ascii_case(word.charset));
+        let digits = word.text.iter().copied().filter(|octet| !octet.is_ascii_whitespace());
+        // Some mailers cut the digits anywhere as well. Words of whole groups of four are complete in themselves.
+        let is_cut = word.is_base64 && !digits.clone().count().is_multiple_of(4);
+        let octets = if is_cut { Vec::new() } else { word.octets() };
+        if !is_same_charset || charset::begins_text(word.charset, &octets) {
             self.finish(into);
         }
         self.charset = Some(word.charset);
-        if !word.is_base64 {
-            self.decode_digits();
-            let text: Vec<u8> = word.text.iter().map(|&octet| if octet == b'_' { b' ' } else { octet }).collect();
-            self.octets.append(&mut unescape(&text, b'='));
-            return;
-        }
-        let digits = word.text.iter().copied().filter(|octet| !octet.is_ascii_whitespace());
-        // Some mailers cut the digits anywhere as well. Words of whole groups of four are complete in themselves.
-        if self.digits.len().is_multiple_of(4) || digits.clone().count().is_multiple_of(4) {
+        if !is_cut || self.digits.len().is_multiple_of(4) {
             self.decode_digits();
         }
-        self.digits.extend(digits);
+        if is_cut { self.digits.extend(digits) } else { self.octets.extend(octets) }
     }
 
     fn decode_digits(&mut self) {

@@ -61,53 +61,87 @@ const OPEN_ENTITIES: [&str; 7] = ["amp", "copy", "gt", "lt", "nbsp", "quot", "re
 /// Octets of the longest name of an entity.
 const ENTITY_BYTES_MAX: usize = 32;
 
+/// Octets of markup that tell what it is: more than the longest name of an element, with its brackets.
+const LOOKAHEAD_BYTES: usize = 16;
+
 /// The visible text.
 pub fn visible_text(html: &str) -> String {
     let mut text = String::new();
-    let mut rest = html;
-    while let Some(start) = memchr(b'<', rest.as_bytes()) {
-        let (before, markup) = rest.split_at(start);
-        push_text(before, &mut text);
-        rest = behind_markup(markup, &mut text);
-    }
-    push_text(rest, &mut text);
+    VisibleText::default().push(html, true, &mut text);
     text
 }
 
+/// The same for HTML that comes in pieces: however it is cut, the words are the same.
+#[derive(Default)]
+pub(super) struct VisibleText {
+    /// Precedes the next piece: the beginning of a tag or entity, or an [`Unfinished`].
+    held: String,
+}
+
+/// Markup that does not end in this piece, shortened to a few octets that the rest continues in the same way.
+type Unfinished = String;
+
+impl VisibleText {
+    /// Appends the text of a piece.
+    pub(super) fn push(&mut self, piece: &str, is_last: bool, into: &mut String) {
+        let joined;
+        let mut rest = piece;
+        if !self.held.is_empty() {
+            joined = std::mem::take(&mut self.held) + piece;
+            rest = &joined;
+        }
+        while let Some(start) = memchr(b'<', rest.as_bytes()) {
+            let (before, markup) = rest.split_at(start);
+            push_text(before, into);
+            let is_known = is_last || markup.len() >= LOOKAHEAD_BYTES;
+            match if is_known { behind_markup(markup, into) } else { Err(markup.to_owned()) } {
+                Ok(behind) => rest = behind,
+                Err(unfinished) => {
+                    self.held = unfinished;
+                    return;
+                }
+            }
+        }
+        let entity = rest.rfind('&').filter(|start| !is_last && rest.len() - start <= ENTITY_BYTES_MAX + 1);
+        let (text, held) = rest.split_at(entity.unwrap_or(rest.len()));
+        push_text(text, into);
+        self.held.push_str(held);
+    }
+}
+
 /// Passes over one tag or comment at the start of `markup`, and over an element that is not shown.
-fn behind_markup<'a>(markup: &'a str, into: &mut String) -> &'a str {
+fn behind_markup<'a>(markup: &'a str, into: &mut String) -> Result<&'a str, Unfinished> {
     let inner = &markup[1..];
     if inner.starts_with("!--") {
-        return behind(&inner[1..], "-->");
+        let end = memmem::find(&inner.as_bytes()[1..], b"-->");
+        return end.map(|end| &inner[end + 4..]).ok_or_else(|| format!("<!-- {}", tail(inner, 2)));
     }
     let named = inner.strip_prefix('/').unwrap_or(inner);
     if !named.starts_with(|first: char| first.is_ascii_alphabetic() || matches!(first, '!' | '?')) {
         into.push('<');
-        return inner;
+        return Ok(inner);
     }
     let name_end = named.find(|character: char| !character.is_ascii_alphanumeric()).unwrap_or(named.len());
     let is_name = |name: &&&str| name.eq_ignore_ascii_case(&named[..name_end]);
     if BLOCKS.iter().any(|name| is_name(&name)) {
         into.push(' ');
     }
-    let rest = behind_tag(&named[name_end..]);
-    match HIDDEN.iter().find(is_name).filter(|_| named.len() == inner.len()) {
-        Some(name) => behind_element(rest, name),
-        None => rest,
-    }
+    let hidden = HIDDEN.iter().find(is_name).filter(|_| named.len() == inner.len());
+    let rest = behind_tag(hidden.unwrap_or(&"span"), &named[name_end..])?;
+    hidden.map_or(Ok(rest), |name| behind_element(rest, name))
 }
 
-fn behind<'a>(text: &'a str, end: &str) -> &'a str {
-    memmem::find(text.as_bytes(), end.as_bytes()).map_or("", |at| &text[at + end.len()..])
+fn tail(text: &str, bytes: usize) -> &str {
+    &text[text.floor_char_boundary(text.len().saturating_sub(bytes))..]
 }
 
-/// Behind the `>` that ends a tag; one in a quoted attribute does not.
-fn behind_tag(attributes: &str) -> &str {
+/// Behind the `>` that ends a tag; one in a quoted attribute does not. `name` is for the unfinished form.
+fn behind_tag<'a>(name: &str, attributes: &'a str) -> Result<&'a str, Unfinished> {
     let mut quote = None;
     let mut before = b' ';
     for (position, octet) in attributes.bytes().enumerate() {
         match (quote, octet) {
-            (None, b'>') => return &attributes[position + 1..],
+            (None, b'>') => return Ok(&attributes[position + 1..]),
             (None, b'"' | b'\'') if before == b'=' => quote = Some(octet),
             (Some(open), _) if open == octet => quote = None,
             _ => {}
@@ -116,17 +150,23 @@ fn behind_tag(attributes: &str) -> &str {
             before = octet;
         }
     }
-    ""
+    Err(match quote {
+        Some(quote) => format!("<{name} ={}", char::from(quote)),
+        None if before == b'=' => format!("<{name} ="),
+        None => format!("<{name} "),
+    })
 }
 
 /// Behind the end tag of an element whose content is no markup.
-fn behind_element<'a>(content: &'a str, name: &str) -> &'a str {
+fn behind_element<'a>(content: &'a str, name: &str) -> Result<&'a str, Unfinished> {
     let is_end = |at: &usize| {
         let tag = content.as_bytes().get(at + 2..at + 2 + name.len());
         tag.is_some_and(|tag| tag.eq_ignore_ascii_case(name.as_bytes()))
     };
-    let end = memmem::find_iter(content.as_bytes(), "</").find(is_end);
-    end.map_or("", |end| behind_tag(&content[end + 2 + name.len()..]))
+    match memmem::find_iter(content.as_bytes(), "</").find(is_end) {
+        Some(end) => behind_tag("span", &content[end + 2 + name.len()..]),
+        None => Err(format!("<{name}>{}", tail(content, LOOKAHEAD_BYTES))),
+    }
 }
 
 /// Appends text between tags with its entities decoded.
@@ -207,6 +247,22 @@ mod tests {
             "seen</style>",
         ] {
             assert_eq!(text(html), "seen", "{html}");
+        }
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn html_in_pieces_has_the_same_words(
+            html in "(<p|<b|<style|</style|</p|<!--|-->|<|>|>|>|=|\"|'| |&|&uuml;|&#33|word|é|-|a long run of text){0,40}",
+            length in 1..40_usize,
+        ) {
+            let (mut visible, mut seen) = (VisibleText::default(), String::new());
+            for piece in html.chars().collect::<Vec<_>>().chunks(length) {
+                visible.push(&String::from_iter(piece), false, &mut seen);
+                assert!(visible.held.len() < 64, "{}", visible.held);
+            }
+            visible.push("", true, &mut seen);
+            assert_eq!(seen.split_ascii_whitespace().collect::<Vec<_>>().join(" "), text(&html));
         }
     }
 

@@ -9,6 +9,7 @@ use super::base_subject::BaseSubject;
 use super::date::SentDate;
 use super::envelope::Envelope;
 use super::header::{fields, unfold};
+use super::header_charset::header_in_utf8;
 use super::relations::ids;
 use crate::casemap::unicode_casemap;
 use crate::limits::mime::{ORDER_TEXT_BYTES_MAX, RELATED_IDS_MAX};
@@ -47,11 +48,11 @@ pub struct OrderKeys {
 
 impl OrderKeys {
     /// Raised whenever the meaning or the order of a stored field changes.
-    pub const VERSION: u8 = 2;
+    pub const VERSION: u8 = 3;
 
     /// Reads a header section. `arrival` is INTERNALDATE in UTC seconds, `size` that of the message in octets.
     pub fn new(header: &[u8], arrival: i64, size: u64) -> OrderKeys {
-        let envelope = Envelope::parse(header);
+        let envelope = Envelope::parse(&header_in_utf8(header));
         let BaseSubject { text, is_reply } = BaseSubject::new(&envelope.decoded_subject().unwrap_or_default());
         let sent = envelope.date.as_deref().and_then(SentDate::parse).map_or(arrival, |date| date.utc_seconds);
         OrderKeys {

@@ -2,6 +2,8 @@
 
 use super::encoded_word::decode_text;
 use super::header::{fields, unfold};
+use super::header_charset::is_legacy;
+use super::scanner::Scanner;
 use super::thread_subject::thread_subject;
 use crate::limits::mime::{FIELD_VALUE_BYTES_MAX, RELATED_IDS_MAX};
 
@@ -43,7 +45,14 @@ impl Relations {
         message_ids.extend(referred);
         message_ids.truncate(RELATED_IDS_MAX);
         let subject = subject.unwrap_or_default();
-        let subject = decode_text(&subject[..subject.len().min(FIELD_VALUE_BYTES_MAX)]);
+        let subject = if is_legacy(&subject) {
+            // In the charset of the text, as a reply repeats it.
+            let mut scanner = Scanner::new();
+            scanner.push(header);
+            scanner.finish_digest().envelope.decoded_subject().unwrap_or_default()
+        } else {
+            decode_text(&subject[..subject.len().min(FIELD_VALUE_BYTES_MAX)])
+        };
         Relations { subject: thread_subject(&subject), message_ids }
     }
 }
@@ -72,6 +81,12 @@ mod tests {
                       In-Reply-To: Your mail of yesterday <3@x>\r\n\r\nMessage-ID: <body@x>\r\n";
         assert_eq!(related(header), ["c@x", "3@x", "3@x", "2@x", "1@x"]);
         assert_eq!(Relations::parse(header.as_bytes()).subject, "a");
+    }
+
+    #[test]
+    fn a_raw_subject_is_that_of_its_encoded_reply() {
+        let raw = Relations::parse(b"Subject: \xc4\xe0\r\nContent-Type: text/plain; charset=windows-1251\r\n\r\n");
+        assert_eq!(raw.subject, Relations::parse(b"Subject: Re: =?utf-8?b?0JTQsA==?=\r\n").subject);
     }
 
     #[test]

@@ -9,10 +9,10 @@ use super::content::visit_text;
 use super::encoded_word::decode_text;
 use super::envelope::{AddressField, Envelope};
 use super::header::{fields, unfold};
+use super::header_charset::read_header;
 use super::needle::{HeaderText, Needle, Window};
-use super::read_at::{ReadAt, read_range};
+use super::read_at::ReadAt;
 use super::structure::{Part, Structure};
-use crate::limits::mime::HEADER_SECTION_BYTES_MAX;
 
 /// HEADER `name` `needle`: whether a field of that name contains the needle. The empty needle asks whether there
 /// is such a field.
@@ -32,6 +32,13 @@ pub(super) fn display(address: &Address) -> String {
         (Some(name), Some(address)) => format!("{name} <{address}>"),
         (None, Some(address)) => address,
         (_, None) => address.mailbox.as_deref().map(decode_text).unwrap_or_default(),
+    }
+}
+
+impl Part {
+    /// Whether its content is searched: a text, or a report such as `message/delivery-status`.
+    pub(super) fn is_searched(&self) -> bool {
+        self.is_text() || &*self.media_type == "message" && !self.is_message()
     }
 }
 
@@ -67,8 +74,8 @@ impl<'a> TextSearch<'a> {
         let mut is_embedded = false;
         for part in &structure.parts {
             // An embedded message stands right behind the part that embeds it.
-            search.in_header(part, is_embedded, source)?;
-            if part.is_text() {
+            search.in_header(structure, part, is_embedded, source)?;
+            if part.is_searched() {
                 search.in_content(part, source)?;
             }
             is_embedded = part.is_message();
@@ -93,11 +100,17 @@ impl<'a> TextSearch<'a> {
         }
     }
 
-    fn in_header(&mut self, part: &Part, is_embedded: bool, source: &mut dyn ReadAt) -> io::Result<()> {
+    fn in_header(
+        &mut self,
+        structure: &Structure,
+        part: &Part,
+        is_embedded: bool,
+        source: &mut dyn ReadAt,
+    ) -> io::Result<()> {
         if self.left(!is_embedded).next().is_none() {
             return Ok(());
         }
-        let header = read_range(source, part.header.clone(), HEADER_SECTION_BYTES_MAX)?;
+        let header = read_header(structure, part, source)?;
         for field in fields(&header) {
             let line = [field.name, b": ", &*unfold(field.value)].concat();
             let text = HeaderText::new(&line);

@@ -7,11 +7,11 @@ use super::content::visit_text;
 use super::digest::Digest;
 use super::envelope::AddressField;
 use super::header::{fields, unfold};
+use super::header_charset::read_header;
 use super::needle::{HeaderText, fold};
-use super::read_at::{ReadAt, read_range};
+use super::read_at::ReadAt;
 use super::search::display;
 use super::structure::Part;
-use crate::limits::mime::HEADER_SECTION_BYTES_MAX;
 use std::io;
 use std::ops::ControlFlow;
 use words::Grams;
@@ -30,8 +30,8 @@ pub fn search_grams(digest: &Digest, source: &mut dyn ReadAt) -> io::Result<Gram
         add_header(text, &mut grams);
     }
     for part in &digest.structure.parts {
-        header(part, source, &mut grams)?;
-        if part.is_text() {
+        add_fields(&read_header(&digest.structure, part, source)?, &mut grams);
+        if part.is_searched() {
             content(part, source, &mut grams)?;
         }
     }
@@ -51,9 +51,8 @@ fn add_header(raw: &[u8], grams: &mut Grams) {
     grams.end_text();
 }
 
-fn header(part: &Part, source: &mut dyn ReadAt, grams: &mut Grams) -> io::Result<()> {
-    let header = read_range(source, part.header.clone(), HEADER_SECTION_BYTES_MAX)?;
-    for field in fields(&header) {
+fn add_fields(header: &[u8], grams: &mut Grams) {
+    for field in fields(header) {
         let value = unfold(field.value);
         add_header(&[field.name, b": ", &*value].concat(), grams);
         // HEADER looks at the value alone, in which a byte order mark may come first.
@@ -61,7 +60,6 @@ fn header(part: &Part, source: &mut dyn ReadAt, grams: &mut Grams) -> io::Result
             add_header(&value, grams);
         }
     }
-    Ok(())
 }
 
 fn content(part: &Part, source: &mut dyn ReadAt, grams: &mut Grams) -> io::Result<()> {
@@ -101,6 +99,7 @@ mod tests {
             "text/plain",
             "text/html; charset=iso-8859-1",
             "text/plain; charset=utf-16",
+            "text/plain; charset=koi8-r",
             "multipart/mixed; boundary=b",
             "message/rfc822",
         ]);

@@ -1,78 +1,149 @@
 //! The texts of a message in which words are searched, as a person sees them: by the full-text index and by JMAP's filters.
 
+use super::ReadAt;
 use super::digest::Digest;
 use super::envelope::{AddressField, Envelope};
 use super::search::display;
 use super::search_grams::search_grams;
+use super::searched_body::visit_body;
 use super::structure::{Part, Structure};
-use super::{ReadAt, part_text, visible_text};
-use crate::limits::mime::SEARCHED_BYTES_MAX;
+use std::collections::BTreeMap;
 use std::io;
-use unicode_normalization::UnicodeNormalization;
-use words::{Field, Texts};
+use std::ops::ControlFlow;
+use words::{Condition, Field, Texts, WordList};
 
-/// All texts of a message, and the sequences by which strings are found in it.
+/// Feeds the texts of a message to `visit` until it breaks: first all fields, with the sequences by which strings are found,
+/// then further pieces of a long body.
 ///
 /// # Errors
 /// The reader's.
-pub fn searched_texts(digest: &Digest, source: &mut dyn ReadAt) -> io::Result<Texts> {
+pub fn searched_texts(
+    digest: &Digest,
+    source: &mut dyn ReadAt,
+    visit: &mut dyn FnMut(Texts) -> ControlFlow<()>,
+) -> io::Result<()> {
     let mut texts = Texts::default();
     for field in Field::ALL {
-        texts.add(field, &searched_text(field, &digest.envelope, &digest.structure, source)?);
+        texts.add(field, &header_text(field, &digest.envelope, &digest.structure));
     }
     texts.grams = search_grams(digest, source)?;
-    Ok(texts)
+    visit_body(&digest.structure, source, &mut |piece, _| {
+        texts.add(Field::Body, piece);
+        visit(std::mem::take(&mut texts))
+    })
 }
 
-/// One text of a message; `source` is read for the body alone. What is beyond [`SEARCHED_BYTES_MAX`] is left out.
-///
-/// # Errors
-/// The reader's.
-pub fn searched_text(
-    field: Field,
-    envelope: &Envelope,
-    structure: &Structure,
-    source: &mut dyn ReadAt,
-) -> io::Result<String> {
-    let addresses = |field| {
-        let shown: Vec<String> = envelope.addresses(field).iter().map(display).collect();
-        shown.join("\n")
-    };
-    Ok(match field {
+/// Looks for words in one message without the index, and keeps the words that it has read for further conditions.
+#[derive(Default)]
+pub struct WordSearch {
+    words: BTreeMap<Field, WordList>,
+}
+
+impl WordSearch {
+    /// Whether the message has the words; `source` is read for the body alone.
+    ///
+    /// # Errors
+    /// The reader's.
+    pub fn has(
+        &mut self,
+        condition: &Condition,
+        envelope: &Envelope,
+        structure: &Structure,
+        source: &mut dyn ReadAt,
+    ) -> io::Result<bool> {
+        for field in condition.fields() {
+            let has = if field == Field::Body && !self.words.contains_key(&field) {
+                self.read_body(condition, structure, source)?
+            } else {
+                let read = || WordList::new(&header_text(field, envelope, structure));
+                self.words.entry(field).or_insert_with(read).has(&condition.phrase)
+            };
+            if has {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Keeps the words of a body of one piece.
+    fn read_body(&mut self, condition: &Condition, structure: &Structure, source: &mut dyn ReadAt) -> io::Result<bool> {
+        let (mut has, mut is_first) = (false, true);
+        visit_body(structure, source, &mut |piece, is_last| {
+            let words = WordList::new(piece);
+            has = words.has(&condition.phrase);
+            if std::mem::take(&mut is_first) && is_last {
+                self.words.insert(Field::Body, words);
+            }
+            if has { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
+        Ok(has)
+    }
+}
+
+/// The text of a field that the digest has; that of the body is empty.
+fn header_text(field: Field, envelope: &Envelope, structure: &Structure) -> String {
+    let addresses = |field| envelope.addresses(field).iter().map(display).collect::<Vec<_>>().join("\n");
+    match field {
         Field::From => addresses(AddressField::From),
         Field::To => addresses(AddressField::To),
         Field::Cc => addresses(AddressField::Cc),
         Field::Bcc => addresses(AddressField::Bcc),
         Field::Subject => envelope.decoded_subject().unwrap_or_default(),
-        Field::Names => {
-            let names: Vec<String> = structure.parts.iter().filter_map(Part::file_name).collect();
-            // Some systems write names decomposed.
-            names.join("\n").nfc().collect()
-        }
-        Field::Body => body(structure, source)?,
-    })
-}
-
-fn body(structure: &Structure, source: &mut dyn ReadAt) -> io::Result<String> {
-    let (mut body, mut left) = (String::new(), SEARCHED_BYTES_MAX);
-    for part in structure.parts.iter().filter(|part| part.is_text()) {
-        if left == 0 {
-            break;
-        }
-        let text = part_text(part, source, left)?.text;
-        left -= text.len().min(left);
-        if !body.is_empty() {
-            body.push('\n');
-        }
-        body.push_str(&if &*part.subtype == "html" { visible_text(&text) } else { text });
+        Field::Names => structure.parts.iter().filter_map(Part::file_name).collect::<Vec<_>>().join("\n"),
+        Field::Body => String::new(),
     }
-    Ok(body)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mime::Scanner;
+    use crate::limits::mime::{READ_CHUNK_BYTES, SEARCHED_PIECE_BYTES};
+    use crate::mime::testing::digest_of;
+    use words::Phrase;
+
+    fn texts_of(message: &[u8]) -> Vec<Texts> {
+        let mut all = Vec::new();
+        let mut keep = |texts| {
+            all.push(texts);
+            ControlFlow::Continue(())
+        };
+        searched_texts(&digest_of(message), &mut &message[..], &mut keep).unwrap();
+        all
+    }
+
+    fn has(message: &str, words: &str) -> bool {
+        let (digest, condition) = (digest_of(message), Condition { field: None, phrase: Phrase::new(words, false) });
+        WordSearch::default().has(&condition, &digest.envelope, &digest.structure, &mut message.as_bytes()).unwrap()
+    }
+
+    #[test]
+    fn every_phrase_of_a_long_text_is_in_a_piece_and_no_word_is_cut() {
+        let words: String = (0..SEARCHED_PIECE_BYTES / 8).map(|number| format!("w{number:07}x ")).collect();
+        let message = format!("Subject: log\r\n\r\n{words}");
+        let pieces = texts_of(message.as_bytes());
+        let [first, second] = pieces.iter().map(|texts| texts.of(Field::Body)).collect::<Vec<_>>()[..] else {
+            panic!()
+        };
+        assert!(first.len() <= SEARCHED_PIECE_BYTES + READ_CHUNK_BYTES);
+        assert!([first, second].iter().flat_map(|piece| piece.split_whitespace()).all(|word| word.len() == 9));
+        let across = &words[first.len() - 100..first.len() + 100];
+        assert!(second.contains(across) && has(&message, across));
+    }
+
+    #[test]
+    fn words_are_found_wherever_a_person_sees_them() {
+        let image = "QUJD".repeat(SEARCHED_PIECE_BYTES / 3);
+        for (kind, body, words, expected) in [
+            ("text/html", &*format!("<img src=\"data:image/png;base64,{image}==\">behind"), "behind", true),
+            ("text/plain; format=flowed; delsp=yes", "Donau \r\ndampfer  \r\nfahrt", "donaudampfer fahrt", true),
+            ("text/plain; format=flowed", "Donau \r\ndampfer", "donaudampfer", false),
+            ("message/delivery-status", "Final-Recipient: rfc822; gone@example.org", "gone@example.org", true),
+            ("message/rfc822", "From: Eve <e@x>\r\nSubject: =?utf-8?q?caf=C3=A9?=\r\n\r\ntext", "café", true),
+            ("message/rfc822", "From: Eve <e@x>\r\nX-Hidden: secret\r\n\r\ntext", "secret", false),
+        ] {
+            assert_eq!(has(&format!("Content-Type: {kind}\r\n\r\n{body}"), words), expected, "{kind}: {words}");
+        }
+    }
 
     #[test]
     fn texts_are_what_a_person_sees() {
@@ -81,9 +152,7 @@ mod tests {
             Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: text/html\r\n\r\n\
             <style>hidden</style><p>Sch&ouml;n<p>hier\r\n--b\r\n\
             Content-Type: application/pdf; name=\"Plan.pdf\"\r\n\r\nbinary\r\n--b\r\n\r\nplain\r\n--b--\r\n";
-        let mut scanner = Scanner::new();
-        scanner.push(message);
-        let texts = searched_texts(&scanner.finish_digest(), &mut &message[..]).unwrap();
+        let texts = texts_of(message).remove(0);
         let expected = [
             (Field::From, "Jörg <joerg@example.org>"),
             (Field::To, "a@x\nb@y"),

@@ -4,6 +4,7 @@
 use super::date::SentDate;
 use super::envelope::Envelope;
 use super::header::fields;
+use super::header_charset::{first_charset, is_legacy, transcode};
 use super::parameters::Parameter;
 use super::part_header::{DefaultType, describe, make_opaque, make_plain_text};
 use super::structure::{Part, Structure};
@@ -64,6 +65,10 @@ pub(super) struct Tree {
     described_bytes: usize,
     envelope: Envelope,
     sent_date: Option<SentDate>,
+    /// The first charset that a part has declared.
+    charset: Option<Vec<u8>>,
+    /// The header section of the message, if it is not UTF-8 and has no charset of its own: that of a later part applies.
+    legacy_header: Option<Vec<u8>>,
 }
 
 impl Tree {
@@ -75,6 +80,8 @@ impl Tree {
             described_bytes: 0,
             envelope: Envelope::default(),
             sent_date: None,
+            charset: None,
+            legacy_header: None,
         };
         tree.open(Place::default(), DefaultType::TextPlain, true);
         tree
@@ -130,6 +137,8 @@ impl Tree {
         frame.boundary = boundary.filter(|_| may_hold_parts);
         let index = frame.index;
         let is_message_root = frame.is_message_root;
+        let in_utf8 = self.transcode(index, header, &mut part);
+        let header = in_utf8.as_deref().unwrap_or(header);
         if !may_hold_parts && (part.is_multipart() || part.is_message()) {
             make_opaque(&mut part);
         }
@@ -154,7 +163,30 @@ impl Tree {
     /// Closes everything at the end of the message.
     pub(super) fn finish(mut self, end: Place) -> (Structure, Envelope, Option<SentDate>) {
         self.close_down_to(0, end);
+        if let Some(header) = &self.legacy_header {
+            self.envelope = Envelope::parse(&transcode(header, self.charset.as_deref()));
+        }
         (Structure { parts: self.parts }, self.envelope, self.sent_date)
+    }
+
+    /// A header section in UTF-8 if it is not; the names of its part are then read from that.
+    fn transcode(&mut self, index: u32, header: &[u8], part: &mut Part) -> Option<Vec<u8>> {
+        if self.charset.is_none() {
+            self.charset = first_charset([&*part]);
+        }
+        if !is_legacy(header) {
+            return None;
+        }
+        if index == 0 && self.charset.is_none() {
+            self.legacy_header = Some(header.to_vec());
+        }
+        let in_utf8 = transcode(header, first_charset([&*part]).as_deref().or(self.charset.as_deref()));
+        // A boundary is compared as octets.
+        if !part.is_multipart() {
+            let Part { parameters, disposition, description, .. } = describe(&in_utf8, DefaultType::TextPlain).0;
+            (part.parameters, part.disposition, part.description) = (parameters, disposition, description);
+        }
+        Some(in_utf8)
     }
 
     fn open(&mut self, start: Place, default_type: DefaultType, is_message_root: bool) {

@@ -1,16 +1,12 @@
 //! Folding of characters: case, accents and compatibility forms do not matter to a search.
 
-use crate::script::is_unspaced;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::canonical_combining_class;
 
-/// Appends a character of a word without case and accents.
+/// Appends a character of a word without case and accents. Not for scripts without spaces: see [`fold_cluster`].
 pub fn fold(character: char, into: &mut String) {
     if character.is_ascii() {
         into.push(character.to_ascii_lowercase());
-    } else if is_unspaced(character) {
-        // Voicing marks of kana and the parts of a Hangul syllable are no accents.
-        into.extend(character.nfkc());
     } else {
         for part in character.nfkd().filter(|part| !is_accent(*part)) {
             match plain(part) {
@@ -20,6 +16,12 @@ pub fn fold(character: char, into: &mut String) {
             }
         }
     }
+}
+
+/// Appends a character of a script without spaces and its marks, composed: half-width `ｶﾞ` and decomposed `ガ` are one
+/// character. Voicing marks of kana and the parts of a Hangul syllable are no accents.
+pub fn fold_cluster(cluster: impl Iterator<Item = char>, into: &mut String) {
+    into.extend(cluster.nfkc().filter(|part| !is_accent(*part)));
 }
 
 /// Marks above, below or through a letter. Vowel signs and viramas of Indic scripts have lower classes and stay.
@@ -35,6 +37,7 @@ fn plain(letter: char) -> Option<&'static str> {
         'đ' | 'Đ' | 'ð' | 'Ð' => "d",
         'ħ' | 'Ħ' => "h",
         'ı' => "i",
+        'ẞ' => "ss",
         'æ' | 'Æ' => "ae",
         'œ' | 'Œ' => "oe",
         'þ' | 'Þ' => "th",
@@ -56,7 +59,7 @@ mod tests {
             ("Øresund", "oresund"),
             ("ﬁn", "FIN"),
             ("ＡＢＣ", "abc"),
-            ("ｶﾒﾗ", "カメラ"),
+            ("STRAẞE", "straße"),
             ("İstanbul", "istanbul"),
         ] {
             let folded = |text: &str| {
@@ -71,7 +74,8 @@ mod tests {
     #[test]
     fn what_is_no_accent_stays() {
         let mut folded = String::new();
-        "がकि한".chars().for_each(|character| fold(character, &mut folded));
-        assert_eq!(folded, "がकि한");
+        "कि".chars().for_each(|character| fold(character, &mut folded));
+        fold_cluster("が한".chars(), &mut folded);
+        assert_eq!(folded, "किが한");
     }
 }

@@ -1,13 +1,15 @@
 //! Cuts a text into words: those of Unicode (UAX 29), divided at punctuation within them too, so that a name is found in an
 //! address and an article does not hide a noun. Text without spaces between words gives overlapping pairs of characters.
 
-use crate::fold::fold;
+use crate::fold::{fold, fold_cluster};
 use crate::script::is_unspaced;
 use std::ops::Range;
 use unicode_normalization::char::is_combining_mark;
 
 /// Bytes of a folded word; the rest is left out. Longer ones are codes in links, of which the beginning is enough.
 pub const WORD_BYTES_MAX: usize = 40;
+/// A character and its marks; further marks are left out.
+const CLUSTER_CHARACTERS_MAX: usize = 5;
 
 /// A word of a text. Words are numbered as they come; a phrase is found by these numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,7 +73,7 @@ impl<'a> Lexer<'a> {
         let rest = self.text.as_bytes().get(self.at..)?;
         let ascii = rest.iter().take_while(|byte| byte.is_ascii() && !byte.is_ascii_alphanumeric()).count();
         let rest = self.text.get(self.at + ascii..)?;
-        let start = rest.find(char::is_alphanumeric).map(|start| self.at + ascii + start);
+        let start = rest.find(begins_word).map(|start| self.at + ascii + start);
         if start != Some(self.at) {
             self.is_in_run = false;
         }
@@ -103,7 +105,7 @@ impl<'a> Lexer<'a> {
     fn unspaced(&mut self, start: usize, word: &mut String) -> Word {
         let second = self.cluster(start, word);
         self.at = second;
-        let is_run = self.character(second).is_some_and(|next| next.is_alphanumeric() && is_unspaced(next));
+        let is_run = self.character(second).is_some_and(|next| begins_word(next) && is_unspaced(next));
         if is_run {
             let end = self.cluster(second, word);
             self.is_in_run = true;
@@ -116,18 +118,24 @@ impl<'a> Lexer<'a> {
 
     /// Appends a character with its marks; returns where it ends.
     fn cluster(&self, start: usize, word: &mut String) -> usize {
-        let mut end = start;
-        for character in self.text.get(start..).unwrap_or_default().chars() {
-            if end > start && !is_joiner(character) && !is_combining_mark(character) {
-                break;
-            }
-            end += character.len_utf8();
-            if !is_joiner(character) && word.len() < WORD_BYTES_MAX {
-                fold(character, word);
-            }
-        }
-        end
+        let rest = self.text.get(start..).unwrap_or_default();
+        let next = rest.char_indices().skip(1).find(|(_, character)| !extends_cluster(*character));
+        let cluster = rest.get(..next.map_or(rest.len(), |(at, _)| at)).unwrap_or_default();
+        fold_cluster(cluster.chars().filter(|character| !is_joiner(*character)).take(CLUSTER_CHARACTERS_MAX), word);
+        start + cluster.len()
     }
+}
+
+/// Letters and digits, and the Kangxi radicals, which stand for ideographs in text that was copied from a PDF.
+fn begins_word(character: char) -> bool {
+    character.is_alphanumeric() || matches!(character, '\u{2f00}'..='\u{2fd5}')
+}
+
+/// Marks, the half-width voicing marks of kana, and the vowels and final consonants of a decomposed Hangul syllable.
+fn extends_cluster(character: char) -> bool {
+    is_joiner(character)
+        || is_combining_mark(character)
+        || matches!(character, '\u{ff9e}' | '\u{ff9f}' | '\u{1160}'..='\u{11ff}')
 }
 
 /// Whether a character continues a word.
@@ -164,6 +172,8 @@ mod tests {
             ("in\u{ad}vo\u{ad}ice cafe\u{301}s ❤\u{fe0f}", &["invoice", "cafes"]),
             ("東京都 a1東", &["東京", "京都", "都", "a1", "東"]),
             ("서울에서", &["서울", "울에", "에서", "서"]),
+            ("ｶﾞｲﾄﾞ ﾊﾟﾝ ｶﾒﾗ", &["ガイ", "イド", "ド", "パン", "ン", "カメ", "メラ", "ラ"]),
+            ("か\u{3099}す \u{1112}\u{1161}\u{11ab}글 \u{2f47}本", &["がす", "す", "한글", "글", "日本", "本"]),
             ("हिन्दी में", &["हिन्दी", "में"]),
             (" -- \u{301}", &[]),
         ] {

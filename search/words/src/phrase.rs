@@ -1,7 +1,6 @@
 //! What a person types into a search field, as words to look for.
 
 use crate::lexer::{Kind, Lexer};
-use crate::script::is_unspaced;
 use unicode_normalization::UnicodeNormalization;
 
 /// Characters from which on the beginning of a word is enough: shorter ones would be in every message.
@@ -12,7 +11,7 @@ const BEGINNING_CHARACTERS_MIN: usize = 2;
 pub struct Phrase {
     /// The words, by ascending place.
     pub words: Vec<PhraseWord>,
-    /// Whether words that begin with it will do; only for a single word.
+    /// Whether the last word is a prefix.
     pub is_open: bool,
 }
 
@@ -34,7 +33,7 @@ impl Phrase {
             if at % 2 == 1 {
                 phrases.push(Phrase::new(piece, false));
             } else {
-                piece.split_whitespace().for_each(|word| phrases.extend(Phrase::parts(word)));
+                piece.split_whitespace().for_each(|word| phrases.push(Phrase::new(word, true)));
             }
         }
         // Punctuation between words is not looked for. Alone it is, in vain.
@@ -42,16 +41,6 @@ impl Phrase {
             phrases.retain(|phrase| !phrase.words.is_empty());
         }
         phrases
-    }
-
-    /// The last part of a word, and the others as a phrase.
-    fn parts(word: &str) -> Vec<Phrase> {
-        let mut whole = Phrase::new(word, true);
-        let is_divided = whole.words.len() > 1;
-        match whole.words.pop_if(|last| is_divided && !last.word.chars().any(is_unspaced)) {
-            Some(last) => vec![whole, Phrase::new(&last.word, true)],
-            None => vec![whole],
-        }
     }
 
     /// The words of a text; `is_open` as in [`Phrase`].
@@ -68,7 +57,6 @@ impl Phrase {
         }
         let characters = words.last().map_or(0, |last| last.word.chars().count());
         let is_open = match last {
-            _ if words.len() > 1 => false,
             Kind::Whole => is_open && characters >= BEGINNING_CHARACTERS_MIN,
             // In a text, the character begins a pair.
             Kind::Single => true,
@@ -95,7 +83,8 @@ mod tests {
         for (text, expected) in [
             ("invoice  Café", &["0invoice*", "0cafe*"][..]),
             ("\"Au lait\" x - a", &["0au 1lait", "0x", "0a"]),
-            ("ann@example.org", &["0ann 1example", "0org*"]),
+            ("ann@example.org", &["0ann 1example 2org*"]),
+            ("12月", &["012 1月*"]),
             ("東京都", &["0東京 1京都"]),
             ("東 \"東京 ab\"", &["0東*", "0東京 2ab"]),
             ("", &[]),

@@ -39,7 +39,7 @@ pub struct Texts {
 }
 
 impl Texts {
-    /// Those of a message that cannot be read. It has no words, and may contain any string.
+    /// Those of a message that cannot be read. It may have any word and any string.
     pub fn of_unknown() -> Texts {
         Texts { grams: Grams::of_unknown(), ..Texts::default() }
     }
@@ -115,8 +115,9 @@ impl WordList {
     }
 
     fn has_at(&self, start: usize, phrase: &Phrase) -> bool {
+        let prefix = phrase.words.last().filter(|_| phrase.is_open).map(|last| last.place);
         let is_wanted = |wanted: &PhraseWord| match self.word(start + wanted.place) {
-            Some(word) if phrase.is_open => word.starts_with(&wanted.word),
+            Some(word) if prefix == Some(wanted.place) => word.starts_with(&wanted.word),
             word => word == Some(&wanted.word),
         };
         !phrase.words.is_empty() && phrase.words.iter().all(is_wanted)
@@ -158,14 +159,17 @@ mod tests {
 
     #[test]
     fn words_are_found_in_order_and_by_their_beginning() {
-        let text = WordList::new("Die Rechnung für das Café\nau lait, 東京都庁");
+        let text = WordList::new("Die Rechnung für das Café\nau lait, 東京都庁 12月末");
         for (phrase, is_open, expected) in [
             ("rech", true, true),
             ("rech", false, false),
             ("nung", true, false),
             ("fur das cafe", false, true),
             ("das fur", false, false),
-            ("cafe au la", true, false),
+            ("cafe au la", true, true),
+            ("cafe au la", false, false),
+            ("caf au lait", true, false),
+            ("12月", false, true),
             ("cafe au lait", true, true),
             ("京都", false, true),
             ("庁", false, true),

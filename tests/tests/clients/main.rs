@@ -17,6 +17,8 @@ mod pop3;
 mod push;
 mod python;
 mod scheduled;
+mod search;
+mod second_opinion;
 mod swaks;
 mod tokens;
 mod webmail;

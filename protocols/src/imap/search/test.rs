@@ -7,13 +7,10 @@ use crate::imap::date::day_of;
 use crate::imap::fetch::MessageFacts;
 use crate::imap::parser::search::{DateKind, DateOrder};
 use crate::imap::types::MessageState;
-use crate::limits::mime::HEADER_SECTION_BYTES_MAX;
-use crate::mime::{Needle, RawText, ReadAt, TextSearch, envelope_contains, header_contains, read_range, searched_text};
+use crate::mime::{Needle, RawText, ReadAt, TextSearch, WordSearch, envelope_contains, header_contains, read_header};
 use model::FolderId;
 use model::mailbox::email::{EmailId, Location};
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
-use words::{Condition, Field, Question, WordList};
+use words::{Condition, Question};
 
 /// What the snapshot alone says: `None` when more must be known.
 pub fn decide(program: &SearchProgram, state: &MessageState) -> Option<bool> {
@@ -102,7 +99,7 @@ pub fn matches(
     body: &mut dyn ReadAt,
 ) -> io::Result<bool> {
     let email = EmailId::parse(facts.email_id);
-    Tester { program, state, facts, now, email, body, header: None, found: None, words: BTreeMap::new() }
+    Tester { program, state, facts, now, email, body, header: None, found: None, words: WordSearch::default() }
         .test(&program.key)
 }
 
@@ -118,8 +115,7 @@ struct Tester<'a> {
     header: Option<Vec<u8>>,
     /// Which of the program's texts are there, once a key has asked.
     found: Option<Vec<bool>>,
-    /// The words of the fields that a key has asked for.
-    words: BTreeMap<Field, WordList>,
+    words: WordSearch,
 }
 
 impl Tester<'_> {
@@ -189,10 +185,11 @@ impl Tester<'_> {
     }
 
     fn header(&mut self, name: &str, needle: &Needle) -> io::Result<bool> {
-        let Some(root) = self.facts.structure.and_then(|structure| structure.root()) else { return Ok(false) };
+        let Some(structure) = self.facts.structure else { return Ok(false) };
+        let Some(root) = structure.root() else { return Ok(false) };
         let header = match self.header.take() {
             Some(header) => header,
-            None => read_range(self.body, root.header.clone(), HEADER_SECTION_BYTES_MAX)?,
+            None => read_header(structure, root, self.body)?,
         };
         let is_found = header_contains(&header, name, needle);
         self.header = Some(header);
@@ -213,18 +210,7 @@ impl Tester<'_> {
 
     fn has_words(&mut self, condition: &Condition) -> io::Result<bool> {
         let Some((envelope, structure)) = self.facts.envelope.zip(self.facts.structure) else { return Ok(false) };
-        for field in condition.fields() {
-            let words = match self.words.entry(field) {
-                Entry::Occupied(words) => words.into_mut(),
-                Entry::Vacant(place) => {
-                    place.insert(WordList::new(&searched_text(field, envelope, structure, self.body)?))
-                }
-            };
-            if words.has(&condition.phrase) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        self.words.has(condition, envelope, structure, self.body)
     }
 }
 

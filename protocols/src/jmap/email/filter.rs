@@ -8,15 +8,17 @@ use crate::jmap::filter::{Operator, Term, condition, too_many_terms};
 use crate::jmap::ids::parse_mailbox;
 use crate::jmap::store::Store;
 use crate::limits::jmap::{FILTER_DEPTH_MAX, FILTER_TERMS_MAX};
-use crate::limits::mime::HEADER_SECTION_BYTES_MAX;
-use crate::mime::{Digest, Needle, header_contains, read_range, searched_text};
+use crate::mime::{
+    Digest, Needle, WordSearch, header_contains, is_lost, read_header, search_undecoded, unless_panicked,
+};
 use chrono::DateTime;
 use model::FolderId;
 use model::mailbox::lookup;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use words::{Field, Phrase, WordList};
+use std::collections::{BTreeSet, HashMap};
+use std::io;
+use words::{Field, Phrase};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -220,13 +222,13 @@ pub struct Looked<'a> {
     item: &'a Item,
     email: Option<lookup::Email>,
     digest: Option<Digest>,
-    texts: BTreeMap<Field, WordList>,
+    words: WordSearch,
 }
 
 impl<'a> Looked<'a> {
     /// Nothing is read yet.
     pub fn new(store: &'a dyn Store, item: &'a Item) -> Looked<'a> {
-        Looked { store, item, email: None, digest: None, texts: BTreeMap::new() }
+        Looked { store, item, email: None, digest: None, words: WordSearch::default() }
     }
 
     fn email(&mut self) -> Result<lookup::Email, MethodError> {
@@ -253,32 +255,38 @@ impl<'a> Looked<'a> {
                 super::attached::has_attachment(&structure, &mut *body)? == *has
             }
             Content::Header(name, word) => {
-                let range = self.digest()?.structure.root().map_or(0..0, |root| root.header.clone());
-                let email = self.email()?;
-                let mut body = self.store.body(&email)?;
-                header_contains(&read_range(&mut *body, range, HEADER_SECTION_BYTES_MAX)?, name, word)
+                let (email, structure) = (self.email()?, self.digest()?.structure);
+                let Some(root) = structure.root() else { return Ok(false) };
+                header_contains(&read_header(&structure, root, &mut *self.store.body(&email)?)?, name, word)
             }
             Content::Words(condition, indexed) => {
                 if let Some(has) = indexed.as_ref().and_then(|indexed| indexed(self.item.id)) {
                     return Ok(has);
                 }
-                for field in condition.fields() {
-                    if self.text(field)?.has(&condition.phrase) {
-                        return Ok(true);
-                    }
+                let email = self.email()?;
+                match self.has_words(&email, condition) {
+                    // A lost message must not fail every search of its account. The index has reported it.
+                    Err(error) if indexed.is_some() && is_lost(&error) => false,
+                    has => has?,
                 }
-                false
             }
         })
     }
 
-    fn text(&mut self, field: Field) -> Result<&WordList, MethodError> {
-        if !self.texts.contains_key(&field) {
-            let (email, digest) = (self.email()?, self.digest()?);
-            let text = searched_text(field, &digest.envelope, &digest.structure, &mut *self.store.body(&email)?)?;
-            self.texts.insert(field, WordList::new(&text));
-        }
-        Ok(self.texts.entry(field).or_default())
+    fn has_words(&mut self, email: &lookup::Email, condition: &words::Condition) -> io::Result<bool> {
+        let mut body = self.store.body(email)?;
+        let decoded = unless_panicked(|| {
+            let digest = match &mut self.digest {
+                Some(digest) => digest,
+                unread => unread.insert(self.store.digest(email)?),
+            };
+            self.words.has(condition, &digest.envelope, &digest.structure, &mut *body)
+        });
+        decoded.unwrap_or_else(|| {
+            search_undecoded(email.size, &mut *body, |digest, body| {
+                WordSearch::default().has(condition, &digest.envelope, &digest.structure, body)
+            })
+        })
     }
 }
 

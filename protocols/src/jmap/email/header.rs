@@ -1,9 +1,10 @@
 //! Header fields as properties: `header:{name}[:as{Form}][:all]` (RFC 8621 section 4.1.3) and their short names.
 
 use crate::jmap::error::MethodError;
-use crate::mime::{Address, Field, SentDate, addresses, decode_text, fields, unfold};
+use crate::mime::{Address, Field, SentDate, addresses, decode_text, fields, header_in_utf8, unfold};
 use chrono::DateTime;
 use serde_json::{Value, json};
+use std::borrow::Cow;
 use unicode_normalization::UnicodeNormalization;
 
 /// How a value is shown (RFC 8621 section 4.1.2).
@@ -113,7 +114,8 @@ impl HeaderProperty {
 
     /// Its value in a header section.
     pub fn value(&self, header: &[u8]) -> Value {
-        let values = fields(header).filter(|field| field.is(&self.field)).map(|field| show(&field, self.form));
+        let header = if self.form == Form::Raw { Cow::Borrowed(header) } else { header_in_utf8(header) };
+        let values = fields(&header).filter(|field| field.is(&self.field)).map(|field| show(&field, self.form));
         if self.all { values.collect::<Vec<_>>().into() } else { values.last().unwrap_or(Value::Null) }
     }
 }
@@ -143,9 +145,10 @@ fn raw(value: &[u8]) -> String {
     String::from_utf8_lossy(value).replace('\0', "")
 }
 
-/// RFC 8621 section 4.1.2.2.
+/// RFC 8621 section 4.1.2.2. A tab is white space, often that of a fold, and stays.
 pub fn text(value: &[u8]) -> String {
-    decode_text(&unfold(value)).chars().filter(|character| !character.is_control()).nfc().collect()
+    let is_shown = |character: &char| *character == '\t' || !character.is_control();
+    decode_text(&unfold(value)).chars().filter(is_shown).nfc().collect()
 }
 
 /// RFC 8621 section 4.1.2.3: the mailboxes without their groups.
@@ -238,6 +241,16 @@ mod tests {
         assert_eq!(value("to"), json!([james, jane, john]));
         let friends = json!({ "name": "Friends", "addresses": [jane, john] });
         assert_eq!(value("header:To:asGroupedAddresses"), json!([{ "name": null, "addresses": [james] }, friends]));
+    }
+
+    #[test]
+    fn text_keeps_the_white_space_of_a_fold_and_is_read_in_the_charset_of_the_message() {
+        assert_eq!(
+            text(b" Remove unnecessary\r\n\tsemicolons =?utf-8?q?a=07b?=\r\n"),
+            "Remove unnecessary\tsemicolons ab"
+        );
+        let property = HeaderProperty::parse("header:Organization:asText").unwrap().unwrap();
+        assert_eq!(property.value(b"Organization: \xc4\xe0\r\nContent-Type: text/plain; charset=cp1251\r\n\r\n"), "Да");
     }
 
     #[test]

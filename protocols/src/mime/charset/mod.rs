@@ -2,14 +2,16 @@
 //! The Encoding Standard (encoding_rs) knows most of them; the rest are DOS code pages (oem_cp) and encodings of 7 bits.
 //! Nothing is refused: what has no meaning becomes U+FFFD, and a byte order mark is never part of a text.
 
+mod escapes;
 mod names;
 mod shifted;
 mod unlabelled;
 mod utf7;
 
-use encoding_rs::{Encoding, UTF_16BE};
+use encoding_rs::{Encoding, ISO_2022_JP, UTF_8, UTF_16BE, WINDOWS_1252};
 use oem_cp::code_table_type::TableType;
 
+use escapes::Escapes;
 use shifted::Shifted;
 use unlabelled::Unlabelled;
 use utf7::Utf7;
@@ -37,6 +39,30 @@ pub(super) fn decode(name: Option<&[u8]>, text: &[u8]) -> String {
     decoded
 }
 
+/// Whether the name says what octets above 127 mean.
+pub(super) fn is_known(name: &[u8]) -> bool {
+    !matches!(names::find(name), Charset::Unlabelled)
+}
+
+/// Whether the charset extends ASCII in another way than text without a label does.
+pub(super) fn is_legacy_8bit(name: &[u8]) -> bool {
+    match names::find(name) {
+        Charset::Standard(encoding) => encoding.is_ascii_compatible() && encoding != UTF_8 && encoding != WINDOWS_1252,
+        Charset::CodePage(_) => true,
+        Charset::Utf7 | Charset::Shifted(_) | Charset::Unlabelled => false,
+    }
+}
+
+/// Whether octets that follow others in this charset are a text of their own and cannot be decoded together with them.
+pub(super) fn begins_text(name: &[u8], octets: &[u8]) -> bool {
+    let is_unicode = name.get(..3).is_some_and(|start| start.eq_ignore_ascii_case(b"utf"));
+    match octets {
+        // The text before may end in a shift that is not closed.
+        [b'+', ..] => matches!(names::find(name), Charset::Utf7),
+        _ => is_unicode && Encoding::for_bom(octets).is_some(),
+    }
+}
+
 /// A streaming decoder: any chunking of the input gives the same text.
 pub(super) struct CharsetDecoder {
     state: State,
@@ -44,6 +70,7 @@ pub(super) struct CharsetDecoder {
 
 enum State {
     Standard(encoding_rs::Decoder),
+    Iso2022Jp(Escapes, encoding_rs::Decoder),
     CodePage(&'static TableType),
     Utf7(Utf7),
     Shifted(Shifted, encoding_rs::Decoder),
@@ -53,6 +80,9 @@ enum State {
 impl CharsetDecoder {
     pub(super) fn new(name: Option<&[u8]>) -> Self {
         let state = match name.map_or(Charset::Unlabelled, names::find) {
+            Charset::Standard(encoding) if encoding == ISO_2022_JP => {
+                State::Iso2022Jp(Escapes::default(), encoding.new_decoder())
+            }
             Charset::Standard(encoding) => State::Standard(encoding.new_decoder()),
             Charset::CodePage(table) => State::CodePage(table),
             Charset::Utf7 => State::Utf7(Utf7::default()),
@@ -66,6 +96,11 @@ impl CharsetDecoder {
     pub(super) fn push(&mut self, chunk: &[u8], is_last: bool, into: &mut String) {
         match &mut self.state {
             State::Standard(decoder) => run(decoder, chunk, is_last, into),
+            State::Iso2022Jp(escapes, decoder) => {
+                let mut octets = Vec::with_capacity(chunk.len());
+                escapes.push(chunk, is_last, &mut octets);
+                run(decoder, &octets, is_last, into);
+            }
             State::CodePage(table) => into.extend(chunk.iter().map(|&octet| in_code_page(table, octet))),
             State::Utf7(utf7) => utf7.push(chunk, is_last, into),
             State::Shifted(shifted, decoder) => {
@@ -134,6 +169,7 @@ mod tests {
             ("windows-31j", b"\x87\x40", "①"),
             ("eucjp", b"\xc6\xfc\xcb\xdc", "日本"),
             ("iso-2022-jp-2", b"\x1b$BF|K\\\x1b(B.", "日本."),
+            ("iso-2022-jp", b"\x1b(B\x1b$BF|\x1b(B\x1b$BK\\\x1b(J\x1b(B", "日本"),
             ("cp949", b"\xb0\xa1\x8c\x63", "가똠"),
             ("ms949", b"\xb0\xa1", "가"),
             ("ks_c_5601-1987", b"\xb0\xa1", "가"),

@@ -4,9 +4,11 @@ use super::Halt;
 use super::patched::Patched;
 use crate::limits::mime::HEADER_SECTION_BYTES_MAX;
 use crate::mime::{
-    Address, Part, RangeReader, RawText, ReadAt, Scanner, Structure, addresses, decode_text, fields, read_range, unfold,
+    Address, Part, RangeReader, RawText, ReadAt, Scanner, Structure, addresses, decode_text, fields, header_in_utf8,
+    read_range, unfold,
 };
 use crate::sieve::outcome::Edited;
+use std::borrow::Cow;
 use std::io;
 use std::sync::{Arc, OnceLock};
 
@@ -54,7 +56,13 @@ impl HeaderField {
             let name = String::from_utf8_lossy(field.name).to_ascii_lowercase();
             HeaderField::of(name, field.whole.to_vec(), field.whole.len() - field.value.len())
         };
-        fields(section).map(field).collect()
+        let all: Vec<HeaderField> = fields(section).map(field).collect();
+        if let Cow::Owned(in_utf8) = header_in_utf8(section) {
+            for (field, transcoded) in all.iter().zip(fields(&in_utf8)) {
+                field.0.text.get_or_init(|| decode_text(&unfold(transcoded.value)).trim().to_owned());
+            }
+        }
+        all
     }
 
     /// A field that the script adds; `whole` ends in CRLF.
@@ -250,4 +258,15 @@ impl<'a> Mail<'a> {
 /// Octets of a header section without its blank line.
 pub(super) fn section_length(octets: &[u8]) -> usize {
     fields(octets).map(|field| field.whole.len()).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_raw_field_is_compared_in_the_charset_of_the_message_and_keeps_its_octets() {
+        let all = HeaderField::all(b"Subject: \xc4\xe0\r\nContent-Type: text/plain; charset=windows-1251\r\n\r\n");
+        assert_eq!((all[0].text().as_str(), all[0].raw()), ("Да", &b" \xc4\xe0\r\n"[..]));
+    }
 }

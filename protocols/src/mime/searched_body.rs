@@ -1,0 +1,103 @@
+//! The text of a message's body in which words are searched, as a person sees it. However long it is, it comes in pieces of
+//! bounded length, which overlap so that every phrase is whole in one of them.
+
+use super::content::visit_text;
+use super::envelope::{AddressField, Envelope};
+use super::html::VisibleText;
+use super::parameters::find_parameter;
+use super::read_at::ReadAt;
+use super::search::display;
+use super::structure::{Part, Structure};
+use crate::limits::mime::{SEARCHED_OVERLAP_BYTES, SEARCHED_PIECE_BYTES};
+use std::io;
+use std::ops::ControlFlow;
+
+/// Feeds the pieces to `visit` until it breaks, each with whether it is the last. There is at least one.
+pub(super) fn visit_body(
+    structure: &Structure,
+    source: &mut dyn ReadAt,
+    visit: &mut dyn FnMut(&str, bool) -> ControlFlow<()>,
+) -> io::Result<()> {
+    let mut body = Body { text: String::new(), visit, flow: ControlFlow::Continue(()) };
+    for part in &structure.parts {
+        if let Some(envelope) = &part.envelope {
+            body.add_envelope(envelope);
+        } else if part.is_searched() {
+            body.add_part(part, source)?;
+        }
+        if body.flow.is_break() {
+            return Ok(());
+        }
+    }
+    let _ = (body.visit)(&body.text, true);
+    Ok(())
+}
+
+struct Body<'a> {
+    /// What has not been visited yet, and the overlap before it.
+    text: String,
+    visit: &'a mut dyn FnMut(&str, bool) -> ControlFlow<()>,
+    flow: ControlFlow<()>,
+}
+
+impl Body<'_> {
+    /// What is shown above an attached message.
+    fn add_envelope(&mut self, envelope: &Envelope) {
+        let fields = [AddressField::From, AddressField::To, AddressField::Cc];
+        let people = fields.into_iter().flat_map(|field| envelope.addresses(field)).map(display);
+        for line in people.chain(envelope.decoded_subject()) {
+            self.text.push_str(&line);
+            self.text.push('\n');
+        }
+        self.flush();
+    }
+
+    fn add_part(&mut self, part: &Part, source: &mut dyn ReadAt) -> io::Result<()> {
+        let mut html = (&*part.subtype == "html").then(VisibleText::default);
+        let has_soft_breaks = has_parameter(part, "format", "flowed") && has_parameter(part, "delsp", "yes");
+        visit_text(part, source, |text| {
+            match &mut html {
+                Some(html) => html.push(text, false, &mut self.text),
+                None if has_soft_breaks => push_joined(text, &mut self.text),
+                None => self.text.push_str(text),
+            }
+            self.flush();
+            self.flow
+        })?;
+        if let Some(html) = &mut html {
+            html.push("", true, &mut self.text);
+        }
+        self.text.push('\n');
+        Ok(())
+    }
+
+    /// Visits a piece if there is enough text.
+    fn flush(&mut self) {
+        if self.text.len() > SEARCHED_PIECE_BYTES && self.flow.is_continue() {
+            let end = word_start(&self.text, self.text.len());
+            self.flow = (self.visit)(&self.text[..end], false);
+            self.text.drain(..word_start(&self.text, end - SEARCHED_OVERLAP_BYTES));
+        }
+    }
+}
+
+fn has_parameter(part: &Part, name: &str, value: &str) -> bool {
+    find_parameter(&part.parameters, name).is_some_and(|found| found.value.eq_ignore_ascii_case(value.as_bytes()))
+}
+
+/// RFC 3676 section 4.2: with `DelSp=yes` a space and a line break may be in the middle of a word.
+fn push_joined(text: &str, into: &mut String) {
+    for character in text.chars() {
+        into.push(character);
+        if let Some(line) = into.strip_suffix(" \r\n").or_else(|| into.strip_suffix(" \n")) {
+            into.truncate(line.len());
+        }
+    }
+}
+
+/// A place at or shortly before `at` that is not within a word, if there is one.
+fn word_start(text: &str, at: usize) -> usize {
+    let mut before = text.as_bytes()[..at].iter().rev().take(SEARCHED_OVERLAP_BYTES);
+    let distance = before.position(|octet| octet.is_ascii() && !octet.is_ascii_alphanumeric());
+    distance.map_or_else(|| text.floor_char_boundary(at), |distance| at - distance)
+}
