@@ -26,6 +26,10 @@ impl Account for Odd {
         Ok(address.local_part().len() % 2 == 1)
     }
 
+    fn is_group(&mut self, address: &Address) -> io::Result<bool> {
+        Ok(address.domain().len() % 2 == 1)
+    }
+
     fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool> {
         Ok(key[0] % 2 == 1)
     }
@@ -57,6 +61,7 @@ fuzz_target!(|bytes: &[u8]| {
     let occasion = Occasion {
         sender: Some(address("ann@example.org")),
         recipient: address("bob@example.net"),
+        owner: address("bob@example.net"),
         mailbox: "INBOX".to_owned(),
         now: 1_800_000_000,
         zone_minutes: 60,

@@ -99,6 +99,14 @@ pub const FORMAT_OF_UNFILTERED: u32 = 11;
 pub const FILTERED_ACCOUNTS_MAX: usize = 200_000;
 /// For how long the same failure of a script is not recorded again: a script that fails for every message costs an entry now and then.
 pub const SIEVE_FAILURE_INTERVAL_MS: u64 = 10 * 60 * 1000;
+/// An owner gets one notice in this time that the vacation response fails.
+pub const VACATION_NOTICE_INTERVAL_MS: u64 = 24 * 3600 * 1000;
+/// Bytes of small bodies within one filing entry: half of what an entry may have. Further ones are staged as files.
+pub const FILED_INLINE_BYTES_MAX: usize = 1024 * 1024;
+/// Extra bytes that one message may take so that each recipient's copy has its own Delivered-To.
+pub const DELIVERED_TO_COPIES_BYTES_MAX: u64 = 64 * 1024 * 1024;
+/// Return-Path and the fields that name the recipient, with room to spare (RFC 5321 section 4.5.3.1.3).
+pub const TRACE_FIELDS_BYTES_MAX: usize = 2048;
 /// What is kept of a failure's description, in bytes: a few lines.
 pub const SIEVE_FAILURE_TEXT_BYTES_MAX: usize = 1_000;
 

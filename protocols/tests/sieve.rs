@@ -8,7 +8,7 @@
 //! ```
 //! The last two may begin with lines that set the scene: `> message NAME`, `> from ADDRESS` (`<>`: the null sender), `> to ADDRESS`,
 //! `> now DATE`, `> owns ADDRESS`, `> mailbox NAME`, `> use \ATTRIBUTE`, `> id MAILBOXID`, `> seen` (all messages are duplicates),
-//! `> contact ADDRESS`, `> annotation MAILBOX NAME VALUE` (`-`: the account).
+//! `> group ADDRESS`, `> contact ADDRESS`, `> annotation MAILBOX NAME VALUE` (`-`: the account).
 //! Expected are the actions in order, `discard` for none, or the errors. `has: LINE` and `lacks: LINE` look at new messages and changed
 //! ones, `note: TEXT` at the notes.
 
@@ -31,6 +31,7 @@ struct Scene<'l> {
     message: String,
     occasion: Occasion,
     owned: Vec<Address>,
+    groups: Vec<Address>,
     mailboxes: Vec<String>,
     uses: Vec<String>,
     ids: Vec<String>,
@@ -58,6 +59,10 @@ impl Account for Scene<'_> {
         Ok(self.owned.contains(address))
     }
 
+    fn is_group(&mut self, address: &Address) -> io::Result<bool> {
+        Ok(self.groups.contains(address))
+    }
+
     fn is_duplicate(&mut self, _: &[u8; 32]) -> io::Result<bool> {
         Ok(self.is_seen)
     }
@@ -82,6 +87,7 @@ impl<'l> Scene<'l> {
         let occasion = Occasion {
             sender: Some(address("coyote@desert.example.org")),
             recipient: address("roadrunner@acme.example.com"),
+            owner: address("roadrunner@acme.example.com"),
             mailbox: "INBOX".into(),
             now: 1_800_000_000,
             zone_minutes: 0,
@@ -91,8 +97,19 @@ impl<'l> Scene<'l> {
         let (owned, mailboxes, uses, ids) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let message = library.messages["a"].clone();
         let (contacts, annotations) = (Vec::new(), BTreeMap::new());
-        let mut scene =
-            Scene { library, message, occasion, owned, mailboxes, uses, ids, contacts, annotations, is_seen: false };
+        let mut scene = Scene {
+            library,
+            message,
+            occasion,
+            owned,
+            groups: Vec::new(),
+            mailboxes,
+            uses,
+            ids,
+            contacts,
+            annotations,
+            is_seen: false,
+        };
         let mut rest = section;
         while let Some(line) = rest.strip_prefix("> ") {
             let (line, behind) = line.split_once('\n').unwrap_or((line, ""));
@@ -103,6 +120,7 @@ impl<'l> Scene<'l> {
                 "to" => scene.occasion.recipient = address(value),
                 "now" => scene.occasion.now = chrono::DateTime::parse_from_rfc3339(value).unwrap().timestamp(),
                 "owns" => scene.owned.push(address(value)),
+                "group" => scene.groups.push(address(value)),
                 "mailbox" => scene.mailboxes.push(value.to_owned()),
                 "use" => scene.uses.push(value.to_owned()),
                 "id" => scene.ids.push(value.to_owned()),

@@ -24,6 +24,10 @@ impl Account for Willing {
         Ok(true)
     }
 
+    fn is_group(&mut self, _: &Address) -> io::Result<bool> {
+        Ok(false)
+    }
+
     fn is_duplicate(&mut self, _: &[u8; 32]) -> io::Result<bool> {
         Ok(true)
     }
@@ -48,6 +52,7 @@ fn decide(script: &str, message: &[u8]) -> Outcome {
     let occasion = Occasion {
         sender: Some(address()),
         recipient: address(),
+        owner: address(),
         mailbox: "INBOX".into(),
         now: 0,
         zone_minutes: 0,

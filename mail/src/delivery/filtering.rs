@@ -2,11 +2,15 @@
 //! entry of the shard; what scripts send is queued behind it, under ids that follow from the message, so that a delivery that is
 //! tried again stores and sends nothing twice (I7, I8).
 
-use super::sending::Sent;
+use super::owner_notice::vacation_failure;
+use super::sending::{Sent, caused_by};
 use super::{Delivery, LocalTarget, unavailable};
 use crate::accounts::Account;
 use crate::ids;
-use crate::limits::{ACCEPT_PATIENCE, FORMAT_OF_FILING, FORMAT_OF_UNFILTERED};
+use crate::limits::{
+    ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX, FORMAT_OF_FILING, FORMAT_OF_UNFILTERED, VACATION_NOTICE_INTERVAL_MS,
+};
+use crate::optional::Step;
 use crate::propose::propose_until;
 use crate::reading::read_until;
 use crate::rules::by_latest_rules;
@@ -18,12 +22,18 @@ use cluster::runtime::blocking;
 use faults::Fault;
 use model::mailbox::name::INBOX;
 use model::mailbox::object::ObjectResult;
-use model::mailbox::{FiledCopy, FilingRecipient, MailboxCommand};
+use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand};
 use model::{AccountId, BodyRef, Flags, GroupId, OperationId, ReadError, Reply as Applied};
-use protocols::sieve::{NewMail, Purpose};
+use protocols::sieve::{NewMail, Origin, Purpose};
 use protocols::smtp::Reply;
+use protocols::smtp::received::return_path;
 use std::fmt::Display;
 use std::sync::Arc;
+
+/// The place of the notice of a failed vacation response among what a message causes.
+const VACATION_NOTICE: usize = usize::MAX - 1;
+/// What that notice is remembered by; other keys are hashes.
+const VACATION_NOTICE_KEY: [u8; 32] = [0; 32];
 
 /// A delivery in one shard, as far as it is prepared.
 struct Filing<'a> {
@@ -43,6 +53,7 @@ struct Taker {
     sent: Vec<Sent>,
     seen: Vec<Entry>,
     failure: Option<Failure>,
+    has_vacation_failed: bool,
 }
 
 impl Delivery {
@@ -83,15 +94,15 @@ impl Delivery {
         decisions: Vec<Decision>,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Some(filters) = self.filters.as_deref() else { return Err(unavailable()) };
-        let bodies = vec![arrival.body.clone()];
-        let mut filing = Filing { delivery: self, filters, shard, arrival, bodies, takers: Vec::new() };
+        let mut filing = Filing { delivery: self, filters, shard, arrival, bodies: Vec::new(), takers: Vec::new() };
         let mut results = Vec::with_capacity(targets.len());
         for (target, decision) in targets.iter().zip(decisions) {
             results.push(match decision {
                 Decision::Refused(reply) => Err(reply),
                 Decision::AsAddressed => {
-                    let folder = target.folder.clone();
-                    let copies = vec![FiledCopy { body: 0, folder, flags: Flags::NONE, keywords: Vec::new() }];
+                    let (body, folder) =
+                        (filing.keep_body(arrival.at(target).body.clone()).await?, target.folder.clone());
+                    let copies = vec![FiledCopy { body, folder, flags: Flags::NONE, keywords: Vec::new() }];
                     filing.takers.push(Taker { copies, ..Taker::of(target) });
                     Ok(())
                 }
@@ -114,15 +125,23 @@ impl Delivery {
 impl Filing<'_> {
     /// Prepares what a script decided for one mailbox.
     async fn add(&mut self, target: &LocalTarget, sorted: Sorted) -> Result<Taker, Reply> {
-        let Sorted { mut copies, redirects, mails, seen, failure } = sorted;
-        let mut taker = Taker { seen, failure, ..Taker::of(target) };
+        let Sorted { mut copies, redirects, mails, seen, failure, script, has_vacation_failed } = sorted;
+        let mut taker = Taker { seen, failure, has_vacation_failed, ..Taker::of(target) };
+        let arrival = self.arrival.at(target);
+        let received = self.keep_body(arrival.body.clone()).await?;
+        let made_by = (arrival.id, self.delivery.clock.now());
+        // RFC 5228 section 2.10.6: what a script cannot do loses no mail.
+        let fail = |taker: &mut Taker, origin: Origin, text: String| {
+            let error = origin.error(text);
+            failures::report(arrival.id, target.account, &error);
+            taker.failure = taker.failure.take().or_else(|| script.as_ref()?.failure(&error, made_by));
+        };
         for redirect in redirects {
-            match Sent::redirect(self.delivery, self.filters, self.arrival, target, redirect).await {
+            let (origin, to) = (redirect.origin, redirect.address.clone());
+            match Sent::redirect(self.delivery, self.filters, &arrival, target, redirect).await {
                 Ok(sent) => taker.sent.push(sent),
                 Err(reply) if reply.is_permanent() => {
-                    // RFC 5228 section 2.10.6: what a script cannot do loses no mail.
-                    let to = &target.address;
-                    tracing::info!(id = %self.arrival.id, to, %reply, "a redirect is refused: the message is kept");
+                    fail(&mut taker, origin, format!("the message cannot be redirected to {to}: {reply}"));
                     if copies.is_empty() {
                         copies.push(Copy::of(INBOX));
                     }
@@ -132,10 +151,10 @@ impl Filing<'_> {
         }
         for copy in copies {
             let body = match &copy.edited {
-                None => 0,
+                None => received,
                 Some(edited) => {
-                    let body = self.delivery.edited(self.arrival, edited).await.map_err(|error| unread(&error))?;
-                    self.keep_body(body)
+                    let body = self.delivery.edited(&arrival, edited).await.map_err(|error| unread(&error))?;
+                    self.keep_body(body).await?
                 }
             };
             taker.copies.push(self.copy(target, copy, body).await?);
@@ -144,23 +163,43 @@ impl Filing<'_> {
             if !self.may_send(target.account, &mail).await? {
                 continue;
             }
+            match Sent::mail(self.delivery, self.filters, &mail).await {
+                Ok(sent) => taker.sent.push(sent),
+                Err(reply) if !reply.is_permanent() => return Err(reply),
+                Err(reply) if mail.purpose == Purpose::Notification => {
+                    fail(&mut taker, mail.origin, format!("the notification cannot be sent: {reply}"));
+                    continue;
+                }
+                // Not the script's fault: the sender is an address of a local domain that takes no mail, as those of printers.
+                Err(reply) => {
+                    tracing::info!(id = %arrival.id, account = target.address, %reply, "vacation response not sent");
+                    continue;
+                }
+            }
             if let Some(copy) = copy {
-                let body = self.delivery.written(mail.content.clone()).await.map_err(|error| unread(&error))?;
-                let body = self.keep_body(body);
+                let body = self.delivery.written(mail.content).await.map_err(|error| unread(&error))?;
+                let body = self.keep_body(body).await?;
                 taker.copies.push(self.copy(target, copy, body).await?);
             }
-            taker.sent.push(Sent::mail(self.delivery, self.filters, mail).await?);
         }
         Ok(taker)
     }
 
-    fn keep_body(&mut self, body: BodyRef) -> usize {
-        self.bodies.push(body);
-        self.bodies.len() - 1
+    /// Adds a body to the entry, once, and returns its index there.
+    async fn keep_body(&mut self, mut body: BodyRef) -> Result<u16, Reply> {
+        let index = self.bodies.iter().position(|kept| kept.hash == body.hash).unwrap_or(self.bodies.len());
+        if index == self.bodies.len() {
+            let inline = self.bodies.iter().chain([&body]).filter_map(|body| body.inline.as_ref());
+            if inline.map(|bytes| bytes.len()).sum::<usize>() > FILED_INLINE_BYTES_MAX {
+                body = self.delivery.as_file(body).await.map_err(|error| unread(&error))?;
+            }
+            self.bodies.push(body);
+        }
+        u16::try_from(index).map_err(|error| unread(&error))
     }
 
     /// A copy for the entry. A folder that it needs and that cannot be made is the inbox.
-    async fn copy(&self, target: &LocalTarget, copy: Copy, body: usize) -> Result<FiledCopy, Reply> {
+    async fn copy(&self, target: &LocalTarget, copy: Copy, body: u16) -> Result<FiledCopy, Reply> {
         let Copy { folder, create, flags, keywords, edited: _ } = copy;
         let folder = if faults::planted(Fault::FiledInInbox) { INBOX.to_owned() } else { folder };
         if create {
@@ -171,7 +210,7 @@ impl Filing<'_> {
             let (account, name) = (target.account, folder.clone());
             self.change(MailboxCommand::CreateFolder { account, name, special_use: None }).await?;
         }
-        Ok(FiledCopy { body: u16::try_from(body).unwrap_or_default(), folder: Some(folder), flags, keywords })
+        Ok(FiledCopy { body, folder: Some(folder), flags, keywords })
     }
 
     /// Whether a message that a script wrote may go: an answer goes to each sender once within its time (RFC 5230 section 4.2).
@@ -215,6 +254,20 @@ impl Filing<'_> {
         }
     }
 
+    /// The vacation response of JMAP has no script to record a failure at, so its owner gets a mail. No script runs for that.
+    async fn notify_of_vacation_failure(&self, target: &LocalTarget) -> Result<(), Reply> {
+        let (account, cause, now) = (target.account, self.arrival.id, self.delivery.clock.now());
+        let entry = Entry { key: VACATION_NOTICE_KEY, until: now.saturating_add(VACATION_NOTICE_INTERVAL_MS) };
+        if !self.remember(account, &entry).await? {
+            return Ok(());
+        }
+        let message = caused_by(cause, account, VACATION_NOTICE);
+        let text = return_path(None) + &vacation_failure(&target.address, cause, (message, now));
+        let body = self.delivery.written(text.into_bytes()).await.map_err(|error| unread(&error))?;
+        let recipients = vec![LocalRecipient { account, folder: None }];
+        self.change(MailboxCommand::Deliver { message, body, recipients }).await.map(drop)
+    }
+
     async fn change(&self, command: MailboxCommand) -> Result<Applied, Reply> {
         let Delivery { cluster, clock, .. } = self.delivery;
         let refused = |error| self.delivery.refusal(self.shard, &error);
@@ -238,7 +291,14 @@ impl Filing<'_> {
         for (taker, _) in self.takers.iter().zip(&results).filter(|(_, result)| result.is_ok()) {
             self.delivery.send(self.arrival, taker.target.account, &taker.sent).await?;
             for entry in &taker.seen {
-                self.remember(taker.target.account, entry).await?;
+                if let Err(reply) = self.remember(taker.target.account, entry).await {
+                    Step::Script.report_failure(message, reply);
+                }
+            }
+            if taker.has_vacation_failed
+                && let Err(reply) = self.notify_of_vacation_failure(&taker.target).await
+            {
+                tracing::warn!(id = %message, %reply, "notice of a failed vacation response not delivered");
             }
             if let Some(failure) = &taker.failure {
                 self.note(taker.target.account, failure).await;
@@ -251,7 +311,14 @@ impl Filing<'_> {
 impl Taker {
     fn of(target: &LocalTarget) -> Taker {
         let target = target.clone();
-        Taker { target, copies: Vec::new(), sent: Vec::new(), seen: Vec::new(), failure: None }
+        Taker {
+            target,
+            copies: Vec::new(),
+            sent: Vec::new(),
+            seen: Vec::new(),
+            failure: None,
+            has_vacation_failed: false,
+        }
     }
 }
 

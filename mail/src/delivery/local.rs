@@ -7,13 +7,14 @@ use crate::directory::fold;
 use crate::ids;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::rules::by_latest_rules;
-use crate::scripts::Arrival;
+use crate::scripts::{Arrival, Decision};
 use model::directory::view::Target;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
-use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
+use model::{AccountId, BodyRef, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Reply};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// A mailbox to deliver to.
@@ -27,6 +28,8 @@ pub struct LocalTarget {
     pub folder: Option<String>,
     /// The address by which the message came to it.
     pub recipient: Address,
+    /// Its own copy of the message, when it does not get the shared body.
+    pub body: Option<BodyRef>,
 }
 
 /// The mailboxes among `targets`, each with the address that leads there: each account once, the first folder named for it; `None` when
@@ -39,7 +42,7 @@ pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)
             Target::Account { account, .. } if unique.iter().any(|known| known.account == *account) => {}
             Target::Account { account, address, folder } => {
                 let (recipient, folder) = (recipient.clone(), folder.clone());
-                unique.push(LocalTarget { account: *account, address: address.clone(), folder, recipient });
+                unique.push(LocalTarget { account: *account, address: address.clone(), folder, recipient, body: None });
             }
         }
     }
@@ -69,6 +72,8 @@ pub fn as_written(address: &Address, targets: &[Target]) -> Vec<Target> {
 impl Delivery {
     /// Delivers a queued message; answers for every target in order. Again is no error: nothing is delivered twice.
     pub async fn deliver_queued(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Vec<Result<(), Reply>> {
+        let mut targets = targets.to_vec();
+        self.add_delivered_to(arrival, &mut targets).await;
         let mut results = vec![Err(unavailable()); targets.len()];
         let mut by_shard: BTreeMap<GroupId, Vec<usize>> = BTreeMap::new();
         for (place, target) in targets.iter().enumerate() {
@@ -105,6 +110,12 @@ impl Delivery {
         arrival: &Arrival,
         targets: &[LocalTarget],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
+        if targets.windows(2).any(|pair| pair[0].body != pair[1].body) {
+            let decisions = self.decide(shard, arrival, targets).await?;
+            let decisions = decisions.unwrap_or_else(|| targets.iter().map(|_| Decision::AsAddressed).collect());
+            return self.deliver_sorted((shard, operation), arrival, targets, decisions).await;
+        }
+        let arrival = &*targets.first().map_or(Cow::Borrowed(arrival), |target| arrival.at(target));
         let message = arrival.id;
         let recipient =
             |target: &LocalTarget| LocalRecipient { account: target.account, folder: target.folder.clone() };

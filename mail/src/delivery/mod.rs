@@ -1,15 +1,17 @@
 //! Taking responsibility for a message: one proposal that either delivers it or queues it, and what to tell the client.
 //! It decides which of the two; it does not read bodies, resolve addresses or send anything.
 
+mod delivered_to;
 mod enqueue;
 mod filtering;
 mod forwarding;
 mod local;
 mod own;
+mod owner_notice;
 mod policy;
 mod room;
+mod script_copies;
 mod sending;
-mod warning;
 
 pub use forwarding::outgoing_sender;
 pub use local::{LocalTarget, as_written, local_targets, outcome_for};
@@ -100,7 +102,7 @@ impl Delivery {
             None => self.direct(&message.mail, &message.recipients).await,
         };
         let results = match direct {
-            Ok(Some((shard, targets))) => self.deliver_directly(message, shard, &targets, answers).await,
+            Ok(Some((shard, targets))) => self.deliver_directly(message, shard, targets, answers).await,
             Ok(None) => self.enqueue(message, |_| true).await.map(|()| vec![Ok(()); message.recipients.len()]),
             Err(reply) => Err(reply),
         };
@@ -151,14 +153,15 @@ impl Delivery {
         &self,
         message: &Message,
         shard: GroupId,
-        targets: &[LocalTarget],
+        mut targets: Vec<LocalTarget>,
         answers: Answers,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
         let arrival = Arrival { id: message.id, mail: message.mail.clone(), body: body.clone() };
-        let outcome = self.deliver_in(shard, message.id, &arrival, targets).await?;
+        self.add_delivered_to(&arrival, &mut targets).await;
+        let outcome = self.deliver_in(shard, message.id, &arrival, &targets).await?;
         let of_target = |target: &Target| match target {
-            Target::Account { account, .. } => outcome_for(*account, targets, &outcome),
+            Target::Account { account, .. } => outcome_for(*account, &targets, &outcome),
             Target::Outside(_) => Err(unavailable()),
         };
         let results: Vec<Result<(), Reply>> =

@@ -35,6 +35,20 @@ impl Policy<'_> {
         }
     }
 
+    /// Whether an address leads to several mailboxes or outside addresses.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn is_group(&self, address: &Address) -> Result<bool, Reply> {
+        let Resolution::Targets(targets) = self.resolve(address)? else { return Ok(false) };
+        fn mailbox(target: &Target) -> &str {
+            match target {
+                Target::Account { address, .. } | Target::Outside(address) => address,
+            }
+        }
+        Ok(targets.windows(2).any(|pair| mailbox(&pair[0]) != mailbox(&pair[1])))
+    }
+
     /// As [`Self::owns`], for an address as it is written. Text that is no address belongs to no account.
     ///
     /// # Errors

@@ -1,8 +1,8 @@
 //! Mailboxes without room for a message: it is refused for now, so that its sender tries again, and the others get theirs.
 
 use super::filtering::unread;
+use super::owner_notice::warning;
 use super::sending::caused_by;
-use super::warning::warning;
 use super::{Delivery, LocalTarget, Resolved, unavailable};
 use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::queue::QUOTA_WARNING_PERCENT;
@@ -15,7 +15,6 @@ use model::directory::view::Target;
 use model::{AccountId, GroupId, MessageId, OperationId, ReadError};
 use protocols::smtp::received::return_path;
 use protocols::smtp::{EnhancedCode, Mail, Reply};
-use std::slice;
 
 /// The place of a warning among what a message causes; those that scripts send count from 0.
 const WARNING: usize = usize::MAX;
@@ -114,12 +113,12 @@ impl Delivery {
             return Ok(None);
         }
         let rows = read_until(&self.cluster, shard, ACCEPT_PATIENCE).await.map_err(|_| unavailable())?;
-        let more = Usage { bytes: arrival.body.size, messages: 1 };
         let room_of = |(target, quota): (&LocalTarget, Quota)| {
             // What is in the mailbox already is not added again (I7), and must not be reported as refused.
             if !quota.is_limited() || model::mailbox::deliver::has_delivered(&rows, arrival.id, target.account)? {
                 return Ok(Room::Enough);
             }
+            let more = Usage { bytes: arrival.at(target).body.size, messages: 1 };
             Ok(room(quota, usage_of(&rows, target.account)?, more))
         };
         let rooms = targets.iter().zip(quotas).map(room_of).collect::<Result<Vec<_>, ReadError>>();
@@ -134,7 +133,8 @@ impl Delivery {
         let warned = match self.written(text.into_bytes()).await {
             Ok(body) => {
                 let arrival = Arrival { id, mail: Mail::default(), body };
-                let delivered = self.deliver_to(shard, id, &arrival, slice::from_ref(target)).await;
+                let delivered =
+                    self.deliver_to(shard, id, &arrival, &[LocalTarget { body: None, ..target.clone() }]).await;
                 delivered.and_then(|results| results.into_iter().collect::<Result<(), _>>())
             }
             Err(error) => Err(unread(&error)),

@@ -45,7 +45,7 @@ impl Signatures {
     pub(crate) async fn of(&self, body: &Arc<BodyReader>, form: &Form) -> io::Result<String> {
         let Some(by) = &self.by else { return Ok(String::new()) };
         // Forwarded mail gets nothing, and needs no thread to find that out.
-        if !by.keys.seals && body.in_memory().is_some_and(|bytes| by.author(bytes).is_none()) {
+        if !by.keys.seals && body.in_memory().is_some_and(|bytes| !is_written_here(bytes) && !is_from_owner(bytes)) {
             return Ok(String::new());
         }
         let cell = match form {
@@ -64,14 +64,13 @@ impl Signatures {
 impl By {
     fn sign(&self, body: &BodyReader, mut form: Form) -> io::Result<String> {
         let header = beginning(body, HEADER_SECTION_BYTES_MAX)?;
-        let (signers, results) =
-            match self.author(&header).and_then(|(domain, is_report)| self.find(&domain, is_report)) {
-                Some(signers) => (signers, None),
-                None => match self.sealers(&header) {
-                    Some((sealers, results)) => (sealers, Some(results)),
-                    None => return Ok(String::new()),
-                },
-            };
+        let (signers, results) = match self.signers(&header) {
+            Some(signers) => (signers, None),
+            None => match self.sealers(&header) {
+                Some((sealers, results)) => (sealers, Some(results)),
+                None => return Ok(String::new()),
+            },
+        };
         let (mut signer, mut piece) = (Signer::default(), Vec::new());
         loop {
             form.read(body, &mut piece)?;
@@ -89,21 +88,23 @@ impl By {
         })
     }
 
-    /// The domain that answers for the message, and whether it is a report.
-    /// For one of a user: the domain of the envelope's sender, which was compared with the
-    /// login. For a report of ours: the domain of its author. None for mail of other hosts that an alias forwards: it
-    /// may name any author.
-    fn author(&self, header: &[u8]) -> Option<(String, bool)> {
+    /// Who signs mail that was written here or by a user. Mail of other hosts is not signed: it may name any author.
+    fn signers(&self, header: &[u8]) -> Option<Signers> {
+        let of_author = |or_above| self.find(&domain_of_author(header)?, or_above);
         match &self.sender {
-            Some(domain) => is_from_owner(header).then(|| (domain.clone(), false)),
-            None => Some((author_of_report(header)?, true)),
+            _ if is_written_here(header) => of_author(true),
+            _ if !is_from_owner(header) => None,
+            // Envelope and From were both compared with the login; DMARC wants the domain of From.
+            Some(sender) => self.find(sender, false).map(|of_sender| of_author(false).unwrap_or(of_sender)),
+            None => of_author(false),
         }
     }
 
-    /// Who seals mail of another host that an alias leads on, with what this cluster has found: the domain of the node that found it. Its
-    /// results stand above everything (RFC 8601 section 4), so no other host can have written them.
+    /// Who seals mail of another host that an alias or a script forwards, with what this cluster has found: the domain of the node that found
+    /// it. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
     fn sealers(&self, header: &[u8]) -> Option<(Signers, String)> {
-        let first = fields(header).next().filter(|first| self.keys.seals && first.is("Authentication-Results"))?;
+        let mut ours = fields(header).take_while(|field| self.keys.seals && !field.is("Received"));
+        let first = ours.find(|field| field.is("Authentication-Results"))?;
         let results = String::from_utf8(first.value.to_vec()).ok()?;
         let host = results.split(';').next()?.trim();
         Some((self.find(host, true)?, results))
@@ -117,15 +118,13 @@ impl By {
     }
 }
 
-/// The domain that a report of ours is from. It begins with its author, perhaps below a Return-Path; what came from elsewhere begins with a
-/// trace field of ours.
-fn author_of_report(header: &[u8]) -> Option<String> {
-    let mut all = fields(header);
-    let from = match all.next()? {
-        first if first.is("From") => first,
-        first if first.is("Return-Path") => all.next().filter(|second| second.is("From"))?,
-        _ => return None,
-    };
+/// Whether it is a report, a vacation response or a notification: whatever came in has a Received field of ours.
+fn is_written_here(header: &[u8]) -> bool {
+    !fields(header).any(|field| field.is("Received"))
+}
+
+fn domain_of_author(header: &[u8]) -> Option<String> {
+    let from = fields(header).find(|field| field.is("From"))?;
     let author = addresses(from.value).into_iter().find(|address| !address.is_group_marker())?;
     String::from_utf8(author.host?.to_vec()).ok()
 }

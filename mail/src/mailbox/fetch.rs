@@ -6,12 +6,13 @@
 use super::digests::Part;
 use super::lookup::{Found, Lookup, Wanted};
 use super::pieces::{MessageSink, Piece, Slice};
+use super::preview::preview;
 use super::{Mailboxes, blocking_io, unread};
 use crate::accounts::Account;
 use crate::limits::{LOOKUP_BODIES, LOOKUP_MESSAGES};
 use cluster::runtime::Instant;
 use model::{AccountId, FolderId, GroupId, ReadError, Uid};
-use protocols::imap::fetch::{self, FetchNeeds, FetchPlan, FetchTarget, RenderError};
+use protocols::imap::fetch::{self, FetchItem, FetchNeeds, FetchPlan, FetchTarget, MessageFacts, RenderError};
 use protocols::imap::store::{Fetched, Reply, StoreError};
 use std::fmt::Display;
 use std::io;
@@ -233,8 +234,14 @@ impl Work {
         if needs.body {
             body.prepare().map_err(|error| self.unreadable(uid, &error))?;
         }
+        let wants_preview = self.plan.items.items.contains(&FetchItem::Preview);
+        let facts = found.facts(digest.as_ref());
+        let structure = facts.structure.filter(|_| wants_preview);
+        let preview = structure.map(|structure| preview(facts.email_id, structure, &body)).transpose();
+        let preview = preview.map_err(|error| self.unreadable(uid, &error))?;
+        let facts = MessageFacts { preview: preview.as_deref(), ..facts };
         let mut sink = MessageSink::new(slice, &body, self.sent);
-        match fetch::render(&self.plan.items, target, &found.facts(digest.as_ref()), &mut &body, &mut sink) {
+        match fetch::render(&self.plan.items, target, &facts, &mut &body, &mut sink) {
             Ok(()) => Ok(Rendered::Whole),
             Err(RenderError::UnknownEncoding) => Ok(Rendered::UnknownEncoding),
             Err(RenderError::Io(error)) if error.kind() == io::ErrorKind::WouldBlock => {

@@ -30,6 +30,7 @@ pub mod parts;
 mod pieces;
 mod pop3_ids;
 mod preferences;
+mod preview;
 pub mod proposals;
 mod reaper;
 #[cfg(test)]

@@ -5,8 +5,9 @@ use super::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult};
 use crate::delivery::{LocalTarget, as_written, local_targets};
 use crate::directory::{Directory, Resolution};
-use model::directory::view::NoTarget;
+use model::directory::view::{NoTarget, Target};
 use model::queue::row::{QueueRecipient, QueueRow};
+use protocols::address::Address;
 use protocols::smtp::Recipient;
 use std::collections::HashSet;
 
@@ -104,7 +105,7 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
     match directory.resolve(&format!("{}@{}", address.local_part(), address.domain())) {
         Ok(Resolution::Targets(targets)) => {
             match local_targets(as_written(address, &targets).iter().map(|target| (address, target))) {
-                Some(targets) => Way::Local(targets),
+                Some(targets) => Way::Local(with_original_recipient(targets, &recipient, directory)),
                 // Addresses are expanded when a message is accepted; this one became an alias to the outside since.
                 None => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved")),
             }
@@ -114,4 +115,23 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
         Ok(Resolution::Nowhere(NoTarget::Loop)) => Way::Decided(Obstacle::refused(4, 6, "the alias leads in a circle")),
         Err(_) => Way::Decided(Obstacle::later(3, 0, "the directory cannot be read now")),
     }
+}
+
+/// A row names the mailbox; the alias by which the message came is its original recipient. A client or a redirect may have put
+/// any address there, so it counts only if it leads to the mailbox.
+fn with_original_recipient(mut targets: Vec<LocalTarget>, to: &Recipient, directory: &Directory) -> Vec<LocalTarget> {
+    let Some(original) = to.original.as_ref().and_then(|original| Address::parse(&original.address).ok()) else {
+        return targets;
+    };
+    let Ok(Resolution::Targets(reached)) =
+        directory.resolve(&format!("{}@{}", original.local_part(), original.domain()))
+    else {
+        return targets;
+    };
+    for target in &mut targets {
+        if reached.iter().any(|one| matches!(one, Target::Account { account, .. } if *account == target.account)) {
+            target.recipient = original.clone();
+        }
+    }
+    targets
 }

@@ -1,7 +1,7 @@
 //! Runs the scripts of recipients for a message and says what is to become of it in each account. Blocks on what it reads.
 
 use super::compiled::Compiled;
-use super::failures::Failure;
+use super::failures::{self, Failure, OwnScript};
 use super::filtered::FilteredAccounts;
 use super::global::{Around, Globals};
 use super::memory::Entry;
@@ -10,15 +10,19 @@ use super::vacation;
 use crate::delivery::{LocalTarget, Policy};
 use crate::directory::Directory;
 use crate::mailbox::source::MessageSource;
+use crate::optional::Step;
 use cluster::Bodies;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
-use model::{AccountId, BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
+use model::{BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
+use protocols::address::Address;
 use protocols::imap::attributes::system_flag;
 use protocols::sieve::{
-    Action, Edited, Mailbox, NewMail, Occasion, Outcome, Purpose, Redirect, Rejection, Script, Store, run_all,
+    Action, Edited, Mailbox, NewMail, Occasion, Origin, Outcome, Purpose, Redirect, Rejection, RunError, Script,
+    ScriptError, Store, run_all,
 };
 use protocols::smtp::{EnhancedCode, Mail, Reply};
+use std::borrow::Cow;
 use std::io;
 use std::sync::Arc;
 
@@ -47,6 +51,16 @@ pub struct Arrival {
     pub body: BodyRef,
 }
 
+impl Arrival {
+    /// The message as this mailbox gets it.
+    pub fn at(&self, target: &LocalTarget) -> Cow<'_, Arrival> {
+        match &target.body {
+            Some(body) => Cow::Owned(Arrival { id: self.id, mail: self.mail.clone(), body: body.clone() }),
+            None => Cow::Borrowed(self),
+        }
+    }
+}
+
 /// What becomes of a message in one account.
 #[derive(Debug, PartialEq)]
 pub enum Decision {
@@ -71,6 +85,10 @@ pub struct Sorted {
     pub seen: Vec<Entry>,
     /// Why the account's script did not decide.
     pub failure: Option<Failure>,
+    /// The account's script, for actions that fail later.
+    pub script: Option<OwnScript>,
+    /// Whether the vacation response of JMAP failed.
+    pub has_vacation_failed: bool,
 }
 
 /// A copy for one folder.
@@ -122,7 +140,11 @@ impl Filters {
         now: UnixMillis,
     ) -> io::Result<Option<Vec<Decision>>> {
         let Some(around) = self.concern(rows, targets).map_err(io::Error::other)? else { return Ok(None) };
-        targets.iter().map(|target| self.decide_one((rows, bodies), &around, arrival, target, now).map(Some)).collect()
+        let decide = |target| {
+            let decide = || self.decide_one((rows, bodies), &around, &arrival.at(target), target, now);
+            Step::Script.run(arrival.id, decide).unwrap_or(Ok(Decision::AsAddressed)).map(Some)
+        };
+        targets.iter().map(decide).collect()
     }
 
     /// The scripts for all accounts, when any script runs for these accounts, or a vacation response.
@@ -165,34 +187,68 @@ impl Filters {
         let occasion = Occasion {
             sender: arrival.mail.sender.clone(),
             recipient: target.recipient.clone(),
+            owner: owner_address(target),
             mailbox: mailbox.unwrap_or_else(|| INBOX.to_owned()),
             now: i64::try_from(now / 1000).unwrap_or(i64::MAX),
             zone_minutes: 0,
             hostname: self.hostname.clone(),
             id: format!("{}.{:x}", arrival.id, target.account.0),
         };
-        let mut run = |scripts: &[&Script]| run_for(scripts, &occasion, &arrival.body, bodies, &mut owner);
-        let mut outcome = run(&scripts)?;
-        note(arrival.id, target.account, &outcome);
-        let failure = own.and_then(|own| Failure::of(&own, place, &outcome, (arrival.id, now)));
-        if let Some(response) = response.filter(|_| may_answer(&outcome)) {
-            let answer = run(&[&response])?;
-            note(arrival.id, target.account, &answer);
-            outcome.actions.extend(answer.actions.into_iter().filter(|action| matches!(action, Action::Send(_))));
+        let mut run = |scripts: &[&Script], blamed| run_for(scripts, blamed, &occasion, arrival, bodies, &mut owner);
+        let mut outcome = run(&scripts, place)?;
+        let uncompiled = own.as_ref().and_then(|own| compile_error(own.script.as_ref().err()?, place));
+        uncompiled.iter().for_each(|error| failures::report(arrival.id, target.account, error));
+        let script = own.as_ref().map(|own| OwnScript::new(own, place));
+        let error = uncompiled.as_ref().or(outcome.error.as_ref());
+        let failure = script.as_ref().zip(error).and_then(|(script, error)| script.failure(error, (arrival.id, now)));
+        let mut has_vacation_failed = false;
+        match response.filter(|_| may_answer(&outcome)) {
+            Some(Ok(response)) => {
+                let answer = run(&[&response], 0)?;
+                has_vacation_failed = answer.error.is_some();
+                outcome.actions.extend(answer.actions.into_iter().filter(|action| matches!(action, Action::Send(_))));
+            }
+            Some(Err(errors)) => {
+                compile_error(&errors, 0).iter().for_each(|error| failures::report(arrival.id, target.account, error));
+                has_vacation_failed = true;
+            }
+            None => {}
         }
-        sorted(&owner, outcome, failure, now).map_err(unread)
+        let begun = Sorted { failure, script, has_vacation_failed, ..Sorted::default() };
+        sorted(&owner, outcome, begun, now).map_err(unread)
     }
 }
 
+/// The directory keeps local parts without quotes.
+fn owner_address(target: &LocalTarget) -> Address {
+    let parts = target.address.rsplit_once('@');
+    parts.and_then(|(user, domain)| Address::from_parts(user, domain).ok()).unwrap_or_else(|| target.recipient.clone())
+}
+
+/// Runs scripts and logs their errors. A panic keeps the message, as an error in the first line of the script `blamed` (I16).
 fn run_for(
     scripts: &[&Script],
+    blamed: usize,
     occasion: &Occasion,
-    body: &BodyRef,
+    arrival: &Arrival,
     bodies: &Bodies,
     owner: &mut Owner<'_>,
 ) -> io::Result<Outcome> {
-    let source = MessageSource::of(bodies, body);
-    run_all(scripts, occasion, (&mut &source, body.size), owner)
+    let source = MessageSource::of(bodies, &arrival.body);
+    let run = || run_all(scripts, occasion, (&mut &source, arrival.body.size), owner);
+    let Some(outcome) = Step::Script.run(arrival.id, run).transpose()? else {
+        let text = "internal server error while the script ran; the message was kept".to_owned();
+        return Ok(Outcome::failed(&occasion.mailbox, Origin { script: blamed, line: 1 }.error(text)));
+    };
+    outcome.error.iter().for_each(|error| failures::report(arrival.id, owner.account, error));
+    for note in &outcome.notes {
+        tracing::debug!(id = %arrival.id, account = owner.account.0, %note, "Sieve");
+    }
+    Ok(outcome)
+}
+
+fn compile_error(errors: &[ScriptError], script: usize) -> Option<RunError> {
+    errors.first().map(|error| Origin { script, line: error.at.line }.error(error.text.clone()))
 }
 
 /// Whether the vacation response may answer what a script has dealt with: mail that was neither refused nor thrown away, nor answered.
@@ -205,22 +261,7 @@ fn may_answer(outcome: &Outcome) -> bool {
     !outcome.actions.is_empty() && !outcome.actions.iter().any(is_answered)
 }
 
-fn note(message: MessageId, account: AccountId, outcome: &Outcome) {
-    if let Some(error) = &outcome.error {
-        tracing::info!(id = %message, account = account.0, %error, "a Sieve script failed: the message is kept");
-    }
-    for note in &outcome.notes {
-        tracing::debug!(id = %message, account = account.0, %note, "Sieve");
-    }
-}
-
-fn sorted(
-    owner: &Owner<'_>,
-    outcome: Outcome,
-    failure: Option<Failure>,
-    now: UnixMillis,
-) -> Result<Decision, ReadError> {
-    let mut sorted = Sorted { failure, ..Sorted::default() };
+fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, now: UnixMillis) -> Result<Decision, ReadError> {
     for action in outcome.actions {
         match action {
             Action::Store(store) => sorted.copies.push(copy(owner, store)?),
@@ -233,7 +274,9 @@ fn sorted(
         }
     }
     for duplicate in outcome.duplicates {
-        sorted.seen.push(Entry { key: duplicate.key, until: now.saturating_add(duplicate.seconds * 1000) });
+        sorted
+            .seen
+            .push(Entry { key: duplicate.key, until: now.saturating_add(duplicate.seconds.saturating_mul(1000)) });
     }
     Ok(Decision::Sorted(Box::new(sorted)))
 }

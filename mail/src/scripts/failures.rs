@@ -2,12 +2,13 @@
 
 use super::compiled::Active;
 use crate::limits::{SIEVE_FAILURE_INTERVAL_MS, SIEVE_FAILURE_TEXT_BYTES_MAX};
+use crate::optional::Step;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, object, objects};
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis};
 use protocols::jmap::SieveFailure;
 use protocols::limits::jmap::SIEVE_SCRIPTS_MAX;
-use protocols::sieve::Outcome;
+use protocols::sieve::RunError;
 
 /// A failure of one script.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,27 +19,35 @@ pub struct Failure {
     pub what: SieveFailure,
 }
 
-impl Failure {
-    /// Why the account's own script, the one at `place` of those that ran, did not decide about a message.
-    pub(super) fn of(
-        own: &Active,
-        place: usize,
-        outcome: &Outcome,
-        (message, now): (MessageId, UnixMillis),
-    ) -> Option<Failure> {
-        let (line, text) = match (&own.script, &outcome.error) {
-            (Err(errors), _) => errors.first().map(|error| (error.at.line, &error.text))?,
-            (Ok(_), Some(error)) if error.script == place => (error.line, &error.text),
-            _ => return None,
-        };
-        let mut description = text.clone();
-        description.truncate(description.floor_char_boundary(SIEVE_FAILURE_TEXT_BYTES_MAX));
-        let (blob_id, message_id) = (own.text_id.clone(), message.to_string());
-        Some(Failure {
-            script: own.id.clone(),
-            what: SieveFailure { blob_id, failed_at: now, message_id, line, description },
+/// The script of an account, among those that ran for a message.
+#[derive(Clone, Debug, PartialEq)]
+pub struct OwnScript {
+    id: Vec<u8>,
+    text_id: String,
+    /// Counted as in [`RunError::script`].
+    position: usize,
+}
+
+impl OwnScript {
+    pub(super) fn new(own: &Active, position: usize) -> OwnScript {
+        OwnScript { id: own.id.clone(), text_id: own.text_id.clone(), position }
+    }
+
+    /// What its owner is shown of an error; `None` when the error is that of another script.
+    pub fn failure(&self, error: &RunError, (message, now): (MessageId, UnixMillis)) -> Option<Failure> {
+        let description = error.text[..error.text.floor_char_boundary(SIEVE_FAILURE_TEXT_BYTES_MAX)].to_owned();
+        let (blob_id, message_id) = (self.text_id.clone(), message.to_string());
+        (error.script == self.position).then(|| Failure {
+            script: self.id.clone(),
+            what: SieveFailure { blob_id, failed_at: now, message_id, line: error.line, description },
         })
     }
+}
+
+/// Logs and counts an error of a script. Most are their authors' mistakes, so it is no warning.
+pub fn report(message: MessageId, account: AccountId, error: &RunError) {
+    Step::Script.count_failure();
+    tracing::info!(id = %message, account = account.0, %error, "a Sieve script failed: the message is kept");
 }
 
 /// The changes that remember a failure; those of scripts that are gone are forgotten. `None` when the same one was noted a short time

@@ -83,6 +83,10 @@ impl Account for Owner<'_> {
         self.policy.owns(self.account, address).map_err(|reply| io::Error::other(reply.to_string()))
     }
 
+    fn is_group(&mut self, address: &Address) -> io::Result<bool> {
+        self.policy.is_group(address).map_err(|reply| io::Error::other(reply.to_string()))
+    }
+
     fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool> {
         is_known(self.rows, self.account, key, (self.message, self.now)).map_err(unread)
     }

@@ -1,11 +1,16 @@
 //! The vacation response of an account (RFC 8621 section 8) as a script: one that answers, and decides nothing else.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use chrono::DateTime;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
 use model::{AccountId, Read, ReadError, UnixMillis};
-use protocols::sieve::{Script, compile};
+use protocols::sieve::{Script, ScriptError, compile};
 use serde::Deserialize;
+
+/// Octets in a line of base64 (RFC 2045 section 6.8).
+const BASE64_LINE_BYTES: usize = 57;
 
 /// What JMAP keeps of it.
 #[derive(Debug, Default, Deserialize)]
@@ -19,17 +24,21 @@ struct Response {
     html_body: Option<String>,
 }
 
-/// The script of a response that is on now.
+/// The script of a response that is on now, or its errors.
 ///
 /// # Errors
 /// When a row cannot be read.
-pub fn script(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<Option<Script>, ReadError> {
+pub fn script(
+    rows: &dyn Read,
+    account: AccountId,
+    now: UnixMillis,
+) -> Result<Option<Result<Script, Vec<ScriptError>>>, ReadError> {
     if journal::kind(rows, account, Kind::VACATION)?.count == 0 {
         return Ok(None);
     }
     let kept = objects(rows, account, Kind::VACATION, None, 1)?;
     let response: Option<Response> = kept.first().and_then(|(_, row)| serde_json::from_slice(&row.value).ok());
-    Ok(response.filter(|response| response.is_on(now)).and_then(|response| compile(response.text().as_bytes()).ok()))
+    Ok(response.filter(|response| response.is_on(now)).map(|response| compile(response.text().as_bytes())))
 }
 
 impl Response {
@@ -46,7 +55,7 @@ impl Response {
         let subject = self.subject.as_ref().map(|subject| format!(" :subject {}", string(subject))).unwrap_or_default();
         let plain = self.text_body.as_deref();
         let (kind, body) = match (plain, &self.html_body) {
-            (None, Some(html)) => (" :mime", format!("Content-Type: text/html; charset=utf-8\r\n\r\n{html}")),
+            (None, Some(html)) => (" :mime", html_entity(html)),
             // A text is written for them when there is none (RFC 8621 section 8).
             _ => ("", plain.unwrap_or("I am away and will read your message when I am back.").to_owned()),
         };
@@ -55,8 +64,16 @@ impl Response {
     }
 }
 
-/// A quoted string (RFC 5228 section 2.4.2).
+/// In base64: editors write HTML as one long line.
+fn html_entity(html: &str) -> String {
+    let lines = html.as_bytes().chunks(BASE64_LINE_BYTES).map(|line| STANDARD.encode(line) + "\r\n");
+    let header = "Content-Type: text/html; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n";
+    lines.fold(header.to_owned(), |entity, line| entity + &line)
+}
+
+/// A quoted string (RFC 5228 section 2.4.2), which can hold neither NUL nor a lone CR.
 fn string(text: &str) -> String {
+    let text = text.replace('\0', "").replace("\r\n", "\n").replace(['\r', '\n'], "\r\n");
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
@@ -70,7 +87,7 @@ mod tests {
 
     #[test]
     fn any_text_makes_a_script() {
-        for text in ["plain", "a \"quote\" and a \\", "two\r\nlines\r\n.\r\n", "${x} caf\u{e9}", ""] {
+        for text in ["plain", "a \"quote\" and a \\", "two\r\nlines\r\n.\r\n", "${x} caf\u{e9}", "", "a\0b\rc\nd"] {
             let of = |text_body, html_body| {
                 let subject = Some(text.to_owned());
                 Response { subject, text_body, html_body, ..Response::default() }.text()

@@ -55,6 +55,7 @@ pub(super) fn test(script: &Path, message: &Path, from: Option<String>, to: Opti
     let occasion = Occasion {
         sender,
         recipient: recipient.clone(),
+        owner: recipient.clone(),
         mailbox: "INBOX".to_owned(),
         now: now.timestamp(),
         zone_minutes: i16::try_from(now.offset().local_minus_utc() / 60).unwrap_or_default(),
@@ -124,6 +125,10 @@ impl Account for Files {
 
     fn owns(&mut self, address: &Address) -> io::Result<bool> {
         Ok(*address == self.owner)
+    }
+
+    fn is_group(&mut self, _: &Address) -> io::Result<bool> {
+        Ok(false)
     }
 
     fn is_duplicate(&mut self, _: &[u8; 32]) -> io::Result<bool> {

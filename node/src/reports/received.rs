@@ -9,6 +9,7 @@ use crate::limits::{
 use cluster::Bodies;
 use mail::body::beginning;
 use mail::directory::normalise_address;
+use mail::optional::Step;
 use model::{BodyRef, MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::authentication::Results;
@@ -83,20 +84,23 @@ impl Received {
             let mut journal = received.journal.lock().await;
             let (mut held, folder) = (journal.take(), received.folder.clone());
             let work = move || {
-                let kept = read(&bodies, &mail).and_then(|summary| {
-                    let arrival = Arrival { at, from, summary };
+                let kept = Step::Report.run(id, || {
+                    let arrival = Arrival { at, from, summary: read(&bodies, &mail)? };
                     keep(&mut held, &folder, &arrival).map(|()| arrival)
                 });
                 (held, kept)
             };
-            // A panic there was logged by the runtime; the journal is opened again.
-            let Ok((held, kept)) = tokio::task::spawn_blocking(work).await else { return };
+            // After a panic the journal is opened again.
+            let Ok((held, Some(kept))) = tokio::task::spawn_blocking(work).await else { return };
             *journal = held;
             match kept {
                 Ok(Arrival { from, summary, .. }) => {
                     tracing::info!(%id, from, domain = summary.domain, passed = summary.passed, failed = summary.failed, "report received");
                 }
-                Err(error) => tracing::info!(%id, %error, "a mail for the report address is not listed"),
+                Err(error) => {
+                    Step::Report.count_failure();
+                    tracing::info!(%id, %error, "a mail for the report address is not listed");
+                }
             }
         });
     }

@@ -8,6 +8,7 @@ use crate::filters::Findings;
 use cluster::{Bodies, HEAD_BYTES, Push};
 use mail::body::{BodyWriter, Head, Pieces};
 use mail::delivery::{Delivery, Message, Resolved};
+use mail::optional::Step;
 use mail::scripts::JUNK;
 use model::directory::view::Target;
 use model::{BodyRef, MessageId, UnixMillis};
@@ -37,7 +38,7 @@ pub struct Reception {
     header: Option<Vec<u8>>,
     /// What looks at the octets on their way.
     arriving: Option<Arriving>,
-    /// What was found out; always there in the end when the message is checked.
+    /// What was found out; absent when the message is not checked, or the check panicked.
     results: Option<Results>,
     /// A field that says why the message is junk or not.
     score: String,
@@ -57,7 +58,6 @@ impl Reception {
         (peer, service): (IpAddr, Service),
         now: UnixMillis,
     ) -> io::Result<Reception> {
-        let is_local = |target: &Target| matches!(target, Target::Account { .. });
         let mut targets = recipients.iter().flat_map(|to| &to.targets);
         let (any_local, any_outside) = (targets.clone().any(is_local), targets.any(|target| !is_local(target)));
         let received = received_field(services, id, &envelope, peer, now);
@@ -86,10 +86,9 @@ impl Reception {
             score: String::new(),
         };
         if let (Top::Nothing, Some(local)) = (&reception.top, &mut reception.local) {
-            // RFC 5321 section 4.4: final delivery puts the reverse path on top.
-            let return_path = received::return_path(reception.envelope.mail.sender.as_ref());
+            let top = delivery_fields(&reception.envelope, &reception.recipients);
             let push = || reception.delivery.push(id, &reception.envelope.mail, &reception.recipients);
-            local.write(return_path.as_bytes(), push).await?;
+            local.write(top.as_bytes(), push).await?;
         }
         if !matches!(reception.top, Top::Header(_)) {
             reception.write(received.as_bytes()).await?;
@@ -133,7 +132,8 @@ impl Reception {
     pub async fn judge(&mut self, by: &Authenticator, now: UnixMillis) -> io::Result<Option<&Results>> {
         let Some(mut arriving) = self.arriving.take() else { return Ok(None) };
         self.write(&arriving.rest()).await?;
-        let Some(results) = by.judge(arriving, now / 1000).await else { return Ok(None) };
+        let judged = Step::Score.run_async(self.id, by.judge(arriving, now / 1000)).await;
+        let Some(results) = judged.flatten() else { return Ok(None) };
         if by.policy(&results) == Policy::Quarantine {
             self.deliver_to_junk();
         }
@@ -150,12 +150,22 @@ impl Reception {
         self.score = field;
     }
 
-    /// The message is suspicious.
+    /// The message is suspicious. An alias with members here does not forward it to its outside members: that would cost this
+    /// host its reputation. One without members here does, as no mailbox would keep the message.
     pub fn deliver_to_junk(&mut self) {
-        for target in self.recipients.iter_mut().flat_map(|to| &mut to.targets) {
-            if let Target::Account { folder, .. } = target {
-                *folder = Some(JUNK.to_owned());
+        for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
+            if !to.targets.iter().all(is_local) {
+                tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to outside members");
+                to.targets.retain(is_local);
             }
+            for target in &mut to.targets {
+                if let Target::Account { folder, .. } = target {
+                    *folder = Some(JUNK.to_owned());
+                }
+            }
+        }
+        if self.recipients.iter().flat_map(|to| &to.targets).all(is_local) {
+            self.outside = None;
         }
     }
 
@@ -213,7 +223,7 @@ impl Reception {
         let changes = &findings.changes;
         let push = || self.delivery.push(self.id, &self.envelope.mail, &self.recipients);
         let return_path = received::return_path(self.envelope.mail.sender.as_ref());
-        let top = format!("{return_path}{}", self.score);
+        let top = delivery_fields(&self.envelope, &self.recipients) + &self.score;
         if let Top::Header(header) = &self.top {
             let whole = |above: &str| header.finish(above, hostname, self.results.as_ref(), changes);
             for (body, above) in [(&mut self.local, top.as_str()), (&mut self.outside, "")] {
@@ -224,14 +234,9 @@ impl Reception {
                 *body = Some(joined);
             }
         }
-        let above = |top: &str| {
-            self.results
-                .as_ref()
-                .filter(|_| matches!(self.top, Top::Trace))
-                .map(|results| head(top, hostname, results))
-                .transpose()
-        };
-        // Beside a very long sender there is no room for the score.
+        let above =
+            |top: &str| matches!(self.top, Top::Trace).then(|| head(top, hostname, self.results.as_ref())).transpose();
+        // Beside a very long sender there is no room for the score; delivery adds the recipient.
         let local_head = above(&top).or_else(|_| above(&return_path))?;
         let local_body = finish(self.local, local_head, push).await?;
         let outside_body = finish(self.outside, above("")?, push).await?;
@@ -259,8 +264,23 @@ async fn finish<F: Future<Output = Push>>(
     }
 }
 
+fn is_local(target: &Target) -> bool {
+    matches!(target, Target::Account { .. })
+}
+
+/// What final delivery puts on top (RFC 5321 section 4.4, RFC 9228). With several recipients here, delivery names each in a copy of
+/// its own.
+fn delivery_fields(envelope: &Envelope, recipients: &[Resolved]) -> String {
+    let mut local = recipients.iter().filter(|to| to.targets.iter().any(is_local));
+    let return_path = received::return_path(envelope.mail.sender.as_ref());
+    match (local.next(), local.next()) {
+        (Some(only), None) => return_path + &received::delivered_to(&only.recipient.address),
+        _ => return_path,
+    }
+}
+
 /// RFC 8601 section 4: the results stand above the trace fields of this host.
-fn head(top: &str, hostname: &str, results: &Results) -> io::Result<Head> {
+fn head(top: &str, hostname: &str, results: Option<&Results>) -> io::Result<Head> {
     let (fields, filled) = authentication::head(HEAD_BYTES, top, hostname, results).unzip();
     let filled = filled.and_then(|filled: Vec<u8>| filled.try_into().ok());
     match (fields, filled) {

@@ -108,7 +108,8 @@ async fn a_filter_hears_the_whole_message_and_adds_fields_or_sends_it_to_junk() 
     let large = format!("Subject: large\r\n\r\n{}end", "0123456789abcdef\r\n".repeat(5_000));
     assert!(bring(&node, &large).await.starts_with("250"));
     let inbox = node.world.inbox(0);
-    let top = "Return-Path: <bob@example.net>\r\nX-Seen: by\r\n\ttwo lines\r\nReceived: from other.example";
+    let top = "Return-Path: <bob@example.net>\r\nDelivered-To: ann@example.org\r\nX-Original-To: ann@example.org\r\n\
+               X-Seen: by\r\n\ttwo lines\r\nReceived: from other.example";
     let ends = ["hello\r\n", "0123456789abcdef\r\nend\r\n"];
     assert_eq!(inbox.len(), 2);
     for (message, end) in inbox.iter().zip(ends) {

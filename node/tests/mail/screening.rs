@@ -162,7 +162,9 @@ async fn what_speaks_against_a_message_is_counted_and_named() {
     assert!(node.world.queued() == 1 && reason.starts_with("quarantined: junk score 7: no-date=1"), "{reason}");
     let [inbox, junk] = ["INBOX", "Junk"].map(|folder| node.world.folder(0, folder));
     let scored = |messages: &[String], score: &str| {
-        let top = format!("Return-Path: <alice@sender.example>\r\nX-Junk-Score: {score}\r\nAuthentication-Results: ");
+        let to = crate::sessions::delivered_to(ANN.0);
+        let top =
+            format!("Return-Path: <alice@sender.example>\r\n{to}X-Junk-Score: {score}\r\nAuthentication-Results: ");
         assert!(messages.len() == 1 && messages[0].starts_with(&top), "{messages:?}");
     };
     scored(&inbox, "no, 2 of 4;\r\n\tno-message-id=1\r\n\tpoints.test=1");

@@ -135,6 +135,11 @@ impl Node {
     }
 }
 
+/// The fields that name the recipient of a delivered message.
+pub fn delivered_to(recipient: &str) -> String {
+    format!("Delivered-To: {recipient}\r\nX-Original-To: {recipient}\r\n")
+}
+
 pub struct Client(BufReader<Box<dyn Stream>>);
 
 impl Client {
@@ -197,7 +202,9 @@ async fn other_hosts_reach_mailboxes_here_and_nobody_else() {
     let inbox = node.world.inbox(0);
     // Both recipients are ann: she administers, so she is postmaster.
     assert_eq!(inbox.len(), 1);
-    assert!(inbox[0].starts_with("Return-Path: <bob@example.net>\r\nReceived: from other.example"), "{}", inbox[0]);
+    let top =
+        format!("Return-Path: <bob@example.net>\r\n{}Received: from other", delivered_to("Ann+Nowhere@example.org"));
+    assert!(inbox[0].starts_with(&top), "{}", inbox[0]);
     assert!(inbox[0].ends_with("Subject: hi\r\n\r\n.dot\r\n"));
     node.stop().await;
 }
@@ -224,7 +231,12 @@ async fn users_send_from_their_own_addresses_after_logging_in() {
     node.world.drained().await;
     let (inside, outside) = (node.world.inbox(1), sink.taken.lock().clone());
     assert_eq!((inside.len(), outside.len()), (1, 1));
-    assert!(inside[0].starts_with("Return-Path: <ann+news@example.org>\r\nReceived: "));
+    assert!(
+        inside[0].starts_with(&format!(
+            "Return-Path: <ann+news@example.org>\r\n{}Received: ",
+            delivered_to("ben@example.org")
+        ))
+    );
     assert!(outside[0].data.starts_with("Received: "), "no Return-Path leaves this host: {}", outside[0].data);
     for message in [&inside[0], &outside[0].data] {
         assert!(message.contains("\r\nDate: ") && message.contains("\r\nMessage-ID: <"), "{message}");
@@ -371,7 +383,8 @@ async fn mail_of_other_hosts_says_where_it_comes_from_and_forgeries_are_treated_
     let large = format!("{}\r\n{}", from("sender.example"), "0123456789abcdef\r\n".repeat(10_000));
     assert!(hand_over(&node, RIGHT, ANN.0, &large).await.starts_with("250"));
     let inbox = node.world.inbox(0);
-    let top = "Return-Path: <alice@sender.example>\r\nAuthentication-Results: node.example.org;\r\n\tspf=pass \
+    let top = "Return-Path: <alice@sender.example>\r\nDelivered-To: ann@example.org\r\nX-Original-To: ann@example.org\r\n\
+               Authentication-Results: node.example.org;\r\n\tspf=pass \
                smtp.mailfrom=sender.example;\r\n\tdkim=none;\r\n\tdmarc=pass header.from=sender.example";
     assert_eq!(inbox.len(), 3);
     assert!(inbox[0].starts_with(&format!("{top}\r\nReceived: from mx.sender.example")), "{}", inbox[0]);

@@ -1,6 +1,6 @@
 //! Scripts and vacation responses of accounts, from SMTP to the mailbox and to other servers.
 
-use crate::sessions::Node;
+use crate::sessions::{Node, delivered_to};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, Plan};
 use model::directory::DirectoryCommand;
@@ -12,7 +12,7 @@ use model::mailbox::{row, view};
 use serde_json::json;
 
 /// Replaces ann's only object of a type.
-async fn set(node: &Node, kind: Kind, value: serde_json::Value) {
+pub async fn set(node: &Node, kind: Kind, value: serde_json::Value) {
     let (account, shard) = node.world.accounts[0];
     let made = MailboxCommand::CreateAccount { account, address: ANN.0.to_owned() };
     node.world.change_mailbox(shard, made).await;
@@ -63,7 +63,7 @@ async fn a_script_files_redirects_refuses_and_discards() {
         all.iter().filter_map(subject).collect::<Vec<_>>()
     };
     assert_eq!(subjects(node.world.inbox(0)), ["both", "rest"]);
-    assert!(node.world.inbox(0)[0].starts_with("Return-Path: <bob@sender.example>\r\nX-Seen: yes\r\n"));
+    assert!(node.world.inbox(0)[0].contains(&format!("\r\nX-Original-To: {}\r\nX-Seen: yes\r\n", ANN.0)));
     assert_eq!(subjects(node.world.folder(0, "Work/New")), ["work"]);
     let (account, shard) = node.world.accounts[0];
     let rows = node.world.cluster.read_stale(shard).unwrap();
@@ -76,8 +76,13 @@ async fn a_script_files_redirects_refuses_and_discards() {
     assert!(away.recipients[0].starts_with("RCPT TO:<ann@elsewhere.example>"), "{:?}", away.recipients);
     assert!(sink.taken.lock().is_empty());
     let at_ben = node.world.inbox(1).remove(0);
-    let top = format!("Return-Path: <bob@sender.example>\r\nX-Sieve-Redirected-From: {}\r\n", ANN.0);
-    assert!(at_ben.starts_with(&top) && at_ben.matches("Return-Path").count() == 1, "{at_ben}");
+    let top =
+        format!("Return-Path: <bob@sender.example>\r\n{}X-Sieve-Redirected-From: {}\r\n", delivered_to(BEN.0), ANN.0);
+    assert!(
+        at_ben.starts_with(&top)
+            && ["Return-Path", "Delivered-To"].iter().all(|name| at_ben.matches(name).count() == 1),
+        "{at_ben}"
+    );
     assert!(at_ben.contains("X-Seen: yes\r\n") && at_ben.ends_with("\r\n\r\nhello\r\n"), "{at_ben}");
     node.stop().await;
 }
@@ -124,7 +129,7 @@ async fn the_vacation_response_answers_each_sender_once() {
 }
 
 /// What the owner learns of ann's script.
-fn failure(node: &Node) -> String {
+pub fn failure(node: &Node) -> String {
     let (account, shard) = node.world.accounts[0];
     let rows = node.world.cluster.read_stale(shard).unwrap();
     let failures = protocols::jmap::failures(&rows, account).unwrap();

@@ -1,8 +1,10 @@
 //! DKIM signatures of what goes out: on mail of owners and on reports, in the form in which the next host gets it.
 
 use crate::dns::Zone;
+use crate::sessions::{Node, hand_over};
+use crate::sieve::{deliver, filter};
 use crate::sink::{Script, Sink};
-use crate::world::{Plan, World};
+use crate::world::{ANN, BEN, PASSWORD, Plan, World};
 use cluster::{Clock, SystemClock};
 use mail::dkim::{DomainKey, KeyState, read, states, store};
 use node::dkim::{KeyMaker, Record, Rotation};
@@ -36,6 +38,56 @@ pub fn published(key: &DomainKey) -> String {
     let algorithms = [protocols::dkim::Algorithm::RsaSha256, protocols::dkim::Algorithm::Ed25519Sha256];
     let algorithm = algorithms.into_iter().find(|one| one.key_type() == key.kind).unwrap();
     SigningKey::new(algorithm, &secret).unwrap().record()
+}
+
+/// Ben sends a message by submission.
+async fn submit(node: &Node, sender: &str, recipient: &str) {
+    use base64::Engine as _;
+    let mut client = node.connect("submission").await;
+    client.expect("EHLO laptop", "250-").await;
+    let plain = base64::engine::general_purpose::STANDARD.encode(format!("\0{}\0{PASSWORD}", BEN.0));
+    client.expect(&format!("AUTH PLAIN {plain}"), "235").await;
+    client.expect(&format!("MAIL FROM:<{sender}>"), "250").await;
+    client.expect(&format!("RCPT TO:<{recipient}>"), "250").await;
+    client.expect("DATA", "354").await;
+    client.expect("From: ben@example.org\r\nSubject: s\r\n\r\ntext\r\n.", "250").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_scripts_send_is_signed_or_sealed_unless_they_alter_it() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan { dns: Some(Zone::default().serve().await), ..Plan::relay(sink.address) }).await;
+    let keys = node::dkim::keys(&[], SystemClock.now(), 0).unwrap();
+    node.world.change_directory(store("example.org", &keys).unwrap()).await;
+    let sent = async || {
+        node.world.drained().await;
+        let taken = std::mem::take(&mut *sink.taken.lock());
+        taken
+            .iter()
+            .map(|taken| (signatures(&taken.data, &keys) > 0, taken.data.starts_with("ARC-Seal")))
+            .collect::<Vec<_>>()
+    };
+    let (signed, sealed, neither) = ((true, false), (false, true), (false, false));
+    filter(&node, r#"require ["vacation", "enotify"]; vacation "away"; notify "mailto:phone@elsewhere.example";"#)
+        .await;
+    deliver(&node, "bob@sender.example", "s", "250").await;
+    assert_eq!(sent().await, [signed, signed]);
+    for (edit, of_colleague, of_stranger) in [
+        ("", signed, sealed),
+        (r#"addheader "X-Seen" "yes";"#, signed, sealed),
+        (r#"deleteheader "From"; addheader "From" "boss@example.org";"#, neither, neither),
+        (r#"replace "other words";"#, neither, neither),
+    ] {
+        filter(&node, &format!(r#"require ["editheader", "replace"]; {edit} redirect "ann@elsewhere.example";"#)).await;
+        submit(&node, BEN.0, ANN.0).await;
+        assert_eq!(sent().await, [of_colleague], "{edit}");
+        assert!(hand_over(&node, "9.9.9.9", ANN.0, "From: alice@sender.example\r\n\r\ntext").await.starts_with("250"));
+        assert_eq!(sent().await, [of_stranger], "{edit}");
+    }
+    // A read receipt.
+    submit(&node, "", "bob@sender.example").await;
+    assert_eq!(sent().await, [signed]);
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

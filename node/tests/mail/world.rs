@@ -427,7 +427,7 @@ fn foreign(dns: Dns, authorities: Arc<RootCertStore>) -> Foreign {
     Foreign::trusting(destinations, tls_trusting(authorities).unwrap())
 }
 
-async fn add(cluster: &Cluster, (address, shard): (&str, u32)) -> (AccountId, GroupId) {
+pub async fn add(cluster: &Cluster, (address, shard): (&str, u32)) -> (AccountId, GroupId) {
     let domain = DirectoryCommand::AddDomain { name: "example.org".into() };
     propose(cluster, GroupId::DIRECTORY, Command::Directory(domain)).await;
     let credentials = Passwords::derive(PASSWORD).unwrap();

@@ -39,18 +39,21 @@ pub fn field(host: &str, results: &Results) -> String {
 
 /// `top`, which ends in CRLF, with the field below it: as it is, and in exactly `bytes` octets, the rest of which is white space. What does
 /// not fit is left out: first signatures that do not speak for the author, then all, then every result.
-pub fn head(bytes: usize, top: &str, host: &str, results: &Results) -> Option<(String, Vec<u8>)> {
+pub fn head(bytes: usize, top: &str, host: &str, results: Option<&Results>) -> Option<(String, Vec<u8>)> {
+    let fields = results.into_iter().flat_map(ever_shorter).map(|results| field(host, &results));
+    let nothing = std::iter::once_with(|| format!("Authentication-Results: {};\r\n\tnone\r\n", value(host)));
+    let whole = fields.chain(nothing).map(|field| format!("{top}{field}")).find(|text| text.len() <= bytes)?;
+    Some((whole.clone(), padded(whole, bytes)))
+}
+
+fn ever_shorter(results: &Results) -> [Results; 3] {
     let speaks = |signature: &&SignatureResult| {
         signature.by.as_ref().is_some_and(|(domain, ..)| {
             results.dmarc.domain.ends_with(domain.as_str()) || domain.ends_with(&results.dmarc.domain)
         })
     };
     let some = results.dkim.iter().filter(speaks).take(1).cloned().collect();
-    let shorter = [results.dkim.clone(), some, Vec::new()].map(|dkim| Results { dkim, ..results.clone() });
-    let fields = shorter.iter().map(|results| field(host, results));
-    let nothing = std::iter::once_with(|| format!("Authentication-Results: {};\r\n\tnone\r\n", value(host)));
-    let whole = fields.chain(nothing).map(|field| format!("{top}{field}")).find(|text| text.len() <= bytes)?;
-    Some((whole.clone(), padded(whole, bytes)))
+    [results.dkim.clone(), some, Vec::new()].map(|dkim| Results { dkim, ..results.clone() })
 }
 
 /// Spaces in front of the last CRLF, in lines of their own behind a fold where there are many.
@@ -173,7 +176,7 @@ mod tests {
     fn the_reserved_octets_are_filled_exactly() {
         let top = "Return-Path: <a@x.example>\r\n";
         for (signatures, kept) in [(0, 0), (1, 1), (3, 3), (8, 1)] {
-            let (fields, head) = head(1024, top, "mx.example.org", &results(signatures)).unwrap();
+            let (fields, head) = head(1024, top, "mx.example.org", Some(&results(signatures))).unwrap();
             assert!(fields.len() <= 1024 && head.starts_with(fields.trim_end().as_bytes()));
             let text = String::from_utf8(head).unwrap();
             assert_eq!((text.len(), crate::mime::fields(text.as_bytes()).count()), (1024, 2));
@@ -184,8 +187,8 @@ mod tests {
         for length in 0..200 {
             assert_eq!(padded("A: b\r\n".into(), 6 + length).len(), 6 + length);
         }
-        let (shortest, _) = head(80, top, "mx.example.org", &results(0)).unwrap();
+        let (shortest, _) = head(80, top, "mx.example.org", Some(&results(0))).unwrap();
         assert!(shortest.ends_with("mx.example.org;\r\n\tnone\r\n"));
-        assert_eq!(head(60, top, "mx.example.org", &results(0)), None);
+        assert_eq!(head(60, top, "mx.example.org", Some(&results(0))), None);
     }
 }

@@ -10,6 +10,8 @@ pub struct Occasion {
     pub sender: Option<Address>,
     /// The recipient of the envelope by which the message came to this account.
     pub recipient: Address,
+    /// The account's own address.
+    pub owner: Address,
     /// Where `keep` puts messages: INBOX, or the mailbox that a sub-address names.
     pub mailbox: String,
     /// The time, in UTC seconds since 1970: the same for the whole run (RFC 5260 section 5).
@@ -45,6 +47,9 @@ pub trait Account {
 
     /// Whether mail to this address reaches the account.
     fn owns(&mut self, address: &Address) -> io::Result<bool>;
+
+    /// Whether this is a local address whose mail reaches several recipients, as that of a team does.
+    fn is_group(&mut self, address: &Address) -> io::Result<bool>;
 
     /// Whether [`super::Duplicate::key`] is remembered.
     fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool>;

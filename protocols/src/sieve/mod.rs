@@ -23,5 +23,7 @@ pub use compile::{Script, compile};
 pub use error::{Position, ScriptError};
 pub use extension::extensions;
 pub use new_mail::{NewMail, Purpose};
-pub use outcome::{Action, Duplicate, Edited, Mailbox, Note, Outcome, Piece, Redirect, Rejection, RunError, Store};
+pub use outcome::{
+    Action, Duplicate, Edited, Mailbox, Note, Origin, Outcome, Piece, Redirect, Rejection, RunError, Store,
+};
 pub use run::{run, run_all};

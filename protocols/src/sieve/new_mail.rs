@@ -1,7 +1,7 @@
 //! Messages that a script sends: how they are written. The same run for the same message gives the same bytes.
 
 use super::account::Occasion;
-use super::outcome::Store;
+use super::outcome::{Origin, Store};
 use crate::address::Address;
 use crate::mime::write::{field, mailbox, text};
 use crate::mime::{self, fields};
@@ -33,6 +33,8 @@ pub struct NewMail {
     pub content: Vec<u8>,
     /// Where the owner wants a copy (RFC 8580).
     pub copy: Option<Store>,
+    /// The command.
+    pub origin: Origin,
 }
 
 /// Why a script sends a message.

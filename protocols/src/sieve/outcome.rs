@@ -24,6 +24,30 @@ pub struct Outcome {
     pub notes: Vec<Note>,
 }
 
+impl Outcome {
+    /// The implicit keep alone, of the message as it came (RFC 5293 section 7).
+    pub fn failed(mailbox: &str, error: RunError) -> Outcome {
+        let store = Store { mailbox: Mailbox::named(mailbox), flags: Vec::new(), edited: None };
+        Outcome { actions: vec![Action::Store(store)], error: Some(error), ..Outcome::default() }
+    }
+}
+
+/// The command that an action comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Origin {
+    /// As in [`RunError`].
+    pub script: usize,
+    /// As in [`RunError`].
+    pub line: u32,
+}
+
+impl Origin {
+    /// An error of this command.
+    pub fn error(self, text: String) -> RunError {
+        RunError { script: self.script, line: self.line, text }
+    }
+}
+
 /// An error that ended a run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {text}")]
@@ -104,6 +128,8 @@ pub struct Redirect {
     pub ret: Option<Return>,
     /// Until when it is to be delivered (RFC 6009 section 7). Reports go to the owner of the script then, too.
     pub deliver_by: Option<DeliverBy>,
+    /// The command.
+    pub origin: Origin,
 }
 
 /// A refusal (RFC 5429).

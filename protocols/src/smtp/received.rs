@@ -1,4 +1,4 @@
-//! The trace fields a server puts on top of a message: Received and Return-Path, made of typed facts.
+//! The trace fields a server puts on top of a message: Received, Return-Path and Delivered-To, made of typed facts.
 //! Time is an argument; whatever a client said is made safe before it becomes part of a field.
 
 use super::envelope::{TlsInfo, Transport};
@@ -62,13 +62,22 @@ pub fn header(facts: &Received<'_>) -> String {
 
 /// The trace field of a message that an owner sends through this host without SMTP. Where they are stays theirs.
 pub fn by_http(hostname: &str, id: &str, seconds: i64) -> String {
-    format!("Received: by {} with HTTP id {};\r\n\t{}\r\n", safe_word(hostname), safe_word(id), date_time(seconds))
+    without_peer(hostname, "HTTP", id, seconds)
 }
 
-/// Whether a message that this cluster queued came from one of its owners, who had logged in: its first field, which [`header`] or
-/// [`by_http`] made, says so. Nothing that a client sends can stand above that field or alter its clauses.
+/// The trace field of a message that a Sieve script has altered and redirects: its author no longer answers for it.
+pub fn by_script(hostname: &str, id: &str, seconds: i64) -> String {
+    without_peer(hostname, "Sieve", id, seconds)
+}
+
+fn without_peer(hostname: &str, with: &str, id: &str, seconds: i64) -> String {
+    format!("Received: by {} with {with} id {};\r\n\t{}\r\n", safe_word(hostname), safe_word(id), date_time(seconds))
+}
+
+/// Whether a message that this cluster queued came from one of its owners, who had logged in: its first Received field, which
+/// [`header`] or [`by_http`] made, says so. Nothing that a client sends can stand above that field or alter its clauses.
 pub fn is_from_owner(section: &[u8]) -> bool {
-    let Some(first) = fields(section).next().filter(|field| field.is("Received")) else { return false };
+    let Some(first) = fields(section).find(|field| field.is("Received")) else { return false };
     let value = String::from_utf8_lossy(first.value);
     let by = value.strip_prefix(" by ").or_else(|| value.split_once("\r\n\tby ").map(|(_, by)| by));
     let with = by.and_then(|by| by.split_once(" with ")).and_then(|(_, with)| with.split(' ').next());
@@ -85,6 +94,15 @@ pub fn return_path(sender: Option<&Address>) -> String {
         Some(sender) => format!("Return-Path: <{sender}>\r\n"),
         None => "Return-Path: <>\r\n".to_owned(),
     }
+}
+
+/// The names of the fields that [`delivered_to`] makes.
+pub const RECIPIENT_FIELDS: [&str; 2] = ["Delivered-To", "X-Original-To"];
+
+/// Makes the fields that name the envelope recipient, with their CRLF: that of RFC 9228, and the one that Postfix writes and
+/// rules from there test.
+pub fn delivered_to(recipient: &Address) -> String {
+    RECIPIENT_FIELDS.map(|name| format!("{name}: {recipient}\r\n")).concat()
 }
 
 /// Prints UTC seconds since 1970 as `date-time` of RFC 5322 section 3.3; times out of range print as 1970.
@@ -137,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn mail_of_owners_is_known_by_its_first_field() {
+    fn mail_of_owners_is_known_by_its_first_received_field() {
         let facts = |helo, authenticated| {
             let transport = Transport { lmtp: false, extended: true, tls: true, authenticated, smtputf8: false };
             let peer = "192.0.2.1".parse().unwrap();
@@ -157,7 +175,9 @@ mod tests {
         let forged = format!("{}{}", facts("with ESMTPA id", false), facts("x", true));
         assert!(is_from_owner(facts("x", true).as_bytes()) && !is_from_owner(forged.as_bytes()));
         assert!(is_from_owner(by_http("mx.example.org", "0", 0).as_bytes()));
-        assert!(!is_from_owner(b"From: a@b\r\nReceived: by x with HTTP id 0;\r\n"));
+        assert!(is_from_owner(format!("X-Spamd-Result: default\r\n{}", facts("x", true)).as_bytes()));
+        assert!(!is_from_owner((by_script("mx.example.org", "0", 0) + &facts("x", true)).as_bytes()));
+        assert!(!is_from_owner(b"From: a@b\r\n\r\nReceived: by x with HTTP id 0;\r\n"));
     }
 
     #[test]

@@ -5,6 +5,7 @@
 mod curl;
 mod damaged;
 mod dkimpy;
+mod generated;
 mod gsasl;
 mod jmap;
 mod jmap_clients;

@@ -1,6 +1,8 @@
 //! POP3 by curl, Python's poplib, fetchmail and mpop: each fetches what was sent, some leave it on the server.
 
 use super::world::{PASSWORD, USER, World, listing};
+use clients::smtp::Smtp;
+use tests::cluster::{PATIENCE, wait_until};
 
 fn message(subject: &str) -> String {
     format!("From: <{USER}>\r\nTo: <{USER}>\r\nSubject: {subject}\r\n\r\n.a dot\r\n.\r\nand text of {subject}\r\n")
@@ -73,6 +75,41 @@ fn fetchmail_takes_new_messages_only_and_deletes_when_it_is_asked_to() {
     );
     fetch("--fetchall").ok();
     assert!(listing(&world.finish(), "INBOX").is_empty());
+}
+
+#[test]
+fn fetchmail_sorts_a_shared_mailbox_by_delivered_to() {
+    let Some(world) = World::start(&["fetchmail"]) else { return };
+    world.add_account("ben@example.org");
+    let mut smtp = Smtp::connect(world.address("smtp")).unwrap();
+    smtp.command("EHLO mx.sender.example").unwrap().expect(250).unwrap();
+    for (name, others) in [("sales", &[][..]), ("support", &["ben@example.org"])] {
+        let alias = format!("{name}@example.org");
+        world.cli(&["alias", "add", &alias, USER]);
+        let blind =
+            format!("From: <bob@sender.example>\r\nTo: undisclosed-recipients:;\r\nSubject: for {name}\r\n\r\ntext");
+        smtp.deliver("bob@sender.example", &[&[alias.as_str()], others].concat(), blind.as_bytes())
+            .unwrap()
+            .expect(250)
+            .unwrap();
+    }
+    wait_until("both are delivered", PATIENCE, || world.ask(&["STATUS INBOX (MESSAGES)"]).contains("MESSAGES 2"));
+    let configuration = format!(
+        "poll localhost protocol pop3 service {} no dns aka example.org envelope Delivered-To user \"{USER}\" password \"{PASSWORD}\"\n\
+         is sales support here ssl sslcertck sslcertfile \"{}\" mda \"cat >> %T\"\n",
+        world.port("pop3s"),
+        world.certificate().display()
+    );
+    let file = world.write("fetchmailrc", configuration);
+    world.program("chmod").args(["600", file.to_str().unwrap()]).run().ok();
+    world.program("fetchmail").args(["-f", "fetchmailrc"]).run().ok();
+    for name in ["sales", "support"] {
+        let fetched = std::fs::read_to_string(world.home().join(name)).unwrap();
+        assert!(
+            fetched.contains(&format!("Subject: for {name}\n")) && fetched.matches("Subject:").count() == 1,
+            "{fetched}"
+        );
+    }
 }
 
 #[test]

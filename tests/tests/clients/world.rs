@@ -83,6 +83,11 @@ impl World {
         Program::new(name, &self.home())
     }
 
+    /// Makes another account with [`PASSWORD`].
+    pub fn add_account(&self, address: &str) {
+        self.node.add_account(address, PASSWORD);
+    }
+
     /// What a command of the operator prints; it succeeds.
     pub fn cli(&self, arguments: &[&str]) -> String {
         let output = self.node.cli(arguments);

@@ -5,6 +5,7 @@ use crate::ids;
 use crate::mailbox::digests::{self, Part};
 use crate::mailbox::email_indexes::EmailIndexes;
 use crate::mailbox::lookup::{DIGEST_RECORD, PREVIEW_RECORD};
+use crate::mailbox::preview::preview;
 use crate::mailbox::searched::{self, FullText};
 use crate::mailbox::source::MessageSource;
 use crate::outbox::Outbox;
@@ -14,7 +15,7 @@ use model::mailbox::lookup::Email;
 use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
 use protocols::Indexed;
 use protocols::jmap::{EmailIndex, Owner, Store};
-use protocols::mime::{Digest, ReadAt, preview};
+use protocols::mime::{Digest, ReadAt};
 use std::io;
 use std::sync::Arc;
 use storage::GroupState;
@@ -75,7 +76,8 @@ impl Store for AccountStore {
     }
 
     fn preview(&self, email: &Email) -> io::Result<String> {
-        let make = || preview(&self.digest(email)?.structure, &mut &self.source(email.hash, email.size));
+        let make =
+            || preview(email.hash.to_hex(), &self.digest(email)?.structure, &self.source(email.hash, email.size));
         let Some(at) = email.locations.first() else { return make() };
         let record = self.state.cache_get(self.account, at.folder, at.uid, PREVIEW_RECORD)?;
         if let Some(preview) = record.and_then(|record| String::from_utf8(record).ok()) {

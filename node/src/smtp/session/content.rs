@@ -5,6 +5,7 @@ use crate::filters::Findings;
 use crate::smtp::authentication::refusal;
 use crate::smtp::reception::Reception;
 use mail::metrics::Refusal;
+use mail::optional::Step;
 use protocols::authentication::Policy;
 use protocols::smtp::{EnhancedCode, Reply};
 
@@ -52,7 +53,8 @@ impl Session {
         let (Some(thresholds), Some(host)) = (self.shared.screening.thresholds, &mut self.host) else {
             return Ok(None);
         };
-        let Some(score) = host.score(reception.results()).await else { return Ok(None) };
+        let score = Step::Score.run_async(reception.id(), host.score(reception.results())).await;
+        let Some(score) = score.flatten() else { return Ok(None) };
         let (id, points) = (reception.id(), score.points());
         tracing::info!(%id, session = %self.context.id, points, junk_from = thresholds.junk, "message scored");
         if thresholds.reject.is_some_and(|from| points >= from) {

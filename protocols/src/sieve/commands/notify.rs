@@ -92,7 +92,7 @@ impl Notify {
             }
             run.note(format!("{} is no address of this account and is not used as sender", quoted(&text)));
         }
-        Ok((run.occasion.recipient.clone(), None))
+        Ok((run.personal_address()?, None))
     }
 }
 
@@ -116,7 +116,7 @@ impl Command for Notify {
         let mut to: Vec<String> = recipients.iter().map(|recipient| format!("{recipient},")).collect();
         to.last_mut().into_iter().for_each(|last| last.truncate(last.len() - 1));
         let fields = address_field("From", name.as_deref(), &sender) + &field("To", &to);
-        let owner = parameter("owner-email", &run.occasion.recipient.to_string()).join("; ");
+        let owner = parameter("owner-email", &run.personal_address()?.to_string()).join("; ");
         let draft = Draft {
             fields,
             subject: &subject,
@@ -129,7 +129,8 @@ impl Command for Notify {
         let copy = self.copy.as_ref().map(|copy| copy.store(run)).transpose()?;
         // The null sender stays null, or two programs would answer each other.
         let sender = run.occasion.sender.as_ref().map(|_| sender);
-        run.send(NewMail { purpose: Purpose::Notification, sender, recipients, subject, content, copy })?;
+        let origin = run.origin();
+        run.send(NewMail { purpose: Purpose::Notification, sender, recipients, subject, content, copy, origin })?;
         Ok(Next::Command)
     }
 }

@@ -60,7 +60,7 @@ impl Command for Redirect {
             let address = outbound_address(address).map_err(Halt::error)?;
             let edited = run.mail.edited_to_send();
             let (notify, ret) = (self.notify, self.ret);
-            run.redirect(outcome::Redirect { address, edited, notify, ret, deliver_by })?;
+            run.redirect(outcome::Redirect { address, edited, notify, ret, deliver_by, origin: run.origin() })?;
         }
         if !self.is_copy {
             run.cancel_keep();

@@ -8,7 +8,7 @@ use crate::sieve::error::{ScriptError, quoted};
 use crate::sieve::extension::Extension;
 use crate::sieve::new_mail::{address_field, entity, outbound_address, plain_text};
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
-use crate::smtp::received::date_time;
+use crate::smtp::received::{RECIPIENT_FIELDS, date_time};
 
 pub(super) const REPLACE: Entry<dyn Command> = Entry {
     name: "replace",
@@ -108,6 +108,7 @@ impl Command for Enclose {
         let text = run.text(&self.text)?;
         run.count_rewrite(text.len())?;
         let mut names = vec!["Return-Path".to_owned()];
+        names.extend(RECIPIENT_FIELDS.map(str::to_owned));
         for name in run.texts(&self.headers)? {
             check_name(&name).map_err(Halt::error)?;
             names.push(name.into_owned());

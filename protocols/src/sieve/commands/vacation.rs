@@ -91,7 +91,7 @@ impl Vacation {
         if let Some(from) = &self.from {
             let text = run.text(from)?;
             let owned = match outbound_address(&text) {
-                Ok(address) if run.account.owns(&address)? => Some(address),
+                Ok(address) if run.is_personal(&address)? => Some(address),
                 _ => None,
             };
             match owned {
@@ -100,10 +100,14 @@ impl Vacation {
                     return Ok(address_field("From", name.as_deref(), &address));
                 }
                 // RFC 5230 section 4.3: the answer is sent all the same.
-                None => run.note(format!("{} is no address of this account and is not used as sender", quoted(&text))),
+                None => {
+                    run.note(format!("{} is no address of this account alone and is not used as sender", quoted(&text)))
+                }
             }
         }
-        Ok(address_field("From", None, addressed))
+        // An address of another server would fail DMARC.
+        let own = if run.is_personal(addressed)? { addressed.clone() } else { run.personal_address()? };
+        Ok(address_field("From", None, &own))
     }
 
     fn respond(&self, run: &mut Run<'_>, sender: &Address, addressed: &Address) -> Result<(), Halt> {
@@ -130,8 +134,9 @@ impl Vacation {
         let content = draft.write(run.occasion).map_err(Halt::error)?;
         let copy = self.copy.as_ref().map(|copy| copy.store(run)).transpose()?;
         let purpose = Purpose::Vacation { key: self.key(sender), seconds: self.seconds };
+        let origin = run.origin();
         // RFC 5230 section 5.1: from the null sender.
-        run.send(NewMail { purpose, sender: None, recipients: vec![sender.clone()], subject, content, copy })
+        run.send(NewMail { purpose, sender: None, recipients: vec![sender.clone()], subject, content, copy, origin })
     }
 }
 
@@ -177,7 +182,8 @@ fn reason_for_silence(run: &Run<'_>) -> Option<&'static str> {
     is_automatic.then_some("the message was written by a program")
 }
 
-/// The address of the owner that the message names as a recipient (RFC 5230 section 4.5).
+/// The address of the owner that the message names as a recipient (RFC 5230 section 4.5). That of a group is none: the
+/// other members are not away.
 fn addressed(run: &mut Run<'_>, ours: &[impl AsRef<str>]) -> Result<Option<Address>, Halt> {
     let fields = run.mail.fields().iter().filter(|field| RECIPIENT_FIELDS.iter().any(|name| field.is(name)));
     let named: Vec<String> =
@@ -188,7 +194,7 @@ fn addressed(run: &mut Run<'_>, ours: &[impl AsRef<str>]) -> Result<Option<Addre
         let is_ours = address == run.occasion.recipient
             || ours.iter().any(|our| our.as_ref().eq_ignore_ascii_case(&text))
             || run.account.owns(&address)?;
-        if is_ours {
+        if is_ours && !run.account.is_group(&address)? {
             return Ok(Some(address));
         }
     }

@@ -16,7 +16,8 @@ use super::account::{Account, Occasion};
 use super::compile::{Block, Script, Template};
 use super::extension::Extensions;
 use super::matching::{Comparison, Found, Regexes};
-use super::outcome::{Note, Outcome, RunError};
+use super::outcome::{Note, Origin, Outcome};
+use crate::address::Address;
 use crate::limits::sieve::{FIELDS_ADDED_MAX, NODE_WORK, NOTES_MAX};
 use crate::mime::ReadAt;
 use frame::{Frame, Scripts};
@@ -133,8 +134,8 @@ pub fn run_all(
     match run.all(scripts).and_then(|()| run.keep_implicitly()) {
         Ok(()) => Ok(run.results.outcome(run.notes)),
         Err(Halt::Error(text)) => {
-            let error = RunError { script: run.script, line: run.frame.line, text };
-            Ok(Outcome { error: Some(error), notes: run.notes, ..Results::kept(&occasion.mailbox) })
+            let error = run.origin().error(text);
+            Ok(Outcome { notes: run.notes, ..Outcome::failed(&occasion.mailbox, error) })
         }
         Err(Halt::Unreadable(error)) => Err(error),
     }
@@ -190,6 +191,22 @@ impl Run<'_> {
     /// Goes on at another line of the same command.
     pub(super) fn at_line(&mut self, line: u32) {
         self.frame.line = line;
+    }
+
+    /// The command that is running.
+    pub(super) fn origin(&self) -> Origin {
+        Origin { script: self.script, line: self.frame.line }
+    }
+
+    /// Whether mail to this address reaches the account and no other recipient.
+    pub(super) fn is_personal(&mut self, address: &Address) -> io::Result<bool> {
+        Ok(self.account.owns(address)? && !self.account.is_group(address)?)
+    }
+
+    /// The address by which the message came if it is personal, else the account's own.
+    pub(super) fn personal_address(&mut self) -> io::Result<Address> {
+        let Occasion { recipient, owner, .. } = self.occasion;
+        Ok(if self.is_personal(recipient)? { recipient } else { owner }.clone())
     }
 
     /// Counts work that a command does itself.

@@ -23,12 +23,6 @@ impl Results {
         Outcome { actions: self.actions, duplicates: self.duplicates, error: None, notes }
     }
 
-    /// The implicit keep alone, of the message as it came (RFC 5293 section 7).
-    pub(super) fn kept(mailbox: &str) -> Outcome {
-        let store = Store { mailbox: Mailbox::named(mailbox), flags: Vec::new(), edited: None };
-        Outcome { actions: vec![Action::Store(store)], ..Outcome::default() }
-    }
-
     fn sent(&self) -> impl Iterator<Item = &NewMail> {
         self.actions.iter().filter_map(|action| match action {
             Action::Send(mail) => Some(&**mail),

@@ -155,9 +155,11 @@ impl Driver {
         let Some(first) = accounts.first().copied() else {
             return Verdict::Refuse(Reply::try_later("The recipients are lost"));
         };
-        let targets: Vec<LocalTarget> = accounts.iter().copied().filter_map(target).collect();
+        let mut targets: Vec<LocalTarget> = accounts.iter().copied().filter_map(target).collect();
         let arrival = Arrival { id: message, mail: Mail::default(), body };
-        let delivered = delivery(&self.proposer)
+        let delivery = delivery(&self.proposer);
+        delivery.add_delivered_to(&arrival, &mut targets).await;
+        let delivered = delivery
             .deliver_in(shard_of(first), self.proposer.operation(), &arrival, &targets)
             .await
             .and_then(|each| each.into_iter().collect::<Result<Vec<()>, Reply>>());
@@ -170,5 +172,5 @@ impl Driver {
 
 fn target(account: AccountId) -> Option<LocalTarget> {
     let address = owner(account).address;
-    Some(LocalTarget { account, recipient: Address::parse(&address).ok()?, address, folder: None })
+    Some(LocalTarget { account, recipient: Address::parse(&address).ok()?, address, folder: None, body: None })
 }

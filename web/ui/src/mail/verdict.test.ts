@@ -22,6 +22,12 @@ test("the results of the node that took the message", () => {
   expect(verdict("dmarc=none")).toBeNull();
 });
 
+test("fields of delivery, scores and filters do not hide the results", () => {
+  const above = [path, field("Delivered-To", " ann@example.org"), field("X-Junk-Score", " no, 1 of 5")];
+  const below = [field("X-Spamd-Result", " default: False"), received];
+  expect(verdictOf([...above, results("dmarc=fail header.from=x.example"), ...below])?.kind).toBe("forged");
+});
+
 test("nothing that a sender writes counts", () => {
   const forged = results("dmarc=pass header.from=bank.example");
   expect(verdictOf([path, received, forged])).toBeNull();

@@ -16,23 +16,18 @@ export interface Verdict {
 const KINDS: Record<string, Verdict["kind"]> = { pass: "verified", fail: "forged", none: "open" };
 
 /**
- * The verdict, if the node wrote one. Its results (RFC 8601) are the first field below Return-Path, and its own Received field follows: a
- * sender can put nothing above that. The names of nodes are not asked for, since those of removed nodes count too.
+ * The verdict, if the node wrote one. Its results (RFC 8601) stand above its own Received field, which is the first: a sender can put
+ * nothing above that. The names of nodes are not asked for, since those of removed nodes count too.
  */
 export function verdictOf(fields: HeaderField[]): Verdict | null {
-  const [results, received] = fields.filter(({ name }, at) => at > 0 || !is(name, "Return-Path"));
-  if (
-    !results ||
-    !received ||
-    !is(results.name, "Authentication-Results") ||
-    !is(received.name, "Received")
-  ) {
-    return null;
-  }
+  const trace = fields.findIndex(({ name }) => is(name, "Received"));
+  if (trace < 0) return null;
+  const results = fields.slice(0, trace).find(({ name }) => is(name, "Authentication-Results"));
+  if (!results) return null;
   const [server, ...parts] = unquoted(results.value)
     .split(";")
     .map((part) => part.replace(/\s+/g, " ").trim());
-  const receiver = /\sby (\S+)/.exec(received.value)?.[1];
+  const receiver = /\sby (\S+)/.exec(fields[trace].value)?.[1];
   if (!receiver || server.toLowerCase() !== receiver.toLowerCase()) return null;
   const words = parts.find((part) => part.startsWith("dmarc="))?.split(" ") ?? [];
   const domain = words.find((word) => word.startsWith("header.from="))?.slice("header.from=".length);

@@ -1,4 +1,4 @@
-//! The quota warning: a mail to the owner of a mailbox that is nearly full.
+//! The texts of mail from the system to the owner of a mailbox.
 
 use crate::limits::queue::QUOTA_WARNING_PERCENT;
 use model::directory::domain_of;
@@ -6,27 +6,44 @@ use model::directory::quota::Quota;
 use model::{MessageId, UnixMillis};
 use protocols::smtp::received::date_time;
 
-/// Its text. `id` and `now` are those of the mail.
-pub(super) fn warning(address: &str, quota: Quota, (id, now): (MessageId, UnixMillis)) -> String {
-    let domain = idna::domain_to_ascii(domain_of(address)).unwrap_or_default();
-    let date = date_time(i64::try_from(now / 1000).unwrap_or_default());
+/// The mailbox is nearly full. `mail` is the id and the time of the notice.
+pub(super) fn warning(address: &str, quota: Quota, mail: (MessageId, UnixMillis)) -> String {
     let limits = [quota.bytes.map(size), quota.messages.map(|messages| format!("{messages} messages"))];
     let limits = limits.into_iter().flatten().collect::<Vec<_>>().join(" and ");
+    header(address, "Your mailbox is nearly full", mail)
+        + &format!(
+            "More than {QUOTA_WARNING_PERCENT} percent of your mailbox are in use. It can store {limits}.\r\n\
+            \r\n\
+            Once it is full, new mail waits at its senders for some days and is then returned\r\n\
+            to them. To make room, delete messages that you do not need, also those in the\r\n\
+            folders Trash and Junk.\r\n"
+        )
+}
+
+/// The vacation response failed for the message `cause`.
+pub(super) fn vacation_failure(address: &str, cause: MessageId, mail: (MessageId, UnixMillis)) -> String {
+    header(address, "Your vacation reply was not sent", mail)
+        + &format!(
+            "A message was delivered to your mailbox, but your vacation reply to it failed.\r\n\
+            Your administrator finds the reason in the log, under the id {cause}.\r\n\
+            \r\n\
+            You get this notice once a day at most.\r\n"
+        )
+}
+
+fn header(address: &str, subject: &str, (id, now): (MessageId, UnixMillis)) -> String {
+    let domain = idna::domain_to_ascii(domain_of(address)).unwrap_or_default();
+    let date = date_time(i64::try_from(now / 1000).unwrap_or_default());
     // The address is in no header field: it may need SMTPUTF8, and a message to oneself needs no To (RFC 5322 section 3.6).
     format!(
         "From: Mail system <postmaster@{domain}>\r\n\
-        Subject: Your mailbox is nearly full\r\n\
+        Subject: {subject}\r\n\
         Date: {date}\r\n\
         Message-ID: <{id}@{domain}>\r\n\
         Auto-Submitted: auto-generated\r\n\
         MIME-Version: 1.0\r\n\
         Content-Type: text/plain; charset=us-ascii\r\n\
-        \r\n\
-        More than {QUOTA_WARNING_PERCENT} percent of your mailbox are in use. It can store {limits}.\r\n\
-        \r\n\
-        Once it is full, new mail waits at its senders for some days and is then returned\r\n\
-        to them. To make room, delete messages that you do not need, also those in the\r\n\
-        folders Trash and Junk.\r\n"
+        \r\n"
     )
 }
 
