@@ -13,6 +13,8 @@ use std::time::{Duration, Instant};
 
 /// How long a node may take to say that it is ready, on a machine that also compiles.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
+/// Nothing listens there.
+const CLOSED_PORT: &str = "127.0.0.1:9";
 /// Lines of the log that are shown from a panic on.
 const PANIC_LINES: usize = 8;
 
@@ -130,6 +132,14 @@ impl Node {
     /// As [`Self::spawn`].
     pub fn spawn_in(data: &Path, flags: &[&str], environment: &[(&str, &str)]) -> io::Result<Node> {
         let mut start = command();
+        // A test that names no name server or next hop reaches none beyond this machine.
+        let names = |wanted: &[&str]| flags.iter().any(|flag| wanted.contains(flag));
+        if !names(&["--dns"]) {
+            start.env("MAILNODE_DNS", CLOSED_PORT);
+        }
+        if !names(&["--dns", "--relay", "--route"]) {
+            start.env("MAILNODE_RELAY", CLOSED_PORT);
+        }
         start.args(flags).arg("--data").arg(data).envs(environment.iter().copied());
         start.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = start.spawn()?;

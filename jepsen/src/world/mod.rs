@@ -165,7 +165,8 @@ impl World {
         member.name = format!("n{}{generation}", node + 1);
         let flags = format!(
             "--name {0} --hostname {0}.example.org --domain example.org --bind {address} --bind 127.0.0.1 \
-             --port-offset 0 --advertise {address}:{CLUSTER_PORT} --relay {sink} --queue-retry-first 1",
+             --port-offset 0 --advertise {address}:{CLUSTER_PORT} --relay {sink} --dns 127.0.0.1:9 \
+             --queue-retry-first 1",
             member.name
         );
         member.place.flags = flags.split_whitespace().map(str::to_owned).collect();

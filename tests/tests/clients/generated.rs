@@ -75,8 +75,10 @@ fn generated_messages_pass_every_sieve_action_bounces_jmap_and_imap() {
     // One round has every pair of a field and a form.
     let count: usize = std::env::var("GENERATED_MESSAGES").map_or(66, |count| count.parse().unwrap());
     let directory = tempfile::tempdir().unwrap();
-    let far_flags = ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mx.sender.example", "--relay", "127.0.0.1:9"];
-    let mut far = Node::spawn(directory.path(), &[&far_flags[..], &NO_DNS, &["--domain", "sender.example"]].concat()).unwrap();
+    let far_flags =
+        ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mx.sender.example", "--relay", "127.0.0.1:9"];
+    let mut far =
+        Node::spawn(directory.path(), &[&far_flags[..], &NO_DNS, &["--domain", "sender.example"]].concat()).unwrap();
     far.ready().unwrap();
     far.add_account(OUTSIDE, PASSWORD);
     for name in ["author", "phone", "copy"] {
@@ -98,7 +100,9 @@ fn generated_messages_pass_every_sieve_action_bounces_jmap_and_imap() {
     smtp.command("EHLO mx.sender.example").unwrap().expect(250).unwrap();
     for seed in 0..count {
         let message = fs::read(world.home().join(format!("mail/{seed}.eml"))).unwrap();
-        let stuffed = message.split_inclusive(|octet| *octet == b'\n').flat_map(|line| [&b"."[..usize::from(line[0] == b'.')], line]);
+        let stuffed = message
+            .split_inclusive(|octet| *octet == b'\n')
+            .flat_map(|line| [&b"."[..usize::from(line[0] == b'.')], line]);
         let stuffed = stuffed.collect::<Vec<_>>().concat();
         let reply = smtp.deliver("author@sender.example", &recipients, &stuffed[..stuffed.len() - 2]).unwrap();
         reply.expect(250).unwrap_or_else(|error| panic!("seed {seed}: {error}"));
@@ -131,7 +135,9 @@ fn generated_messages_pass_every_sieve_action_bounces_jmap_and_imap() {
     assert!(answers > count / 2, "most messages name their recipient: {answers}");
     assert_eq!(kinds, [("answer", answers), ("bounce", 2 * count), ("copy", count), ("notification", count)].into());
 
-    for (address, folder) in [(USER, "INBOX"), (USER, "Edited"), (&others[0], "INBOX"), (&others[0], "Trash"), (&others[1], "INBOX")] {
+    for (address, folder) in
+        [(USER, "INBOX"), (USER, "Edited"), (&others[0], "INBOX"), (&others[0], "Trash"), (&others[1], "INBOX")]
+    {
         let mut imap = Imap::connect(world.address("imap")).unwrap();
         imap.login(address, PASSWORD).unwrap();
         imap.ok(&format!("EXAMINE {folder}")).unwrap();
@@ -148,7 +154,8 @@ fn generated_messages_pass_every_sieve_action_bounces_jmap_and_imap() {
 }
 
 fn read_by_jmap(world: &World, count: usize) {
-    let account = parse(&curl(world, "/jmap/session").run().ok())["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone();
+    let account =
+        parse(&curl(world, "/jmap/session").run().ok())["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone();
     let mut read = 0;
     while read < count {
         let ids = json!({ "resultOf": "q", "name": "Email/query", "path": "/ids" });

@@ -185,6 +185,8 @@ fn in_brackets(value: &[u8], is_one: impl Fn(&str) -> bool) -> Value {
     let mut rest = value.as_str();
     while let Some((_, behind)) = rest.split_once('<') {
         let Some((inner, behind)) = behind.split_once('>') else { break };
+        // What precedes another `<` was cut off.
+        let inner = inner.rsplit('<').next().unwrap_or(inner);
         let inner: String = inner.chars().filter(|character| !character.is_whitespace()).collect();
         if is_one(&inner) {
             found.push(inner);
