@@ -29,7 +29,7 @@ socket.setdefaulttimeout(PATIENCE)
 
 def cli(*arguments, typed=""):
     command = [PLACE["binary"], "--data", NODES[0]["data"], *arguments]
-    done = subprocess.run(command, input=typed + "\n", text=True, capture_output=True)
+    done = subprocess.run(command, input=typed + "\n", text=True, capture_output=True, check=False)
     assert done.returncode == 0, (arguments, done.stderr)
     return done.stdout
 
@@ -202,7 +202,7 @@ KINDS = [imap, imap_in_idle, imap_in_append, pop3, submission, submission_in_dat
 def connect(login):
     """Every kind on every node."""
     for node in NODES:
-        until("the node knows the credential", lambda: status(node, "/jmap/session", login.headers) == 200)
+        until("the node knows the credential", lambda node=node: status(node, "/jmap/session", login.headers) == 200)
     return [(kind.__name__, *kind(node, login)) for node in NODES for kind in KINDS]
 
 
@@ -217,7 +217,7 @@ def expect_end(connections, reason):
 
 def expect_refusal(headers):
     for node in NODES:
-        until("the token is refused", lambda: status(node, "/jmap/session", headers) == 401)
+        until("the token is refused", lambda node=node: status(node, "/jmap/session", headers) == 401)
 
 
 def is_closed(client):
@@ -248,7 +248,7 @@ def the_operator_revokes_one_credential_after_the_other():
     cli("session", "revoke", own.user, "--all")
     expect_end(by_revoked, "The session was revoked")
     expect_refusal(revoked.headers)
-    cli("app-password", "remove", own.user, re.search(r"^\d+", cli("app-password", "list", own.user), re.M)[0])
+    cli("app-password", "remove", own.user, re.search(r"^\d+", cli("app-password", "list", own.user), re.MULTILINE)[0])
     expect_end(by_removed, "The app password was removed")
     by_token = connect(token(own))
     cli("account", "password", own.user, "--password-stdin", typed=NEW_PASSWORD)
@@ -312,7 +312,7 @@ def what_is_under_way_is_cut_off():
     late.sendall(body)
     expect_status(lines, b"401")
     for node in NODES:
-        until("the link has ended", lambda: status(node, link, {}) == 404)
+        until("the link has ended", lambda node=node: status(node, link, {}) == 404)
     assert len(download.read()) < 20 * len(large)
     until("a client that does not read is cut off", lambda: is_closed(reader))
     connections = connect(Login(own.user, NEW_PASSWORD))
