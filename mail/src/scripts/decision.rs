@@ -194,17 +194,19 @@ impl Filters {
             hostname: self.hostname.clone(),
             id: format!("{}.{:x}", arrival.id, target.account.0),
         };
-        let mut run = |scripts: &[&Script], blamed| run_for(scripts, blamed, &occasion, arrival, bodies, &mut owner);
-        let mut outcome = run(&scripts, place)?;
+        let mut outcome = run_for(&scripts, place, &occasion, arrival, bodies, &mut owner)?;
         let uncompiled = own.as_ref().and_then(|own| compile_error(own.script.as_ref().err()?, place));
         uncompiled.iter().for_each(|error| failures::report(arrival.id, target.account, error));
         let script = own.as_ref().map(|own| OwnScript::new(own, place));
         let error = uncompiled.as_ref().or(outcome.error.as_ref());
+        let missing = missing_folder(&owner, &outcome).map_err(unread)?;
+        missing.iter().for_each(|error| failures::report(arrival.id, target.account, error));
+        let error = error.or(missing.as_ref());
         let failure = script.as_ref().zip(error).and_then(|(script, error)| script.failure(error, (arrival.id, now)));
         let mut has_vacation_failed = false;
         match response.filter(|_| may_answer(&outcome)) {
             Some(Ok(response)) => {
-                let answer = run(&[&response], 0)?;
+                let answer = run_for(&[&response], 0, &occasion, arrival, bodies, &mut owner)?;
                 has_vacation_failed = answer.error.is_some();
                 outcome.actions.extend(answer.actions.into_iter().filter(|action| matches!(action, Action::Send(_))));
             }
@@ -245,6 +247,24 @@ fn run_for(
         tracing::debug!(id = %arrival.id, account = owner.account.0, %note, "Sieve");
     }
     Ok(outcome)
+}
+
+/// The first `fileinto` whose folder is neither there nor to be created. Its copy goes to the inbox (RFC 5228 section 4.1).
+fn missing_folder(owner: &Owner<'_>, outcome: &Outcome) -> Result<Option<RunError>, ReadError> {
+    for action in &outcome.actions {
+        if let Action::Store(Store { mailbox, origin, .. }) = action
+            && !mailbox.create
+            && !mailbox.name.eq_ignore_ascii_case(INBOX)
+            && owner.folder(mailbox)?.is_none()
+            // An account's folders are made with its first message.
+            && owner.folder(&Mailbox::named(INBOX))?.is_some()
+        {
+            return Ok(Some(
+                origin.error(format!("there is no folder {:?}; the message is in the inbox", mailbox.name)),
+            ));
+        }
+    }
+    Ok(None)
 }
 
 fn compile_error(errors: &[ScriptError], script: usize) -> Option<RunError> {

@@ -34,7 +34,7 @@ pub struct Reception {
     outside: Option<BodyWriter>,
     /// What of them is written last.
     top: Top,
-    /// The header section of a user's message as it came, until it ends.
+    /// The header section of a user's message as it came, held back until it ends.
     header: Option<Vec<u8>>,
     /// What looks at the octets on their way.
     arriving: Option<Arriving>,
@@ -113,6 +113,7 @@ impl Reception {
     pub async fn take(&mut self, bytes: &[u8]) -> io::Result<()> {
         if let Some(header) = &mut self.header {
             header.extend_from_slice(bytes);
+            return Ok(());
         }
         let Some(mut arriving) = self.arriving.take() else { return self.write(bytes).await };
         let written = self.write(arriving.take(bytes)).await;
@@ -206,11 +207,19 @@ impl Reception {
         header.is_complete = true;
     }
 
-    /// The end of the header section: a message of our own users gets what it lacks (RFC 6409 section 8).
+    /// The end of the header section: that of a user's message, from [`Self::take_header`], is written without blind copies and with what
+    /// it lacks (RFC 6409 section 8).
     ///
     /// # Errors
     /// As [`Self::write`].
-    pub async fn complete_header(&mut self, facts: &HeaderFacts, hostname: &str, now: UnixMillis) -> io::Result<()> {
+    pub async fn complete_header(
+        &mut self,
+        header: &[u8],
+        facts: &HeaderFacts,
+        hostname: &str,
+        now: UnixMillis,
+    ) -> io::Result<()> {
+        self.take(&submission::without_blind_copies(header)).await?;
         let fields = submission::missing_fields(facts, seconds(now), &self.id.to_hex(), hostname);
         self.write(fields.as_bytes()).await
     }

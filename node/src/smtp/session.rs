@@ -331,7 +331,7 @@ impl Session {
                 return self.lose_message(reply);
             }
             let now = self.shared.clock.now();
-            if let Err(error) = reception.complete_header(facts, &self.shared.hostname, now).await {
+            if let Err(error) = reception.complete_header(&header, facts, &self.shared.hostname, now).await {
                 return self.lose_message(not_stored(&error));
             }
         }

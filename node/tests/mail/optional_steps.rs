@@ -92,7 +92,10 @@ async fn mail_that_a_script_cannot_send_refuses_nothing() {
     filter(&node, "\n\nredirect \"left@example.org\";").await;
     deliver(&node, "bob@sender.example", "redirected", "250").await;
     assert!(failure(&node).starts_with("rules, line 3: the message cannot be redirected to left@example.org: 550"));
-    assert_eq!(node.world.inbox(0).len(), 3);
+    filter(&node, "require \"fileinto\";\nfileinto \"Bills\";").await;
+    deliver(&node, "bob@sender.example", "filed", "250").await;
+    assert_eq!(failure(&node), "rules, line 2: there is no folder \"Bills\"; the message is in the inbox");
+    assert_eq!(node.world.inbox(0).len(), 4);
     node.stop().await;
 }
 

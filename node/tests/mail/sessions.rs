@@ -226,7 +226,11 @@ async fn users_send_from_their_own_addresses_after_logging_in() {
     client.expect("DATA", "354").await;
     // The header may end with a field that is looked at whole.
     let results = |host: &str| format!("Authentication-Results: {host}; dmarc=pass\r\n");
-    let header = format!("{}Subject: both\r\n{}", results("NODE.example.org"), results("other.example"));
+    let header = format!(
+        "{}Bcc: <hidden@example.net>,\r\n <hidden@example.org>\r\nSubject: both\r\n{}",
+        results("NODE.example.org"),
+        results("other.example")
+    );
     client.expect(&format!("{header}\r\nhello\r\n."), "250 2.0.0").await;
     node.world.drained().await;
     let (inside, outside) = (node.world.inbox(1), sink.taken.lock().clone());
@@ -240,6 +244,7 @@ async fn users_send_from_their_own_addresses_after_logging_in() {
     assert!(outside[0].data.starts_with("Received: "), "no Return-Path leaves this host: {}", outside[0].data);
     for message in [&inside[0], &outside[0].data] {
         assert!(message.contains("\r\nDate: ") && message.contains("\r\nMessage-ID: <"), "{message}");
+        assert!(!message.contains("hidden"), "{message}");
         assert!(message.contains("other.example; dmarc") && !message.contains("NODE"), "{message}");
         assert!(message.ends_with("\r\n\r\nhello\r\n"), "{message}");
     }

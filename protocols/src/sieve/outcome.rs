@@ -27,7 +27,8 @@ pub struct Outcome {
 impl Outcome {
     /// The implicit keep alone, of the message as it came (RFC 5293 section 7).
     pub fn failed(mailbox: &str, error: RunError) -> Outcome {
-        let store = Store { mailbox: Mailbox::named(mailbox), flags: Vec::new(), edited: None };
+        let origin = Origin { script: error.script, line: error.line };
+        let store = Store { mailbox: Mailbox::named(mailbox), flags: Vec::new(), edited: None, origin };
         Outcome { actions: vec![Action::Store(store)], error: Some(error), ..Outcome::default() }
     }
 }
@@ -82,6 +83,8 @@ pub struct Store {
     pub flags: Vec<String>,
     /// The message as the script changed it; `None` when it is as it came.
     pub edited: Option<Arc<Edited>>,
+    /// The command.
+    pub origin: Origin,
 }
 
 /// A mailbox, as a script names it.

@@ -11,6 +11,12 @@ pub fn authors(header: &[u8]) -> Vec<String> {
     from.flat_map(|field| addresses(field.value)).filter_map(|author: Address| author.address()).collect()
 }
 
+/// A header section without the fields that name blind copies (RFC 5322 section 3.6.3): scripts leave them in.
+pub fn without_blind_copies(header: &[u8]) -> Vec<u8> {
+    let kept = fields(header).filter(|field| !field.is("Bcc") && !field.is("Resent-Bcc"));
+    kept.flat_map(|field| field.whole).copied().collect()
+}
+
 /// The fields to put at the end of the header section, at the place of [`super::server::Event::HeaderEnd`]; empty when
 /// nothing is missing. `time` is in UTC seconds since 1970; `unique` makes the Message-ID on `hostname` and must be of
 /// letters, digits, dots and hyphens.

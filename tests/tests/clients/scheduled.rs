@@ -29,7 +29,7 @@ fn a_scheduled_message_that_is_deleted_does_not_leave() {
     let sink = Sink::start().unwrap();
     let Some((world, account)) = start(&sink) else { return };
     let mut imap = world.imap();
-    for name in ["expunged", "flagged", "trashed", "restored", "archived", "destroyed", "undo", "uncopied"] {
+    for name in ["expunged", "flagged", "trashed", "restored", "archived", "destroyed", "undo", "uncopied", "nested"] {
         let message = format!("Date: Mon, 1 Jan 2024 09:00:00 +0100\r\nFrom: <{USER}>\r\nSubject: {name}\r\n\r\nx\r\n");
         imap.append("Sent", "", message.as_bytes()).unwrap();
     }
@@ -52,7 +52,9 @@ fn a_scheduled_message_that_is_deleted_does_not_leave() {
     ]);
     let created = ask(&world, "--http2", calls)[0]["created"].clone();
     let by_imap = ["UID STORE 1:2 +FLAGS (\\Deleted)", "UID EXPUNGE 1", "UID MOVE 3:4 Trash", "UID MOVE 5 Archive"];
-    for command in by_imap.into_iter().chain(["SELECT Trash", "UID MOVE 2 Sent"]) {
+    for command in
+        by_imap.into_iter().chain(["CREATE Trash/old", "UID MOVE 9 Trash/old", "SELECT Trash", "UID MOVE 2 Sent"])
+    {
         imap.ok(command).unwrap();
     }
 

@@ -14,10 +14,11 @@ use model::limits::OBJECTS_PER_KIND_MAX;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
+use model::mailbox::name::is_within;
 use model::mailbox::object::{ObjectAction, ObjectChange, objects};
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
-use model::mailbox::{MailboxCommand, lookup};
+use model::mailbox::{MailboxCommand, lookup, view};
 use model::{AccountId, Flags, MessageId, Read, ReadError, UnixMillis};
 use serde_json::Value;
 
@@ -67,12 +68,14 @@ pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Op
     Ok(Some(Due::Decide(MailboxCommand::Submissions { account, changes })))
 }
 
-/// Whether each of its copies is in Trash or has `\Deleted`.
+/// Whether each of its copies is in Trash, in a folder below it, or has `\Deleted`.
 fn is_deleted(rows: &dyn Read, account: AccountId, email: &lookup::Email) -> Result<bool, ReadError> {
+    let trash = view::special(rows, account, Some(SpecialUse::Trash))?;
     for at in &email.locations {
         let (state, folder) = (row::state(rows, account, at.folder, at.uid)?, row::folder(rows, account, at.folder)?);
         if state.is_some_and(|state| !state.flags.contains(Flags::DELETED))
-            && folder.is_some_and(|folder| folder.special_use != Some(SpecialUse::Trash))
+            && folder
+                .is_some_and(|folder| !trash.as_ref().is_some_and(|trash| is_within(&folder.name, &trash.row.name)))
         {
             return Ok(false);
         }

@@ -96,7 +96,7 @@ impl Target {
     /// Where a copy of a new message goes. The flags are its own (RFC 8580 section 3.1.1).
     pub(super) fn store(&self, run: &mut Run<'_>) -> Result<Store, Halt> {
         let flags = self.flags.as_ref().map(|flags| valid_flags(run, flags)).transpose()?.unwrap_or_default();
-        Ok(Store { mailbox: self.mailbox(run)?, flags, edited: None })
+        Ok(Store { mailbox: self.mailbox(run)?, flags, edited: None, origin: run.origin() })
     }
 }
 

@@ -86,11 +86,11 @@ impl Notify {
         if let Some(from) = &self.from {
             let text = run.text(from)?;
             if let Ok(address) = outbound_address(&text)
-                && run.account.owns(&address)?
+                && run.is_personal(&address)?
             {
                 return Ok((address, addresses(text.as_bytes()).first().and_then(|address| address.decoded_name())));
             }
-            run.note(format!("{} is no address of this account and is not used as sender", quoted(&text)));
+            run.note(format!("{} is no address of this account alone and is not used as sender", quoted(&text)));
         }
         Ok((run.personal_address()?, None))
     }

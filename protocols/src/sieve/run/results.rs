@@ -75,7 +75,7 @@ impl Run<'_> {
             return Ok(());
         }
         let edited = self.mail.edited();
-        self.results.add(Action::Store(Store { mailbox, flags, edited }))
+        self.results.add(Action::Store(Store { mailbox, flags, edited, origin: self.origin() }))
     }
 
     /// Sends the message on, once to each address.
