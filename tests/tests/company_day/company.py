@@ -27,7 +27,7 @@ imaplib._MAXLINE = 10_000_000
 
 def cli(*arguments, node=0, text=""):
     command = [SITE["binary"], "--data", NODES[node]["data"], *arguments]
-    done = subprocess.run(command, input=text, capture_output=True, text=True, env={})
+    done = subprocess.run(command, input=text, capture_output=True, text=True, env={}, check=False)
     assert done.returncode == 0, (arguments, done.stderr)
     return done.stdout
 
@@ -88,10 +88,10 @@ def folder(session, name):
 
 
 class Jmap:
-    USING = [f"urn:ietf:params:jmap:{name}" for name in ("core", "mail", "submission", "vacationresponse")]
+    USING = tuple(f"urn:ietf:params:jmap:{name}" for name in ("core", "mail", "submission", "vacationresponse"))
 
     def __init__(self, node, user):
-        self.base, self.http = "https://%s:%d" % address(node, "https"), requests.Session()
+        self.base, self.http = "https://{}:{}".format(*address(node, "https")), requests.Session()
         self.http.trust_env, self.http.verify = False, False
         login = self.request("POST", "/login", json={"name": user, "password": PASSWORD, "bearer": True})
         self.http.headers["Authorization"] = f"Bearer {login.json()['token']}"
@@ -141,10 +141,10 @@ def check_each(letters, check, connect=lambda node: node):
         for letter in letters[node :: len(NODES)]:
             try:
                 check(client, letter)
-            except Exception as error:
+            except Exception as error:  # noqa: BLE001 - all failures are listed together
                 failures.append(f"{letter['number']} {letter['name']}: {error!r:.600}")
         return failures
 
     with ThreadPoolExecutor(len(NODES)) as pool:
-        failures = sum(pool.map(on, range(len(NODES))), [])
+        failures = [failure for of_node in pool.map(on, range(len(NODES))) for failure in of_node]
     assert not failures, f"{check.__name__} failed for {len(failures)} messages:\n" + "\n".join(failures[:200])

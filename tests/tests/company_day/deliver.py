@@ -6,7 +6,16 @@ import smtplib
 import sys
 from pathlib import Path
 
-from company import ANN, NODES, Sender, check_each, content_of, load, until, wait_for_the_queue
+from company import (
+    ANN,
+    NODES,
+    Sender,
+    check_each,
+    content_of,
+    load,
+    until,
+    wait_for_the_queue,
+)
 
 SHIFT = int(sys.argv[1])
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from company import SITE
 
 ROOT = Path(__file__).parents[3]
-SEED = int(os.environ.get("MAILNODE_DAY_SEED", 1))
+SEED = int(os.environ.get("MAILNODE_DAY_SEED", "1"))
 GENERATED, SAMPLE = 22, 44
 
 

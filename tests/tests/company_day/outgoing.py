@@ -6,9 +6,17 @@ from collections import Counter
 from pathlib import Path
 
 import dkim
-
 import parts
-from company import ANN, check_each, cli, content_of, load, number_of, parse, wait_for_the_queue
+from company import (
+    ANN,
+    check_each,
+    cli,
+    content_of,
+    load,
+    number_of,
+    parse,
+    wait_for_the_queue,
+)
 
 keys = json.loads(cli("domain", "dkim", "list", "example.org", "--json"))
 RECORDS = {key["record"]["name"]: key["record"]["value"].strip('"').replace('" "', "").encode() for key in keys}
@@ -61,7 +69,7 @@ def due(letter):
     kinds = dict.fromkeys(["alias", "redirect", "notice", "bounce", "vacation"], False) | {"answer": True, "forward": True}
     if letter["is_junk"]:
         return kinds
-    is_automatic = any(re.match(r"(?i)auto-submitted|precedence|list-|x-auto-response", field) for field in message.keys())
+    is_automatic = any(re.match(r"(?i)auto-submitted|precedence|list-|x-auto-response", field) for field in message)
     if caused := {"sales": "alias", "redirector": "redirect", "rejecter": "bounce", "erejecter": "bounce"}.get(colleague):
         kinds[caused] = True
     if colleague == "notifier":

@@ -5,7 +5,17 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from company import ANN, NODES, PASSWORD, PATIENCE_SECONDS, Jmap, address, cli, save, until
+from company import (
+    ANN,
+    NODES,
+    PASSWORD,
+    PATIENCE_SECONDS,
+    Jmap,
+    address,
+    cli,
+    save,
+    until,
+)
 from letters import letters
 from staff import ACCOUNTS, ALIASES, COLLEAGUES, GLOBAL_SCRIPT, SCRIPTS, SILENT
 
@@ -32,7 +42,7 @@ Jmap(0, "away@example.org").call("VacationResponse/set", update={"singleton": {"
 for name, targets in ALIASES.items():
     cli("alias", "add", f"{name}@example.org", *targets)
 for node in range(len(NODES)):
-    until("every node has the last alias", lambda: "team@example.org" in cli("alias", "list", node=node))
+    until("every node has the last alias", lambda node=node: "team@example.org" in cli("alias", "list", node=node))
 
 Path("mail").mkdir()
 numbered = []

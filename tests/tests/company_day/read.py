@@ -8,8 +8,23 @@ from collections import defaultdict
 from pathlib import Path
 
 import parts
-from company import ANN, PASSWORD, PATIENCE_SECONDS, Jmap, address, check_each, content_of, folder, imap, load
-from company import number_of, ok, parse, save, wait_for_the_queue
+from company import (
+    ANN,
+    PASSWORD,
+    PATIENCE_SECONDS,
+    Jmap,
+    address,
+    check_each,
+    content_of,
+    folder,
+    imap,
+    load,
+    number_of,
+    ok,
+    parse,
+    save,
+    wait_for_the_queue,
+)
 
 poplib._MAXLINE = 10_000_000
 letters = load("letters")
