@@ -167,6 +167,25 @@ test("a message is sent once when the page is closed while it is sent", async ()
   await isSentOnce();
 });
 
+test("the page asks before it is closed with an unsent message, and notices leave Send free", async () => {
+  let release;
+  const isReleased = new Promise((resolve) => (release = resolve));
+  await write(page);
+  await page.route("**/jmap/api", (route) => isReleased.then(() => route.continue()));
+  await send();
+  await page.getByText("Sending…").waitFor();
+  const asked = page.waitForEvent("dialog");
+  await page.close({ runBeforeUnload: true });
+  await (await asked).dismiss();
+  release();
+  await page.getByText("Message sent").waitFor();
+  await isSentOnce();
+  await page.getByRole("button", { name: "New message" }).click();
+  const button = await page.getByRole("button", { name: "Send", exact: true }).boundingBox();
+  const notice = await page.locator(".toast").boundingBox();
+  assert.ok(notice.y + notice.height <= button.y);
+});
+
 test("undo makes a sent message a draft again", async () => {
   await write(page, { text: "Too early" });
   await send();

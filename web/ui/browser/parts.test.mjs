@@ -105,6 +105,61 @@ test("a calendar that is no invitation is offered as a file", async () => {
   await tiles().getByText("dates.ics").waitFor();
 });
 
+test("a calendar with a card is a file too, and empty HTML gives way to the text", async () => {
+  const event = (day) =>
+    `BEGIN:VEVENT\r\nDTSTART:2027010${day}T100000Z\r\nSUMMARY:Trip ${day}\r\nEND:VEVENT\r\n`;
+  const calendar = text(`BEGIN:VCALENDAR\r\n${event(1)}${event(2)}END:VCALENDAR`, "calendar");
+  const texts = multipart("alternative", text("Real text"), text("<html><body></body></html>", "html"));
+  await read(letter(multipart("mixed", texts, calendar)));
+  await page.getByRole("heading", { name: "Trip 1" }).waitFor();
+  await tiles().getByText(".ics").waitFor();
+  await page.locator("article .text p").getByText("Real text").waitFor();
+  const sent = await forward();
+  assert.match(sent.bodyValues[sent.htmlBody[0].partId].value, /Real text/);
+});
+
+test("an empty plain alternative gives way to the HTML in a forward", async () => {
+  await read(letter(multipart("alternative", text(" "), text("<p>Real text</p>", "html"))));
+  assert.match(textOf(await forward()), /Real text/);
+});
+
+test("a reply reaches a quoted local part", async () => {
+  await read(letter(text("Hello")).replace(/From: .*/, 'From: Müller, Hans <"hans m"@example.net>'));
+  await button("Reply").click();
+  await button("Send").click();
+  const sent = await until("it is sent", async () => (await emails("sent"))[0]);
+  assert.deepEqual(sent.to, [{ name: "Müller, Hans", email: "hans m@example.net" }]);
+  assert.match(textOf(sent), /Müller, Hans wrote/);
+});
+
+test("a draft keeps fields and charsets that the composer does not edit", async () => {
+  const list = file("list.csv", "text/csv; charset=iso-8859-1", { disposition: "attachment" });
+  const header = "Reply-To: other@example.net\r\nX-Priority: 1\r\n";
+  await world.imap(["Drafts (\\Draft)", letter(header + multipart("mixed", text("start"), list), "ann")]);
+  await page.getByRole("link", { name: /Drafts/ }).click();
+  await row().click();
+  await button("Send").click();
+  const { id, replyTo, attachments } = await until("it is sent", async () => (await emails("sent"))[0]);
+  const priority = "header:X-Priority:asText";
+  const [got] = await world.ann(["Email/get", { ids: [id], properties: [priority] }]);
+  assert.deepEqual(
+    [replyTo?.[0].email, got.list[0][priority], attachments[0].charset],
+    ["other@example.net", "1", "iso-8859-1"],
+  );
+});
+
+test("folders open without an error on a phone", async () => {
+  const errors = [];
+  page.on("pageerror", ({ message }) => errors.push(message));
+  await world.imap(["INBOX", letter(text("in"))], ["Sent", letter(text("outgoing"), "ann")]);
+  await page.setViewportSize({ width: 360, height: 740 });
+  await row().waitFor();
+  await page.evaluate(() => (location.hash = "#/mail/sent"));
+  await row().getByText("outgoing").click();
+  await page.locator("article .text p").getByText("outgoing").waitFor();
+  assert.deepEqual(errors, []);
+});
+
 test("all of 1,100 attachments are listed and forwarded", async () => {
   const files = Array.from({ length: 1_100 }, (_, number) => file(`${number}.bin`, "application/x-data"));
   await read(letter(multipart("mixed", text("Many"), ...files)));

@@ -3,11 +3,20 @@
 import type { Address } from "./types";
 
 /** Something before and after one `@`, without spaces or brackets; the server checks the rest. */
-const ADDRESS = /^[^\s@<>(),;:"]+@[^\s@<>(),;:"]+$/u;
+const ADDRESS = /^(?:[^\s@<>(),;:"]+|"(?:[^\p{C}"\\]|\\[ -~])+")@[^\s@<>(),;:"]+$/u;
 const NEEDS_QUOTES = /[()<>[\]:;@\\,."]/u;
 
 export function isAddress(text: string): boolean {
   return ADDRESS.test(text) && text.length <= 254;
+}
+
+const DOT_ATOM = /^[^\s@<>()[\],;:"\\.]+(?:\.[^\s@<>()[\],;:"\\.]+)*$/u;
+
+/** An address from the server, which reports local parts without quotes, as it is written in a field or an envelope. */
+export function withQuotes(email: string): string {
+  const at = email.lastIndexOf("@");
+  const local = email.slice(0, at);
+  return at < 1 || DOT_ATOM.test(local) ? email : `"${local.replace(/["\\]/gu, "\\$&")}"${email.slice(at)}`;
 }
 
 export function isSame(one: string, other: string): boolean {

@@ -11,7 +11,8 @@ export type Fingerprinted = Partial<Email>;
 
 export function fingerprint(email: Fingerprinted): string {
   const people = [email.from, email.to, email.cc, email.bcc].map((list) =>
-    (list ?? []).map((each) => each.email),
+    // The server reports local parts without their quotes.
+    (list ?? []).map((each) => each.email.replace(/["\\]/g, "")),
   );
   const parts = new Set([...(email.textBody ?? []), ...(email.htmlBody ?? [])].map(({ partId }) => partId));
   const texts = [...parts].map((id) => email.bodyValues?.[id ?? ""]?.value.trimEnd());

@@ -38,18 +38,22 @@ export function newEmail(
   const { text, html } = bodies(content);
   const attachments = content.attachments
     .filter(({ cid }) => cid === null || html?.includes(`cid:${cid}`))
-    .map(({ blobId, name, type, cid }) => ({
+    .map(({ blobId, name, type, charset, cid }) => ({
       blobId,
       name: name || null,
       type: MEDIA_TYPE.test(type) ? type : "application/octet-stream",
+      charset,
       disposition: cid === null ? "attachment" : "inline",
       ...(cid === null ? {} : { cid }),
     }));
+  const fields = Object.entries(content.fields ?? {});
+  const hasReplyTo = fields.some(([name]) => name.toLowerCase() === "reply-to");
   return {
+    ...Object.fromEntries(fields.map(([name, values]) => [`header:${name}:asRaw:all`, values])),
     mailboxIds: { [mailbox]: true },
     keywords: { $draft: true, $seen: true },
     from: [{ name: identity.name || null, email: identity.email }],
-    replyTo: orNothing(identity.replyTo),
+    replyTo: hasReplyTo ? undefined : orNothing(identity.replyTo),
     to: orNothing(content.to),
     cc: orNothing(content.cc),
     bcc: orNothing(content.bcc),

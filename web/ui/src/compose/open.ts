@@ -4,6 +4,7 @@ import Dock from "./Dock.svelte";
 import { close, composers, open } from "./composers.svelte";
 import type { Scheduled } from "../mail/scheduled.svelte";
 import { takeBack } from "./scheduled";
+import { allSent } from "./outgoing";
 import { recover } from "./recovery";
 import { beforeLogOut } from "../views/session.svelte";
 import type { Intent } from "./start";
@@ -17,7 +18,10 @@ function show(): void {
   // The last characters before a reload.
   addEventListener("pagehide", () => composers.forEach((composer) => composer.keepHere()));
   // Nothing readable stays in this browser when its user leaves.
-  beforeLogOut.add(() => Promise.all(composers.map((composer) => close(composer))));
+  beforeLogOut.add(async () => {
+    await allSent();
+    await Promise.all(composers.map((composer) => close(composer)));
+  });
 }
 
 export async function openComposer(intent: Intent): Promise<void> {

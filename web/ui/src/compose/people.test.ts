@@ -56,3 +56,8 @@ test("cards give a name for each address", () => {
   ];
   expect(fromCards(cards).map(({ name }) => name)).toEqual(["Ann Lee", "Ann Lee", "Bo Li", null]);
 });
+
+test("a recipient with a quoted local part is suggested as it is written", () => {
+  const { list } = count([{ to: [{ name: null, email: "hans m@x.net" }] }], [], []);
+  expect(list[0].email).toBe('"hans m"@x.net');
+});

@@ -5,7 +5,7 @@ import { readCards } from "../contacts/server";
 import { fold } from "../text/foreign";
 import { hasContacts } from "../views/onDemand";
 import { account } from "./account";
-import { isSame } from "./address";
+import { isSame, withQuotes } from "./address";
 import type { Address } from "./types";
 import { firstTimeRecipients } from "./warnings";
 
@@ -40,7 +40,9 @@ export function count(sent: Mail[], received: Mail[], contacts: Address[]): Peop
     else people.set(email.toLowerCase(), { name, email, weight });
   };
   sent.forEach(({ to, cc, bcc }, index) =>
-    [to, cc, bcc].forEach((list) => list?.forEach((each) => add(each, 1 / (1 + index / 50)))),
+    [to, cc, bcc].forEach((list) =>
+      list?.forEach((each) => add({ ...each, email: withQuotes(each.email) }, 1 / (1 + index / 50))),
+    ),
   );
   const written = new Set(people.keys());
   contacts.forEach((each) => add(each, 0.5));

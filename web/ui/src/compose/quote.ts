@@ -1,6 +1,8 @@
 // The original in a reply or forward, as HTML and as text.
 import type { BodyPart, Email } from "../jmap/client";
-import { filesOf, isText } from "../mail/parts";
+import { emptyAlternative } from "../mail/alternatives";
+import { charsetOf, filesOf, isText } from "../mail/parts";
+import { authorOf } from "../mail/people";
 import { formatAddress } from "./address";
 import { toFragment, toMessageHtml } from "./sanitize";
 import { escapeHtml, htmlToText, quoteText, textToHtml } from "./text";
@@ -24,7 +26,7 @@ const list = (addresses: Address[] | null) => (addresses ?? []).map(formatAddres
 
 function heading(email: Email, kind: ReplyKind, words: QuoteWords): string[] {
   const date = words.format(Number.isNaN(Date.parse(email.sentAt ?? "")) ? email.receivedAt : email.sentAt!);
-  const from = email.from?.[0];
+  const from = authorOf(email);
   if (kind !== "forward") return [words.wrote(from?.name || from?.email || "?", date)];
   const fields = [
     [words.from, list(email.from)],
@@ -47,10 +49,11 @@ function html(part: BodyPart, value: string): string {
 /** The original as HTML, made safe, and as text. */
 export function both(email: Email): Quote {
   const value = (part: BodyPart) => email.bodyValues[part.partId ?? ""]?.value ?? "";
+  const empty = emptyAlternative(email);
   // Pictures between the texts go along as files.
-  const texts = email.htmlBody.filter(isText);
+  const texts = (empty === "html" ? email.textBody : email.htmlBody).filter(isText);
   const body = texts.map((part) => html(part, value(part))).join("<hr>");
-  const isPlain = email.textBody.every((part) => part.type !== "text/html");
+  const isPlain = empty !== "text" && email.textBody.every((part) => part.type !== "text/html");
   const text = isPlain
     ? email.textBody.map(value).filter(Boolean).join("\n\n")
     : htmlToText(toFragment(body));
@@ -80,12 +83,13 @@ const PLAIN_CID = /^[\w.@+=$-]{1,200}$/;
 export function attachmentsOf(email: Email, html: string): { html: string; attachments: Attachment[] } {
   const fragment = toFragment(html);
   let images = [...fragment.querySelectorAll<HTMLElement>("img[data-cid]")];
-  const attachments = filesOf(email).map(({ blobId, name, type, size, cid }) => {
+  const attachments = filesOf(email).map((part) => {
+    const { blobId, name, type, size, cid } = part;
     const showing = type.startsWith("image/") ? images.filter((image) => image.dataset.cid === cid) : [];
     images = images.filter((image) => !showing.includes(image));
     const id = showing.length === 0 ? null : PLAIN_CID.test(cid!) ? cid : crypto.randomUUID();
     showing.forEach((image) => (image.dataset.cid = id!));
-    return { blobId: blobId!, name: name ?? "", type, size, cid: id };
+    return { blobId: blobId!, name: name ?? "", type, charset: charsetOf(part), size, cid: id };
   });
   return { html: toMessageHtml(fragment), attachments };
 }

@@ -16,7 +16,7 @@ const TEXT_CHARACTERS_MAX = 900;
 const MESSAGE_ID = /^[!-;=?-~]{1,890}$/;
 /** A dot-atom or quoted string, and a domain or literal (RFC 5321 section 4.1.2). */
 const MAILBOX =
-  /^(?=.{3,254}$)(?:[^\s\p{C}@<>()[\],;:"\\\ufffd]{1,64}|"[^\p{C}"]{1,62}")@(?:[\p{L}\p{N}_-]+(?:\.[\p{L}\p{M}\p{N}_-]+)*|\[[\w:.]+\])$/u;
+  /^(?=.{3,254}$)(?:[^\s\p{C}@<>()[\],;:"\\\ufffd]{1,64}|"(?:[^\p{C}"\\]|\\[ -~]){1,62}")@(?:[\p{L}\p{N}_-]+(?:\.[\p{L}\p{M}\p{N}_-]+)*|\[[\w:.]+\])$/u;
 
 const shortened = (text: string): string => [...text].slice(0, TEXT_CHARACTERS_MAX).join("");
 

@@ -6,13 +6,12 @@ import { account } from "./account";
 import { unique } from "./address";
 import type { Composer } from "./composer.svelte";
 import { finish, reopen, show } from "./composers.svelte";
+import { whileSending } from "./outgoing";
 import { forgetPeople } from "./people";
 import { cancel, submit, UNDO_SECONDS, type Submission } from "./submission";
 import type { Content } from "./types";
 
 const SAVE_AGAIN_MS = 2_000;
-/** Notices about a message on its way come only when it takes longer. */
-const NOTICE_MS = 1_500;
 
 async function saveSurely(composer: Composer): Promise<void> {
   for (;;) {
@@ -41,13 +40,15 @@ async function submission(composer: Composer, content: Content, sendAt: Date | n
 }
 
 /** Sends in the background. The composer comes back when the server refuses the message, or with "Undo". */
-export async function send(composer: Composer, sendAt: Date | null): Promise<void> {
+export function send(composer: Composer, sendAt: Date | null): Promise<void> {
+  return whileSending(() => saveAndSubmit(composer, sendAt));
+}
+
+async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<void> {
   composer.sending ??= { sendAt: sendAt?.toISOString() ?? null, isReady: false };
   composer.refusal = null;
   composer.keepHere();
   composer.view = "hidden";
-  let hideNotice = () => {};
-  const notice = setTimeout(() => (hideNotice = showToast(t("compose.sending"), { seconds: 0 })), NOTICE_MS);
   try {
     if (!composer.sending.isReady) await saveLast(composer);
     composer.sending.isReady = true;
@@ -67,9 +68,6 @@ export async function send(composer: Composer, sendAt: Date | null): Promise<voi
     composer.refusal = error instanceof JmapError ? error.type : "serverFail";
     composer.keepHere();
     show(composer);
-  } finally {
-    clearTimeout(notice);
-    hideNotice();
   }
 }
 

@@ -2,6 +2,7 @@
 import { jmap, type Email, type Id } from "../jmap/client";
 import { mediumDate, t } from "../text";
 import type { Account } from "./account";
+import { keptFields, withWritableAddresses, type EmailWithHeader } from "./header";
 import { parseMailto } from "./mailto";
 import { QUOTE_CLASS, toPlain } from "./message";
 import { attachmentsOf, both, quote, type QuoteWords } from "./quote";
@@ -41,7 +42,7 @@ const PROPERTIES = [
     "references",
     "subject",
   ],
-  ...["from", "sender", "replyTo", "to", "cc", "bcc", "sentAt", "receivedAt"],
+  ...["from", "sender", "replyTo", "to", "cc", "bcc", "sentAt", "receivedAt", "headers"],
   ...["textBody", "htmlBody", "attachments", "bodyValues"],
 ];
 
@@ -68,15 +69,15 @@ function blank(identityId: Id, isRich: boolean): Content {
   };
 }
 
-async function read(id: Id, maxBodyValueBytes: number): Promise<Email> {
+async function read(id: Id, maxBodyValueBytes: number): Promise<EmailWithHeader> {
   const fetch = { fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes };
-  const { list } = await jmap.call<{ list: Email[] }>("Email/get", {
+  const { list } = await jmap.call<{ list: EmailWithHeader[] }>("Email/get", {
     ids: [id],
     properties: PROPERTIES,
     ...fetch,
   });
   if (!list[0]) throw new Error("the Email is gone");
-  return list[0];
+  return withWritableAddresses(list[0]);
 }
 
 function quoteWords(): QuoteWords {
@@ -140,7 +141,7 @@ export function splitQuote(html: string): { body: string; quote: Quote | null } 
   return { body: toMessageHtml(fragment), quote: { html: toMessageHtml(last), text: htmlToText(last) } };
 }
 
-function fromDraft(email: Email, account: Account): Start {
+function fromDraft(email: EmailWithHeader, account: Account): Start {
   const isRich = email.htmlBody.some((part) => part.type === "text/html");
   // Other programs write a text before and behind each picture.
   const whole = both(email);
@@ -157,6 +158,7 @@ function fromDraft(email: Email, account: Account): Start {
       subject: subject ?? "",
       inReplyTo: usableIds(inReplyTo),
       references: usableIds(references),
+      fields: keptFields(email, identity),
       attachments,
       ...text,
     },

@@ -21,6 +21,8 @@ export interface Attachment {
   blobId: Id;
   name: string;
   type: string;
+  /** Of a text that came with a message. */
+  charset?: string;
   size: number;
   /** Set for images inside the text, which refers to them as `cid:`. */
   cid: string | null;
@@ -46,6 +48,8 @@ export interface Content {
   attachments: Attachment[];
   inReplyTo: string[] | null;
   references: string[] | null;
+  /** Header fields of a draft that the composer does not edit: raw values by name. */
+  fields?: Record<string, string[]>;
   /** The Email that is answered or forwarded: it gets a keyword once this one is sent. */
   original: { id: Id; keyword: "$answered" | "$forwarded" } | null;
 }

@@ -1,6 +1,7 @@
 <!-- The event that came with a message: what, when, where and who, and the answers to an invitation. -->
 <script lang="ts">
   import CalendarDays from "@lucide/svelte/icons/calendar-days";
+  import { whileSending } from "../compose/outgoing";
   import { jmap, JmapError, type BodyPart, type EmailSummary } from "../jmap/client";
   import { request } from "../jmap/transport";
   import { emails } from "../mail/emails.svelte";
@@ -15,10 +16,8 @@
   interface Props {
     email: EmailSummary;
     part: BodyPart;
-    /** There is no event to show. */
-    onunreadable: () => void;
   }
-  let { email, part, onunreadable }: Props = $props();
+  let { email, part }: Props = $props();
   const PEOPLE_MAX = 12;
   const BUTTONS: [Answer, Key][] = [
     ["ACCEPTED", "invitation.accept"],
@@ -32,12 +31,6 @@
     if (!part.blobId || part.size > CHARACTERS_MAX) return null;
     const response = await request(jmap.blobUrl(part.blobId, "", part.type), {}, { repeatable: true });
     return response.ok ? readInvitation(await response.text()) : null;
-  }
-
-  async function loadOrReport(): Promise<Invitation | null> {
-    const invitation = await load().catch(() => null);
-    if (!invitation) onunreadable();
-    return invitation;
   }
 
   /** What the message is about, in words. */
@@ -63,7 +56,7 @@
   async function send(invitation: Invitation, chosen: Answer) {
     isSending = true;
     try {
-      await respond(emails.get(email.id) ?? email, invitation, chosen);
+      await whileSending(() => respond(emails.get(email.id) ?? email, invitation, chosen));
     } catch (error) {
       if (!(error instanceof JmapError)) throw error;
       showToast(t("invitation.failed"), { kind: "error" });
@@ -73,7 +66,7 @@
   }
 </script>
 
-{#await loadOrReport() then invitation}
+{#await load().catch(() => null) then invitation}
   {#if invitation}
     {@const { summary, location, start, end, repeats, organizer } = invitation}
     <section aria-label={t("invitation.label")}>

@@ -3,7 +3,7 @@ import { jmap, type EmailSummary, type Id } from "../jmap/client";
 import { t } from "../text";
 import { preferences } from "../ui/preferences.svelte";
 import { mailboxes } from "./mailboxes.svelte";
-import { nameOf } from "./people";
+import { authorOf, nameOf } from "./people";
 import { go } from "./route.svelte";
 
 const EMAILS_MAX = 20;
@@ -23,7 +23,7 @@ export async function notifyOfNewMail(created: Id[]): Promise<void> {
 
 /** All tabs show it; the tag makes one notification of them. */
 function show(email: EmailSummary, title?: string): void {
-  const sender = email.from?.[0] ? nameOf(email.from[0]) : t("mail.unknownSender");
+  const sender = authorOf(email) ? nameOf(authorOf(email)!) : t("mail.unknownSender");
   const options = { body: title ? sender : (email.subject ?? ""), tag: email.id, icon: "/icon-192.png" };
   const notification = new Notification(title ?? sender, options);
   notification.onclick = () => {

@@ -21,3 +21,8 @@ export function filesOf(email: Pick<Email, "textBody" | "htmlBody" | "attachment
   const files = [...byBlob.values()].filter((part) => part.blobId);
   return files.sort((one, other) => Number(one.partId) - Number(other.partId));
 }
+
+/** The charset that a part names. JMAP reports `us-ascii` also for a text that names none. */
+export function charsetOf({ charset }: BodyPart): string | undefined {
+  return charset && /^(?!us-ascii$)[\w.:+-]{1,40}$/i.test(charset) ? charset : undefined;
+}

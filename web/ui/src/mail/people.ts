@@ -8,6 +8,19 @@ export function nameOf(person: EmailAddress): string {
   return clean(person.name ?? "") || clean(person.email);
 }
 
+/** `Müller, Hans <h@example.net>` lacks its quotes and is parsed as two addresses; this makes it one again. */
+export function joinNames(people: EmailAddress[]): EmailAddress[] {
+  const at = people.findIndex(({ name, email }) => name || email.includes("@"));
+  if (at < 1 || !people[at].name) return people;
+  const name = [...people.slice(0, at).map(({ email }) => email), people[at].name].filter(Boolean).join(", ");
+  return [{ name, email: people[at].email }, ...people.slice(at + 1)];
+}
+
+export function authorOf({ from }: Pick<EmailSummary, "from">): EmailAddress | undefined {
+  const people = joinNames(from ?? []);
+  return people.find(({ email }) => email.includes("@")) ?? people[0];
+}
+
 /** Whether an address is that of the account. */
 export const isMe = (person: EmailAddress) =>
   person.email.toLowerCase() === jmap.session?.username.toLowerCase();
@@ -43,7 +56,7 @@ export function bareSubject(subject: string | null): string {
 export function participants(conversation: EmailSummary[]): EmailAddress[] {
   const people = new Map<string, EmailAddress>();
   for (const email of conversation) {
-    const sender = email.from?.[0];
+    const sender = authorOf(email);
     if (sender && !people.has(sender.email.toLowerCase())) people.set(sender.email.toLowerCase(), sender);
   }
   return [...people.values()];

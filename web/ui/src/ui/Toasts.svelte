@@ -35,6 +35,11 @@
     justify-items: center;
     pointer-events: none;
   }
+  /* Clear of the buttons at the lower edge of a composer. */
+  :global(body:has(.window:not(.minimised))) .toasts {
+    inset-block-end: calc(5dvh + 3 * var(--space-5));
+    justify-items: start;
+  }
   .toast {
     display: flex;
     align-items: center;

@@ -12,7 +12,8 @@
     onrange: (first: number, last: number) => void;
   }
   let { count, rowHeight, label, row, onrange }: Props = $props();
-  let scroller: HTMLElement;
+  /** `null` once the list has left the page, as when another folder is opened. */
+  let scroller: HTMLElement | null;
   let height = $state(0);
   let scrollTop = $state(0);
   const shown = $derived(visibleRows({ count, rowHeight, height, scrollTop }));
@@ -24,10 +25,13 @@
 
   /** Scrolls to a row and focuses its link. */
   export async function reveal(index: number, focus: boolean) {
+    if (!scroller) return;
     scroller.scrollTop = scrollTop = scrollTo(index, { count, rowHeight, height, scrollTop });
     await tick();
     if (focus)
-      scroller.querySelector<HTMLElement>(`[aria-posinset="${index + 1}"] a`)?.focus({ preventScroll: true });
+      scroller
+        ?.querySelector<HTMLElement>(`[aria-posinset="${index + 1}"] a`)
+        ?.focus({ preventScroll: true });
   }
 </script>
 
@@ -35,7 +39,7 @@
   class="scroller"
   bind:this={scroller}
   bind:clientHeight={height}
-  onscroll={() => (scrollTop = scroller.scrollTop)}
+  onscroll={(event) => (scrollTop = event.currentTarget.scrollTop)}
 >
   <ul aria-label={label} style:height="{shown.height}px">
     {#each indexes as index (index)}

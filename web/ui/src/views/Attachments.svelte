@@ -5,7 +5,7 @@
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import { jmap, type BodyPart } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
-  import { hasPreview, IMAGES, isRest } from "../mail/parts";
+  import { charsetOf, hasPreview, IMAGES, isRest } from "../mail/parts";
   import { fileSize, t } from "../text";
   import Button from "../ui/Button.svelte";
 
@@ -18,9 +18,12 @@
   const listed = $derived(isWhole ? attachments : attachments.slice(0, FIRST_MAX));
   const rest = $derived(attachments.find(isRest));
 
-  const nameOf = (part: BodyPart) => part.name?.trim() || t("attachments.unnamed");
+  const nameOf = (part: BodyPart) =>
+    part.name?.trim() || t("attachments.unnamed") + (part.type === "text/calendar" ? ".ics" : "");
+  const typeOf = (part: BodyPart) =>
+    charsetOf(part) ? `${part.type};charset=${charsetOf(part)}` : part.type;
   const url = (part: BodyPart, inline: boolean) =>
-    jmap.blobUrl(part.blobId!, nameOf(part), part.type, inline);
+    jmap.blobUrl(part.blobId!, nameOf(part), typeOf(part), inline);
   const all = $derived(
     `/message/${[jmap.account, email.id].map(encodeURIComponent).join("/")}/attachments.zip`,
   );

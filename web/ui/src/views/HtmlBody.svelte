@@ -2,7 +2,7 @@
 <script lang="ts">
   import { jmap, type Id } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
-  import { nameOf } from "../mail/people";
+  import { authorOf, nameOf } from "../mail/people";
   import { language, t } from "../text";
   import { isDark, preferences, setPreferences } from "../ui/preferences.svelte";
   import ImagesNotice from "./ImagesNotice.svelte";
@@ -29,7 +29,7 @@
   let frame = $state<HTMLIFrameElement>();
   let height = $state(120);
   let blocked = $state(0);
-  const sender = $derived(email.from?.[0]?.email.toLowerCase() ?? "");
+  const sender = $derived(authorOf(email)?.email.toLowerCase() ?? "");
   let isAsked = $state(false);
   const hasImages = $derived(isAsked || preferences.imagesFrom.includes(sender));
   const path = $derived([jmap.account, email.id].map(encodeURIComponent).join("/"));
@@ -38,7 +38,7 @@
   );
   let attempt = $state(0);
   let isShown = false;
-  const name = $derived(email.from?.[0] ? nameOf(email.from[0]) : t("mail.unknownSender"));
+  const name = $derived(authorOf(email) ? nameOf(authorOf(email)!) : t("mail.unknownSender"));
 
   function receive(event: MessageEvent<FrameMessage>) {
     if (!frame || event.source !== frame.contentWindow) return;

@@ -1,6 +1,8 @@
 <!-- One message: a line when folded, else head, text and attachments. -->
 <script lang="ts">
+  import { untrack } from "svelte";
   import type { BodyPart, Id } from "../jmap/client";
+  import { isHtmlEmpty, onlyIn } from "../mail/alternatives";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { filesOf, IMAGES } from "../mail/parts";
   import Attachments from "./Attachments.svelte";
@@ -16,15 +18,24 @@
     toggle: () => void;
   }
   let { email, isOpen, toggle }: Props = $props();
-  const isHtml = $derived(email.htmlBody.some((part) => part.type === "text/html"));
+  let prefersText = $state(false);
+  const id = $derived(email.id);
+  $effect(() => {
+    if (id && isOpen)
+      untrack(() => isHtmlEmpty(email)).then(
+        (isEmpty) => (prefersText = isEmpty),
+        () => undefined,
+      );
+  });
+  const isHtml = $derived(
+    (prefersText ? email.textBody : email.htmlBody).some((part) => part.type === "text/html"),
+  );
+  /** Its card is a summary of the first event, so it is offered as a file too. */
   const calendar = $derived(email.attachments.find(({ type }) => type === "text/calendar"));
-  let isCalendarShown = $state(true);
   /** Blob ids of the images that are visible in the HTML; `null` until its frame has reported them. */
   let inHtml = $state.raw<Id[] | null>(null);
   const isShown = (part: BodyPart) =>
-    part === calendar
-      ? isCalendarShown
-      : isHtml && part.cid !== null && IMAGES.includes(part.type) && (inHtml?.includes(part.blobId!) ?? true);
+    isHtml && part.cid !== null && IMAGES.includes(part.type) && (inHtml?.includes(part.blobId!) ?? true);
   const attachments = $derived(
     filesOf(email).filter((part) => part.disposition === "attachment" || !isShown(part)),
   );
@@ -37,8 +48,11 @@
     <ForgeryNotice {email} />
     {#if calendar}
       {#await import("../invitation/InvitationCard.svelte") then { default: InvitationCard }}
-        <InvitationCard {email} part={calendar} onunreadable={() => (isCalendarShown = false)} />
+        <InvitationCard {email} part={calendar} />
       {/await}
+    {/if}
+    {#if isHtml && prefersText}
+      <TextBody email={{ ...email, textBody: onlyIn(email.textBody, email.htmlBody) }} />
     {/if}
     {#if isHtml}<HtmlBody {email} onshown={(blobs) => (inHtml = blobs)} />{:else}<TextBody {email} />{/if}
     {#if attachments.length > 0}<Attachments {email} {attachments} />{/if}

@@ -3,7 +3,7 @@
   import ChevronDown from "@lucide/svelte/icons/chevron-down";
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import type { FullEmail } from "../mail/conversation.svelte";
-  import { isMe, nameOf } from "../mail/people";
+  import { authorOf, isMe, nameOf } from "../mail/people";
   import { listOf, longDate, mediumDate, shortDate, t } from "../text";
   import Avatar from "../ui/Avatar.svelte";
   import MessageDetails from "./MessageDetails.svelte";
@@ -15,7 +15,7 @@
     toggle: () => void;
   }
   let { email, isOpen, toggle }: Props = $props();
-  const sender = $derived(email.from?.[0]);
+  const sender = $derived(authorOf(email));
   const name = $derived(sender ? nameOf(sender) : t("mail.unknownSender"));
   const recipients = $derived(
     [...(email.to ?? []), ...(email.cc ?? [])].map((person) =>

@@ -11,7 +11,7 @@
   import UserPlus from "@lucide/svelte/icons/user-plus";
   import { jmap } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
-  import { isMe } from "../mail/people";
+  import { authorOf, isMe } from "../mail/people";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import Menu from "../ui/Menu.svelte";
@@ -33,7 +33,7 @@
     link.download = name;
     link.click();
   }
-  const sender = $derived(email.from?.[0]);
+  const sender = $derived(authorOf(email));
   const items = $derived([
     { label: t("action.reply"), icon: Reply, run: reply("reply") },
     { label: t("action.replyAll"), icon: ReplyAll, run: reply("replyAll") },

@@ -3,7 +3,7 @@
   import { archiveRow, deleteRow, toggleFlag } from "../mail/actions";
   import { emails } from "../mail/emails.svelte";
   import { formatRoute, openEmail, route } from "../mail/route.svelte";
-  import { bareSubject } from "../mail/people";
+  import { authorOf, bareSubject } from "../mail/people";
   import { view } from "../mail/view.svelte";
   import { t } from "../text";
   import Avatar from "../ui/Avatar.svelte";
@@ -61,7 +61,7 @@
     ondragstart={(event) => startDrag(event, id)}
   >
     <span class="mark">
-      <Avatar person={isOutgoing ? email.to?.[0] : email.from?.[0]} />
+      <Avatar person={isOutgoing ? email.to?.[0] : authorOf(email)} />
       <input
         type="checkbox"
         checked={isSelected}
