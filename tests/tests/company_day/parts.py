@@ -35,6 +35,9 @@ def word(message):
     html = [leaf for leaf in texts if leaf.get_content_type() == "text/html"]
     for leaf in (html or [leaf for leaf in texts if leaf.get_content_type() == "text/plain"])[:1]:
         text = leaf.get_payload(decode=True).decode("latin-1")
+        if leaf.defects:
+            # Such as the footer of a list behind base64, which parsers decode differently.
+            return None
         if html:
             text = re.sub(UNSEEN, "<>", text)
             text = re.sub(r"(?s)<[^>]*>?", "<>", text)
