@@ -9,6 +9,7 @@ EXPECTED = [
     "the limit of open files is low",
     # Of the kill.
     "node is unreachable",
+    "a connection was not let in: aborted by peer",
     "missing body could not be fetched, will retry",
     "proposal rejected: a body that it names is missing on this node",
     "proposal rejected: its bodies could not be fetched",
