@@ -133,15 +133,14 @@ impl Subscription {
                     Err(RecvError::Lagged(_)) => return Some(Notice::Lagged),
                     Err(RecvError::Closed) => {}
                 },
-                Source::Remote(receiver) => {
-                    if let Some(notice) = receiver.recv().await {
-                        return Some(notice);
-                    }
-                }
+                // Another replica may apply an entry before the local one does: a watcher that reads local rows would miss it.
+                Source::Remote(receiver) => match receiver.recv().await {
+                    Some(notice) if self.local().is_none() => return Some(notice),
+                    _ => {}
+                },
                 Source::Closed => return None,
             }
-            let here = self.remote.as_ref().and_then(|remote| remote.here()?.receiver());
-            if let Some(receiver) = here {
+            if let Some(receiver) = self.local() {
                 self.source = Source::Local(receiver);
                 // Earlier changes were missed.
                 return Some(Notice::Lagged);
@@ -149,6 +148,11 @@ impl Subscription {
             let followed = self.remote.as_ref().and_then(|remote| remote.follow());
             self.source = followed.map_or(Source::Closed, Source::Remote);
         }
+    }
+
+    /// Subscribes to the local replica, when there is one by now.
+    fn local(&self) -> Option<broadcast::Receiver<Notice>> {
+        self.remote.as_ref()?.here()?.receiver()
     }
 }
 
@@ -177,7 +181,7 @@ mod tests {
 
     /// A replica that is created locally while its changes are watched on another node.
     struct Comes {
-        here: Changes,
+        here: Arc<std::sync::OnceLock<Changes>>,
         remote: parking_lot::Mutex<Option<mpsc::Receiver<Notice>>>,
     }
 
@@ -187,21 +191,30 @@ mod tests {
         }
 
         fn here(&self) -> Option<Changes> {
-            self.remote.lock().is_none().then(|| self.here.clone())
+            self.here.get().cloned()
         }
     }
 
     #[tokio::test]
-    async fn a_replica_that_came_is_heard_here_when_elsewhere_is_heard_no_more() {
-        let (there, heard) = mpsc::channel(1);
-        let here = Changes::new();
-        let comes = Comes { here: here.clone(), remote: parking_lot::Mutex::new(Some(heard)) };
-        let mut changes = Subscription::remote(Box::new(comes));
-        there.send(Notice::Lagged).await.unwrap();
-        assert_eq!(changes.next().await, Some(Notice::Lagged));
-        drop(there);
-        assert_eq!(changes.next().await, Some(Notice::Lagged));
-        here.publish(vec![Change::Queue(0)]);
-        assert_eq!(changes.next().await, Some(Notice::Changed(Change::Queue(0))));
+    async fn a_watcher_moves_to_a_new_local_replica_at_the_next_remote_notice_or_its_end() {
+        for is_remote_ended in [false, true] {
+            let (there, heard) = mpsc::channel(1);
+            let here = Arc::new(std::sync::OnceLock::new());
+            let comes = Comes { here: here.clone(), remote: parking_lot::Mutex::new(Some(heard)) };
+            let mut changes = Subscription::remote(Box::new(comes));
+            let queued = |due| Notice::Changed(Change::Queue(due));
+            there.send(queued(1)).await.unwrap();
+            assert_eq!(changes.next().await, Some(queued(1)));
+            let here = here.get_or_init(Changes::new);
+            if is_remote_ended {
+                drop(there);
+            } else {
+                there.send(queued(2)).await.unwrap();
+            }
+            assert_eq!(changes.next().await, Some(Notice::Lagged));
+            // The local replica applies that entry later.
+            here.publish(vec![Change::Queue(2)]);
+            assert_eq!(changes.next().await, Some(queued(2)));
+        }
     }
 }
