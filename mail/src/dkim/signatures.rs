@@ -1,5 +1,6 @@
 //! The DKIM-Signature fields of one message. It is read once for each form in which it goes out, however many hosts get it.
 
+use super::own_domain::fallback_domain;
 use super::signing::{Signers, SigningKeys};
 use crate::body::beginning;
 use crate::queue::parcel::Form;
@@ -101,13 +102,14 @@ impl By {
     }
 
     /// Who seals mail of another host that an alias or a script forwards, with what this cluster has found: the domain of the node that found
-    /// it. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
+    /// it, else the oldest local one. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
     fn sealers(&self, header: &[u8]) -> Option<(Signers, String)> {
         let mut ours = fields(header).take_while(|field| self.keys.seals && !field.is("Received"));
         let first = ours.find(|field| field.is("Authentication-Results"))?;
         let results = String::from_utf8(first.value.to_vec()).ok()?;
         let host = results.split(';').next()?.trim();
-        Some((self.find(host, true)?, results))
+        let of_cluster = || self.find(&fallback_domain(&self.keys.directory).ok()??, false);
+        Some((self.find(host, true).or_else(of_cluster)?, results))
     }
 
     fn find(&self, domain: &str, or_above: bool) -> Option<Signers> {

@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// The keys of all local domains. Clones share what is parsed.
 #[derive(Clone)]
 pub struct SigningKeys {
-    directory: Directory,
+    pub(super) directory: Directory,
     parsed: Arc<Mutex<HashMap<String, Arc<Parsed>>>>,
     /// Whether mail that is led on gets an ARC set.
     pub(super) seals: bool,

@@ -233,7 +233,11 @@ impl Worker {
 
     async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {
         let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
-        let sender_is_local = matches!(self.directory.resolve(&row.sender), Ok(Resolution::Targets(_)));
+        let targets = match self.directory.resolve(&row.sender) {
+            Ok(Resolution::Targets(targets)) => Some(targets),
+            _ => None,
+        };
+        let sender_is_local = targets.is_some();
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry);
         let directory = self.directory.clone();
         let composed = blocking(move || {
@@ -242,7 +246,11 @@ impl Worker {
                 Occasion { hostname: &hostname, domain, row: &row, by, body: &body, sender_is_local, now, retry };
             notice::compose(&bodies, &occasion, &notice)
         });
-        composed.await?
+        let mut composed = composed.await??;
+        if let (Some(new), Some(targets)) = (&mut composed, targets) {
+            notice::expand_alias(&mut new.row, &targets);
+        }
+        Ok(composed)
     }
 }
 

@@ -66,7 +66,7 @@ pub struct Settings {
     /// Heed the signed TLSA records of other mail hosts (DANE); needs a name server that passes DNSSEC signatures on
     #[arg(long, env = "MAILNODE_DANE", hide_env = true)]
     pub dane: bool,
-    /// File with the user name and the password for the relay, a line each; the relay must then speak TLS with a valid certificate
+    /// File with the user name and the password for the relay, a line each; the relay must then speak TLS with a valid certificate, unless it is on loopback
     #[arg(long, value_name = "FILE", env = "MAILNODE_RELAY_LOGIN", hide_env = true)]
     pub relay_login: Option<PathBuf>,
     /// Recipients to which an account may send within an hour by submission to this node; 0 is no limit [default: 2000]

@@ -152,10 +152,10 @@ impl Reception {
     }
 
     /// The message is suspicious. An alias with members here does not forward it to its outside members: that would cost this
-    /// host its reputation. One without members here does, as no mailbox would keep the message.
+    /// host its reputation. One without members here does, as no mailbox would keep the message; so does any for a user's mail.
     pub fn deliver_to_junk(&mut self) {
         for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
-            if !to.targets.iter().all(is_local) {
+            if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
                 tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to outside members");
                 to.targets.retain(is_local);
             }
@@ -220,7 +220,13 @@ impl Reception {
         now: UnixMillis,
     ) -> io::Result<()> {
         self.take(&submission::without_blind_copies(header)).await?;
-        let fields = submission::missing_fields(facts, seconds(now), &self.id.to_hex(), hostname);
+        let fields = submission::missing_fields(
+            facts,
+            self.envelope.mail.sender.as_ref(),
+            seconds(now),
+            &self.id.to_hex(),
+            hostname,
+        );
         self.write(fields.as_bytes()).await
     }
 

@@ -106,3 +106,16 @@ async fn junk_does_not_go_to_the_outside_members_of_an_alias() {
     assert!(sink.taken.lock().is_empty());
     node.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_bounce_to_an_alias_reaches_its_members_here_and_outside() {
+    let sink = Sink::start(Script { recipient: ["550 5.1.1 no such user"].into(), ..Script::default() }).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    alias(&node, "team@example.org", &[ANN.0, "far@elsewhere.example"]).await;
+    node.world.send(Some("team@example.org"), &["unknown@elsewhere.example"]).await;
+    node.world.drained().await;
+    let (here, outside) = (node.world.inbox(0), sink.taken.lock().clone());
+    assert!(here.len() == 1 && here[0].contains("no such user"), "{here:?}");
+    assert!(outside.len() == 1 && outside[0].recipients[0].contains("<far@elsewhere.example>"), "{outside:?}");
+    node.stop().await;
+}

@@ -244,7 +244,7 @@ async fn users_send_from_their_own_addresses_after_logging_in() {
     assert!(outside[0].data.starts_with("Received: "), "no Return-Path leaves this host: {}", outside[0].data);
     for message in [&inside[0], &outside[0].data] {
         assert!(message.contains("\r\nDate: ") && message.contains("\r\nMessage-ID: <"), "{message}");
-        assert!(!message.contains("hidden"), "{message}");
+        assert!(!message.contains("hidden") && message.contains("\r\nFrom: <ann+news@example.org>\r\n"), "{message}");
         assert!(message.contains("other.example; dmarc") && !message.contains("NODE"), "{message}");
         assert!(message.ends_with("\r\n\r\nhello\r\n"), "{message}");
     }

@@ -84,6 +84,11 @@ async fn what_scripts_send_is_signed_or_sealed_unless_they_alter_it() {
         assert!(hand_over(&node, "9.9.9.9", ANN.0, "From: alice@sender.example\r\n\r\ntext").await.starts_with("250"));
         assert_eq!(sent().await, [of_stranger], "{edit}");
     }
+    // Taken by a node whose host name is below no local domain.
+    let top = "Authentication-Results: out.other.example; spf=pass\r\nReceived: from x\r\n\tby out.other.example with ESMTP id 1;\r\n";
+    let forwarded = format!("{top}From: alice@sender.example\r\n\r\ntext\r\n");
+    node.world.send_as("alice@sender.example", &["ann@elsewhere.example"], forwarded.as_bytes()).await;
+    assert_eq!(sent().await, [sealed]);
     // A read receipt.
     submit(&node, "", "bob@sender.example").await;
     assert_eq!(sent().await, [signed]);

@@ -3,6 +3,7 @@
 
 use super::header_peek::HeaderFacts;
 use super::received::date_time;
+use crate::address::Address as EnvelopeAddress;
 use crate::mime::{Address, addresses, fields};
 
 /// The addresses in the From fields of a header section, as they are written.
@@ -22,8 +23,18 @@ pub fn without_blind_copies(header: &[u8]) -> Vec<u8> {
 /// letters, digits, dots and hyphens.
 ///
 /// RFC 6409 sections 8.2 and 8.3: Date and Message-ID may be added by a submission server.
-pub fn missing_fields(facts: &HeaderFacts, time: i64, unique: &str, hostname: &str) -> String {
+pub fn missing_fields(
+    facts: &HeaderFacts,
+    sender: Option<&EnvelopeAddress>,
+    time: i64,
+    unique: &str,
+    hostname: &str,
+) -> String {
     let mut fields = String::new();
+    // Large providers refuse a message without an author.
+    if let Some(sender) = sender.filter(|_| !facts.has_from) {
+        fields.push_str(&format!("From: <{sender}>\r\n"));
+    }
     if !facts.has_date {
         fields.push_str(&format!("Date: {}\r\n", date_time(time)));
     }
@@ -48,10 +59,10 @@ mod tests {
     #[test]
     fn only_what_is_missing_is_added() {
         let both = "Date: Thu, 01 Jan 1970 00:00:00 +0000\r\nMessage-ID: <u.1@mx.org>\r\n";
-        assert_eq!(missing_fields(&HeaderFacts::default(), 0, "u.1", "mx.org"), both);
+        assert_eq!(missing_fields(&HeaderFacts::default(), None, 0, "u.1", "mx.org"), both);
         let complete = HeaderFacts { has_date: true, message_id: Some("<a@b>".into()), ..HeaderFacts::default() };
-        assert_eq!(missing_fields(&complete, 0, "u.1", "mx.org"), "");
+        assert_eq!(missing_fields(&complete, None, 0, "u.1", "mx.org"), "");
         let open = HeaderFacts { line_open: true, ..HeaderFacts::default() };
-        assert_eq!(missing_fields(&open, 0, "u.1", "mx.org"), format!("\r\n{both}"));
+        assert_eq!(missing_fields(&open, None, 0, "u.1", "mx.org"), format!("\r\n{both}"));
     }
 }
