@@ -52,6 +52,13 @@ pub const SEARCHED_PIECE_BYTES: usize = 1024 * 1024;
 /// Octets that consecutive pieces share, so that a phrase is whole in one of them: far more than anybody types.
 pub const SEARCHED_OVERLAP_BYTES: usize = 16 * 1024;
 
+/// Octets at the beginning of HTML without a charset in which a `<meta>` element may name one. Browsers look at 1,024; mail has
+/// long comments and style sheets before it.
+pub const META_CHARSET_BYTES_MAX: usize = 16 * 1024;
+
+/// Octets of a line break with the indentation and quote marks behind it that may be within a searched word.
+pub const WRAP_GAP_BYTES_MAX: usize = 64;
+
 /// White space held back at a line's end by the quoted-printable decoder until it knows whether the line ends
 /// there; RFC 2045 section 6.7 allows 76 octets in a line, so a longer run is content.
 pub const QUOTED_PRINTABLE_SPACE_BYTES_MAX: usize = 1000;

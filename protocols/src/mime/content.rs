@@ -26,7 +26,7 @@ pub struct PartText {
 /// The reader's.
 pub fn part_text(part: &Part, source: &mut dyn ReadAt, bytes_max: usize) -> io::Result<PartText> {
     let (mut found, mut is_after_cr) = (PartText::default(), false);
-    visit_text(part, source, |piece| {
+    let is_mislabelled = visit_filtered(part, source, None, |piece, _| {
         for character in piece.chars() {
             // A carriage return alone ends a line too, as old Macs write it.
             if is_after_cr && !matches!(character, '\r' | '\n') {
@@ -44,7 +44,8 @@ pub fn part_text(part: &Part, source: &mut dyn ReadAt, bytes_max: usize) -> io::
         let tag = found.text.rfind('<').filter(|start| &*part.subtype == "html" && !found.text[*start..].contains('>'));
         tag.into_iter().for_each(|start| found.text.truncate(start));
     }
-    found.has_errors = part.transfer_encoding() == TransferEncoding::Unknown || found.text.contains('\u{fffd}');
+    found.has_errors =
+        is_mislabelled || part.transfer_encoding() == TransferEncoding::Unknown || found.text.contains('\u{fffd}');
     Ok(found)
 }
 
@@ -55,12 +56,26 @@ pub(super) fn visit_text(
     source: &mut dyn ReadAt,
     mut visit: impl FnMut(&str) -> ControlFlow<()>,
 ) -> io::Result<()> {
+    visit_filtered(part, source, None, |text, _| visit(text)).map(drop)
+}
+
+/// Changes a chunk of content before its charset is decoded.
+type Filter<'a> = &'a mut dyn FnMut(&mut Vec<u8>);
+
+/// As [`visit_text`], each piece with whether it is the last. Returns whether what was read contradicts the label UTF-8.
+pub(super) fn visit_filtered(
+    part: &Part,
+    source: &mut dyn ReadAt,
+    mut filter: Option<Filter<'_>>,
+    mut visit: impl FnMut(&str, bool) -> ControlFlow<()>,
+) -> io::Result<bool> {
     // What is not encoded is not copied.
     let mut transfer = match part.transfer_encoding() {
-        TransferEncoding::Identity => None,
+        TransferEncoding::Identity if filter.is_none() => None,
         encoding => Decoder::new(encoding).ok(),
     };
-    let mut charset = CharsetDecoder::new(part.charset().as_deref());
+    let new_decoder = if &*part.subtype == "html" { CharsetDecoder::for_html } else { CharsetDecoder::new };
+    let mut charset = new_decoder(part.charset().as_deref());
     let mut reader = RangeReader::new(source, part.body.clone());
     let mut content = Vec::new();
     let mut text = String::new();
@@ -75,10 +90,13 @@ pub(super) fn visit_text(
             (chunk, None) => charset.push(chunk.unwrap_or_default(), is_last, &mut text),
         }
         if transfer.is_some() {
+            if let Some(filter) = &mut filter {
+                filter(&mut content);
+            }
             charset.push(&content, is_last, &mut text);
         }
-        if visit(&text).is_break() || is_last {
-            return Ok(());
+        if visit(&text, is_last).is_break() || is_last {
+            return Ok(charset.is_mislabelled());
         }
     }
 }
@@ -87,6 +105,26 @@ pub(super) fn visit_text(
 mod tests {
     use super::*;
     use crate::mime::testing::structure_of;
+
+    #[test]
+    fn html_without_a_charset_is_read_by_its_meta_element() {
+        let equiv = "<META http-equiv=Content-Type content=\"text/html; charset=windows-1251\">";
+        for (kind, meta, octets, expected, has_errors) in [
+            ("html", equiv, &b"\xc4\xe0"[..], "Да", false),
+            ("html; charset=us-ascii", "<meta name=a><meta charset = 'koi8-r'/>", b"\xe4\xc1", "Да", false),
+            ("html; charset=CHINESEBIG5", "<meta charset=big5>", b"\xa4\xa4", "中", false),
+            ("html", "<meta charset=iso-2022-jp>", b"\x1b$BF|\x1b(B", "日", false),
+            ("html", "<meta charset=utf-16>", b"\xe9", "é", false),
+            ("html", equiv, "Да".as_bytes(), "Да", false),
+            ("html; charset=koi8-r", equiv, b"\xe4\xc1", "Да", false),
+            ("plain", equiv, b"\xc4\xe0", "Äà", false),
+            ("plain; charset=utf-8", "", b"l\xe4ng", "läng", true),
+        ] {
+            let message = [format!("Content-Type: text/{kind}\r\n\r\n{meta}").as_bytes(), octets].concat();
+            let found = part_text(&structure_of(&message).parts[0], &mut &message[..], 200).unwrap();
+            assert_eq!((found.text, found.has_errors), (format!("{meta}{expected}"), has_errors), "{kind}");
+        }
+    }
 
     #[test]
     fn every_kind_of_line_end_is_one_line_feed() {

@@ -189,8 +189,8 @@ mod tests {
             ("=?utf-8?b?5pel5?= =?utf-8?b?pys?=", "日本"),
             ("=?gb2312?b?1g==?= =?gb2312?b?0A==?=", "中"),
             // Not over a plain word, nor over words of different charsets.
-            ("=?utf-8?q?=C3?= x =?utf-8?q?=A9?=", "\u{fffd} x \u{fffd}"),
-            ("=?utf-8?q?=C3?= =?gbk?q?a?=", "\u{fffd}a"),
+            ("=?utf-8?q?=C3?= x =?utf-8?q?=A9?=", "Ã x ©"),
+            ("=?utf-8?q?=C3?= =?gbk?q?a?=", "Ãa"),
         ] {
             assert_eq!(decode_text(raw.as_bytes()), expected, "{raw}");
         }

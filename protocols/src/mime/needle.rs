@@ -1,9 +1,10 @@
 //! A search string and where it is found: substring comparison without regard to case, over Unicode text
 //! (RFC 9051 section 6.4.4, RFC 5255 section 4.2). Texts that i;unicode-casemap (RFC 5051) finds equal are equal here, and a
-//! few more: each character is mapped on its own, so that a text can be folded in pieces.
+//! few more: each character is mapped on its own, so that a text can be folded in pieces. Hangul syllables are whole, so that none
+//! is found in another.
 
 use memchr::memmem::Finder;
-use unicode_normalization::char::decompose_compatible;
+use unicode_normalization::char::{compose, decompose_compatible};
 
 use super::encoded_word::decode_text;
 use crate::limits::mime::NEEDLE_BYTES_MAX;
@@ -140,6 +141,13 @@ pub(super) fn fold(text: &str, into: &mut String) {
 fn fold_character(character: char, into: &mut String) {
     if character.is_ascii() {
         into.push(character.to_ascii_lowercase());
+    } else if matches!(character, '\u{ac00}'..='\u{d7a3}') {
+        into.push(character);
+    } else if matches!(character, '\u{1161}'..='\u{11c2}')
+        && let Some(syllable) = into.chars().next_back().and_then(|before| compose(before, character))
+    {
+        into.pop();
+        into.push(syllable);
     } else {
         decompose_compatible(upper(character), |part| into.push(only(upper(part).to_lowercase()).unwrap_or(part)));
     }
@@ -180,6 +188,7 @@ mod tests {
             assert!(Needle::new(needle).is_in(text), "{needle} in {text}");
         }
         assert!(!Needle::new("hello").is_in("hallo"));
+        assert!(!Needle::new("회의로").is_in("회의록"));
     }
 
     #[test]

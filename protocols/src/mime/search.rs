@@ -5,14 +5,15 @@ use std::io;
 use std::ops::ControlFlow;
 
 use super::address::Address;
-use super::content::visit_text;
 use super::encoded_word::decode_text;
 use super::envelope::{AddressField, Envelope};
 use super::header::{fields, unfold};
 use super::header_charset::read_header;
 use super::needle::{HeaderText, Needle, Window};
 use super::read_at::ReadAt;
+use super::searched_parts::{SearchedPart, visit_parts};
 use super::structure::{Part, Structure};
+use super::unwrapped::visit_unwrapped;
 
 /// HEADER `name` `needle`: whether a field of that name contains the needle. The empty needle asks whether there
 /// is such a field.
@@ -36,9 +37,9 @@ pub(super) fn display(address: &Address) -> String {
 }
 
 impl Part {
-    /// Whether its content is searched: a text, or a report such as `message/delivery-status`.
+    /// Whether its content is searched: a text, an invitation, or a report such as `message/delivery-status`.
     pub(super) fn is_searched(&self) -> bool {
-        self.is_text() || &*self.media_type == "message" && !self.is_message()
+        self.is_text() || &*self.media_type == "message" && !self.is_message() || &*self.subtype == "ics"
     }
 }
 
@@ -71,15 +72,13 @@ impl<'a> TextSearch<'a> {
     ) -> io::Result<Vec<bool>> {
         let found = wanted.iter().map(|(_, needle)| needle.is_empty()).collect();
         let mut search = Self { wanted, found };
-        let mut is_embedded = false;
-        for part in &structure.parts {
-            // An embedded message stands right behind the part that embeds it.
+        visit_parts(structure, source, &mut |SearchedPart { structure, part, is_embedded, source }| {
             search.in_header(structure, part, is_embedded, source)?;
             if part.is_searched() {
                 search.in_content(part, source)?;
             }
-            is_embedded = part.is_message();
-        }
+            Ok(if search.found.contains(&false) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+        })?;
         Ok(search.found)
     }
 
@@ -118,6 +117,12 @@ impl<'a> TextSearch<'a> {
                 self.left(!is_embedded).filter(|(_, needle)| needle.is_in_header(&text)).map(|(at, _)| at).collect();
             here.into_iter().for_each(|at| self.note(at));
         }
+        // In the form of RFC 2231 the field does not show it.
+        if let Some(name) = part.file_name() {
+            let here: Vec<usize> =
+                self.left(!is_embedded).filter(|(_, needle)| needle.is_in(&name)).map(|(at, _)| at).collect();
+            here.into_iter().for_each(|at| self.note(at));
+        }
         Ok(())
     }
 
@@ -126,7 +131,7 @@ impl<'a> TextSearch<'a> {
             return Ok(());
         }
         let mut window = Window::default();
-        visit_text(part, source, |text| {
+        visit_unwrapped(part, source, |text| {
             let here = window.push(text, self.left(false));
             here.into_iter().for_each(|at| self.note(at));
             if self.left(false).next().is_some() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }

@@ -3,7 +3,6 @@
 //!
 //! An index has to be built again when decoding, folding or what is searched changes.
 
-use super::content::visit_text;
 use super::digest::Digest;
 use super::envelope::AddressField;
 use super::header::{fields, unfold};
@@ -11,7 +10,9 @@ use super::header_charset::read_header;
 use super::needle::{HeaderText, fold};
 use super::read_at::ReadAt;
 use super::search::display;
+use super::searched_parts::{SearchedPart, visit_parts};
 use super::structure::Part;
+use super::unwrapped::visit_unwrapped;
 use std::io;
 use std::ops::ControlFlow;
 use words::Grams;
@@ -29,12 +30,16 @@ pub fn search_grams(digest: &Digest, source: &mut dyn ReadAt) -> io::Result<Gram
     for text in [&envelope.subject, &envelope.message_id, &envelope.in_reply_to].into_iter().flatten() {
         add_header(text, &mut grams);
     }
-    for part in &digest.structure.parts {
-        add_fields(&read_header(&digest.structure, part, source)?, &mut grams);
+    visit_parts(&digest.structure, source, &mut |SearchedPart { structure, part, source, .. }| {
+        add_fields(&read_header(structure, part, source)?, &mut grams);
+        if let Some(name) = part.file_name() {
+            add(&name, &mut grams);
+        }
         if part.is_searched() {
             content(part, source, &mut grams)?;
         }
-    }
+        Ok(ControlFlow::Continue(()))
+    })?;
     Ok(grams)
 }
 
@@ -64,7 +69,7 @@ fn add_fields(header: &[u8], grams: &mut Grams) {
 
 fn content(part: &Part, source: &mut dyn ReadAt, grams: &mut Grams) -> io::Result<()> {
     let mut folded = String::new();
-    visit_text(part, source, |text| {
+    visit_unwrapped(part, source, |text| {
         folded.clear();
         fold(text, &mut folded);
         grams.push(folded.as_bytes());

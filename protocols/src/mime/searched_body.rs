@@ -1,13 +1,13 @@
 //! The text of a message's body in which words are searched, as a person sees it. However long it is, it comes in pieces of
 //! bounded length, which overlap so that every phrase is whole in one of them.
 
-use super::content::visit_text;
 use super::envelope::{AddressField, Envelope};
 use super::html::VisibleText;
-use super::parameters::find_parameter;
 use super::read_at::ReadAt;
 use super::search::display;
+use super::searched_parts::{SearchedPart, visit_parts};
 use super::structure::{Part, Structure};
+use super::unwrapped::visit_unwrapped;
 use crate::limits::mime::{SEARCHED_OVERLAP_BYTES, SEARCHED_PIECE_BYTES};
 use std::io;
 use std::ops::ControlFlow;
@@ -19,17 +19,17 @@ pub(super) fn visit_body(
     visit: &mut dyn FnMut(&str, bool) -> ControlFlow<()>,
 ) -> io::Result<()> {
     let mut body = Body { text: String::new(), visit, flow: ControlFlow::Continue(()) };
-    for part in &structure.parts {
+    visit_parts(structure, source, &mut |SearchedPart { part, source, .. }| {
         if let Some(envelope) = &part.envelope {
             body.add_envelope(envelope);
         } else if part.is_searched() {
             body.add_part(part, source)?;
         }
-        if body.flow.is_break() {
-            return Ok(());
-        }
+        Ok(body.flow)
+    })?;
+    if body.flow.is_continue() {
+        let _ = (body.visit)(&body.text, true);
     }
-    let _ = (body.visit)(&body.text, true);
     Ok(())
 }
 
@@ -54,11 +54,9 @@ impl Body<'_> {
 
     fn add_part(&mut self, part: &Part, source: &mut dyn ReadAt) -> io::Result<()> {
         let mut html = (&*part.subtype == "html").then(VisibleText::default);
-        let has_soft_breaks = has_parameter(part, "format", "flowed") && has_parameter(part, "delsp", "yes");
-        visit_text(part, source, |text| {
+        visit_unwrapped(part, source, |text| {
             match &mut html {
                 Some(html) => html.push(text, false, &mut self.text),
-                None if has_soft_breaks => push_joined(text, &mut self.text),
                 None => self.text.push_str(text),
             }
             self.flush();
@@ -77,20 +75,6 @@ impl Body<'_> {
             let end = word_start(&self.text, self.text.len());
             self.flow = (self.visit)(&self.text[..end], false);
             self.text.drain(..word_start(&self.text, end - SEARCHED_OVERLAP_BYTES));
-        }
-    }
-}
-
-fn has_parameter(part: &Part, name: &str, value: &str) -> bool {
-    find_parameter(&part.parameters, name).is_some_and(|found| found.value.eq_ignore_ascii_case(value.as_bytes()))
-}
-
-/// RFC 3676 section 4.2: with `DelSp=yes` a space and a line break may be in the middle of a word.
-fn push_joined(text: &str, into: &mut String) {
-    for character in text.chars() {
-        into.push(character);
-        if let Some(line) = into.strip_suffix(" \r\n").or_else(|| into.strip_suffix(" \n")) {
-            into.truncate(line.len());
         }
     }
 }

@@ -3,12 +3,15 @@
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::canonical_combining_class;
 
+/// Stretches an Arabic word.
+const TATWEEL: char = '\u{640}';
+
 /// Appends a character of a word without case and accents. Not for scripts without spaces: see [`fold_cluster`].
 pub fn fold(character: char, into: &mut String) {
     if character.is_ascii() {
         into.push(character.to_ascii_lowercase());
     } else {
-        for part in character.nfkd().filter(|part| !is_accent(*part)) {
+        for part in character.nfkd().filter(|part| !is_accent(*part) && *part != TATWEEL) {
             match plain(part) {
                 Some(letters) => into.push_str(letters),
                 // By way of upper case, so that σ and ς meet, and ß and SS.
@@ -60,6 +63,7 @@ mod tests {
             ("ﬁn", "FIN"),
             ("ＡＢＣ", "abc"),
             ("STRAẞE", "straße"),
+            ("الفاتـــورة", "الفاتورة"),
             ("İstanbul", "istanbul"),
         ] {
             let folded = |text: &str| {

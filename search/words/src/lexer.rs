@@ -1,8 +1,10 @@
 //! Cuts a text into words: those of Unicode (UAX 29), divided at punctuation within them too, so that a name is found in an
 //! address and an article does not hide a noun. Text without spaces between words gives overlapping pairs of characters.
+//! Symbols come behind all words, so that one between two words does not divide a phrase.
 
 use crate::fold::{fold, fold_cluster};
 use crate::script::is_unspaced;
+use crate::symbols::next_symbol;
 use std::ops::Range;
 use unicode_normalization::char::is_combining_mark;
 
@@ -31,6 +33,8 @@ pub enum Kind {
     Last,
     /// Such a text of one character.
     Single,
+    /// An emoji, a currency sign or the like, or a name with its sign, such as `C#`.
+    Symbol,
 }
 
 /// The words of a text, one after the other.
@@ -40,19 +44,21 @@ pub struct Lexer<'a> {
     at: usize,
     /// Whether the character at `at` was the second of a pair.
     is_in_run: bool,
+    /// Where the search for symbols goes on.
+    symbols_at: usize,
 }
 
 impl<'a> Lexer<'a> {
     /// Begins at the start of a text.
     pub fn new(text: &'a str) -> Lexer<'a> {
-        Lexer { text, at: 0, is_in_run: false }
+        Lexer { text, at: 0, is_in_run: false, symbols_at: 0 }
     }
 
     /// Finds the next word and writes it, folded, over `word`.
     pub fn next(&mut self, word: &mut String) -> Option<Word> {
         loop {
             word.clear();
-            let start = self.start()?;
+            let Some(start) = self.start() else { return self.symbol(word) };
             let found = match self.character(start) {
                 Some(first) if is_unspaced(first) => self.unspaced(start, word),
                 _ => self.whole(start, word),
@@ -62,6 +68,12 @@ impl<'a> Lexer<'a> {
                 return Some(found);
             }
         }
+    }
+
+    fn symbol(&mut self, word: &mut String) -> Option<Word> {
+        let range = next_symbol(self.text, self.symbols_at, word)?;
+        self.symbols_at = range.end;
+        Some(Word { range, kind: Kind::Symbol })
     }
 
     fn character(&self, at: usize) -> Option<char> {
@@ -169,7 +181,12 @@ mod tests {
             ("Re: Invoice #4711, due 24.12.", &["re", "invoice", "4711", "due", "24", "12"][..]),
             ("Ann <ann.lee@example.org>", &["ann", "ann", "lee", "example", "org"]),
             ("l’été d'Anna", &["l", "ete", "d", "anna"]),
-            ("in\u{ad}vo\u{ad}ice cafe\u{301}s ❤\u{fe0f}", &["invoice", "cafes"]),
+            ("in\u{ad}vo\u{ad}ice cafe\u{301}s ❤\u{fe0f}", &["invoice", "cafes", "❤"]),
+            (
+                "C++17, F# a+ ann+x order#1 éa#",
+                &["c", "17", "f", "a", "ann", "x", "order", "1", "ea", "++c", "#f", "+a"],
+            ),
+            ("5€ <＄> 👍🏽 🇩🇪🇫🇷", &["5", "€", "$", "👍", "🇩🇪", "🇫🇷"]),
             ("東京都 a1東", &["東京", "京都", "都", "a1", "東"]),
             ("서울에서", &["서울", "울에", "에서", "서"]),
             ("ｶﾞｲﾄﾞ ﾊﾟﾝ ｶﾒﾗ", &["ガイ", "イド", "ド", "パン", "ン", "カメ", "メラ", "ラ"]),
@@ -203,7 +220,12 @@ mod tests {
         #[test]
         fn any_text_is_cut_in_order(text in ".{0,60}") {
             let (mut lexer, mut word, mut start) = (Lexer::new(&text), String::new(), 0);
+            let mut is_in_symbols = false;
             while let Some(found) = lexer.next(&mut word) {
+                if found.kind == Kind::Symbol && !std::mem::replace(&mut is_in_symbols, true) {
+                    start = 0;
+                }
+                prop_assert_eq!(is_in_symbols, found.kind == Kind::Symbol);
                 prop_assert!(found.range.start >= start && found.range.end > found.range.start);
                 prop_assert!(text.get(found.range.clone()).is_some() && !word.is_empty());
                 prop_assert!(word.len() <= WORD_BYTES_MAX + 40, "{}", word);

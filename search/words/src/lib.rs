@@ -9,9 +9,11 @@ mod grams;
 mod lexer;
 mod phrase;
 mod script;
+mod symbols;
 mod texts;
 
 pub use grams::{Grams, anything};
 pub use lexer::{Kind, Lexer, WORD_BYTES_MAX, Word};
 pub use phrase::{Phrase, PhraseWord};
+pub use script::wraps_anywhere;
 pub use texts::{Condition, Field, Question, Texts, WordList, occurrences};

@@ -1,6 +1,8 @@
 //! What a person types into a search field, as words to look for.
 
 use crate::lexer::{Kind, Lexer};
+use crate::symbols::next_symbol;
+use std::collections::BTreeSet;
 use unicode_normalization::UnicodeNormalization;
 
 /// Characters from which on the beginning of a word is enough: shorter ones would be in every message.
@@ -26,7 +28,8 @@ pub struct PhraseWord {
 
 impl Phrase {
     /// What is between quotes is a phrase of whole words. Elsewhere each word is one, and its beginning is enough: of an address
-    /// or another word with punctuation, that of its last part. Empty when nothing is looked for.
+    /// or another word with punctuation, that of its last part. Each symbol is one more, wherever it stands. Empty when
+    /// nothing is looked for.
     pub fn parse(text: &str) -> Vec<Phrase> {
         let mut phrases = Vec::new();
         for (at, piece) in text.split('"').enumerate() {
@@ -36,6 +39,9 @@ impl Phrase {
                 piece.split_whitespace().for_each(|word| phrases.push(Phrase::new(word, true)));
             }
         }
+        phrases.extend(
+            symbols(text).into_iter().map(|word| Phrase { words: vec![PhraseWord { place: 0, word }], is_open: false }),
+        );
         // Punctuation between words is not looked for. Alone it is, in vain.
         if phrases.iter().any(|phrase| !phrase.words.is_empty()) {
             phrases.retain(|phrase| !phrase.words.is_empty());
@@ -48,7 +54,7 @@ impl Phrase {
         let text: String = text.nfc().collect();
         let (mut lexer, mut word, mut words, mut last) = (Lexer::new(&text), String::new(), Vec::new(), Kind::Whole);
         for place in 0.. {
-            let Some(found) = lexer.next(&mut word) else { break };
+            let Some(found) = lexer.next(&mut word).filter(|found| found.kind != Kind::Symbol) else { break };
             // The pair before has this character too.
             if found.kind != Kind::Last {
                 words.push(PhraseWord { place, word: word.clone() });
@@ -60,10 +66,19 @@ impl Phrase {
             Kind::Whole => is_open && characters >= BEGINNING_CHARACTERS_MIN,
             // In a text, the character begins a pair.
             Kind::Single => true,
-            Kind::Pair | Kind::Last => false,
+            Kind::Pair | Kind::Last | Kind::Symbol => false,
         };
         Phrase { words, is_open }
     }
+}
+
+fn symbols(text: &str) -> BTreeSet<String> {
+    let (mut symbols, mut term, mut from) = (BTreeSet::new(), String::new(), 0);
+    while let Some(range) = next_symbol(text, from, &mut term) {
+        symbols.insert(std::mem::take(&mut term));
+        from = range.end;
+    }
+    symbols
 }
 
 #[cfg(test)]
@@ -87,6 +102,8 @@ mod tests {
             ("12月", &["012 1月*"]),
             ("東京都", &["0東京 1京都"]),
             ("東 \"東京 ab\"", &["0東*", "0東京 2ab"]),
+            ("🎉 Party🎉", &["0party*", "0🎉"]),
+            ("\"C# job\"", &["0c 1job", "0#c"]),
             ("", &[]),
             (" \"", &[""]),
             ("?!", &[""]),

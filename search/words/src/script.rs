@@ -16,3 +16,10 @@ pub fn is_unspaced(character: char) -> bool {
         // Further ideographs.
         | 0x1_aff0..=0x1_b16f | 0x2_0000..=0x3_ffff)
 }
+
+/// Whether a line may end between any two characters of this script. Korean has spaces at which it is wrapped.
+pub fn wraps_anywhere(character: char) -> bool {
+    is_unspaced(character)
+        && !matches!(u32::from(character),
+            0x1100..=0x11ff | 0x3130..=0x318f | 0xa960..=0xa97f | 0xac00..=0xd7ff | 0xffa0..=0xffdc)
+}

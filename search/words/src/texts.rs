@@ -137,12 +137,17 @@ pub fn occurrences(text: &str, phrases: &[Phrase]) -> Vec<Range<usize>> {
             let last = found.get(start + phrase.words.last()?.place)?;
             Some(end_of(text, last, phrase))
         });
-        let Some(end) = ends.max() else { continue };
-        match ranges.last_mut() {
-            Some(before) if before.end > word.range.start => before.end = before.end.max(end),
-            _ => ranges.push(word.range.start..end),
-        }
+        ranges.extend(ends.max().map(|end| word.range.start..end));
     }
+    // Symbols come behind the words.
+    ranges.sort_by_key(|range| range.start);
+    ranges.dedup_by(|range, before| {
+        let overlaps = before.end > range.start;
+        if overlaps {
+            before.end = before.end.max(range.end);
+        }
+        overlaps
+    });
     ranges
 }
 
@@ -189,6 +194,7 @@ mod tests {
         };
         assert_eq!(found("Un CAFÉ au lait, cafés", "caf \"au lait\" lait"), ["CAFÉ", "au lait", "cafés"]);
         assert_eq!(found("東京都庁の東", "京都 東"), ["東", "京都", "東"]);
+        assert_eq!(found("🎉 C# für 5 €", "€ c# 🎉 fur"), ["🎉", "C#", "für", "€"]);
         assert_eq!(found("start", "art"), [""; 0]);
     }
 }

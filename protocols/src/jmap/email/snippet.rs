@@ -8,7 +8,7 @@ use crate::jmap::error::MethodError;
 use crate::jmap::standard;
 use crate::jmap::store::Store;
 use crate::limits::jmap::{FILTER_DEPTH_MAX, FILTER_TERMS_MAX, SNIPPET_CHARACTERS_MAX, SNIPPET_SOURCE_BYTES_MAX};
-use crate::mime::{part_text, visible_text};
+use crate::mime::{unwrapped_text, visible_text};
 use model::mailbox::email::EmailId;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -99,7 +99,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
                 break;
             }
             if part.is_text() {
-                let text = part_text(part, &mut *store.body(&email)?, SNIPPET_SOURCE_BYTES_MAX)?.text;
+                let text = unwrapped_text(part, &mut *store.body(&email)?, SNIPPET_SOURCE_BYTES_MAX)?;
                 let text = if &*part.subtype == "html" { visible_text(&text) } else { text };
                 preview = around(&text, &words.body);
             }

@@ -3,6 +3,7 @@
 //! Nothing is refused: what has no meaning becomes U+FFFD, and a byte order mark is never part of a text.
 
 mod escapes;
+mod meta;
 mod names;
 mod shifted;
 mod unlabelled;
@@ -11,6 +12,7 @@ mod utf7;
 use encoding_rs::{Encoding, ISO_2022_JP, UTF_8, UTF_16BE, WINDOWS_1252};
 use oem_cp::code_table_type::TableType;
 
+use crate::limits::mime::META_CHARSET_BYTES_MAX;
 use escapes::Escapes;
 use shifted::Shifted;
 use unlabelled::Unlabelled;
@@ -75,6 +77,8 @@ enum State {
     Utf7(Utf7),
     Shifted(Shifted, encoding_rs::Decoder),
     Unlabelled(Unlabelled),
+    /// The beginning of HTML, which may name its charset.
+    Html(Vec<u8>),
 }
 
 impl CharsetDecoder {
@@ -83,6 +87,7 @@ impl CharsetDecoder {
             Charset::Standard(encoding) if encoding == ISO_2022_JP => {
                 State::Iso2022Jp(Escapes::default(), encoding.new_decoder())
             }
+            Charset::Standard(encoding) if encoding == UTF_8 => State::Unlabelled(Unlabelled::utf8()),
             Charset::Standard(encoding) => State::Standard(encoding.new_decoder()),
             Charset::CodePage(table) => State::CodePage(table),
             Charset::Utf7 => State::Utf7(Utf7::default()),
@@ -92,9 +97,31 @@ impl CharsetDecoder {
         Self { state }
     }
 
+    /// For HTML: where the name says nothing, a `<meta>` element counts.
+    pub(super) fn for_html(name: Option<&[u8]>) -> Self {
+        if name.is_some_and(is_known) { Self::new(name) } else { Self { state: State::Html(Vec::new()) } }
+    }
+
+    /// Whether text that is labelled UTF-8 had other octets so far.
+    pub(super) fn is_mislabelled(&self) -> bool {
+        matches!(&self.state, State::Unlabelled(unlabelled) if unlabelled.is_mislabelled())
+    }
+
     /// Appends the text of one chunk; `is_last` flushes a sequence cut short.
     pub(super) fn push(&mut self, chunk: &[u8], is_last: bool, into: &mut String) {
         match &mut self.state {
+            State::Html(held) => {
+                held.extend_from_slice(chunk);
+                if is_last || held.len() >= META_CHARSET_BYTES_MAX {
+                    let held = std::mem::take(held);
+                    let name = meta::declared(&held[..held.len().min(META_CHARSET_BYTES_MAX)]);
+                    // An element that can be read as ASCII is not in UTF-16, whatever it says.
+                    let is_jis =
+                        |name: &[u8]| matches!(names::find(name), Charset::Standard(its) if its == ISO_2022_JP);
+                    *self = Self::new(name.filter(|name| is_legacy_8bit(name) || is_jis(name)));
+                    self.push(&held, is_last, into);
+                }
+            }
             State::Standard(decoder) => run(decoder, chunk, is_last, into),
             State::Iso2022Jp(escapes, decoder) => {
                 let mut octets = Vec::with_capacity(chunk.len());
@@ -156,6 +183,12 @@ mod tests {
         assert_eq!(text("utf-8", "é€".as_bytes()), "é€");
         assert_eq!(text("utf-8", b"\xc3\xa9\xc3"), "é\u{fffd}");
         assert_eq!(text("", b"\xc3\xa9\xe2\x82"), "é\u{e2}\u{201a}");
+    }
+
+    #[test]
+    fn latin1_under_the_label_utf8_is_read() {
+        assert_eq!(text("utf-8", b"Verl\xe4ngerung \x80 caf\xe9"), "Verlängerung € café");
+        assert_eq!(text("utf-8", b"\xc3\xa9 und Fu\xdfzeile"), "é und Fußzeile");
     }
 
     /// The octets are those of Python's codecs.

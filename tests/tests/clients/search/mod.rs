@@ -161,6 +161,71 @@ fn words_are_found_however_many_there_are_and_however_they_are_written() {
 }
 
 #[test]
+fn words_are_found_under_wrong_labels_across_lines_and_with_their_symbols() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let forwarded = format!(
+        "Content-Type: message/rfc822\r\nContent-Transfer-Encoding: base64\r\n\r\n{}{}{}",
+        // "Subject: Quokka", lines of "x", and "baseinner".
+        "U3ViamVjdDogUXVva2thDQoNCngg\r\n",
+        "eA0K\r\n".repeat(20_000),
+        "YmFzZWlubmVy\r\n"
+    );
+    let mail: [&[u8]; 10] = [
+        b"Content-Type: text/html\r\n\r\n<meta charset=windows-1251>\xc4\xee\xe3\xee\xe2\xee\xf0\r\n",
+        b"Content-Type: text/plain; charset=utf-8\r\n\r\nVerl\xe4ngerung\r\n",
+        "Subject: a\r\n\r\nParty 🎉 tonight, C++ for 5 €\r\n".as_bytes(),
+        "Subject: b\r\n\r\nParty 🚀 C# for $5\r\n".as_bytes(),
+        b"Content-Type: text/calendar\r\n\r\nSUMMARY:Zahnarztter\r\n min\r\nLOCATION:Raum\\nBlauwal\r\n",
+        forwarded.as_bytes(),
+        "Subject: c\r\n\r\n新しい製\r\n品 الفاتـــورة 회의록\r\n".as_bytes(),
+        b"Content-Type: application/pdf; name*0*=utf-8''K%C3; name*1*=%BCchenplan.pdf\r\n\r\nx\r\n",
+        b"Content-Type: text/plain; format=flowed; delsp=yes\r\n\r\n> Donau \r\n> dampfer\r\n",
+        b"Content-Type: application/ics\r\n\r\nSUMMARY:Eltern\r\n abend\r\n",
+    ];
+    let by_both: [(&str, &[usize]); 18] = [
+        ("договор", &[1]),
+        ("Verlängerung", &[2]),
+        ("🎉", &[3]),
+        ("€", &[3]),
+        ("C++", &[3]),
+        ("C#", &[4]),
+        ("$", &[4]),
+        ("Party 🚀", &[4]),
+        ("Zahnarzttermin", &[5]),
+        ("Blauwal", &[5]),
+        ("Quokka", &[6]),
+        ("baseinner", &[6]),
+        ("製品", &[7]),
+        ("회의록", &[7]),
+        ("회의로", &[]),
+        ("Küchenplan", &[8]),
+        ("Donaudampfer", &[9]),
+        ("Elternabend", &[10]),
+    ];
+    let mut expected: Expected = vec![
+        (Search::Prefix("text", "الفاتورة".into()), Uids::from([7])),
+        (Search::Phrase("text", "party tonight".into()), Uids::from([3])),
+    ];
+    for (text, uids) in by_both {
+        let searches = [Search::Prefix("text", text.into()), Search::Substring("text", text.into())];
+        expected.extend(searches.map(|search| (search, uids.iter().copied().collect())));
+    }
+    let (expected, directory) = ([expected], tempfile::tempdir().unwrap());
+    let data = directory.path().join("data");
+    let node = start(&data, false);
+    let mut inbox = Inbox::open(&node, ACCOUNTS[0]);
+    mail.iter().for_each(|message| inbox.append(message));
+    drop(inbox);
+    check(&node, "without an index", &expected);
+    node.stop();
+    let node = start(&data, true);
+    wait_for_index(&node, mail.len() + 1);
+    check(&node, "indexed", &expected);
+}
+
+#[test]
 fn a_message_that_cannot_be_indexed_hides_neither_itself_nor_others() {
     if !installed(&["curl"]) {
         return;

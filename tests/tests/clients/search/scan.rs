@@ -1,7 +1,7 @@
 //! The plain scan: whole texts in memory and `str::contains`. It shares the decoders with the node, which
 //! `second_opinion.rs` checks, and nothing of its lexer, folding, index or search.
 
-use protocols::mime::{Address, Scanner, decode_text, fields, part_text, read_header, unfold, visible_text};
+use protocols::mime::{Address, Scanner, decode_text, fields, read_header, unfold, unwrapped_text, visible_text};
 use std::collections::BTreeMap;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
@@ -42,16 +42,9 @@ impl Scanned {
             if let Some(inner) = &part.envelope {
                 shown += &[&inner.from, &inner.to, &inner.cc].map(|list| people(list)).concat();
                 shown += &(inner.decoded_subject().unwrap_or_default() + "\n");
-            } else if matches!(&*part.media_type, "text" | "message") {
-                let text = part_text(part, &mut message, usize::MAX).unwrap().text;
-                let has = |name: &str, value: &str| {
-                    part.parameters.iter().any(|its| &*its.name == name && its.decoded().eq_ignore_ascii_case(value))
-                };
-                shown += &match &*part.subtype {
-                    "html" => visible_text(&text),
-                    _ if has("format", "flowed") && has("delsp", "yes") => text.replace(" \n", ""),
-                    _ => text.clone(),
-                };
+            } else if matches!(&*part.media_type, "text" | "message") || &*part.subtype == "ics" {
+                let text = unwrapped_text(part, &mut message, usize::MAX).unwrap();
+                shown += &if &*part.subtype == "html" { visible_text(&text) } else { text.clone() };
                 shown.push('\n');
                 body += &(text + "\n");
             }
@@ -126,6 +119,13 @@ fn without_case(text: &str) -> String {
     if text.is_ascii() {
         text.to_ascii_lowercase()
     } else {
-        text.nfkd().collect::<String>().to_lowercase().replace('ı', "i")
+        let mut parts = String::new();
+        for character in text.nfc() {
+            match character {
+                '\u{ac00}'..='\u{d7a3}' => parts.push(character),
+                _ => parts.extend(character.nfkd()),
+            }
+        }
+        parts.to_lowercase().replace('ı', "i")
     }
 }
