@@ -16,6 +16,10 @@ pub const PROXY_HEADERS_AWAITED_MAX: usize = 64;
 pub const LISTEN_BACKLOG: u32 = 1_024;
 /// The pause after a failed accept (no file descriptors left), so that the loop does not burn a processor.
 pub const ACCEPT_FAILURE_PAUSE: Duration = Duration::from_millis(100);
+/// Retries of the search for mail of removed accounts. It follows an election, when other groups may have no leader yet.
+pub const ORPHAN_RETRIES: usize = 10;
+/// The pause before each: about one election.
+pub const ORPHAN_RETRY_WAIT: Duration = Duration::from_secs(1);
 /// How long sessions have to say goodbye when the node stops, before they are cut.
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long threads that still work when everything has stopped are waited for.

@@ -31,7 +31,7 @@ use crate::admin::{self, NodeAdmin, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
 use crate::dkim::{KeyMaker, Rotation};
-use crate::limits::STOP_TIMEOUT;
+use crate::limits::{ORPHAN_RETRIES, ORPHAN_RETRY_WAIT, STOP_TIMEOUT};
 use crate::metrics::Page;
 use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkOptions, Permits};
 use crate::own_policy::OwnPolicy;
@@ -403,7 +403,17 @@ fn start_key_rotation(services: &Services) -> Result<(), BootError> {
 async fn reap_orphans(cluster: Cluster, clock: Arc<dyn Clock>) {
     let mut gains = Gains::new(cluster.clone());
     loop {
-        match admin::reap_orphans(&cluster, &*clock, gains.next().await).await {
+        let shards = gains.next().await;
+        let reap = || admin::reap_orphans(&cluster, &*clock, shards.iter().copied());
+        let mut reaped = reap().await;
+        for _ in 0..ORPHAN_RETRIES {
+            if reaped.is_ok() {
+                break;
+            }
+            tokio::time::sleep(ORPHAN_RETRY_WAIT).await;
+            reaped = reap().await;
+        }
+        match reaped {
             Ok(0) => {}
             Ok(accounts) => tracing::info!(accounts, "mail of removed accounts was taken away"),
             Err(error) => tracing::warn!(error, "mail of removed accounts could not be looked for"),

@@ -14,6 +14,8 @@ EXPECTED = [
     "proposal rejected: a body that it names is missing on this node",
     "proposal rejected: its bodies could not be fetched",
     "queue messages could not be claimed",
+    "the claim on a queue message was lost",
+    "the report of an attempt was not taken",
     "results could not be kept yet, will retry",
 ]
 
