@@ -1,27 +1,37 @@
-"""No node has logged a panic, an error, or a warning that the kill does not explain."""
+"""No node has logged a panic, an error, or a warning that neither the joins nor the kill explain."""
 
 import re
+from datetime import datetime
 from pathlib import Path
 
 EXPECTED = [
     # Of the machine.
     "the node runs as root",
     "the limit of open files is low",
-    # Of the kill.
+    # Of the kill, also after it.
     "node is unreachable",
     "a connection was not let in: aborted by peer",
     "missing body could not be fetched, will retry",
     "proposal rejected: a body that it names is missing on this node",
     "proposal rejected: its bodies could not be fetched",
     "queue messages could not be claimed",
-    "the claim on a queue message was lost",
-    "the report of an attempt was not taken",
     "results could not be kept yet, will retry",
 ]
+joined, killing, whole = (Path(name).stat().st_mtime for name in ("joined", "killing", "whole"))
+
+
+def is_expected(line):
+    """While nodes join or one is away, which warnings come depends on the timing. No step may fail for a message even then."""
+    _, stamp, level = line.split()[:3]
+    if level != "WARN" or "optional step failed" in line:
+        return False
+    at = datetime.fromisoformat(stamp.replace("Z", "+00:00")).timestamp()
+    return at < joined or killing <= at <= whole or any(text in line for text in EXPECTED)
+
 
 logs = list(Path().glob("*.log"))
 lines = [f"{path.stem}: {line}" for path in logs for line in path.read_text().splitlines()]
 assert len(logs) == 3 and any(re.search(r"\bINFO\b.*message accepted", line) for line in lines), "no logs"
 alarming = [line for line in lines if re.search(r"^\S+ \S+ +(WARN|ERROR)\b|panicked", line)]
-unexpected = [line for line in alarming if not (" WARN " in line and any(text in line for text in EXPECTED))]
+unexpected = [line for line in alarming if "panicked" in line or not is_expected(line)]
 assert not unexpected, "\n".join(unexpected[:100])

@@ -15,6 +15,7 @@ const BEFORE_THE_KILL: usize = 4;
 #[test]
 fn every_message_is_accepted_once_read_found_answered_and_forwarded() {
     let Some(Company { mut cluster, scripts, _rspamd }) = Company::start() else { return };
+    scripts.write("joined", "");
     scripts.python("prepare.py", &[]);
     scripts.python("deliver.py", &["0"]);
     let (victim, before) = (cluster.leader_of("ann@example.org"), scripts.accepted());
@@ -23,12 +24,14 @@ fn every_message_is_accepted_once_read_found_answered_and_forwarded() {
         wait_until("mail arrives", PATIENCE, || {
             scripts.accepted() >= before + BEFORE_THE_KILL || senders.is_finished()
         });
+        scripts.write("killing", "");
         cluster.kill(victim);
         scripts.write("killed", "");
     });
     cluster.restart(victim);
     scripts.python("deliver.py", &["2"]);
     cluster.wait_whole();
+    scripts.write("whole", "");
     for step in ["refused.py", "read.py", "filed.py", "search.py"] {
         scripts.python(step, &[]);
     }
