@@ -25,7 +25,7 @@ def is_expected(line):
     _, stamp, level = line.split()[:3]
     if level != "WARN" or "optional step failed" in line:
         return False
-    at = datetime.fromisoformat(stamp.replace("Z", "+00:00")).timestamp()
+    at = datetime.fromisoformat(stamp).timestamp()
     return at < joined or killing <= at <= whole or any(text in line for text in EXPECTED)
 
 

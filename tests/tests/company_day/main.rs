@@ -15,8 +15,8 @@ const BEFORE_THE_KILL: usize = 4;
 #[test]
 fn every_message_is_accepted_once_read_found_answered_and_forwarded() {
     let Some(Company { mut cluster, scripts, _rspamd }) = Company::start() else { return };
-    scripts.write("joined", "");
     scripts.python("prepare.py", &[]);
+    scripts.write("joined", "");
     scripts.python("deliver.py", &["0"]);
     let (victim, before) = (cluster.leader_of("ann@example.org"), scripts.accepted());
     thread::scope(|scope| {
