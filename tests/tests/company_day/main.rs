@@ -29,8 +29,9 @@ fn every_message_is_accepted_once_read_found_answered_and_forwarded() {
         scripts.write("killed", "");
     });
     cluster.restart(victim);
-    scripts.python("deliver.py", &["2"]);
+    // Until it reaches its peers it refuses mail with 451.
     cluster.wait_whole();
+    scripts.python("deliver.py", &["2"]);
     scripts.write("whole", "");
     for step in ["refused.py", "read.py", "filed.py", "search.py"] {
         scripts.python(step, &[]);
