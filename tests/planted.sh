@@ -7,7 +7,7 @@
 set -u
 cd "$(dirname "$0")/.." || exit 2
 export CARGO_TARGET_DIR="${PLANTED_TARGET_DIR:-target/planted}"
-MAILNODE_FAULTS=1 cargo build --release -p tests --bin sim || exit 2
+MAILNODE_FAULTS=1 cargo build --release -p sim || exit 2
 sim="$CARGO_TARGET_DIR/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"

@@ -5,5 +5,5 @@ set -euo pipefail
 export MAILNODE_OLD_BINARY=$(realpath "${1:?the binary of the earlier release}")
 if [ -n "${2:-}" ]; then export MAILNODE_BINARY=$(realpath "$2"); fi
 cd "$(dirname "$0")/.."
-cargo test --release --locked -p tests --test three_nodes -- --ignored --exact \
-  upgraded::nodes_get_a_new_release_one_by_one_while_clients_work
+cargo test --locked --workspace --test integration -- --ignored --exact \
+  three_nodes::upgraded::nodes_get_a_new_release_one_by_one_while_clients_work

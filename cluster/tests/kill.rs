@@ -2,9 +2,7 @@
 //!
 //! The test runs itself again as the victim, which prints every acknowledgement.
 
-mod common;
-
-use common::*;
+use crate::common::*;
 use model::GroupId;
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
@@ -37,7 +35,7 @@ async fn a_killed_node_keeps_what_it_acknowledged() {
 /// acknowledged.
 fn run_victim(data: &std::path::Path, round: u64) -> Vec<String> {
     let mut victim = Command::new(std::env::current_exe().unwrap())
-        .args(["--exact", "a_killed_node_keeps_what_it_acknowledged", "--nocapture"])
+        .args(["--exact", "kill::a_killed_node_keeps_what_it_acknowledged", "--nocapture"])
         .env(VICTIM_DATA, data)
         .env("ROUND", round.to_string())
         .stdout(Stdio::piped())

@@ -1,9 +1,7 @@
 //! Clusters of several nodes in one process: joining, rejected requests, placement and leadership, leaving.
 
-mod common;
-
+use crate::common::*;
 use cluster::{Cluster, Join, ProposeError, ReadError, Role, StartError, StartOptions};
-use common::*;
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeState;

@@ -1,9 +1,7 @@
 //! A cluster of one on the real store: acknowledged writes survive everything that can happen to one node.
 
-mod common;
-
+use crate::common::*;
 use cluster::{Notice, ProposeError, Role, StartError, StartOptions};
-use common::*;
 use model::directory::DirectoryCommand;
 use model::directory::row::{Credentials, ScramKeys};
 use model::{Change, Command, GroupId, Reply, UidSet};

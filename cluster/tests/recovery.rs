@@ -1,10 +1,8 @@
 //! Clusters that lost their quorum for good and continue with one node; the others come back and are rejected.
 
-mod common;
-
+use crate::common::*;
 use cluster::recover::{Report, examine, recover};
 use cluster::{Cluster, Join, Role, StartOptions};
-use common::*;
 use model::directory::row::NodeState;
 use model::{GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};

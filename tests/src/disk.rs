@@ -26,7 +26,7 @@ impl Disk {
         let made = run(Command::new("mkfs.ext4").args(["-q", "-F", "-m", "0"]).arg(&image))
             && run(Command::new("mount").args(["-o", "loop"]).arg(&image).arg(&at));
         if !made {
-            eprintln!("SKIPPED: a disk of its own needs root, mkfs.ext4 and loop devices");
+            clients::skip("needs root, mkfs.ext4 and a loop device");
             return None;
         }
         Some(Disk { at, _directory: directory })

@@ -12,5 +12,4 @@ pub mod real_mail;
 pub mod relay;
 pub mod rspamd;
 pub mod scrape;
-pub mod sim;
 pub mod sink;

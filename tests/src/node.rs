@@ -80,7 +80,14 @@ fn beside(own: &Path) -> Result<PathBuf, String> {
 
 fn build(folder: &Path) -> PathBuf {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.args(["build", "--quiet", "--package", "node", "--bin", "mailnode"]).current_dir(env!("CARGO_MANIFEST_DIR"));
+    // The workspace and its examples give the features of `cargo test --workspace`, after which nothing is left to compile.
+    cargo.args(["build", "--quiet", "--workspace", "--examples", "--bin", "mailnode"]);
+    cargo.current_dir(env!("CARGO_MANIFEST_DIR"));
+    // Cargo has set these for the test; build scripts that read them would run again.
+    let is_of_the_test = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
+    for (name, _) in env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_of_the_test)) {
+        cargo.env_remove(name);
+    }
     if folder.ends_with("release") {
         cargo.arg("--release");
     }

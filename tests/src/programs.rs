@@ -4,7 +4,7 @@
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::env;
 use std::ffi::OsStr;
-use std::io::{self, Read, Write};
+use std::io::{Read, Write};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -16,9 +16,6 @@ use std::time::{Duration, Instant};
 const RUN_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Whether all of these can be run; says which cannot.
-///
-/// # Panics
-/// As [`missing`].
 pub fn installed(programs: &[&str]) -> bool {
     let absent: Vec<_> = programs.iter().filter(|program| !in_path(program)).copied().collect();
     if !absent.is_empty() {
@@ -27,16 +24,9 @@ pub fn installed(programs: &[&str]) -> bool {
     absent.is_empty()
 }
 
-/// Says past the test harness, which would keep it to itself, that something is not there and a test did not run.
-///
-/// # Panics
-/// When `CI=true`: there nothing may be missing.
+/// Reports that a test did not run because a program is not installed.
 pub fn missing(what: &str) {
-    assert!(env::var_os("CI").is_none_or(|ci| ci != "true"), "not installed: {what}");
-    let test = thread::current().name().unwrap_or_default().to_owned();
-    let line = format!("\n!!! SKIPPED {test}: not installed: {what}\n");
-    // Nothing is left to do when standard error is closed.
-    let _ = io::stderr().write_all(line.as_bytes());
+    clients::skip(&format!("not installed: {what}"));
 }
 
 fn in_path(program: &str) -> bool {

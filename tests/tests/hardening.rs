@@ -166,8 +166,7 @@ fn files_are_for_the_nodes_user_alone() {
 #[test]
 fn root_binds_and_then_is_given_up_for_good() {
     if !rustix::process::geteuid().is_root() {
-        eprintln!("not checked: only root can give up root");
-        return;
+        return clients::skip("needs root");
     }
     let directory = tempfile::tempdir().unwrap();
     fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o755)).unwrap();

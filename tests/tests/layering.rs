@@ -7,7 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Per crate: the crates of this workspace it may depend on, and libraries it must not.
-const CRATES: [(&str, &[&str], &[&str]); 16] = [
+const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("base2histogram", &[], &["openraft"]),
     ("faults", &[], &["tokio", "serde", "rocksdb", "openraft", "quinn", "ractor"]),
     (
@@ -49,9 +49,10 @@ const CRATES: [(&str, &[&str], &[&str]); 16] = [
     ("words", &[], &["tokio", "tantivy", "rocksdb", "openraft", "ractor", "quinn"]),
     ("search", &["model", "words"], &["tokio", "rocksdb", "openraft", "ractor", "quinn"]),
     ("clients", &[], &["tokio", "openraft", "rocksdb", "ractor", "quinn"]),
+    ("tests", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
-        "tests",
-        &["clients", "cluster", "faults", "mail", "model", "protocols", "storage"],
+        "sim",
+        &["cluster", "faults", "mail", "mail-api", "model", "protocols", "storage"],
         &["openraft", "rocksdb", "ractor", "quinn"],
     ),
     ("bench", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
@@ -176,6 +177,25 @@ fn every_crate_forbids_unsafe_code_and_every_file_says_its_duty() {
     for file in sources() {
         let text = fs::read_to_string(&file).expect("a source is text");
         assert!(text.starts_with("//!"), "{} does not say its duty", file.display());
+    }
+}
+
+#[test]
+fn every_file_of_tests_is_compiled_into_one_program() {
+    for package in metadata().packages {
+        let programs: Vec<_> = package.targets.iter().filter(|target| target.is_test()).collect();
+        assert!(programs.len() <= 1, "{} has several test programs: list the files in tests/main.rs", package.name);
+        for program in programs.iter().filter(|program| program.src_path.ends_with("main.rs")) {
+            let main = fs::read_to_string(&program.src_path).expect("a source is text");
+            let folder = program.src_path.parent().expect("a file is in a folder");
+            for path in fs::read_dir(folder).expect("a folder can be read").flatten().map(|entry| entry.path()) {
+                let is_module =
+                    path.extension().is_some_and(|extension| extension == "rs") || path.join("mod.rs").exists();
+                let name = path.file_stem().expect("a name").to_string_lossy();
+                let is_listed = name == "main" || main.contains(&format!("mod {name};"));
+                assert!(!is_module || is_listed, "{} is not listed in {}", path.display(), program.src_path);
+            }
+        }
     }
 }
 

@@ -1,5 +1,4 @@
 //! Helpers shared by the tests of one node and of several: starting a node, commands for it, waiting.
-#![allow(dead_code)]
 
 use bytes::Bytes;
 use cluster::{Cluster, ReadView, StartOptions};

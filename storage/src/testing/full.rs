@@ -18,7 +18,7 @@ impl Mounted {
         let mut mount = Command::new("mount");
         mount.args(["-t", "tmpfs", "-o", &options, "tmpfs"]).arg(directory.path());
         if !mount.output().is_ok_and(|output| output.status.success()) {
-            eprintln!("SKIPPED: a file system of its own needs root");
+            clients::skip("needs root to mount a file system");
             return None;
         }
         Some(Mounted(directory))

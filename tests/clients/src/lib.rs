@@ -6,7 +6,9 @@
 pub mod clock;
 pub mod imap;
 pub mod pop3;
+mod skip;
 pub mod smtp;
 mod view;
 
+pub use skip::skip;
 pub use view::View;

@@ -1,8 +1,8 @@
 //! Several nodes of one cluster as their users have them: the built binary on loopback addresses of its own, a relay in
 //! front of each cluster port, and everything that can happen to a machine or a cable.
 //!
-//! Each node has its own IP address in 127.0.0.0/8, made of this process's id, so that it finds the same ports free
-//! whenever it starts again. Clusters take turns: a machine has room for one at a time.
+//! Each node has its own IP address in 127.0.0.0/8, made of this process's id and the cluster's number, so that it
+//! finds the same ports free whenever it starts again, and clusters can run side by side.
 
 mod talk;
 mod wait;
@@ -17,10 +17,11 @@ use rustix::process::Signal;
 use serde_json::Value;
 use std::env;
 use std::fmt::Write as _;
-use std::fs::{self, File};
+use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -47,7 +48,8 @@ pub struct Cluster {
     directory: TempDir,
     /// Given to every node at every start.
     flags: Vec<String>,
-    _turn: File,
+    /// The first of its eight addresses.
+    network: Ipv4Addr,
 }
 
 /// One node, running or not.
@@ -103,14 +105,12 @@ impl Cluster {
     }
 
     fn first_with(shape: Shape, flags: &[&str]) -> Cluster {
-        let turn = File::create(env::temp_dir().join("mailnode-cluster-tests.lock")).expect("a lock file");
-        turn.lock().expect("a turn");
         let mut cluster = Cluster {
             members: Vec::new(),
             relays: shape.relays.then(|| Relays::new().expect("relays")),
             directory: tempfile::tempdir().expect("a directory"),
             flags: flags.iter().map(|flag| (*flag).to_owned()).collect(),
-            _turn: turn,
+            network: next_network(),
         };
         let node = cluster.add_member();
         cluster.spawn(node, &[]);
@@ -148,7 +148,7 @@ impl Cluster {
     /// When there is no socket for its relay.
     pub fn add_member(&mut self) -> usize {
         let number = self.members.len();
-        let home = home(number);
+        let home = Ipv4Addr::from(u32::from(self.network) | u32::try_from(number & 7).expect("three bits"));
         let real = SocketAddr::new(home.into(), CLUSTER_PORT + PORT_OFFSET);
         let front = SocketAddr::new(home.into(), CLUSTER_PORT + PORT_OFFSET + 1);
         let advertised = self.relays.as_ref().map_or(real, |relays| relays.add(number, real, front).expect("a relay"));
@@ -391,9 +391,10 @@ impl Drop for Cluster {
     }
 }
 
-/// The address of a node: this process's own net of eight. No net holds 127.0.0.1.
-fn home(node: usize) -> Ipv4Addr {
-    let net = (process::id() & 0x1f_ffff).max(1);
-    let host = u32::try_from(node).expect("few nodes") & 7;
-    Ipv4Addr::from((127 << 24) | (net << 3) | host)
+/// A network of eight addresses that no other cluster of this process has. None holds 127.0.0.1.
+fn next_network() -> Ipv4Addr {
+    static CLUSTERS: AtomicU32 = AtomicU32::new(0);
+    let process = (process::id() & 0x1fff).max(1);
+    let cluster = CLUSTERS.fetch_add(1, Ordering::Relaxed) & 0xff;
+    Ipv4Addr::from((127 << 24) | (process << 11) | (cluster << 3))
 }

@@ -48,7 +48,7 @@ fn a_slow_disk_on_one_node_stops_nobody_else() {
     let (loaded, third) = with_third_on(&disk);
     let slowness = match disk.slow_down(loaded.cluster.node(third).pid(), SLOW_WRITES) {
         Ok(slowness) => slowness,
-        Err(error) => return eprintln!("SKIPPED: a slow disk needs the block controller: {error}"),
+        Err(error) => return clients::skip(&format!("needs the block controller: {error}")),
     };
     let load = loaded.work();
     loaded.progress("with a slow disk on one node", 200);

@@ -1,7 +1,7 @@
 //! A rolling upgrade: three nodes of an earlier release get this one, one after the other, while clients work. Nothing is lost or
 //! doubled, and a client that was away fetches the exact difference. `tests/upgrade.sh OLD` runs it.
 
-use crate::loaded::Loaded;
+use super::loaded::Loaded;
 use clients::imap::Imap;
 use std::env;
 use tests::cluster::{Cluster, PATIENCE};

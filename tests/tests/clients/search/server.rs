@@ -106,7 +106,7 @@ impl<'a> Inbox<'a> {
         if let Some(request) = request {
             curl = curl.args(["-H", "Content-Type: application/json", "--data-binary", &request.to_string()]);
         }
-        crate::jmap::parse(&curl.args(["-sSk", "--fail-with-body", "--user", &user, &url]).run().ok())
+        crate::clients::jmap::parse(&curl.args(["-sSk", "--fail-with-body", "--user", &user, &url]).run().ok())
     }
 }
 

@@ -1,0 +1,8 @@
+//! Nodes of `cluster` through its public interface, on real disks and sockets.
+
+mod common;
+mod kill;
+mod layers;
+mod members;
+mod one_node;
+mod recovery;

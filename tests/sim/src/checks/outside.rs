@@ -1,0 +1,59 @@
+//! I7 for mail to other servers: every accepted message arrives at each of its destinations at least once, and nothing
+//! else arrives. Under which claim a machine sends is looked at when it does (`sim/queue.rs`).
+
+use crate::nemesis::CLOCK_JUMP_MAX_MS;
+use crate::queue::DESTINATIONS;
+use crate::world::{SHARDS, World};
+use cluster::Role;
+use mail::limits::queue::QUEUE_SLEEP_MAX;
+use model::GroupId;
+use model::queue::view;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// How long after healing queues may take to become empty: what failed at first is tried again a few times.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// Waits until nothing is queued, then looks at what was sent.
+pub async fn check(world: &Arc<World>) {
+    let mut patience = PATIENCE;
+    if world.book.lock().faults.contains_key("clock jump") {
+        // A claim that was made under a clock that was ahead ends when time has come so far. Queues that sleep until then by the
+        // clock as it was look again after their longest sleep.
+        world.set_clocks(2 * CLOCK_JUMP_MAX_MS);
+        patience += QUEUE_SLEEP_MAX;
+    }
+    if !world.until(patience, || shards().all(|shard| is_empty(world, shard))).await {
+        world.violation("liveness: mail to elsewhere stays in a queue".into());
+        return;
+    }
+    let (accepted, arrived) = {
+        let elsewhere = world.elsewhere.lock();
+        (elsewhere.accepted.clone(), elsewhere.arrived.clone())
+    };
+    let destinations = |message| (0..DESTINATIONS).map(move |destination| (message, destination));
+    for (message, shard) in &accepted {
+        for (message, destination) in destinations(*message).filter(|copy| !arrived.contains_key(copy)) {
+            world.violation(format!("I7: accepted {message} of {shard} never arrived at destination {destination}"));
+        }
+    }
+    for ((message, _), count) in arrived.iter().filter(|((message, _), _)| !accepted.contains_key(message)) {
+        world.violation(format!("I7: {message} arrived {count} times and was not accepted"));
+    }
+}
+
+fn shards() -> impl Iterator<Item = GroupId> {
+    (1..=SHARDS).map(GroupId)
+}
+
+/// Whether the shard's leader has nothing in its queue.
+fn is_empty(world: &World, shard: GroupId) -> bool {
+    let clusters = world.machines().into_iter().filter_map(|machine| world.cluster(machine));
+    let mut leaders = clusters.filter(|cluster| {
+        cluster.status().groups.iter().any(|group| group.group == shard && group.role == Role::Leader)
+    });
+    leaders.next().is_some_and(|leader| {
+        let rows = leader.read_stale(shard).ok();
+        rows.and_then(|rows| view::list(&rows, None, 1).ok()).is_some_and(|queued| queued.is_empty())
+    })
+}

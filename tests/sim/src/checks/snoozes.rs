@@ -1,0 +1,46 @@
+//! Snoozed Emails return to the inbox whatever happens to leaders: in the end none waits beyond its time.
+
+use crate::world::{World, shard_of};
+use cluster::runtime::{Instant, sleep};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::objects;
+use model::mailbox::{lookup, row};
+use model::{AccountId, Flags, Read, ReadError, UnixMillis};
+use protocols::jmap::snooze::{Snooze, parse_object_id};
+use std::time::Duration;
+
+/// Elections and the look at all accounts that follows them are over by then.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+/// Waits until no Email of an account is overdue.
+pub async fn check(world: &World, account: AccountId) {
+    let (shard, deadline) = (shard_of(account), Instant::now() + PATIENCE);
+    loop {
+        let Some((machine, store)) = world.stores_with(shard).into_iter().next() else { return };
+        let Some(now) = world.hosts.lock().get(&machine).map(|host| host.clock().now()) else { return };
+        let rows = store.state(shard).and_then(|state| state.read()).map_err(|error| error.to_string());
+        let waiting = rows.and_then(|rows| overdue(&rows, account, now).map_err(|error| error.to_string()));
+        if waiting == Ok(0) {
+            return;
+        }
+        if Instant::now() >= deadline {
+            return world.violation(format!("snoozed Emails of account {} do not return: {waiting:?}", account.0));
+        }
+        sleep(Duration::from_millis(500)).await;
+    }
+}
+
+/// How many Emails wait in Snoozed though their time has come.
+fn overdue(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<usize, ReadError> {
+    let mut count = 0;
+    for (id, row) in objects(rows, account, Kind::SNOOZE, None, usize::MAX)? {
+        let due = Snooze::decode(&row).filter(|snooze| snooze.until <= now).zip(parse_object_id(&id));
+        let Some((snooze, id)) = due else { continue };
+        for at in lookup::email(rows, account, id)?.into_iter().flat_map(|email| email.locations) {
+            let state = row::state(rows, account, at.folder, at.uid)?;
+            let is_there = state.is_some_and(|state| !state.flags.contains(Flags::DELETED));
+            count += usize::from(is_there && at.folder == snooze.folder());
+        }
+    }
+    Ok(count)
+}

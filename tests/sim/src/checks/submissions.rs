@@ -1,0 +1,63 @@
+//! Mail that is sent by JMAP (RFC 8621 section 7.5): what was acknowledged is kept, what was cancelled never left, and everything
+//! else leaves, which [`super::outside`] checks.
+
+use crate::world::{World, shard_of};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::objects;
+use model::{AccountId, OperationId};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// Submissions that were acknowledged; whether their cancellation was as well.
+#[derive(Default)]
+pub struct Submissions(BTreeMap<(AccountId, String), bool>);
+
+impl Submissions {
+    /// A submission was acknowledged.
+    pub fn sent(&mut self, account: AccountId, id: &str) {
+        self.0.insert((account, id.to_owned()), false);
+    }
+
+    /// Its cancellation was.
+    pub fn cancelled(&mut self, account: AccountId, id: &str) {
+        self.0.insert((account, id.to_owned()), true);
+    }
+}
+
+/// Compares the submissions of an account with what clients know, and gives the messages that must leave to [`super::outside`].
+pub fn check(world: &World, account: AccountId) {
+    let shard = shard_of(account);
+    let Some((_, store)) = world.stores_with(shard).into_iter().next() else { return };
+    let rows = store.state(shard).and_then(|state| state.read()).map_err(|error| error.to_string());
+    let found = rows.and_then(|rows| {
+        objects(&rows, account, Kind::SUBMISSION, None, usize::MAX).map_err(|error| error.to_string())
+    });
+    let found = match found {
+        Ok(found) => found,
+        Err(error) => return world.violation(format!("submissions of account {}: {error}", account.0)),
+    };
+    let mut kept = BTreeMap::new();
+    for (id, row) in found {
+        let submission: Value = serde_json::from_slice(&row.value).unwrap_or_default();
+        let is_cancelled = submission["isCancelled"] == true;
+        if is_cancelled && submission["isScheduled"].is_null() {
+            world.happened("scheduled message cancelled by deletion");
+        }
+        let messages = submission["messages"].as_array().into_iter().flatten();
+        for message in messages.filter_map(|message| OperationId::from_hex(message.as_str()?)) {
+            // What is not accepted must not arrive.
+            if !is_cancelled {
+                world.elsewhere.lock().accepted.insert(message, shard);
+            }
+        }
+        kept.insert(String::from_utf8_lossy(&id).into_owned(), is_cancelled);
+    }
+    let known = world.book.lock().submissions.0.clone();
+    for ((_, id), was_cancelled) in known.iter().filter(|((of, _), _)| *of == account) {
+        let is_wrong = kept.get(id).is_none_or(|is_cancelled| *was_cancelled && !is_cancelled);
+        if is_wrong {
+            let kept = kept.get(id);
+            world.violation(format!("I1: submission {id}, cancelled: {was_cancelled}, is kept as cancelled: {kept:?}"));
+        }
+    }
+}

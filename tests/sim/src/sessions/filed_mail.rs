@@ -1,0 +1,159 @@
+//! Mail for two accounts of their own: one has a Sieve script that sorts it, the other a quota that it soon exceeds. Each message is given to
+//! machines under one id until one has stored it for the first account, whatever the second one has room for.
+//! `checks/filed.rs` looks at the mailboxes in the end.
+
+use super::here::{delivery, owner, pieces};
+use crate::checks::filed::{FOLDERS, MESSAGES_MAX};
+use crate::client::hash_of;
+use crate::executor;
+use crate::network::Machine;
+use crate::random::Random;
+use crate::world::{World, shard_of};
+use cluster::runtime::{sleep, timeout};
+use futures::future::BoxFuture;
+use mail::body::BodyWriter;
+use mail::delivery::LocalTarget;
+use mail::limits::FORMAT_OF_FILING;
+use mail::mailbox::Mailboxes;
+use mail::scripts::Arrival;
+use mail::scripts::stored::StoredScript;
+use model::directory::DirectoryCommand;
+use model::directory::quota::{Quota, Scope};
+use model::directory::row::SettingValue;
+use model::mailbox::MailboxCommand;
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
+use model::{AccountId, Command, GroupId, MessageId, OperationId, Reply as Applied};
+use protocols::address::Address;
+use protocols::smtp::{Mail, Reply};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::oneshot;
+
+/// Whose mail is sorted.
+pub const SORTED: AccountId = AccountId(5_005);
+/// Whose mailbox is small. Both are in one shard.
+pub const SMALL: AccountId = AccountId(5_007);
+/// How long an answer is waited for.
+const PATIENCE: Duration = Duration::from_secs(5);
+/// How often a message is given to a machine.
+const TRIES_MAX: u64 = 4;
+/// How often the script and the quota are set before the user gives up.
+const PREPARATIONS_MAX: u64 = 20;
+
+const SCRIPT: &str = r#"require ["fileinto", "mailbox"];
+if header :is "subject" "Lists/a" { fileinto :create "Lists/a"; }
+elsif header :is "subject" "b" { fileinto :create "b"; }"#;
+
+/// Sends so many messages to both.
+pub async fn run(world: Arc<World>, messages: u64) {
+    let mut random = world.random.lock().fork();
+    if !prepare(&world, &mut random).await {
+        return;
+    }
+    for number in 0..messages {
+        sleep(Duration::from_millis(random.range(1, 600))).await;
+        let folder = random.pick(&FOLDERS).copied().unwrap_or("INBOX");
+        let bytes = format!("Subject: {folder}\r\n\r\nmessage {number}\r\n").into_bytes();
+        send(&world, &mut random, folder, &bytes).await;
+    }
+}
+
+async fn send(world: &Arc<World>, random: &mut Random, folder: &'static str, bytes: &[u8]) {
+    let (hash, id) = (hash_of(bytes), message_id(world, random));
+    world.book.lock().filed.begin(hash, folder);
+    for _ in 0..TRIES_MAX {
+        let bytes = bytes.to_vec();
+        let given = at(world, world.any_machine(), move |mailboxes| Box::pin(deliver(mailboxes, id, bytes)));
+        let Some(Ok(results)) = timeout(PATIENCE, given).await.ok().flatten() else {
+            world.book.lock().filed.unknown();
+            sleep(Duration::from_millis(random.range(5, 200))).await;
+            continue;
+        };
+        let [sorted, small] = results.as_slice() else { continue };
+        if small.as_ref().is_err_and(|reply| reply.code() == 452) {
+            world.happened("message refused for a quota");
+            world.book.lock().filed.refused();
+        }
+        if sorted.is_ok() {
+            world.book.lock().filed.acknowledged(hash);
+            return;
+        }
+    }
+}
+
+/// Gives a message to a machine: the outcome for each account.
+async fn deliver(mailboxes: Mailboxes, id: MessageId, bytes: Vec<u8>) -> Result<Vec<Result<(), Reply>>, Reply> {
+    let (proposer, shard) = (mailboxes.proposer(), shard_of(SORTED));
+    // Quotas are read from the copy of the directory here, which may be old.
+    let directory = proposer.cluster.read(GroupId::DIRECTORY).await.map(drop);
+    directory.map_err(|_| Reply::try_later("The directory cannot be read now"))?;
+    let unstored = |_| Reply::try_later("The message cannot be stored now");
+    let mut body = BodyWriter::new(&proposer.cluster.bodies(), &pieces());
+    body.write(&bytes, || proposer.cluster.push(shard)).await.map_err(unstored)?;
+    let body = body.finish(|| proposer.cluster.push(shard)).await.map_err(unstored)?;
+    let target = |account| {
+        let address = owner(account).address;
+        Some(LocalTarget { account, recipient: Address::parse(&address).ok()?, address, folder: None, body: None })
+    };
+    let targets: Vec<LocalTarget> = [SORTED, SMALL].into_iter().filter_map(target).collect();
+    let arrival = Arrival { id, mail: Mail::default(), body };
+    delivery(proposer).deliver_in(shard, proposer.operation(), &arrival, &targets).await
+}
+
+/// Stores the script and the quota; false when that does not succeed.
+async fn prepare(world: &Arc<World>, random: &mut Random) -> bool {
+    for _ in 0..PREPARATIONS_MAX {
+        let prepared = at(world, world.any_machine(), |mailboxes| Box::pin(set_up(mailboxes)));
+        if timeout(PATIENCE, prepared).await.ok().flatten() == Some(true) {
+            return true;
+        }
+        sleep(Duration::from_millis(random.range(50, 500))).await;
+    }
+    false
+}
+
+/// Whether both are stored. Again changes nothing.
+async fn set_up(mailboxes: Mailboxes) -> bool {
+    // Before, no script runs.
+    if mailboxes.proposer().cluster.active_format().await < FORMAT_OF_FILING {
+        return false;
+    }
+    let script = StoredScript { name: "sort".into(), is_active: true, text: SCRIPT.into() };
+    let create = ObjectAction::Create(serde_json::to_vec(&script).unwrap_or_default().into());
+    let changes = vec![ObjectChange { id: b"sort".to_vec(), action: create }];
+    let changes = ObjectChanges { kind: Kind::SIEVE_SCRIPT, if_in_state: None, changes };
+    let stored = mailboxes.change(&owner(SORTED), MailboxCommand::Objects { account: SORTED, changes }).await;
+    let small = Quota { bytes: None, messages: Some(MESSAGES_MAX) };
+    for (scope, quota) in [(Scope::Default, Quota::default()), (Scope::Account(SMALL), small)] {
+        let value = Some(SettingValue(quota.to_string()));
+        let command = Command::Directory(DirectoryCommand::SetSetting { name: scope.setting(), value });
+        let proposer = mailboxes.proposer();
+        match proposer.cluster.propose(GroupId::DIRECTORY, proposer.operation(), command).await {
+            Ok(Applied::Done) => {}
+            _ => return false,
+        }
+    }
+    stored.is_ok()
+}
+
+fn message_id(world: &World, random: &mut Random) -> MessageId {
+    let mut bytes = [0; 10];
+    bytes.iter_mut().for_each(|byte| *byte = random.below(256) as u8);
+    let now = world.hosts.lock().values().next().map(|host| host.clock().now());
+    OperationId::new(now.unwrap_or_default(), bytes)
+}
+
+/// Lets the application layer of a machine do something; `None` when it does not run, or is gone before it has answered.
+async fn at<T: Send + 'static>(
+    world: &World,
+    machine: Machine,
+    what: impl FnOnce(Mailboxes) -> BoxFuture<'static, T>,
+) -> Option<T> {
+    let life = world.life(machine)?;
+    let mailboxes = life.mailboxes.lock().clone()?;
+    let (told, answer) = oneshot::channel();
+    let asked = what(mailboxes);
+    executor::current().spawn_for(life.owner, Box::pin(async move { drop(told.send(asked.await)) }));
+    answer.await.ok()
+}

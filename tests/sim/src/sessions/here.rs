@@ -1,0 +1,97 @@
+//! The application layer of a simulated machine, and who its users are.
+
+use super::{account_of, accounts, name_of};
+use crate::queue::RETRY;
+use crate::world::shard_of;
+use cluster::{Clock, Cluster};
+use mail::accounts::Account;
+use mail::body::Pieces;
+use mail::delivery::Delivery;
+use mail::directory::{Directory, DirectorySource};
+use mail::mailbox::ordered::Unsupervised;
+use mail::mailbox::proposals::Proposer;
+use mail::mailbox::{Identities, Mailboxes};
+use mail::outbox::Outbox;
+use mail::passwords::AuthError;
+use mail::scripts::Filters;
+use mail::sending_rate::SendingRate;
+use model::directory::row::{AccountRow, Credentials, DomainRow, key};
+use model::memory::MemoryTxn;
+use model::{AccountId, ReadError, Txn, codec};
+use std::sync::Arc;
+
+/// Small, as the messages are: each large one has several.
+const PIECE_BYTES: usize = 16 * 1024;
+
+/// In what pieces large messages are written.
+pub fn pieces() -> Pieces {
+    Pieces::new(0, 0, PIECE_BYTES)
+}
+
+/// Starts the mailboxes of a machine, by its clock, which may be wrong.
+pub fn start(cluster: Cluster, clock: Arc<dyn Clock>) -> Mailboxes {
+    let proposer = Proposer { cluster, clock };
+    Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), pieces(), 1)
+}
+
+/// Everybody is who they say.
+pub struct Everybody;
+
+impl Identities for Everybody {
+    fn proven(&self, username: &str) -> Result<Account, AuthError> {
+        account_of(username).map(owner).ok_or(AuthError::BadCredentials)
+    }
+
+    fn by_address(&self, address: &str) -> Result<Option<Account>, ReadError> {
+        Ok(address.strip_suffix("@example.org").and_then(account_of).map(owner))
+    }
+
+    fn by_id(&self, account: AccountId) -> Result<Option<Account>, ReadError> {
+        Ok(Some(owner(account)))
+    }
+}
+
+/// An account as services know it.
+pub fn owner(account: AccountId) -> Account {
+    Account { id: account, shard: shard_of(account), address: format!("{}@example.org", name_of(account)) }
+}
+
+/// Delivers mail as the scripts of the accounts decide.
+pub fn delivery(proposer: &Proposer) -> Delivery {
+    Delivery::new(proposer.cluster.clone(), proposer.clock.clone(), RETRY, Arc::default())
+        .filtered_by(Filters::new(Directory::new(Owners), "mail.example.org".into()))
+}
+
+/// What it takes to send by JMAP.
+pub fn outbox(proposer: &Proposer) -> Outbox {
+    Outbox {
+        directory: Directory::new(Owners),
+        delivery: delivery(proposer),
+        hostname: "mail.example.org".into(),
+        sending: SendingRate::new(0),
+    }
+}
+
+/// A directory with the accounts that are used through sessions.
+pub struct Owners;
+
+impl DirectorySource for Owners {
+    fn rows(&self) -> Result<Box<dyn model::Read + '_>, ReadError> {
+        let mut rows = MemoryTxn::new();
+        rows.put(&key::domain("example.org"), &codec::encode(&DomainRow { created_at: 0, catch_all: None }));
+        for account in accounts().map(owner) {
+            let row = AccountRow {
+                address: account.address.clone(),
+                shard: account.shard,
+                created_at: 0,
+                credentials: Credentials::foreign(String::new()),
+                admin: false,
+                enabled: true,
+                name: String::new(),
+            };
+            rows.put(&key::address(&account.address), &account.id.0.to_be_bytes());
+            rows.put(&key::account(account.id), &row.encode());
+        }
+        Ok(Box::new(rows))
+    }
+}

@@ -1,0 +1,106 @@
+//! Somebody who speaks JMAP: requests and uploads go to the application layer of a machine, as `node/src/webmail.rs` gives them.
+//! There is no HTTP.
+
+use super::here::{outbox, owner};
+use crate::executor;
+use crate::network::Machine;
+use crate::world::World;
+use cluster::runtime::timeout;
+use futures::future::BoxFuture;
+use mail::accounts::Account;
+use mail::mailbox::Mailboxes;
+use model::AccountId;
+use protocols::jmap::Request;
+use protocols::jmap::ids::{self, BlobId};
+use serde_json::{Map, Value, json};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::oneshot;
+
+/// An account on one machine.
+#[derive(Clone)]
+pub struct JmapClient {
+    /// The world.
+    pub world: Arc<World>,
+    /// The machine.
+    pub machine: Machine,
+    /// The account.
+    pub account: AccountId,
+}
+
+/// The responses to the calls of a request, in order: names and arguments.
+pub type Responses = Vec<(String, Value)>;
+
+impl JmapClient {
+    /// Carries out calls, each with a name and arguments; `accountId` is added. Their ids are `0`, `1` and so on. `None` when no
+    /// response came in time: what became of the calls is not known.
+    pub async fn request(&self, calls: &[(&str, Value)], patience: Duration) -> Option<Responses> {
+        let account = ids::account(self.account);
+        let call = |(id, (method, arguments)): (usize, &(&str, Value))| {
+            let mut arguments = arguments.as_object().cloned().unwrap_or_default();
+            arguments.insert("accountId".into(), json!(account));
+            json!([method, arguments, id.to_string()])
+        };
+        let calls: Vec<Value> = calls.iter().enumerate().map(call).collect();
+        let using = ["core", "mail", "submission"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+        let request = json!({ "using": using, "methodCalls": calls }).to_string();
+        let response = self.ask(patience, |mailboxes, owner| {
+            Box::pin(async move {
+                let outbox = outbox(mailboxes.proposer());
+                let request = Request::parse(request.as_bytes()).ok()?;
+                Some(mailboxes.exchange(&owner, None, &outbox, request).await.ok()?.response("0"))
+            })
+        });
+        let mut response = response.await?;
+        let Value::Array(responses) = response["methodResponses"].take() else { return None };
+        let read = |mut response: Value| (response[0].as_str().unwrap_or_default().to_owned(), response[1].take());
+        Some(responses.into_iter().map(read).collect())
+    }
+
+    /// One call; `Err` has the type of a method's error.
+    pub async fn call(&self, method: &str, arguments: Value, patience: Duration) -> Option<Result<Value, String>> {
+        let (name, value) = self.request(&[(method, arguments)], patience).await?.into_iter().next()?;
+        Some(if name == "error" { Err(value["type"].as_str().unwrap_or_default().to_owned()) } else { Ok(value) })
+    }
+
+    /// Sends bytes ahead; the id of the blob.
+    pub async fn upload(&self, bytes: Vec<u8>, patience: Duration) -> Option<String> {
+        self.ask(patience, |mailboxes, owner| {
+            Box::pin(async move {
+                let mut upload = mailboxes.upload(&owner);
+                upload.write(&bytes).await.ok()?;
+                let (id, _) = upload.finish().await.ok()?;
+                Some(BlobId::upload(id).to_string())
+            })
+        })
+        .await
+    }
+
+    /// Runs a task of the machine, which ends when nobody waits for its result any more.
+    async fn ask<T: Send + 'static>(
+        &self,
+        patience: Duration,
+        task: impl FnOnce(Mailboxes, Account) -> BoxFuture<'static, Option<T>>,
+    ) -> Option<T> {
+        self.world.cluster(self.machine)?;
+        let life = self.world.life(self.machine)?;
+        let mailboxes = life.mailboxes.lock().clone()?;
+        let (mut result, done) = oneshot::channel();
+        let task = task(mailboxes, owner(self.account));
+        let task = async move {
+            tokio::select! {
+                biased;
+                () = result.closed() => {}
+                found = task => drop(result.send(found)),
+            }
+        };
+        executor::current().spawn_for(life.owner, Box::pin(task));
+        timeout(patience, done).await.ok()?.ok()?
+    }
+}
+
+/// The ids of mailboxes by their names, as `Mailbox/get` lists them.
+pub fn mailboxes(response: &Value) -> Map<String, Value> {
+    let list = response["list"].as_array().into_iter().flatten();
+    list.filter_map(|mailbox| Some((mailbox["name"].as_str()?.to_owned(), mailbox["id"].clone()))).collect()
+}

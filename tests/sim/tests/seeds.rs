@@ -1,0 +1,73 @@
+//! Simulated clusters: seeds that once found something, each twice, and a range of others.
+
+use sim::{Outcome, Settings};
+
+/// Each is run twice, without mail sessions, because the simulation had none when these seeds failed. All but 7 and 42
+/// found bugs, which `docs/reliability.md` lists.
+const NAMED: [u64; 13] = [1, 7, 13, 40, 42, 130, 401, 747, 1160, 1407, 204_062, 253_881, 262_209];
+/// Others, each once. `sim --seeds` runs more.
+const SEEDS: u64 = 100;
+/// A simulated task that blocks runs the others on its own stack, and without optimisation each level takes half a megabyte.
+const STACK_BYTES: usize = 64 * 1024 * 1024;
+
+fn run(seed: u64, settings: Settings) -> Outcome {
+    let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || sim::run(seed, settings));
+    thread.expect("a thread").join().expect("the seed ends")
+}
+
+#[test]
+fn named_seeds_have_one_trace_and_break_no_promise() {
+    for seed in NAMED {
+        run_twice(seed, 0, 0);
+    }
+}
+
+#[test]
+fn seeds_with_mail_sessions_have_one_trace_and_break_no_promise() {
+    // 174: a leader was given a proposal whose body an entry before it had taken away. 134477: a leaving node lost the
+    // directory before it had given up a shard that it led.
+    [0, 1, 2, 174, 134_477].into_iter().for_each(|seed| run_twice(seed, 100, 0));
+}
+
+#[test]
+fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
+    [1, 2, 3, 4].into_iter().for_each(|seed| run_twice(seed, 50, 100));
+}
+
+#[test]
+fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
+    assert_eq!(run(7805, Settings::default()).violations, Vec::<String>::new());
+}
+
+#[test]
+fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
+    let mut cancelled = 0;
+    for seed in 0..8 {
+        let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, ..Settings::default() });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
+    }
+    assert!(cancelled > 0);
+}
+
+fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
+    let settings = Settings { sessions_percent, jmap_percent: 0, disk_errors_percent, ..Settings::default() };
+    let (first, second) = (run(seed, settings), run(seed, settings));
+    assert_eq!(first, second, "seed {seed}: two runs differ");
+    assert_eq!(first.violations, Vec::<String>::new(), "seed {seed}");
+}
+
+#[test]
+fn seeds_break_no_promise() {
+    // Two threads: the machines that check this have two cores, and a seed has one.
+    let half = |remainder: u64| {
+        move || {
+            (1_000..1_000 + SEEDS).filter(|seed| seed % 2 == remainder).for_each(|seed| {
+                let outcome = run(seed, Settings::default());
+                assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+            })
+        }
+    };
+    let both = [half(0), half(1)].map(std::thread::spawn);
+    both.into_iter().for_each(|half| half.join().expect("every seed is fine"));
+}

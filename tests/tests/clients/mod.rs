@@ -1,0 +1,25 @@
+//! Clients that others wrote, against the built binary: what they send is what they read back, and what Python's
+//! Maildir reader finds when the node is stopped. A client that is not installed is reported as a skip.
+
+mod curl;
+mod damaged;
+mod dkimpy;
+mod generated;
+mod gsasl;
+mod jmap;
+mod jmap_clients;
+mod logins;
+mod managesieve;
+mod mbsync;
+mod milters;
+mod neomutt;
+mod pop3;
+mod push;
+mod python;
+mod scheduled;
+mod search;
+mod second_opinion;
+mod swaks;
+mod tokens;
+mod webmail;
+mod world;

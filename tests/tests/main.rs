@@ -1,0 +1,24 @@
+//! The built binary from outside, and the repository's own rules. One program, so that it is linked once and its
+//! tests run side by side.
+
+mod clients;
+mod company_day;
+mod documents;
+mod failed_logins;
+mod formats;
+mod full_disk;
+mod hardening;
+mod imap;
+mod imap_and_jmap;
+mod import;
+mod kills;
+mod layering;
+mod lifecycle;
+mod mail_import;
+mod many_recipients;
+mod metrics;
+mod names;
+mod operator;
+mod outbound;
+mod poison;
+mod three_nodes;
