@@ -4,7 +4,7 @@
 cargo := env("CARGO", "cargo")
 as_root := if `id -u` == "0" { "" } else { "sudo" }
 
-# One for all recipes: RocksDB takes 10 to 20 minutes to compile.
+# One for all recipes, so that dependencies are compiled once.
 export CARGO_TARGET_DIR := env("CARGO_TARGET_DIR", justfile_directory() / "target")
 
 # Lists the recipes
@@ -19,17 +19,17 @@ check:
 fix:
     {{cargo}} fmt --all
     {{cargo}} fmt --manifest-path fuzz/Cargo.toml
-    {{cargo}} clippy --release --workspace --all-targets --fix --allow-dirty --allow-staged
+    {{cargo}} clippy --workspace --all-targets --fix --allow-dirty --allow-staged
 
 # All tests, or those that the arguments choose: `just test -p protocols --lib scram`
 test *ARGUMENTS="--workspace":
-    {{cargo}} test --release {{ARGUMENTS}}
+    {{cargo}} test {{ARGUMENTS}}
 
 # One seed of the simulation
 sim SEED *ARGUMENTS:
-    {{cargo}} run --release -p tests --bin sim -- --seed {{SEED}} {{ARGUMENTS}}
+    {{cargo}} run --release -p sim -- --seed {{SEED}} {{ARGUMENTS}}
 
-# Fuzzes a target: commands, imap_session, jmap, mime, reports or smtp_session
+# Fuzzes a target of fuzz/fuzz_targets
 fuzz TARGET SECONDS="60":
     # New inputs go into the first folder; the committed corpus is only read.
     mkdir -p {{CARGO_TARGET_DIR}}/corpus/{{TARGET}}

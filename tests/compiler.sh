@@ -7,16 +7,27 @@ cd "$(dirname "$0")/.."
 crate=$(cargo metadata --locked --format-version 1 | grep -o '[^"]*/librocksdb-sys-[^"]*/Cargo.toml' | head -n 1)
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-export CARGO_PKG_NAME=librocksdb-sys
+version=$(basename "$(dirname "$crate")")
+export CARGO_PKG_NAME=librocksdb-sys CARGO_PKG_VERSION=${version#librocksdb-sys-}
+export OUT_DIR=$folder/target/release/build/crate/out
+mkdir -p "$OUT_DIR" "${OUT_DIR/release/debug}"
 
-# A compiler that prints what it is given.
+# A compiler that prints what it is given. With a version that the wrapper does not know, it is not called.
 mkdir "$folder/bin"
-printf '#!/bin/sh\ncat\n' > "$folder/bin/clang++"
+printf '#!/bin/sh\ntee "$2"\n' > "$folder/bin/clang++"
 chmod +x "$folder/bin/clang++"
 cd "$(dirname "$crate")"
 sources=$(grep '\.cc' rocksdb_lib_sources.txt | grep -v util/build_version.cc | sort)
-compiled=$(for source in $sources; do PATH=$folder/bin:$PATH "$wrapper" -c "rocksdb/$source"; done)
+compile() { for source; do PATH=$folder/bin:$PATH "$wrapper" -o "$OUT_DIR/object" -c "rocksdb/$source"; done; }
+# shellcheck disable=SC2086
+compiled=$(compile $sources)
 diff <(echo "$sources") <(sed 's/#include "\(.*\)"/\1/' <<<"$compiled" | sort)
+
+# Another profile gets the same object without the compiler.
+first=$(grep -m 1 '\.cc' rocksdb_lib_sources.txt)
+OUT_DIR=${OUT_DIR/release/debug}
+[ -z "$(compile "$first")" ]
+grep -q "$first" "$OUT_DIR/object"
 
 # The same by the real compiler, with files that share a static name only across groups.
 cd "$folder"

@@ -2,13 +2,11 @@
 # Shows that the simulation's checks can speak: builds it with faults that can be planted, then lets each one run over seeds
 # until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints the table of
 # README.md; fails when a fault is not caught, or when something is found without one.
-#
-# The build has a target directory of its own, so that it and an ordinary build do not undo each other.
 set -u
 cd "$(dirname "$0")/.." || exit 2
-export CARGO_TARGET_DIR="${PLANTED_TARGET_DIR:-target/planted}"
-MAILNODE_FAULTS=1 cargo build --release -p sim || exit 2
-sim="$CARGO_TARGET_DIR/release/sim"
+# With a setting of its own for `faults`, cargo keeps this build beside the ordinary one and shares the dependencies.
+MAILNODE_FAULTS=1 cargo build --release --locked -p sim --config profile.release.package.faults.debug=false || exit 2
+sim="${CARGO_TARGET_DIR:-target}/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"
 failed=0
