@@ -5,12 +5,11 @@
 
 use bytes::Bytes;
 use cluster::{Cluster, StartOptions, SystemClock};
-use mail::accounts::Account;
+use mail::accounts::{Account, Proposer};
 use mail::body::Pieces;
 use mail::limits::{FORMAT_OF_INDEX, PROPOSAL_DEADLINE};
 use mail::mailbox::Mailboxes;
-use mail::mailbox::ordered::Unsupervised;
-use mail::mailbox::proposals::Proposer;
+use mail::mailbox::write_queue::Unsupervised;
 use model::Flags;
 use model::mailbox::changes::{self, Since};
 use model::mailbox::email::EmailId;
@@ -45,6 +44,7 @@ async fn main() {
     }
     let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };
     let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer.clone())), Pieces::default(), 2);
+    mail::jobs::start(&mailboxes);
     let owner = Account { id: AccountId(1), shard: GroupId(1), address: "ann@example.org".into() };
     owner.make(&cluster, proposer.operation(), PROPOSAL_DEADLINE).await.unwrap();
     let (account, shard) = (owner.id, owner.shard);

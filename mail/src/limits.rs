@@ -54,6 +54,8 @@ pub const MARKS_PER_CHANGE_MAX: usize = 100;
 pub const ACCEPT_PATIENCE: Duration = Duration::from_secs(8);
 /// Bytes of addresses that one log event lists.
 pub const LISTED_BYTES_MAX: usize = 2 * 1024;
+/// How long an admin command tries to get a proposal through.
+pub const ADMIN_PROPOSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a mailbox change is proposed again while its outcome is unknown, before the client hears so: two elections,
 /// and within the minute that clients wait.
 pub const PROPOSAL_DEADLINE: Duration = Duration::from_secs(8);

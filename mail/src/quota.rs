@@ -1,21 +1,11 @@
 //! Whether accounts have room for more mail. Quotas are compared with what an account stores just before a change: changes that meet
 //! may exceed one by what they add together.
 
-use crate::accounts::Account;
-use crate::limits::PROPOSAL_DEADLINE;
-use crate::mailbox::Mailboxes;
-use crate::mailbox::proposals::Proposer;
-use crate::propose::propose_until;
 use cluster::{Cluster, DirectoryState, ReadView};
-use model::directory::quota::{Quota, Scope, Usage};
-use model::directory::row::SettingValue;
-use model::directory::{DirectoryCommand, view as directory_view};
-use model::mailbox::copy_part::CopyPart;
-use model::mailbox::email_set::EmailChange;
-use model::mailbox::{MailboxCommand, row, view};
-use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, Reply, UidSet};
+use model::directory::quota::{Scope, Usage};
+use model::mailbox::row;
+use model::{AccountId, GroupId, Read, ReadError};
 use parking_lot::Mutex;
-use protocols::imap::store::StoreError;
 use std::sync::Arc;
 
 /// This node's copy of the directory, which has the quotas.
@@ -55,129 +45,4 @@ impl Unlimited {
 /// When they cannot be read.
 pub fn usage_of(from: &dyn Read, account: AccountId) -> Result<Usage, ReadError> {
     Ok(row::account(from, account)?.map(|row| row.usage()).unwrap_or_default())
-}
-
-impl Mailboxes {
-    /// Refuses a change that adds more messages than the account may store.
-    ///
-    /// # Errors
-    /// `OverQuota`; as [`Self::read`] when that cannot be known.
-    pub(crate) async fn check_quota(
-        &self,
-        owner: &Account,
-        quota: Quota,
-        command: &MailboxCommand,
-    ) -> Result<(), StoreError> {
-        let added = match command {
-            MailboxCommand::Append { messages, .. }
-            | MailboxCommand::AppendAt { messages, .. }
-            | MailboxCommand::AppendByName { messages, .. }
-            | MailboxCommand::AppendPart { messages, .. } => {
-                Added::Known(sum(messages.iter().map(|new| new.body.size)))
-            }
-            MailboxCommand::Emails { changes, .. } => {
-                let created = changes.changes.iter().flat_map(|change| match change {
-                    EmailChange::Create { message, mailboxes } => vec![message.body.size; mailboxes.len()],
-                    _ => Vec::new(),
-                });
-                Added::Known(sum(created))
-            }
-            MailboxCommand::Copy { source, uids, remove: false, .. }
-            | MailboxCommand::CopyPart { part: CopyPart { source, uids, .. }, .. } => Added::Copies(*source, uids),
-            _ => return Ok(()),
-        };
-        match added {
-            Added::Known(Usage { messages: 0, .. }) => Ok(()),
-            Added::Known(more) => self.check_room(owner, more).await,
-            Added::Copies(source, uids) => {
-                let (account, uids) = (owner.id, uids.clone());
-                let read = move |from: &dyn Read| {
-                    let more = usage_of_messages(from, (account, source), &uids)?;
-                    Ok(quota.has_room(usage_of(from, account)?, more))
-                };
-                if self.read(owner.shard, read).await? { Ok(()) } else { Err(StoreError::OverQuota) }
-            }
-        }
-    }
-
-    /// Refuses what an account has no room for.
-    ///
-    /// # Errors
-    /// As [`Self::check_quota`].
-    pub(crate) async fn check_room(&self, owner: &Account, more: Usage) -> Result<(), StoreError> {
-        let Some(quota) = self.limit(owner)? else { return Ok(()) };
-        let used = self.look_up(owner.shard, |from| usage_of(from, owner.id)).await?;
-        if quota.has_room(used, more) { Ok(()) } else { Err(StoreError::OverQuota) }
-    }
-
-    /// The quota of an account.
-    ///
-    /// # Errors
-    /// `Unavailable` when the directory cannot be read here.
-    pub(crate) fn quota(&self, owner: &Account) -> Result<Quota, StoreError> {
-        let directory = read_directory(&self.proposer().cluster);
-        directory.and_then(|directory| Quota::of(&directory, owner.id, &owner.address)).map_err(|error| {
-            tracing::error!(%error, "a quota cannot be read");
-            StoreError::Unavailable
-        })
-    }
-
-    /// Sets the quota of an account by its own wish, which only administrators may have.
-    ///
-    /// # Errors
-    /// `NotPermitted` for other accounts, `Unavailable` when the directory cannot be read or changed.
-    pub(crate) async fn set_own_quota(&self, owner: &Account, quota: Quota) -> Result<(), StoreError> {
-        let Proposer { cluster, .. } = self.proposer();
-        let look = |directory: &dyn Read| {
-            let is_admin = directory_view::account(directory, owner.id)?.is_some_and(|row| row.admin);
-            Ok::<_, ReadError>((is_admin, Scope::Default.read(directory)?.is_some()))
-        };
-        let known = read_directory(cluster).and_then(|directory| look(&directory));
-        let (is_admin, has_default) = known.map_err(|_| StoreError::Unavailable)?;
-        if !is_admin {
-            return Err(StoreError::NotPermitted);
-        }
-        // Without a default no quota is looked for.
-        let default = (!has_default).then_some((Scope::Default, Quota::default()));
-        for (scope, quota) in default.into_iter().chain([(Scope::Account(owner.id), quota)]) {
-            let value = Some(SettingValue(quota.to_string()));
-            let command = Command::Directory(DirectoryCommand::SetSetting { name: scope.setting(), value });
-            let operation = self.proposer().operation();
-            match propose_until(cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await {
-                Ok(Reply::Done) => {}
-                _ => return Err(StoreError::Unavailable),
-            }
-        }
-        // The copy here has the change when this returns.
-        cluster.read(GroupId::DIRECTORY).await.map(drop).map_err(|_| StoreError::Unavailable)
-    }
-
-    /// As [`Self::quota`]; `None` when nothing is limited.
-    pub(crate) fn limit(&self, owner: &Account) -> Result<Option<Quota>, StoreError> {
-        Ok(Some(self.quota(owner)?).filter(|quota| quota.is_limited()))
-    }
-}
-
-/// What a command adds to an account.
-enum Added<'a> {
-    Known(Usage),
-    /// Copies of these messages.
-    Copies(FolderId, &'a UidSet),
-}
-
-fn sum(sizes: impl IntoIterator<Item = u64>) -> Usage {
-    sizes.into_iter().fold(Usage::default(), |sum, size| Usage { bytes: sum.bytes + size, messages: sum.messages + 1 })
-}
-
-fn usage_of_messages(
-    from: &dyn Read,
-    (account, folder): (AccountId, FolderId),
-    uids: &UidSet,
-) -> Result<Usage, ReadError> {
-    let mut sizes = Vec::new();
-    view::messages_of(from, account, folder, uids, &mut |_, row| {
-        sizes.push(row.size);
-        Ok(())
-    })?;
-    Ok(sum(sizes))
 }

@@ -1,7 +1,8 @@
 //! How many recipients an account may write to within an hour, so that a stolen password does not make the cluster a source of spam. Each node
 //! counts what it accepts and tells the others every second: who sends on many nodes at once gets a second's worth more on each.
 
-use crate::logins::{Counters, Key, Rule};
+use crate::auth::logins::{Counters, Key};
+use crate::limits::logins::Rule;
 use model::{AccountId, ReadError, UnixMillis, codec};
 use parking_lot::Mutex;
 use std::collections::HashMap;

@@ -4,12 +4,12 @@
 use crate::config::Config;
 use crate::net::Gate;
 use crate::reports::Reports;
-use crate::smtp::Greylist;
+use crate::servers::smtp::Greylist;
 use crate::tls::Tls;
 use cluster::{Clock, Cluster};
+use mail::auth::passwords::Passwords;
 use mail::directory::Directory;
 use mail::metrics::Metrics;
-use mail::passwords::Passwords;
 use mail::sending_rate::SendingRate;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;

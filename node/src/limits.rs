@@ -244,8 +244,6 @@ pub const IMPORT_REQUESTED_MAX: usize = 32;
 pub const IMPORT_RECONNECTS_MAX: u32 = 5;
 /// The first pause before that; it doubles.
 pub const IMPORT_RECONNECT_WAIT: Duration = Duration::from_secs(2);
-/// How long an admin command tries to get a proposal through.
-pub const ADMIN_PROPOSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Accounts in one request of an import or one page of an export.
 pub const IMPORT_BATCH_ACCOUNTS_MAX: usize = model::limits::IMPORTED_PER_ENTRY_MAX;
 /// Bytes of accounts in one request of an import, and so in one log entry (at most 2 MiB): leaves room for SCRAM keys.

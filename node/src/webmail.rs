@@ -9,20 +9,20 @@ mod websocket;
 
 pub use owner::otpauth;
 
+use crate::discovery::mta_sts::OwnPolicy;
 use crate::http_client::Foreign;
-use crate::own_policy::OwnPolicy;
-use crate::push::PushKey;
+use crate::outbound::push::PushKey;
 use crate::tls::Tls;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt, stream};
 use mail::accounts::Account;
+use mail::auth::logins::Client;
+use mail::auth::passkeys::Passkeys;
+use mail::auth::passwords::{AuthError, Grant, LogInError, Origin, PAGE, Passwords};
 use mail::ids::SessionId;
-use mail::logins::Client;
-use mail::mailbox::{Mailboxes, Uploading};
-use mail::outbox::Outbox;
-use mail::passkeys::Passkeys;
-use mail::passwords::{AuthError, Grant, LogInError, Origin, PAGE, Passwords};
+use mail::jmap::{Outbox, Uploading};
+use mail::mailbox::Mailboxes;
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
 use mail_api::mail::{
     Answer, Blob, ByteRange, Content, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn, SocketMessage,

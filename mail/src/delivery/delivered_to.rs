@@ -1,10 +1,11 @@
 //! Gives the copy in each mailbox a Delivered-To field (RFC 9228). Recipients must not learn of each other, so each envelope
 //! address gets a body of its own. A message for one address has the field from its reception and is not copied.
 
-use super::{Delivery, LocalTarget};
+use super::Delivery;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, FORMAT_OF_FILING, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
+use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
 use cluster::Bodies;
 use cluster::runtime::blocking;

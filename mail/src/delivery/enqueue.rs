@@ -1,10 +1,11 @@
 //! The queue rows of an accepted message: a local part and an outside part, each with the bytes made for it. Pure.
 
-use super::{Message, Resolved};
-use crate::queue::Retry;
-use crate::queue::result::bounded;
+use super::Message;
+use crate::recipients::Resolved;
+use crate::retry::Retry;
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
+use model::limits::REPLY_TEXT_BYTES_MAX;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{HELD, NewQueued};
 use model::{BodyRef, MessageId, UnixMillis};
@@ -134,6 +135,22 @@ fn outside(target: &Target) -> Option<String> {
     match target {
         Target::Outside(address) => Some(address.clone()),
         Target::Account { .. } => None,
+    }
+}
+
+/// A reply of a host as logs and rows keep it: without control characters, which could be commands to a terminal, and cut: a
+/// thousand long ones must still fit into one report. Its lines stay lines.
+pub fn bounded(reply: Reply) -> Reply {
+    let is_safe = |character: char| character == '\n' || !character.is_control();
+    if reply.text().len() <= REPLY_TEXT_BYTES_MAX && reply.text().chars().all(is_safe) {
+        return reply;
+    }
+    let mut text: String =
+        reply.text().chars().map(|character| if is_safe(character) { character } else { '?' }).collect();
+    text.truncate(text.floor_char_boundary(REPLY_TEXT_BYTES_MAX));
+    match reply.enhanced() {
+        Some(enhanced) => Reply::new(reply.code(), enhanced, text),
+        None => Reply::plain(reply.code(), text),
     }
 }
 

@@ -4,16 +4,17 @@
 
 use super::owner_notice::vacation_failure;
 use super::sending::{Sent, caused_by};
-use super::{Delivery, LocalTarget, unavailable};
+use super::{Delivery, unavailable};
 use crate::accounts::Account;
 use crate::ids;
 use crate::limits::{
     ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX, FORMAT_OF_FILING, FORMAT_OF_UNFILTERED, VACATION_NOTICE_INTERVAL_MS,
 };
 use crate::optional::Step;
-use crate::propose::propose_until;
-use crate::reading::read_until;
-use crate::rules::by_latest_rules;
+use crate::recipients::LocalTarget;
+use crate::replication::propose::propose_until;
+use crate::replication::reading::read_until;
+use crate::replication::rules::by_latest_rules;
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
 use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted};

@@ -1,72 +1,24 @@
 //! Delivery into mailboxes of this cluster: one `Deliver` per shard, each mailbox at most once per message id (I7).
 
 use super::{Delivery, listed, unavailable};
-use crate::TRACE;
 use crate::accounts::{Account, propose_for};
-use crate::directory::fold;
-use crate::ids;
 use crate::limits::ACCEPT_PATIENCE;
-use crate::rules::by_latest_rules;
+use crate::recipients::LocalTarget;
+use crate::replication::rules::by_latest_rules;
 use crate::scripts::{Arrival, Decision};
-use model::directory::view::Target;
+use crate::{TRACE, ids};
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
-use model::{AccountId, BodyRef, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
-use protocols::address::Address;
+use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
 use protocols::smtp::{EnhancedCode, Reply};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-
-/// A mailbox to deliver to.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LocalTarget {
-    /// Whose.
-    pub account: AccountId,
-    /// The account's own address, which names its Maildir.
-    pub address: String,
-    /// The folder its sub-address names.
-    pub folder: Option<String>,
-    /// The address by which the message came to it.
-    pub recipient: Address,
-    /// Its own copy of the message, when it does not get the shared body.
-    pub body: Option<BodyRef>,
-}
-
-/// The mailboxes among `targets`, each with the address that leads there: each account once, the first folder named for it; `None` when
-/// one leads outside.
-pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)>) -> Option<Vec<LocalTarget>> {
-    let mut unique: Vec<LocalTarget> = Vec::new();
-    for (recipient, target) in targets {
-        match target {
-            Target::Outside(_) => return None,
-            Target::Account { account, .. } if unique.iter().any(|known| known.account == *account) => {}
-            Target::Account { account, address, folder } => {
-                let (recipient, folder) = (recipient.clone(), folder.clone());
-                unique.push(LocalTarget { account: *account, address: address.clone(), folder, recipient, body: None });
-            }
-        }
-    }
-    Some(unique)
-}
 
 /// The outcome of an account's delivery among `outcomes`, which are those of `targets` in order. A missing one never counts as
 /// delivered: the message is tried again.
 pub fn outcome_for(account: AccountId, targets: &[LocalTarget], outcomes: &[Result<(), Reply>]) -> Result<(), Reply> {
     let place = targets.iter().position(|target| target.account == account);
     place.and_then(|place| outcomes.get(place).cloned()).unwrap_or_else(|| Err(unavailable()))
-}
-
-/// The targets of an address with the folder's name as it was written: the directory folds the case of local parts, the
-/// names of folders keep theirs.
-pub fn as_written(address: &Address, targets: &[Target]) -> Vec<Target> {
-    let (_, written) = address.sub_address();
-    let restore = |target: &Target| match (target, written) {
-        (Target::Account { account, address, folder: Some(folder) }, Some(written)) if fold(written) == *folder => {
-            Target::Account { account: *account, address: address.clone(), folder: Some(written.to_owned()) }
-        }
-        _ => target.clone(),
-    };
-    targets.iter().map(restore).collect()
 }
 
 impl Delivery {
@@ -214,21 +166,13 @@ fn gone() -> Reply {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::recipients::local_targets;
+    use model::directory::view::Target;
+    use protocols::address::Address;
 
     fn account(account: u64, folder: Option<&str>) -> Target {
         let address = format!("{account}@example.org");
         Target::Account { account: AccountId(account), address, folder: folder.map(str::to_owned) }
-    }
-
-    #[test]
-    fn an_account_reached_twice_is_one_target_and_outside_needs_the_queue() {
-        let by = Address::parse("list@example.org").unwrap();
-        let targets = [account(1, Some("lists")), account(2, None), account(1, None)];
-        let unique = local_targets(targets.iter().map(|target| (&by, target))).unwrap();
-        assert_eq!(unique.len(), 2);
-        assert_eq!(unique[0].folder.as_deref(), Some("lists"));
-        let outside = [account(1, None), Target::Outside("bob@example.net".into())];
-        assert_eq!(local_targets(outside.iter().map(|target| (&by, target))), None);
     }
 
     #[test]
@@ -242,14 +186,5 @@ mod tests {
             let reply = outcome_for(AccountId(missing), &targets, &outcomes).unwrap_err();
             assert!(!reply.is_permanent());
         }
-    }
-
-    #[test]
-    fn a_folder_keeps_the_case_it_was_written_in() {
-        let address = Address::parse("Ann+Lists/Rust@example.org").unwrap();
-        let written = as_written(&address, &[account(1, Some("lists/rust")), account(2, None), account(3, Some("x"))]);
-        assert_eq!(written, [account(1, Some("Lists/Rust")), account(2, None), account(3, Some("x"))]);
-        let address = Address::parse("ann+Rene\u{301}@example.org").unwrap();
-        assert_eq!(as_written(&address, &[account(1, Some("ren\u{e9}"))]), [account(1, Some("Rene\u{301}"))]);
     }
 }

@@ -4,29 +4,26 @@
 mod delivered_to;
 mod enqueue;
 mod filtering;
-mod forwarding;
 mod local;
 mod own;
 mod owner_notice;
-mod policy;
 mod room;
 mod script_copies;
 mod sending;
 
-pub use forwarding::outgoing_sender;
-pub use local::{LocalTarget, as_written, local_targets, outcome_for};
-pub use own::OwnMail;
-pub use policy::Policy;
+pub use enqueue::bounded;
+pub use local::outcome_for;
+pub use own::{OwnMail, from_nobody};
 
-use crate::TRACE;
-use crate::ids;
 use crate::limits::queue::{FORMAT_OF_SMALL_BODIES, QUEUE_SHARD_TURN_MS};
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::metrics::Metrics;
-use crate::propose::propose_until;
-use crate::queue::Retry;
 use crate::quota::Unlimited;
+use crate::recipients::{LocalTarget, Resolved, local_targets};
+use crate::replication::propose::propose_until;
+use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
+use crate::{TRACE, ids};
 use cluster::{Clock, Cluster, ProposeError, Push};
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
@@ -51,15 +48,6 @@ pub struct Message {
     pub outside_body: Option<BodyRef>,
     /// Why it goes nowhere until an operator releases it; `None` when it goes now.
     pub quarantine: Option<String>,
-}
-
-/// A recipient and the places its address leads to, at least one.
-#[derive(Clone, Debug)]
-pub struct Resolved {
-    /// As the client gave it.
-    pub recipient: Recipient,
-    /// Mailboxes here and addresses outside.
-    pub targets: Vec<Target>,
 }
 
 /// Who wants to know what became of a message.

@@ -2,12 +2,11 @@
 
 use super::{Delivery, shard_for};
 use crate::limits::ACCEPT_PATIENCE;
-use crate::propose::propose_until;
-use crate::queue::notice::from_nobody;
+use crate::replication::propose::propose_until;
 use cluster::runtime::blocking;
-use model::queue::row::Content;
+use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
-use model::{Command, MessageId, Reply, UnixMillis};
+use model::{BodyRef, Command, MessageId, Reply, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::received::return_path;
 use std::io;
@@ -54,5 +53,35 @@ impl Delivery {
             Ok(other) => Err(io::Error::other(format!("the queue refused it: {other:?}"))),
             Err(error) => Err(io::Error::other(error)),
         }
+    }
+}
+
+/// The row of a mail that this cluster writes to one address: nobody hears what becomes of it.
+pub fn from_nobody(
+    address: String,
+    body: &BodyRef,
+    content: Content,
+    now: UnixMillis,
+    lifetime_ms: UnixMillis,
+) -> QueueRow {
+    QueueRow {
+        sender: String::new(),
+        dsn: DsnEnvelope::default(),
+        content,
+        accepted_at: now,
+        expires_at: now.saturating_add(lifetime_ms),
+        next_attempt_at: now,
+        attempts: 0,
+        delay_told: false,
+        hash: body.hash,
+        size: body.size,
+        lease: None,
+        recipients: vec![QueueRecipient {
+            address,
+            original: None,
+            notify: Notify { success: false, failure: false, delay: false },
+            progress: Progress::Pending,
+            last_text: String::new(),
+        }],
     }
 }

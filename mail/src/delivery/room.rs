@@ -3,11 +3,12 @@
 use super::filtering::unread;
 use super::owner_notice::warning;
 use super::sending::caused_by;
-use super::{Delivery, LocalTarget, Resolved, unavailable};
+use super::{Delivery, unavailable};
 use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::queue::QUOTA_WARNING_PERCENT;
 use crate::quota::{read_directory, usage_of};
-use crate::reading::read_until;
+use crate::recipients::{LocalTarget, Resolved};
+use crate::replication::reading::read_until;
 use crate::scripts::Arrival;
 use faults::Fault;
 use model::directory::quota::{Quota, Usage};

@@ -3,11 +3,12 @@
 
 use super::filtering::unread;
 use super::script_copies::Content;
-use super::{Delivery, LocalTarget, Message, Resolved, enqueue, listed, shard_for, unavailable};
+use super::{Delivery, Message, enqueue, listed, shard_for, unavailable};
 use crate::TRACE;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::optional::Step;
-use crate::propose::propose_until;
+use crate::recipients::{LocalTarget, Resolved};
+use crate::replication::propose::propose_until;
 use crate::scripts::{Arrival, Filters};
 use cluster::runtime::blocking;
 use model::directory::view::Target;

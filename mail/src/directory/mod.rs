@@ -6,8 +6,10 @@
 //! directory (`known.rs`).
 
 mod known;
+mod local_replica;
 mod names;
 
+pub use local_replica::LocalDirectory;
 pub use names::{
     AddressError, fold, local_domain, login_name, normalise_address, normalise_domain, normalise_new_address,
     normalise_target, unquoted,

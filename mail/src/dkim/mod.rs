@@ -1,11 +1,13 @@
 //! DKIM on the way out: the keys of local domains, and the signatures that messages get when they are sent. Stored bodies are never
 //! signed: a message may be converted for its next host, and keys change while it waits.
 
+mod form;
 mod keys;
 mod own_domain;
 mod signatures;
 mod signing;
 
+pub(crate) use form::{Form, Source};
 pub use keys::{DomainKey, KeyState, UNPUBLISHED, kept, read, states, store};
 pub use own_domain::{fallback_domain, local_domain_above};
 pub use signatures::Signatures;

@@ -1,9 +1,9 @@
 //! The DKIM-Signature fields of one message. It is read once for each form in which it goes out, however many hosts get it.
 
+use super::Form;
 use super::own_domain::fallback_domain;
 use super::signing::{Signers, SigningKeys};
 use crate::body::beginning;
-use crate::queue::parcel::Form;
 use cluster::runtime::blocking;
 use cluster::{BodyReader, Clock};
 use protocols::dkim::Signer;

@@ -1,7 +1,15 @@
 //! Bounds on guessing passwords, each with its reason. What they leave an attacker is reckoned in `docs/security.md`.
 
-use crate::logins::Rule;
 use std::time::Duration;
+
+/// When a counter is full and how it empties.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rule {
+    /// Failures at which it is full.
+    pub failures_max: u32,
+    /// One failure is forgiven in this time.
+    pub forgiven_every: Duration,
+}
 
 /// Failures of one address (an IPv4 address, an IPv6 /64) before its logins are refused unchecked: an office behind one address
 /// with a few stale passwords stays below. One is forgiven every half minute: 2,880 guesses a day.

@@ -1,19 +1,13 @@
 //! Bytes of a message for a client that asked for them by a blob id: the whole message, or the decoded content of a part, piece by
 //! piece.
 
-use super::{Mailboxes, blocking_io, on_blocking_thread};
-use crate::accounts::Account;
+use super::blocking_io;
 use crate::limits::BODY_PIECE_BYTES;
-use crate::outbox::Outbox;
 use cluster::BodyReader;
-use protocols::imap::store::StoreError;
-use protocols::jmap::blob;
-use protocols::jmap::ids::BlobId;
 use protocols::mime::{Decoder, ReadAt as _, TransferEncoding};
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
-use tokio_util::sync::CancellationToken;
 
 /// What holds the bytes of a blob.
 enum Held {
@@ -32,50 +26,28 @@ pub struct Download {
     wanted: Range<u64>,
 }
 
-impl Mailboxes {
-    /// The blob of an account; `None` when it has no such one.
-    ///
-    /// # Errors
-    /// `Unavailable` when rows or bytes cannot be read now.
-    pub async fn download(
-        &self,
-        owner: &Account,
-        outbox: &Outbox,
-        blob: BlobId,
-    ) -> Result<Option<Download>, StoreError> {
-        let store = self.account_store(owner, outbox, CancellationToken::new()).await?;
-        on_blocking_thread(move || {
-            let found = blob::find(&store, &blob).map_err(|_| StoreError::Unavailable)?;
-            let Some(source) = found else { return Ok(None) };
-            let body = match source.held {
-                Some(bytes) => Held::Bytes(bytes),
-                None => {
-                    let opened = store.bodies.open_whole(&source.hash, source.size);
-                    Held::Body(opened.map_err(|error| {
-                        tracing::warn!(%error, hash = source.hash.to_hex(), "a blob cannot be read now");
-                        StoreError::Unavailable
-                    })?)
-                }
-            };
-            let (left, encoding) = (source.range, source.encoding);
-            Ok(Some(Download { body, left, encoding, decoder: decoder(encoding), wanted: 0..u64::MAX }))
-        })
-        .await
-    }
-}
-
 impl Download {
     /// All bytes of a body, as they are.
-    pub(super) fn whole(body: BodyReader) -> Download {
+    pub(crate) fn whole(body: BodyReader) -> Download {
         let (left, encoding) = (0..body.len(), TransferEncoding::Identity);
         Download { body: Held::Body(body), left, encoding, decoder: None, wanted: 0..u64::MAX }
     }
 
     /// These bytes.
-    pub(super) fn held(bytes: Vec<u8>) -> Download {
+    pub(crate) fn held(bytes: Vec<u8>) -> Download {
+        Download::shared(Arc::new(bytes))
+    }
+
+    /// As [`Self::held`], without a copy.
+    pub(crate) fn shared(bytes: Arc<Vec<u8>>) -> Download {
         let left = 0..bytes.len() as u64;
-        let (body, encoding) = (Held::Bytes(Arc::new(bytes)), TransferEncoding::Identity);
+        let (body, encoding) = (Held::Bytes(bytes), TransferEncoding::Identity);
         Download { body, left, encoding, decoder: None, wanted: 0..u64::MAX }
+    }
+
+    /// The decoded content of a range of the body.
+    pub(crate) fn decoding(self, range: Range<u64>, encoding: TransferEncoding) -> Download {
+        Download { left: range, encoding, decoder: decoder(encoding), ..self }
     }
 
     /// Bytes of the blob, if they are not encoded.

@@ -1,20 +1,21 @@
 //! What clients note about mailboxes and their account (RFC 5464): one object for each mailbox, by its id, so that renaming keeps it.
 //! Private entries are the owner's; other users see the shared ones.
 
-use super::{Mailboxes, views};
+use super::Mailboxes;
 use crate::accounts::Account;
 use bytes::Bytes;
 use model::limits::OBJECTS_PER_ENTRY_MAX;
 use model::mailbox::journal::Kind;
-use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult, ObjectRow};
-use model::mailbox::{MailboxCommand, row};
-use model::{AccountId, FolderId, Read, ReadError, Reply, codec};
+use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectRow};
+use model::mailbox::row;
+use model::mailbox::view::folder_id;
+use model::{AccountId, FolderId, Read, ReadError, codec};
 use protocols::imap::store::{Metadata, StoreError};
 use protocols::limits::imap::METADATA_ENTRIES_MAX;
 use protocols::limits::jmap::TRIES_MAX;
 
 /// Stands for the account; no folder has this id.
-pub(super) const ACCOUNT: FolderId = FolderId(0);
+pub(crate) const ACCOUNT: FolderId = FolderId(0);
 /// How to reach the administrator (RFC 5464 section 6.2.2); clients cannot change it.
 const ADMIN: &str = "/shared/admin";
 
@@ -35,7 +36,7 @@ impl Mailboxes {
     ///
     /// # Errors
     /// `NonExistent` without such a mailbox; else as [`Mailboxes::read`].
-    pub(super) async fn metadata(&self, owner: &Account, mailbox: Option<String>) -> Result<Metadata, StoreError> {
+    pub(crate) async fn metadata(&self, owner: &Account, mailbox: Option<String>) -> Result<Metadata, StoreError> {
         let (account, is_account) = (owner.id, mailbox.is_none());
         let noted = self.read(owner.shard, move |from| {
             let Some(folder) = subject(from, account, mailbox.as_deref())? else { return Ok(None) };
@@ -53,7 +54,7 @@ impl Mailboxes {
     ///
     /// # Errors
     /// `Limit` when there would be too many, `NotPermitted` for what belongs to the server; else as [`Self::metadata`].
-    pub(super) async fn set_metadata(
+    pub(crate) async fn set_metadata(
         &self,
         owner: &Account,
         mailbox: Option<String>,
@@ -80,27 +81,6 @@ impl Mailboxes {
         }
         Err(StoreError::Unavailable)
     }
-
-    /// Changes objects, of which the last one counts; false when another session was first.
-    ///
-    /// # Errors
-    /// `Limit` when there would be too many; else as [`Mailboxes::change`].
-    pub(super) async fn change_objects(
-        &self,
-        owner: &Account,
-        kind: Kind,
-        changes: Vec<ObjectChange>,
-    ) -> Result<bool, StoreError> {
-        let changes = ObjectChanges { kind, if_in_state: None, changes };
-        match self.change(owner, MailboxCommand::Objects { account: owner.id, changes }).await? {
-            Reply::Objects { results, .. } => match results.last() {
-                Some(ObjectResult::Done) | None => Ok(true),
-                Some(ObjectResult::Stale | ObjectResult::Exists | ObjectResult::NotFound) => Ok(false),
-                Some(_) => Err(StoreError::Limit),
-            },
-            _ => Err(StoreError::Internal),
-        }
-    }
 }
 
 impl Noted {
@@ -126,12 +106,12 @@ impl Noted {
     }
 }
 
-pub(super) fn id(folder: FolderId) -> Vec<u8> {
+pub(crate) fn id(folder: FolderId) -> Vec<u8> {
     folder.0.to_be_bytes().to_vec()
 }
 
 fn subject(from: &dyn Read, account: AccountId, mailbox: Option<&str>) -> Result<Option<FolderId>, ReadError> {
-    mailbox.map_or(Ok(Some(ACCOUNT)), |name| views::folder_id(from, account, name))
+    mailbox.map_or(Ok(Some(ACCOUNT)), |name| folder_id(from, account, name))
 }
 
 /// The entries of a mailbox, or with `None` of the account, as clients have made them. `None` without such a mailbox.
@@ -147,7 +127,7 @@ pub fn annotations(from: &dyn Read, account: AccountId, mailbox: Option<&str>) -
 ///
 /// # Errors
 /// When a row cannot be read.
-pub(super) fn of_several(
+pub(crate) fn of_several(
     from: &dyn Read,
     account: AccountId,
     mailboxes: &[String],
@@ -167,13 +147,13 @@ fn noted(from: &dyn Read, account: AccountId, folder: FolderId) -> Result<Noted,
 }
 
 /// The entries in an object's row.
-pub(super) fn decode(row: &ObjectRow) -> Result<Metadata, ReadError> {
+pub(crate) fn decode(row: &ObjectRow) -> Result<Metadata, ReadError> {
     codec::decode(&row.value)
 }
 
 /// Objects of folders that are gone. A folder may be deleted by any protocol: what was noted about it goes with the
 /// next change.
-pub(super) fn orphans(from: &dyn Read, account: AccountId, kind: Kind) -> Result<Vec<Vec<u8>>, ReadError> {
+pub(crate) fn orphans(from: &dyn Read, account: AccountId, kind: Kind) -> Result<Vec<Vec<u8>>, ReadError> {
     let mut gone = Vec::new();
     for (id, _) in object::objects(from, account, kind, None, OBJECTS_PER_ENTRY_MAX - 1)? {
         let folder = id.first_chunk().map(|bytes| FolderId(u64::from_be_bytes(*bytes)));

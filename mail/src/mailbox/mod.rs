@@ -1,118 +1,87 @@
-//! Mailboxes as sessions see them: the store behind the IMAP machine, on the replicated rows. Requests and replies of
-//! `protocols::imap::store` go in and out; reads run behind a read barrier on blocking threads, changes go through
-//! [`OrderedChanges`], but for those that stand in no order to others. No socket and no protocol text here.
+//! The mailboxes on the replicated rows, shared by the IMAP, JMAP and POP3 backends. Reads run behind a read barrier on
+//! blocking threads; changes whose order matters go through [`OrderedChanges`]. Imports none of the backends.
 
-mod account_watch;
-mod across;
 pub mod append;
-mod behind;
-mod catenate;
-mod copying;
-mod digests;
-mod download;
-mod email_indexes;
-mod exchange;
+mod bulk_append;
+mod cpu_limiter;
+pub(crate) mod digests;
+pub(crate) mod download;
+pub(crate) mod email_indexes;
 mod fanout;
-mod fetch;
-mod filling;
-mod inbox;
-mod indexing;
-mod lookup;
-mod marks;
-mod metadata;
-mod narrowing;
-mod noted_entries;
-pub mod ordered;
-mod ordering;
-mod orders;
-mod pace;
+pub(crate) mod full_text;
+mod junk_feedback;
+pub(crate) mod lookup;
+pub(crate) mod metadata;
+mod objects;
 pub mod parts;
-mod pieces;
-mod pop3_ids;
-mod preferences;
-mod preview;
-pub mod proposals;
-mod reaper;
+pub(crate) mod preview;
+mod quota;
+pub(crate) mod reaper;
 #[cfg(test)]
 pub(crate) mod sample;
-mod search;
-mod searched;
-mod seen;
-mod session;
-mod sharing;
 pub mod snapshots;
+pub(crate) mod sort_cache;
 pub(crate) mod source;
-mod states;
-mod turns;
-mod upload;
-mod url_auth;
-pub mod views;
+pub(crate) mod throttle;
+pub mod write_queue;
 
+pub use bulk_append::Filling;
 pub use download::Download;
 pub use fanout::Listener;
-pub use fetch::FetchRun;
-pub use filling::Filling;
-pub use inbox::{Inbox, Octets};
-pub use marks::{Mark, Trainer};
+pub use full_text::{FullText, Matches, texts_of};
+pub use junk_feedback::{Mark, Trainer};
 pub(crate) use metadata::annotations;
-pub use pieces::Piece;
-pub use searched::{FullText, Matches, texts_of};
-pub use session::{Identities, MailboxSession, News};
-pub use states::StateWatch;
-pub use upload::Uploading;
 
-use crate::accounts::Account;
+use crate::accounts::{Account, Proposer};
 use crate::body::Pieces;
-use crate::following::follow;
 use crate::limits::READ_PATIENCE;
-use crate::reading::read_until;
-use crate::snooze;
+use crate::replication::following::follow;
+use crate::replication::reading::read_until;
 use cluster::runtime::{blocking, spawn};
 use cluster::{Cluster, Notice, ReadView};
+use cpu_limiter::Turns;
 use email_indexes::EmailIndexes;
 use fanout::Fanout;
 use futures::FutureExt as _;
 use lookup::Lookup;
-use model::mailbox::MailboxCommand;
+use model::mailbox::{MailboxCommand, row};
 use model::{AccountId, FolderId, GroupId, Read, ReadError, Reply};
-use ordered::OrderedChanges;
-use orders::Orders;
-use proposals::Proposer;
 use protocols::imap::store::StoreError;
-use seen::Guest;
 use snapshots::Snapshots;
+use sort_cache::Orders;
 use std::cell::RefCell;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::{CancellationToken, DropGuard};
-use turns::Turns;
+use write_queue::OrderedChanges;
 
 /// The mailboxes of this node. Clones are handles of the same ones.
 #[derive(Clone)]
 pub struct Mailboxes {
-    proposer: Proposer,
+    pub(crate) proposer: Proposer,
     ordered: Arc<dyn OrderedChanges>,
-    fanout: Fanout,
-    snapshots: Snapshots,
-    turns: Turns,
-    pieces: Pieces,
-    email_indexes: EmailIndexes,
-    orders: Orders,
-    full_text: Option<Arc<dyn FullText>>,
+    pub(crate) fanout: Fanout,
+    pub(crate) snapshots: Snapshots,
+    pub(crate) turns: Turns,
+    pub(crate) pieces: Pieces,
+    pub(crate) email_indexes: EmailIndexes,
+    pub(crate) orders: Orders,
+    pub(crate) full_text: Option<Arc<dyn FullText>>,
     trainer: Option<Arc<dyn Trainer>>,
     /// What runs in the background ends with the last handle.
-    _hearing: Arc<DropGuard>,
+    _running: Arc<DropGuard>,
+    stop: CancellationToken,
 }
 
 impl Mailboxes {
-    /// Starts the listeners to what changes in the shards, the reaping of what deleted folders left, the return of snoozed messages,
-    /// and the indexing of accounts of earlier releases; all end with the last handle. `ordered` carries out changes whose order
-    /// counts, `pieces` is the memory for large messages, `processors` is how many there are.
+    /// Starts following the changes of all shards, until the last handle is dropped. `ordered` carries out changes whose
+    /// order counts, `pieces` is the memory for large messages, `processors` is how many there are.
     pub fn start(proposer: Proposer, ordered: Arc<dyn OrderedChanges>, pieces: Pieces, processors: usize) -> Mailboxes {
         let stop = CancellationToken::new();
         let mailboxes = Mailboxes {
-            _hearing: Arc::new(stop.clone().drop_guard()),
+            _running: Arc::new(stop.clone().drop_guard()),
+            stop,
             ordered,
             fanout: Fanout::default(),
             snapshots: Snapshots::default(),
@@ -125,14 +94,14 @@ impl Mailboxes {
             proposer: proposer.clone(),
         };
         for shard in proposer.cluster.shards() {
-            let hearing = hear(proposer.cluster.clone(), shard, mailboxes.fanout.clone());
-            spawn(stop.clone().run_until_cancelled_owned(hearing));
+            mailboxes.spawn(hear(proposer.cluster.clone(), shard, mailboxes.fanout.clone()));
         }
-        spawn(stop.clone().run_until_cancelled_owned(reaper::undo_abandoned(proposer.clone())));
-        spawn(stop.clone().run_until_cancelled_owned(indexing::run(proposer.clone())));
-        spawn(stop.clone().run_until_cancelled_owned(snooze::run(proposer.clone())));
-        spawn(stop.run_until_cancelled_owned(reaper::resume(proposer)));
         mailboxes
+    }
+
+    /// Runs a task until the last handle is dropped. The task must not hold a handle.
+    pub(crate) fn spawn(&self, task: impl Future<Output: Send + 'static> + Send + 'static) {
+        spawn(self.stop.clone().run_until_cancelled_owned(task));
     }
 
     /// Answers searches by a full-text index where it can.
@@ -164,6 +133,14 @@ impl Mailboxes {
         Ok(reply)
     }
 
+    /// Makes the account in its shard when nothing has come for it yet.
+    pub(crate) async fn know(&self, owner: &Account) -> Result<(), StoreError> {
+        if self.look_up(owner.shard, |from| row::account(from, owner.id)).await?.is_none() {
+            self.proposer.create_account(owner).await?;
+        }
+        Ok(())
+    }
+
     /// What proposes the changes.
     pub fn proposer(&self) -> &Proposer {
         &self.proposer
@@ -174,7 +151,7 @@ impl Mailboxes {
     ///
     /// # Errors
     /// `OverQuota`; see [`Proposer::carry_out`].
-    async fn change_unordered(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
+    pub(crate) async fn change_unordered(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
         if let Some(quota) = self.limit(owner)? {
             self.check_quota(owner, quota, &command).boxed().await?;
         }
@@ -194,7 +171,7 @@ impl Mailboxes {
     }
 
     /// As [`Self::read`]; waits so long for a leader.
-    async fn read_within<T: Send + 'static>(
+    pub(crate) async fn read_within<T: Send + 'static>(
         &self,
         shard: GroupId,
         patience: Duration,
@@ -218,11 +195,11 @@ impl Mailboxes {
         look(&view).map_err(|error| unread(&view, &error))
     }
 
-    async fn view(&self, shard: GroupId) -> Result<ReadView, StoreError> {
+    pub(crate) async fn view(&self, shard: GroupId) -> Result<ReadView, StoreError> {
         self.view_within(shard, READ_PATIENCE).await
     }
 
-    async fn view_within(&self, shard: GroupId, patience: Duration) -> Result<ReadView, StoreError> {
+    pub(crate) async fn view_within(&self, shard: GroupId, patience: Duration) -> Result<ReadView, StoreError> {
         read_until(&self.proposer.cluster, shard, patience).await.map_err(|error| match error {
             cluster::ReadError::Broken(error) => broken(&error),
             _ => StoreError::Unavailable,
@@ -232,7 +209,11 @@ impl Mailboxes {
     /// Rows that show everything acknowledged before, or without a quorum those that are here (I10): entries that a majority
     /// has, so that no later leader contradicts a UID or MODSEQ in them. Says whether they may be out of date. `patience` is
     /// how long a leader is waited for while there is a quorum, `None`: no leader is asked.
-    async fn view_or_stale(&self, shard: GroupId, patience: Option<Duration>) -> Result<(ReadView, bool), StoreError> {
+    pub(crate) async fn view_or_stale(
+        &self,
+        shard: GroupId,
+        patience: Option<Duration>,
+    ) -> Result<(ReadView, bool), StoreError> {
         let fresh = match patience {
             Some(patience) => self.view_within(shard, patience).await,
             None => Err(StoreError::Unavailable),
@@ -249,7 +230,7 @@ impl Mailboxes {
 
     /// The rows and bodies of one folder, for rendering and searching what a session has selected. As
     /// [`Self::view_or_stale`]: they may lack what the session has been told of. Reading ends soon after `cancelled` is.
-    async fn lookup(
+    pub(crate) async fn lookup(
         &self,
         owner: &Account,
         folder: FolderId,
@@ -261,11 +242,6 @@ impl Mailboxes {
         let (view, stale) = self.view_or_stale(owner.shard, patience).await?;
         let (bodies, fresh) = (cluster.bodies(), RefCell::default());
         Ok(Lookup { view, stale, state, bodies, account: owner.id, folder, fresh, cancelled })
-    }
-
-    /// Hears of changes of what a guest has read in mailboxes of an account from now on.
-    fn listen_for_guest(&self, owner: AccountId, guest: Guest) -> Listener {
-        self.fanout.listen_to_objects(owner, model::mailbox::seen::kind(guest.0))
     }
 
     /// Hears of changes of a folder from now on.
@@ -283,7 +259,7 @@ async fn hear(cluster: Cluster, shard: GroupId, fanout: Fanout) {
     match follow(&cluster, shard, hear).await {}
 }
 
-async fn on_blocking_thread<T: Send + 'static>(
+pub(crate) async fn on_blocking_thread<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
 ) -> Result<T, StoreError> {
     match blocking(work).await {
@@ -292,12 +268,14 @@ async fn on_blocking_thread<T: Send + 'static>(
     }
 }
 
-async fn blocking_io<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> io::Result<T> {
+pub(crate) async fn blocking_io<T: Send + 'static>(
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> io::Result<T> {
     blocking(work).await.unwrap_or_else(|error| Err(error.into()))
 }
 
 /// Rows of another node are lost with it; asked again, a third may have them.
-fn unread(view: &ReadView, error: &ReadError) -> StoreError {
+pub(crate) fn unread(view: &ReadView, error: &ReadError) -> StoreError {
     if view.is_elsewhere() {
         tracing::info!(%error, "a mailbox was being read on a node that is gone");
         return StoreError::Unavailable;
@@ -305,7 +283,7 @@ fn unread(view: &ReadView, error: &ReadError) -> StoreError {
     broken(error)
 }
 
-fn broken(error: &dyn std::fmt::Display) -> StoreError {
+pub(crate) fn broken(error: &dyn std::fmt::Display) -> StoreError {
     tracing::error!(%error, "a mailbox cannot be read");
     StoreError::Internal
 }

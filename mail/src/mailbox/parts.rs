@@ -4,10 +4,9 @@
 //! STORE, MOVE and EXPUNGE act message by message, so their parts stand alone (RFC 6851 section 3.3). A COPY or MULTIAPPEND is all or
 //! nothing: its parts are remembered until the last, and undone when one fails ([`model::mailbox::copy_part`]).
 
-use super::pace::Pace;
-use super::proposals::Proposer;
+use super::throttle::Pace;
 use super::{Mailboxes, reaper};
-use crate::accounts::Account;
+use crate::accounts::{Account, Proposer};
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY, FORMAT_OF_KEYWORDS, FORMAT_OF_PARTS};
 use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
@@ -227,14 +226,14 @@ pub fn abandoned(from: &dyn Read, now: u64) -> Result<Vec<(AccountId, OperationI
 #[cfg(test)]
 mod tests {
     use super::super::sample::Sample;
-    use super::super::views;
     use super::*;
+    use model::mailbox::view::folder_id;
 
     #[test]
     fn a_set_is_cut_by_the_messages_that_exist() {
         let mut sample = Sample::new();
         sample.append("INBOX", &["one", "two", "three", "four", "five"]);
-        let folder = views::folder_id(sample.rows(), sample.account, "INBOX").unwrap().unwrap();
+        let folder = folder_id(sample.rows(), sample.account, "INBOX").unwrap().unwrap();
         let cut = |uids, most| cut(sample.rows(), sample.account, folder, &uids, most).unwrap();
         let all = UidSet::from_ranges([(1, u32::MAX)]);
         let ranges: Vec<_> = cut(all.clone(), 2).iter().map(|part| part.ranges().to_vec()).collect();
@@ -257,7 +256,7 @@ mod tests {
     fn a_copy_is_abandoned_when_no_part_comes_for_a_while() {
         let mut sample = Sample::new();
         sample.append("INBOX", &["one", "two"]);
-        let folder = |name| views::folder_id(sample.rows(), sample.account, name).unwrap().unwrap();
+        let folder = |name| folder_id(sample.rows(), sample.account, name).unwrap().unwrap();
         let (source, destination) = (folder("INBOX"), folder("Archive"));
         let (uids, copy) = (UidSet::from_ranges([(1, 1)]), OperationId([3; 16]));
         let part = CopyPart { source, destination, uids, copy, order: PartOrder::First };

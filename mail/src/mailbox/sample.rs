@@ -52,7 +52,7 @@ impl Sample {
 
     /// Appends messages, one command each.
     pub fn append(&mut self, folder: &str, bodies: &[&str]) {
-        let folder = super::views::folder_id(&self.rows, self.account, folder).unwrap().unwrap();
+        let folder = model::mailbox::view::folder_id(&self.rows, self.account, folder).unwrap().unwrap();
         for body in bodies {
             let inline = Bytes::copy_from_slice(body.as_bytes());
             let hash = BodyHash(*blake3::hash(&inline).as_bytes());

@@ -20,7 +20,7 @@ use crate::limits::queue::{
     CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, FAILURE_NOTE_AFTER, FORMAT_OF_RESULTS, NOTE_AFTER,
     QUEUE_TROUBLE_WAIT, REPORT_PATIENCE,
 };
-use crate::propose::propose_through;
+use crate::replication::propose::propose_through;
 use cluster::ProposeError;
 use cluster::runtime::{Instant, sleep, sleep_until, timeout};
 use futures::future::{BoxFuture, FutureExt as _};

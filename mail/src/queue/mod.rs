@@ -4,7 +4,7 @@
 //! shard (leader only: look, claim) → attempt → worker → local delivery, or outside → plan → note or report
 //! ```
 //! The replicated rules keep the state (`model::queue`); this folder acts, and forgets everything when it stops. Who owns it
-//! brings it events and the way to other servers: actors and SMTP in `node/src/queue`, tasks and a counter in the simulation.
+//! brings it events and the way to other servers: actors and SMTP in `node/src/outbound/queue`, tasks and a counter in the simulation.
 
 pub mod attempt;
 pub mod claims;
@@ -19,7 +19,6 @@ mod places;
 pub mod plan;
 mod readers;
 pub mod result;
-pub mod retry;
 mod scheduled;
 pub mod shard;
 pub mod shares;
@@ -31,5 +30,4 @@ pub mod worker;
 pub use claims::ClaimTerms;
 pub use outside::Outside;
 pub use readers::Readers;
-pub use retry::Retry;
 pub use worker::Worker;

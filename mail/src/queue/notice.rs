@@ -1,14 +1,15 @@
 //! Composes the reports that a plan asks for and stages their bytes: each becomes a queue message from the null sender.
 //! It does not decide who is told.
 
-use super::Retry;
 use super::plan::{Notice, NoticeKind};
 use super::result::{RecipientResult, Verdict};
 use crate::body::beginning;
+use crate::delivery::from_nobody;
 use crate::directory::Directory;
 use crate::dkim::{fallback_domain, local_domain_above};
 use crate::ids;
 use crate::limits::queue::{RETURNED_BYTES_MAX, RETURNED_HEADER_BYTES_MAX};
+use crate::retry::Retry;
 use cluster::{Bodies, BodyReader};
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
@@ -138,36 +139,6 @@ fn report(
         unique,
         boundary: &random,
     })
-}
-
-/// The row of a mail that this cluster writes to one address: nobody hears what becomes of it.
-pub fn from_nobody(
-    address: String,
-    body: &BodyRef,
-    content: Content,
-    now: UnixMillis,
-    lifetime_ms: UnixMillis,
-) -> QueueRow {
-    QueueRow {
-        sender: String::new(),
-        dsn: DsnEnvelope::default(),
-        content,
-        accepted_at: now,
-        expires_at: now.saturating_add(lifetime_ms),
-        next_attempt_at: now,
-        attempts: 0,
-        delay_told: false,
-        hash: body.hash,
-        size: body.size,
-        lease: None,
-        recipients: vec![QueueRecipient {
-            address,
-            original: None,
-            notify: Notify { success: false, failure: false, delay: false },
-            progress: Progress::Pending,
-            last_text: String::new(),
-        }],
-    }
 }
 
 fn status<'a>(

@@ -1,13 +1,13 @@
 //! A message for one host and the form in which that host can take it: as it is, with shorter lines or in 7 bits, below its DKIM signatures.
 //! Bodies on disk are read in pieces by blocking threads.
 
-use crate::dkim::Signatures;
+use crate::dkim::{Form, Signatures, Source};
 use crate::limits::queue::{HEADER_SEARCHED_BYTES_MAX, SEND_PIECE_BYTES};
 use cluster::BodyReader;
 use cluster::runtime::blocking;
 use model::MessageId;
 use protocols::mime::ReadAt;
-use protocols::mime::seven_bit::{self, Conversion, Converter, Survey};
+use protocols::mime::seven_bit::{self, Conversion, Survey};
 use protocols::smtp::header_peek::{HeaderFacts, HeaderPeek};
 use protocols::smtp::{Body, Mail, Recipient};
 use std::io;
@@ -52,17 +52,6 @@ pub struct Content {
     /// The signatures.
     top: String,
     rest: Form,
-}
-
-/// What is left of a body in one of its forms.
-#[derive(Clone)]
-pub(crate) enum Form {
-    /// From this offset of the body.
-    AsItIs(u64),
-    /// Without lines over 998 octets, from where the converter is.
-    ShortLines(Box<Converter>),
-    /// The same in 7 bits.
-    SevenBit(Box<Converter>),
 }
 
 impl Parcel {
@@ -186,31 +175,5 @@ impl Content {
             Ok((piece, (!is_last).then_some(self)))
         };
         if blocks { blocking(read).await? } else { read() }
-    }
-}
-
-impl Form {
-    /// Puts the next octets into `piece`, which is empty and stays so at the end. Blocks on the disk.
-    pub(crate) fn read(&mut self, body: &BodyReader, piece: &mut Vec<u8>) -> io::Result<()> {
-        match self {
-            Form::AsItIs(offset) => {
-                piece.resize(body.len().saturating_sub(*offset).min(SEND_PIECE_BYTES as u64) as usize, 0);
-                let count = body.read_at(*offset, piece)?;
-                piece.truncate(count);
-                *offset += count as u64;
-            }
-            Form::ShortLines(converter) | Form::SevenBit(converter) => {
-                while piece.len() < SEND_PIECE_BYTES && converter.next(&mut Source(body), piece)? {}
-            }
-        }
-        Ok(())
-    }
-}
-
-struct Source<'a>(&'a BodyReader);
-
-impl ReadAt for Source<'_> {
-    fn read_at(&mut self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
-        self.0.read_at(offset, buffer)
     }
 }

@@ -1,8 +1,8 @@
 //! From results to decisions: what becomes of each recipient, when to try again, and who must be told.
 //! Pure: row, results and time in, [`Plan`] out. It composes no report and proposes nothing.
 
-use super::Retry;
 use super::result::{Protection, RecipientResult, Verdict};
+use crate::retry::Retry;
 use model::queue::Attempt;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Notify, Progress, QueueRow};

@@ -1,6 +1,5 @@
 //! What one attempt found out about one recipient, whichever way it was tried. Plain data, no decisions.
 
-use model::limits::REPLY_TEXT_BYTES_MAX;
 use protocols::smtp::{EnhancedCode, Reply};
 
 /// The state of a recipient after an attempt.
@@ -93,22 +92,6 @@ impl RecipientResult {
         let status = status.unwrap_or(EnhancedCode::new(class, 0, 0));
         // Some 5xx replies are retried.
         if self.verdict.is_deferred() { EnhancedCode { class: 4, ..status } } else { status }
-    }
-}
-
-/// A reply of a host as logs and rows keep it: without control characters, which could be commands to a terminal, and cut: a
-/// thousand long ones must still fit into one report. Its lines stay lines.
-pub fn bounded(reply: Reply) -> Reply {
-    let is_safe = |character: char| character == '\n' || !character.is_control();
-    if reply.text().len() <= REPLY_TEXT_BYTES_MAX && reply.text().chars().all(is_safe) {
-        return reply;
-    }
-    let mut text: String =
-        reply.text().chars().map(|character| if is_safe(character) { character } else { '?' }).collect();
-    text.truncate(text.floor_char_boundary(REPLY_TEXT_BYTES_MAX));
-    match reply.enhanced() {
-        Some(enhanced) => Reply::new(reply.code(), enhanced, text),
-        None => Reply::plain(reply.code(), text),
     }
 }
 

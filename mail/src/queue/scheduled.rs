@@ -4,7 +4,7 @@
 use super::worker::{Job, Worker};
 use crate::directory::Resolution;
 use crate::ids;
-use crate::rules::by_latest_rules;
+use crate::replication::rules::by_latest_rules;
 use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;

@@ -3,8 +3,8 @@
 use super::Outside;
 use super::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult};
-use crate::delivery::{LocalTarget, as_written, local_targets};
 use crate::directory::{Directory, Resolution};
+use crate::recipients::{LocalTarget, as_written, local_targets};
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::{QueueRecipient, QueueRow};
 use protocols::address::Address;

@@ -3,11 +3,11 @@
 use super::global;
 use super::memory::is_known;
 use super::stored::scripts;
-use crate::delivery::Policy;
 use crate::mailbox::annotations;
-use crate::mailbox::views::folder_id;
+use crate::recipients::Policy;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
+use model::mailbox::view::folder_id;
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::imap::attributes;

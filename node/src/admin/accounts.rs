@@ -1,19 +1,17 @@
 //! Accounts: made in the directory first, then in their shard; removed in the same order, then reaped. What a crash
 //! between the two leaves is healed by sessions (which make a missing mailbox) and by [`reap_orphans`] under the shard's next leader.
 
-use super::AccountItem;
 use super::service::{NodeAdmin, about, address, new_address, unreadable};
-use super::{AdminError, AdminReply, Page};
-use crate::limits::{
-    ADMIN_PAGE_ITEMS_MAX, ADMIN_PROPOSE_TIMEOUT, FORMAT_OF_DISABLED_ACCOUNTS, REAP_ENTRIES_MAX, TOKEN_VALID_SECONDS_MAX,
-};
+use super::{AccountItem, AdminError, AdminReply, Page};
+use crate::limits::{ADMIN_PAGE_ITEMS_MAX, FORMAT_OF_DISABLED_ACCOUNTS, REAP_ENTRIES_MAX, TOKEN_VALID_SECONDS_MAX};
 use chrono::{DateTime, SecondsFormat};
 use cluster::{Clock, Cluster, ProposeError};
 use mail::accounts::Account;
+use mail::auth::passwords::{Passwords, TooMany, generated, strength};
 use mail::directory::unquoted;
 use mail::ids;
-use mail::passwords::{Passwords, TooMany, generated, strength};
-use mail::propose::propose_until;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::replication::propose::propose_until;
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, shared, view};
 use model::mailbox::MailboxCommand;

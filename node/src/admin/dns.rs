@@ -4,14 +4,14 @@ use super::dkim::{items, local, strings};
 use super::dns_check::{check, spf_term};
 use super::service::{NodeAdmin, unreadable};
 use super::{AdminError, AdminReply, DnsRecordItem, ListenerItem};
-use crate::autoconfig::port;
 use crate::boot::resolver;
+use crate::discovery::autoconfig::port;
+use crate::discovery::mta_sts::{self, host_names};
 use crate::dkim::KeyMaker;
+use crate::dns::Dns;
 use crate::http_client::authorities;
 use crate::limits::DNS_HOSTS_PATIENCE;
-use crate::own_policy::{self, host_names};
-use crate::queue::dns::Dns;
-use crate::queue::sources::{self, ClusterSources};
+use crate::outbound::queue::sources::{self, ClusterSources};
 use crate::tls::tlsa;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
@@ -200,7 +200,7 @@ fn sts_records(domain: &str, hosts: &[Host]) -> Vec<DnsRecordItem> {
          valid for mta-sts.{domain} too, and no other host is an MX of the domain"
     );
     vec![
-        record(format!("_mta-sts.{domain}."), "TXT", strings(&own_policy::record(&names)), &comment),
+        record(format!("_mta-sts.{domain}."), "TXT", strings(&mta_sts::record(&names)), &comment),
         record(format!("mta-sts.{domain}."), "CNAME", format!("{}.", first.name), ""),
     ]
 }

@@ -2,8 +2,8 @@
 
 use super::{DnsCheckItem, DnsRecordItem};
 use crate::dkim::public_key;
+use crate::dns::{Dns, DnsError};
 use crate::limits::DNS_CHECK_PATIENCE;
-use crate::queue::dns::{Dns, DnsError};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
 use protocols::authentication::{Answer, Answers, Outcome, Question, check_host};

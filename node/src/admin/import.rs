@@ -4,16 +4,15 @@
 //! that one request is one log entry at most.
 
 use super::service::{NodeAdmin, accepted, refusal_words, unreadable};
-use super::{AdminError, AdminReply};
-use super::{AliasItem, ImportItem, ImportOutcome};
+use super::{AdminError, AdminReply, AliasItem, ImportItem, ImportOutcome};
 use crate::limits::{
     FORMAT_OF_DISABLED_ACCOUNTS, IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, SHARD_COUNT_LIFETIME,
 };
 use crate::runtime;
 use futures::StreamExt;
+use mail::auth::passwords::foreign::{self, Given};
+use mail::auth::passwords::{Passwords, prepared, strength};
 use mail::directory::{Directory, normalise_new_address, unquoted};
-use mail::passwords::foreign::{self, Given};
-use mail::passwords::{Passwords, prepared, strength};
 use model::directory::import::NewAccount;
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, domain_of, view};

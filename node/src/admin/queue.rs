@@ -3,8 +3,9 @@
 use super::accounts::time;
 use super::service::{NodeAdmin, accepted, target_address, unreadable};
 use super::{AdminError, AdminReply, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
+use crate::config::relay;
 use crate::limits::ADMIN_PAGE_ITEMS_MAX;
-use crate::queue::{relay, relay_fault};
+use crate::outbound::queue::relay_fault;
 use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;

@@ -2,7 +2,7 @@
 
 use super::service::{NodeAdmin, domain};
 use super::{AdminError, AdminReply, SendingLimitChange, SendingLimitItem};
-use crate::queue::relay::Route;
+use crate::config::relay::Route;
 use model::directory::DirectoryCommand;
 use model::directory::row::SettingValue;
 use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, setting, visit};

@@ -8,19 +8,19 @@ use super::{
     status, trace,
 };
 use crate::context::Services;
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::net::Permits;
 use crate::search::SearchIndex;
 use cluster::ProposeError;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::accounts::Account;
+use mail::auth::passkeys::Passkeys;
 use mail::directory::{
     AddressError, local_domain, normalise_address, normalise_domain, normalise_new_address, normalise_target, unquoted,
 };
 use mail::ids;
-use mail::passkeys::Passkeys;
-use mail::propose::propose_until;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::replication::propose::propose_until;
 use model::directory::row::NodeState;
 use model::directory::{DirectoryCommand, view};
 use model::{Command, GroupId, Read, ReadError, Refusal, Reply};

@@ -2,7 +2,7 @@
 
 use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, TraceItem, TraceReport};
-use crate::trace::way;
+use crate::observe::trace::way;
 use chrono::{DateTime, SecondsFormat};
 use serde_json::{Map, Value};
 

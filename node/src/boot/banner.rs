@@ -2,9 +2,9 @@
 
 use super::first_start::{FirstAccount, Password};
 use crate::admin::ListenerItem;
-use crate::cli::table;
 use crate::config::{Config, LogFormat, Service, services};
-use crate::telemetry;
+use crate::observe::logging;
+use crate::terminal::table;
 use serde_json::{Map, Value, json};
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -34,7 +34,7 @@ fn json_banner(config: &Config, listeners: &[ListenerItem], first: Option<&First
         fields.insert("administrator".to_owned(), address.as_str().into());
         fields.insert("password_file".to_owned(), Value::from(path.display().to_string()));
     }
-    telemetry::json_line("INFO", "ready", fields)
+    logging::json_line("INFO", "ready", fields)
 }
 
 fn compose(

@@ -3,13 +3,14 @@
 
 use crate::context::Services;
 use crate::dkim::KeyMaker;
-use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_WAIT};
+use crate::limits::DIRECTORY_WAIT;
 use cluster::{Clock, Cluster};
 use mail::accounts::Account;
+use mail::auth::passwords::{FAKE_SALT_SETTING, Passwords, generated};
 use mail::directory::Directory;
 use mail::ids;
-use mail::passwords::{FAKE_SALT_SETTING, Passwords, generated};
-use mail::propose::propose_until;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::{Command, GroupId, Refusal, Reply, hex};
 use std::path::{Path, PathBuf};

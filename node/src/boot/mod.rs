@@ -1,27 +1,18 @@
 //! Wires the node: opens what it stands on, starts what serves, waits, and stops in the opposite order.
 //! The only place that knows every part.
 
-mod arrival;
 mod banner;
-mod directory_writer;
-mod dismissals;
 mod error;
 mod first_start;
 mod founding;
-mod guesses;
 mod health;
 mod listeners;
-mod local_directory;
-mod notices;
-mod policies;
+pub mod privileges;
 mod protocols;
 mod push;
-mod questions;
 mod reports;
 mod signals;
 mod sockets;
-mod standing;
-mod state_file;
 
 pub use error::BootError;
 pub(crate) use protocols::resolver;
@@ -30,28 +21,31 @@ pub use sockets::Sockets;
 use crate::admin::{self, NodeAdmin, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
+use crate::discovery::mta_sts::OwnPolicy;
 use crate::dkim::{KeyMaker, Rotation};
+use crate::gossip::{abuse_sync, broadcast, mta_sts_sync, peer_rpc};
 use crate::limits::{ORPHAN_RETRIES, ORPHAN_RETRY_WAIT, STOP_TIMEOUT};
 use crate::metrics::Page;
 use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkOptions, Permits};
-use crate::own_policy::OwnPolicy;
-use crate::queue::Queue;
+use crate::observe::trace;
+use crate::outbound::queue::Queue;
 use crate::reports::{Counts, Received, Reports};
-use crate::smtp::Greylist;
+use crate::servers::smtp::Greylist;
 use crate::tls::{self, CertificateFiles, Tls, TlsError};
+use crate::watchers::{node_state, replication_progress, revocation};
 use crate::webmail::WebMail;
-use crate::{http_client, net, runtime, trace};
+use crate::{http_client, net, runtime};
 use cluster::{Clock, Cluster, StartOptions, SystemClock};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use local_directory::LocalDirectory;
-use mail::directory::Directory;
-use mail::leadership::Gains;
-use mail::logins::Logins;
+use mail::auth::ByProposal;
+use mail::auth::logins::Logins;
+use mail::auth::passkeys::Passkeys;
+use mail::auth::passwords::Passwords;
+use mail::directory::{Directory, LocalDirectory};
+use mail::jmap::Outbox;
 use mail::metrics::Metrics;
-use mail::outbox::Outbox;
-use mail::passkeys::Passkeys;
-use mail::passwords::Passwords;
+use mail::replication::leadership::Gains;
 use mail::sending_rate::SendingRate;
 use model::directory::view;
 use std::io::{self, IsTerminal};
@@ -242,7 +236,7 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, tls: Tls) -> Res
     let fake_salt_key =
         first_start::fake_salt_key(&cluster, &*clock, &directory).await.map_err(BootError::FirstStart)?;
     let metrics = Arc::new(Metrics::default());
-    let writer = Arc::new(directory_writer::ByProposal { cluster: cluster.clone(), clock: Arc::clone(&clock) });
+    let writer = Arc::new(ByProposal { cluster: cluster.clone(), clock: Arc::clone(&clock) });
     // Half of the processors for passwords: the other half carries mail while somebody guesses.
     let at_once = (runtime::processors() / 2).max(1);
     let logins = Logins::new(fake_salt_key, at_once, Arc::clone(&clock), Arc::clone(&metrics));
@@ -302,17 +296,17 @@ async fn serve(
     let web = web_listeners(&sockets)?;
     let protocols::Started { specs, delivery, mailboxes, search } = protocols::start(services, &sockets).await?;
     let network = Network::start(specs, options).await?;
-    if let Err(error) = trace::start(services) {
+    if let Err(error) = trace::start(&services.config.data) {
         tracing::warn!(%error, "what happens to messages is not recorded");
     }
-    questions::answer(services);
+    peer_rpc::answer(services);
     reports::start(services, delivery.clone())?;
     start_key_rotation(services)?;
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
     let authorities = Arc::new(http_client::authorities());
-    let policies = policies::start(services, &authorities).await?;
-    notices::hear(services, policies.clone());
+    let policies = protocols::mta_sts_policies(services, &authorities).await?;
+    broadcast::hear(services, policies.clone());
     let own_policy = OwnPolicy {
         directory: services.directory.clone(),
         tls: services.tls.clone(),
@@ -323,7 +317,7 @@ async fn serve(
     let listeners = listeners::table(&network, &web, services.cluster.cluster_address());
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
-    let autoconfig = crate::autoconfig::document(&services.config.hostname, &listeners);
+    let autoconfig = crate::discovery::autoconfig::document(&services.config.hostname, &listeners);
     let last = CancellationToken::new();
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
     let facts = NodeFacts { started, listeners: listeners.clone(), permits: permits.clone(), search, passkeys };
@@ -356,7 +350,7 @@ async fn serve(
             tokio::spawn(web::serve(incoming, endpoints, health.clone(), last.clone().cancelled_owned()));
         }
     }
-    services.tasks.spawn(policies::run(services.clone(), policies));
+    services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
     start_background(services, files);
     Ok(Running { network, queue, listeners, last })
 }
@@ -383,11 +377,11 @@ fn start_background(services: &Services, files: &CertificateFiles) {
     let in_background = |work: BoxFuture<'static, ()>| {
         services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(work));
     };
-    in_background(dismissals::watch(services.clone()).boxed());
-    in_background(standing::watch(services.clone()).boxed());
-    in_background(standing::watch_quorums(services.clone()).boxed());
-    in_background(arrival::tell(services.clone()).boxed());
-    services.tasks.spawn(guesses::run(services.clone()));
+    in_background(revocation::watch(services.clone()).boxed());
+    in_background(node_state::watch(services.clone()).boxed());
+    in_background(node_state::watch_quorums(services.clone()).boxed());
+    in_background(replication_progress::tell(services.clone()).boxed());
+    services.tasks.spawn(abuse_sync::run(services.clone()));
     in_background(KeyMaker::of(services).run().boxed());
     in_background(reap_orphans(services.cluster.clone(), Arc::clone(&services.clock)).boxed());
 }

@@ -2,34 +2,38 @@
 
 use super::BootError;
 use super::listeners::spec;
+use super::push::destinations;
 use super::sockets::Sockets;
+use crate::actors::mailbox::MailboxActors;
 use crate::config::{BlockList, Config, Service};
 use crate::context::Services;
-use crate::imap::Imap;
-use crate::mailboxes::MailboxActors;
-use crate::managesieve::ManageSieve;
+use crate::dns::Dns;
+use crate::gossip::mta_sts_sync;
+use crate::http_client::{Foreign, tls_trusting};
+use crate::milter::training::TrainingFolder;
 use crate::net::{Bound, ListenerSpec, Security};
-use crate::pop3::Pop3;
-use crate::queue::Queue;
-use crate::queue::connection::Connector;
-use crate::queue::dns::Dns;
-use crate::queue::hosts::Hosts;
-use crate::queue::idle::IdleSessions;
-use crate::queue::route::Router;
-use crate::queue::sender::Sender;
-use crate::queue::sts::Policies;
+use crate::outbound::queue::Queue;
+use crate::outbound::queue::connection::Connector;
+use crate::outbound::queue::hosts::Hosts;
+use crate::outbound::queue::idle::IdleSessions;
+use crate::outbound::queue::route::Router;
+use crate::outbound::queue::sender::Sender;
+use crate::outbound::queue::sts::Policies;
 use crate::runtime::processors;
 use crate::search::SearchIndex;
-use crate::smtp::{Authenticator, DnsList, Screening, Smtp, SmtpServices, Thresholds};
-use crate::training::TrainingFolder;
+use crate::servers::imap::Imap;
+use crate::servers::managesieve::ManageSieve;
+use crate::servers::pop3::Pop3;
+use crate::servers::smtp::{Authenticator, DnsList, Screening, Smtp, SmtpServices, Thresholds};
+use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
 use mail::dkim::SigningKeys;
-use mail::mailbox::proposals::Proposer;
 use mail::mailbox::{Mailboxes, Trainer};
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
-use mail::queue::{ClaimTerms, Retry, Worker};
+use mail::queue::{ClaimTerms, Worker};
+use mail::retry::Retry;
 use mail::scripts::Filters;
 use protocols::smtp::server::Service as Rules;
 use rustls::RootCertStore;
@@ -157,13 +161,15 @@ async fn imap(
     let folder = services.config.junk_training.as_ref();
     let trainer = folder.map(|folder| TrainingFolder::open(folder, Box::new(move |body| bodies.open_body(body))));
     let trainer = trainer.transpose().map_err(not_started)?;
+    let mailboxes = Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
+        .searched_by(Arc::new(search))
+        .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));
+    mail::jobs::start(&mailboxes);
     Ok(Imap {
         hostname: services.config.hostname.as_str().into(),
         jmap_session,
         passwords: services.passwords.clone(),
-        mailboxes: Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
-            .searched_by(Arc::new(search))
-            .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>)),
+        mailboxes,
         tls: services.tls.speaking(&["imap"]),
     })
 }
@@ -238,4 +244,13 @@ pub(crate) fn resolver(config: &Config) -> Result<Dns, BootError> {
 
 pub(super) fn not_started(error: impl Display) -> BootError {
     BootError::Other(error.to_string())
+}
+
+/// The MTA-STS policies of other domains, with those that the last run saved.
+pub async fn mta_sts_policies(services: &Services, authorities: &Arc<RootCertStore>) -> Result<Policies, BootError> {
+    let tls = tls_trusting(authorities.clone()).map_err(not_started)?;
+    let client = Foreign::trusting(destinations(services, &[])?, tls);
+    let policies = Policies::new(resolver(&services.config)?, client, services.clock.clone());
+    mta_sts_sync::load(services, &policies).await;
+    Ok(policies)
 }

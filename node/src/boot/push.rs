@@ -2,13 +2,13 @@
 
 use super::BootError;
 use super::protocols::{not_started, resolver};
-use crate::boot::directory_writer::ByProposal;
 use crate::context::Services;
 use crate::http_client::{Destinations, Foreign};
-use crate::push::{HttpPush, PushKey};
+use crate::outbound::push::{HttpPush, PushKey};
 use ipnet::IpNet;
+use mail::auth::ByProposal;
+use mail::jmap::push::Pusher;
 use mail::mailbox::Mailboxes;
-use mail::push::Pusher;
 use std::sync::Arc;
 
 /// Pushes until the node stops. Gives the key that clients are told.

@@ -3,10 +3,10 @@
 use super::BootError;
 use super::protocols::resolver;
 use super::push::foreign;
-use super::state_file;
 use crate::context::Services;
 use crate::limits::REPORTS_SAVE_INTERVAL;
 use crate::reports::{Counts, Reporter};
+use crate::state_file;
 use mail::delivery::Delivery;
 use std::io;
 use std::path::{Path, PathBuf};

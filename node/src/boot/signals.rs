@@ -28,7 +28,7 @@ impl Signals {
         tokio::spawn(async move {
             let again = self.next().await;
             tracing::warn!(signal = again, "told again to stop: ending at once");
-            crate::cli::Exit::NotStarted.end_process()
+            crate::terminal::Exit::NotStarted.end_process()
         });
     }
 }

@@ -10,7 +10,7 @@ use crate::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome, 
 use crate::limits::{
     IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, IMPORT_BATCH_PASSWORDS_MAX, IMPORT_FILE_BYTES_MAX,
 };
-use crate::printable::printable;
+use crate::terminal::printable::printable;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::Serialize;
 use std::collections::HashMap;

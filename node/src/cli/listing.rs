@@ -6,7 +6,8 @@ use crate::admin::{
     AccessItem, AccountItem, AliasItem, DomainItem, GroupItem, QueueItem, QuotaItem, ReceivedReports, ReportItem,
     SendingLimitItem, SieveFailureItem, TraceReport,
 };
-use crate::printable::{printable, printable_json};
+use crate::terminal::printable::{printable, printable_json};
+use crate::terminal::table;
 use serde::Serialize;
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -187,29 +188,6 @@ pub fn show<T: Serialize>(
     let titles = titles.iter().map(|title| (*title).to_owned()).collect();
     let rows: Vec<Vec<String>> = std::iter::once(titles).chain(items.iter().map(row)).collect();
     print(&table(&rows))
-}
-
-/// Rows in columns as wide as their widest cell; nothing behind the last. Cells are made printable.
-pub fn table(rows: &[Vec<String>]) -> String {
-    let shown = |row: &Vec<String>| row.iter().map(|cell| printable(cell).into_owned()).collect();
-    let rows: Vec<Vec<String>> = rows.iter().map(shown).collect();
-    let mut widths: Vec<usize> = Vec::new();
-    for row in &rows {
-        for (at, cell) in row.iter().enumerate() {
-            let width = cell.chars().count();
-            match widths.get_mut(at) {
-                Some(widest) => *widest = width.max(*widest),
-                None => widths.push(width),
-            }
-        }
-    }
-    let mut text = String::new();
-    for row in &rows {
-        let cells: Vec<String> = row.iter().zip(&widths).map(|(cell, width)| format!("{cell:<width$}")).collect();
-        text.push_str(cells.join("  ").trim_end());
-        text.push('\n');
-    }
-    text
 }
 
 /// Pretty JSON.

@@ -24,13 +24,13 @@ mod waiting;
 
 pub use arguments::Arguments;
 pub use exit::Exit;
-pub(crate) use listing::table;
 
+use crate::boot::privileges::{self, RunsAs};
 use crate::boot::{self, BootError};
 use crate::config::{self, Config};
 use crate::limits::STRAGGLERS_TIMEOUT;
-use crate::privileges::{self, RunsAs};
-use crate::{runtime, telemetry};
+use crate::observe::logging;
+use crate::runtime;
 use arguments::{ClusterCommand, Command, SieveCommand};
 use clap::{CommandFactory, Parser};
 use exit::Failure;
@@ -77,7 +77,7 @@ fn node(arguments: Arguments) -> Exit {
         Ok(runs_as) => runs_as,
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
-    let _flushed_at_the_end = telemetry::start(config.log_format);
+    let _flushed_at_the_end = logging::start(config.log_format);
     match runs_as {
         RunsAs::Starter => {}
         RunsAs::User(user) => tracing::info!(user, "ports are bound, root is given up"),

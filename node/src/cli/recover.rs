@@ -4,7 +4,7 @@ use super::consent::is_confirmed;
 use super::exit::{Exit, Failure, tell};
 use super::listing::print;
 use crate::admin::some_of;
-use crate::privileges;
+use crate::boot::privileges;
 use chrono::{DateTime, SecondsFormat};
 use cluster::recover::{Copy, Report, examine, recover};
 use cluster::{Clock, SystemClock};

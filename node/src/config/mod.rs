@@ -7,6 +7,7 @@ mod file;
 mod filter;
 mod listeners;
 mod parse;
+pub mod relay;
 mod settings;
 mod suggest;
 
@@ -18,10 +19,10 @@ pub use listeners::{Service, services};
 pub use parse::{BlockList, HostPort, LogFormat, Token};
 pub use settings::Settings;
 
-use crate::queue::relay::{Relay, Route};
 use crate::tls::CertificateFiles;
 use ipnet::IpNet;
 use protocols::sasl::Password;
+use relay::{Relay, Route};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -116,7 +117,7 @@ pub struct Config {
     pub queue_delay_notice: Option<Duration>,
     /// What this node gives per second to others that catch up; `None` is the cluster's own.
     pub catch_up_bytes_per_second: Option<u64>,
-    /// The user to run as when started by root; `None` is [`crate::privileges::DEFAULT_USER`] where there is one.
+    /// The user to run as when started by root; `None` is [`crate::boot::privileges::DEFAULT_USER`] where there is one.
     pub user: Option<String>,
     /// Memory for the block cache of the rows; `None` takes a part of the machine's.
     pub block_cache_bytes: Option<usize>,

@@ -3,7 +3,7 @@
 use super::filter::FilterAddress;
 use super::listeners::Service;
 use super::parse::{self, BlockList, HostPort, LogFormat, Token};
-use crate::queue::relay::Route;
+use super::relay::Route;
 use ipnet::IpNet;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};

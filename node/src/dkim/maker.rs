@@ -2,12 +2,13 @@
 
 use super::generate;
 use crate::context::Services;
-use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DKIM_LOOK_INTERVAL};
+use crate::limits::DKIM_LOOK_INTERVAL;
 use cluster::{Clock, Cluster};
 use mail::directory::Directory;
 use mail::dkim::{self, DomainKey};
 use mail::ids;
-use mail::propose::propose_until;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::replication::propose::propose_until;
 use model::directory::view;
 use model::{Command, GroupId, UnixMillis};
 use std::sync::Arc;

@@ -3,8 +3,8 @@
 
 use super::maker::generated;
 use super::{KeyMaker, Record, public_key};
+use crate::dns::Dns;
 use crate::limits::{DKIM_OVERLAP_MS, DKIM_ROTATION_INTERVAL};
-use crate::queue::dns::Dns;
 use mail::dkim::{self, DomainKey, UNPUBLISHED};
 use model::{GroupId, UnixMillis};
 use protocols::authentication::{Answer, Question};

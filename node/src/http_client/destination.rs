@@ -1,8 +1,8 @@
 //! Where requests may go. Clients and senders of mail choose the URLs, so a request must not reach what only this machine can reach
 //! (RFC 8620 section 8.6): the addresses of a host are looked up here, and the connection is made to one that passed.
 
+use crate::dns::{Dns, DnsError};
 use crate::limits::HOST_ADDRESSES_MAX;
-use crate::queue::dns::{Dns, DnsError};
 use ipnet::{IpNet, Ipv4Net, Ipv6Net};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Requests to servers of this test, and to addresses that must not be asked.
 
 use super::*;
-use crate::queue::dns::Dns;
+use crate::dns::Dns;
 use futures::TryStreamExt;
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

@@ -1,8 +1,24 @@
 //! Bounds on sessions, each with its reason. What they leave an attacker is reckoned in `docs/security.md`.
 
-use crate::net::PoolBounds;
-use mail::logins::Rule;
+use mail::limits::logins::Rule;
 use std::time::Duration;
+
+/// Bounds of a pool.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PoolBounds {
+    /// Sessions.
+    pub sessions_max: usize,
+    /// Of those, sessions that have not logged in.
+    pub strangers_max: usize,
+    /// Strangers of one address (an IPv4 address, an IPv6 /64). This machine's are not counted: proxies and tools.
+    pub per_address_max: usize,
+    /// Strangers of one network (an IPv4 /24, an IPv6 /56).
+    pub per_network_max: usize,
+    /// Sessions of one account.
+    pub per_account_max: usize,
+    /// Files a session has open.
+    pub files_each: u64,
+}
 
 /// Sessions with other mail servers. They come in bursts and end soon; one that is refused comes again. Its socket, and a
 /// message that comes in.

@@ -1,6 +1,6 @@
 //! How far a copy is: a line that changes on a terminal, and a line for each folder anywhere.
 
-use crate::printable::printable;
+use crate::terminal::printable::printable;
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 /// See the module.

@@ -1,7 +1,7 @@
 //! What came of an import or export: counts, and what could not be copied with the reasons.
 
 use crate::limits::REPORTED_PROBLEMS_MAX;
-use crate::printable::printable;
+use crate::terminal::printable::printable;
 use serde::Serialize;
 use std::fmt::Write as _;
 

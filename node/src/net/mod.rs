@@ -2,9 +2,11 @@
 //! Knows no protocol: a [`Protocol`] brings its own driver.
 
 mod connection;
+pub(crate) mod deflate;
 mod gate;
 mod hibernation;
 mod incoming;
+mod line_transport;
 mod listener;
 mod permits;
 mod proxy;
@@ -19,8 +21,9 @@ mod waited;
 pub use connection::{Connection, TlsInfo, Traffic};
 pub use gate::Gate;
 pub use incoming::Incoming;
+pub(crate) use line_transport::Transport;
 pub use listener::{ListenerSpec, Security};
-pub use permits::{Permit, Permits, Pool, PoolBounds, Refused};
+pub use permits::{Permit, Permits, Pool, Refused};
 pub use proxy::{Balancers, Origin};
 pub use session::{Protocol, SessionContext, SessionEnd, SessionSummary};
 pub use socket::{BoundListener, BoundSocket, bind};

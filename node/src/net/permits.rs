@@ -10,10 +10,10 @@ mod strangers;
 mod tests;
 
 use crate::limits::sessions::{
-    DESCRIPTORS_RESERVED, IMAP_POOL, LMTP_POOL, MANAGESIEVE_POOL, POOL_SESSIONS_MIN, POP3_POOL, RELAY_POOL,
+    DESCRIPTORS_RESERVED, IMAP_POOL, LMTP_POOL, MANAGESIEVE_POOL, POOL_SESSIONS_MIN, POP3_POOL, PoolBounds, RELAY_POOL,
     SUBMISSION_POOL,
 };
-use mail::passwords::Watch;
+use mail::auth::passwords::Watch;
 use parking_lot::Mutex;
 use protocols::sasl::Revocation;
 use std::collections::HashMap;
@@ -63,23 +63,6 @@ impl Pool {
     pub fn has_login(self) -> bool {
         matches!(self, Pool::Submission | Pool::Imap | Pool::Pop3 | Pool::ManageSieve)
     }
-}
-
-/// Bounds of a pool.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PoolBounds {
-    /// Sessions.
-    pub sessions_max: usize,
-    /// Of those, sessions that have not logged in.
-    pub strangers_max: usize,
-    /// Strangers of one address (an IPv4 address, an IPv6 /64). This machine's are not counted: proxies and tools.
-    pub per_address_max: usize,
-    /// Strangers of one network (an IPv4 /24, an IPv6 /56).
-    pub per_network_max: usize,
-    /// Sessions of one account.
-    pub per_account_max: usize,
-    /// Files a session has open.
-    pub files_each: u64,
 }
 
 /// Of each pool, in the order of [`Pool::ALL`].

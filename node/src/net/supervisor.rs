@@ -2,7 +2,7 @@
 
 use super::listener::{ListenerActor, ListenerSpec, ListenerStart};
 use super::{Gate, Permits, Security};
-use crate::children::{Children, remind};
+use crate::actors::children::{Children, remind};
 use crate::limits::{LISTENER_RESTART_WAIT_MAX, LISTENER_RESTART_WAIT_MIN, STOP_TIMEOUT};
 use crate::tls::Tls;
 use mail::metrics::Metrics;

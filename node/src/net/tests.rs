@@ -2,10 +2,10 @@
 //! panics when asked to.
 
 use super::{
-    Balancers, Connection, Gate, ListenerSpec, Network, NetworkOptions, Permits, Pool, PoolBounds, Protocol, Security,
+    Balancers, Connection, Gate, ListenerSpec, Network, NetworkOptions, Permits, Pool, Protocol, Security,
     SessionContext, SessionEnd, SessionSummary, bind,
 };
-use crate::limits::sessions::HIBERNATE_AFTER;
+use crate::limits::sessions::{HIBERNATE_AFTER, PoolBounds};
 use crate::tls::{CertificateFiles, Tls, write_self_signed};
 use futures::FutureExt;
 use futures::future::BoxFuture;

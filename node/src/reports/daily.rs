@@ -5,12 +5,11 @@
 use super::question::Question;
 use super::tables::{Day, Messages};
 use super::{Counts, destinations, schedule};
+use crate::dns::Dns;
 use crate::http_client::Foreign;
 use crate::limits::{
-    ADMIN_PROPOSE_TIMEOUT, REPORT_LIFETIME, REPORT_POST_TIMEOUT, REPORTS_AT_ONCE_MAX, REPORTS_LOOK_INTERVAL,
-    REPORTS_PATIENCE, REPORTS_SLICES,
+    REPORT_LIFETIME, REPORT_POST_TIMEOUT, REPORTS_AT_ONCE_MAX, REPORTS_LOOK_INTERVAL, REPORTS_PATIENCE, REPORTS_SLICES,
 };
-use crate::queue::dns::Dns;
 use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::{BoxFuture, ready};
@@ -19,7 +18,8 @@ use mail::delivery::{Delivery, OwnMail};
 use mail::directory::Directory;
 use mail::dkim::{fallback_domain, local_domain_above};
 use mail::ids;
-use mail::propose::propose_until;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::{Command, GroupId, OperationId, UnixMillis, hex};
 use protocols::address::Address;

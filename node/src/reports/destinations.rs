@@ -1,6 +1,6 @@
 //! Asks the DNS where the reports on a domain go.
 
-use crate::queue::dns::Dns;
+use crate::dns::Dns;
 use futures::future::join_all;
 use protocols::authentication::{Answer, Answers, Question, organization_of, permits_reports};
 use protocols::reports::{Destination, Way, destinations, tls_destinations};

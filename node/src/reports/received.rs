@@ -1,11 +1,11 @@
 //! Reports of other hosts. They arrive as mail for the address that the operator names, and stay mail; their summaries are kept in the data
 //! directory of the node that took them.
 
-use crate::journal::{Bounds, Journal, lines};
 use crate::limits::{
     RECEIVED_REPORT_BYTES_MAX, RECEIVED_REPORTS_BYTES_MAX, RECEIVED_REPORTS_LIFETIME,
     RECEIVED_REPORTS_LISTED_BYTES_MAX, RECEIVED_REPORTS_SEGMENT_BYTES, RECEIVED_REPORTS_WAITING_MAX,
 };
+use crate::observe::journal::{Bounds, Journal, lines};
 use cluster::Bodies;
 use mail::body::beginning;
 use mail::directory::normalise_address;

@@ -3,7 +3,7 @@
 use super::Shared;
 use crate::limits::INDEXED_SHARDS_INTERVAL;
 use cluster::{Cluster, Notice};
-use mail::following::follow;
+use mail::replication::following::follow;
 use model::{Change, GroupId};
 use std::collections::BTreeMap;
 use std::convert::Infallible;

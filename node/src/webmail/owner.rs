@@ -3,8 +3,8 @@
 use super::{UserMail, login_error};
 use crate::admin::time;
 use data_encoding::{BASE32_NOPAD, BASE64};
-use mail::logins::Client;
-use mail::passwords::{self, Owner, OwnerError, PAGE};
+use mail::auth::logins::Client;
+use mail::auth::passwords::{self, Owner, OwnerError, PAGE};
 use mail_api::account::{
     AccountCommand, AccountError, AccountReply, NewPassword, NewSecret, OwnAccount, OwnAppPassword, OwnSession,
 };

@@ -3,9 +3,9 @@
 use super::owner::{not_stored, read, refused};
 use super::{UserMail, WebMail, login_error};
 use crate::admin::time;
-use mail::logins::Client;
-use mail::passkeys::{Assertion, Created};
-use mail::passwords::{Owner, PAGE};
+use mail::auth::logins::Client;
+use mail::auth::passkeys::{Assertion, Created};
+use mail::auth::passwords::{Owner, PAGE};
 use mail_api::account::{AccountError, NewPasskey, OwnPasskey, PasskeyOffer};
 use mail_api::mail::{LoginError, PasskeyLogIn};
 use protocols::jmap::ids;

@@ -3,7 +3,7 @@
 
 use super::{AuthError, WebMail};
 use futures::{StreamExt, stream};
-use mail::passwords::Grant;
+use mail::auth::passwords::Grant;
 use mail_api::mail::Content;
 use model::AccountId;
 use protocols::jmap::ids::{self, BlobId};

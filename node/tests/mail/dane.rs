@@ -4,7 +4,7 @@ use crate::authority::Authority;
 use crate::dns::Zone;
 use crate::sink::{Script, Sink, Tls, acceptor_with};
 use crate::world::{ANN, Plan, World, until};
-use mail::queue::Retry;
+use mail::retry::Retry;
 use model::queue::row::Progress;
 use protocols::tlsa::public_key_info;
 use ring::digest::{SHA256, digest};

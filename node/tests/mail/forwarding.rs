@@ -3,7 +3,7 @@
 use crate::sessions::Node;
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, Plan};
-use mail::passwords::FAKE_SALT_SETTING;
+use mail::auth::passwords::FAKE_SALT_SETTING;
 use model::directory::DirectoryCommand;
 
 #[tokio::test(flavor = "multi_thread")]

@@ -3,11 +3,11 @@
 use crate::dns::Zone;
 use crate::sink::{Script, Sink, Tls};
 use crate::world::{ANN, BEN, Plan, World, quick, until};
-use mail::delivery::Resolved;
-use mail::queue::Retry;
 use mail::queue::destinations::Destinations;
 use mail::queue::pace::Feedback;
 use mail::queue::shares::Shares;
+use mail::recipients::Resolved;
+use mail::retry::Retry;
 use model::directory::DirectoryCommand;
 use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, setting};
 use model::directory::view::Target;

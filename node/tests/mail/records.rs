@@ -3,7 +3,7 @@
 use crate::dns::{Trouble, Zone};
 use hickory_resolver::proto::rr::RecordType;
 use node::admin::{DnsRecordItem, check_dns};
-use node::queue::dns::Dns;
+use node::dns::Dns;
 use std::net::{IpAddr, Ipv4Addr};
 
 const HERE: Ipv4Addr = Ipv4Addr::new(192, 0, 2, 1);

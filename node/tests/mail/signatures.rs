@@ -8,7 +8,7 @@ use crate::world::{ANN, BEN, PASSWORD, Plan, World};
 use cluster::{Clock, SystemClock};
 use mail::dkim::{DomainKey, KeyState, read, states, store};
 use node::dkim::{KeyMaker, Record, Rotation};
-use node::queue::dns::Dns;
+use node::dns::Dns;
 use protocols::dkim::{KeyRecord, SigningKey, Verifier, Word};
 use protocols::smtp::{Body, Mail};
 use std::sync::Arc;

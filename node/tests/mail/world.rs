@@ -2,14 +2,16 @@
 
 use cluster::{Clock, Cluster, DirectoryState, StartOptions, SystemClock};
 use hickory_resolver::proto::dnssec::TrustAnchors;
-use mail::delivery::{Answers, Delivery, Message, Resolved};
+use mail::auth::passwords::Passwords;
+use mail::delivery::{Answers, Delivery, Message};
 use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
 use mail::ids;
-use mail::passwords::Passwords;
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
-use mail::queue::{ClaimTerms, Retry, Worker};
+use mail::queue::{ClaimTerms, Worker};
+use mail::recipients::Resolved;
+use mail::retry::Retry;
 use mail::scripts::Filters;
 use model::directory::DirectoryCommand;
 use model::directory::view::Target;
@@ -17,16 +19,16 @@ use model::mailbox::{MailboxCommand, Rules, view};
 use model::queue::row::{Content, DsnEnvelope, Lease, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
 use model::{AccountId, BodyRef, Command, GroupId, ReadError, Reply, UnixMillis};
+use node::config::relay::{Relay, Route};
+use node::dns::Dns;
 use node::http_client::{self, Foreign, tls_trusting};
-use node::queue::Queue;
-use node::queue::connection::Connector;
-use node::queue::dns::Dns;
-use node::queue::hosts::Hosts;
-use node::queue::idle::IdleSessions;
-use node::queue::relay::{Relay, Route};
-use node::queue::route::Router;
-use node::queue::sender::Sender;
-use node::queue::sts::Policies;
+use node::outbound::queue::Queue;
+use node::outbound::queue::connection::Connector;
+use node::outbound::queue::hosts::Hosts;
+use node::outbound::queue::idle::IdleSessions;
+use node::outbound::queue::route::Router;
+use node::outbound::queue::sender::Sender;
+use node::outbound::queue::sts::Policies;
 use node::reports::{Counts, Received, Reporter};
 use protocols::address::Address;
 use protocols::reports::tls::{Fault, PolicyKind};
@@ -85,7 +87,7 @@ pub struct Plan {
     pub requires_name: bool,
     pub greylists: bool,
     /// Points from which a message is junk.
-    pub thresholds: Option<node::smtp::Thresholds>,
+    pub thresholds: Option<node::servers::smtp::Thresholds>,
     /// How long hosts wait for the greeting.
     pub greeting_delay: Duration,
     /// Where policy hosts listen, if policies of other domains are to be heeded.

@@ -8,7 +8,7 @@ use super::random::Random;
 use super::world::{LOOK, World, shard_of};
 use cluster::runtime::{sleep, timeout};
 use cluster::{Cluster, ProposeError, ReadError};
-use mail::rules::by_latest_rules;
+use mail::replication::rules::by_latest_rules;
 use model::Flags;
 use model::mailbox::row::{FolderRow, MessageState};
 use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode, view};

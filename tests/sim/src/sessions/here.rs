@@ -4,15 +4,15 @@ use super::{account_of, accounts, name_of};
 use crate::queue::RETRY;
 use crate::world::shard_of;
 use cluster::{Clock, Cluster};
-use mail::accounts::Account;
+use mail::accounts::{Account, Proposer};
+use mail::auth::passwords::AuthError;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
 use mail::directory::{Directory, DirectorySource};
-use mail::mailbox::ordered::Unsupervised;
-use mail::mailbox::proposals::Proposer;
-use mail::mailbox::{Identities, Mailboxes};
-use mail::outbox::Outbox;
-use mail::passwords::AuthError;
+use mail::imap::Identities;
+use mail::jmap::Outbox;
+use mail::mailbox::Mailboxes;
+use mail::mailbox::write_queue::Unsupervised;
 use mail::scripts::Filters;
 use mail::sending_rate::SendingRate;
 use model::directory::row::{AccountRow, Credentials, DomainRow, key};
@@ -31,7 +31,9 @@ pub fn pieces() -> Pieces {
 /// Starts the mailboxes of a machine, by its clock, which may be wrong.
 pub fn start(cluster: Cluster, clock: Arc<dyn Clock>) -> Mailboxes {
     let proposer = Proposer { cluster, clock };
-    Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), pieces(), 1)
+    let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), pieces(), 1);
+    mail::jobs::start(&mailboxes);
+    mailboxes
 }
 
 /// Everybody is who they say.

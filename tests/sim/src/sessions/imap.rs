@@ -1,10 +1,11 @@
 //! The machine's side of an IMAP connection: feeds `protocols::imap`, does what it wants in order, as
-//! `node/src/imap/driver.rs` does. Nothing is listened for in IDLE: clients here ask for news.
+//! `node/src/servers/imap/driver.rs` does. Nothing is listened for in IDLE: clients here ask for news.
 
 use super::here::Everybody;
 use super::line::Line;
 use bytes::BytesMut;
-use mail::mailbox::{MailboxSession, Mailboxes, Piece};
+use mail::imap::{MailboxSession, Piece};
+use mail::mailbox::Mailboxes;
 use protocols::imap::fetch::FetchPlan;
 use protocols::imap::store::{Reply, Request, StoreError};
 use protocols::imap::{Config, Output, Session};

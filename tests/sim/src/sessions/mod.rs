@@ -3,10 +3,10 @@
 //! of `node` do; it dies with the machine. There are no passwords: whoever names an account has proven it.
 //!
 //! ```text
-//! user → imap_client → line ⇄ imap → mail::mailbox::MailboxSession → cluster
+//! user → imap_client → line ⇄ imap → mail::imap::MailboxSession → cluster
 //! jmap_user, snoozer → jmap_client → mail::mailbox::Mailboxes::exchange → cluster
 //! sender → line ⇄ smtp → mail::delivery::Delivery → cluster
-//! pop3_user → line ⇄ pop3 → mail::mailbox::Inbox → cluster
+//! pop3_user → line ⇄ pop3 → mail::pop3::Inbox → cluster
 //! filed_mail → mail::delivery::Delivery → cluster
 //! ```
 

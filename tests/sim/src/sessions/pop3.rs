@@ -1,11 +1,12 @@
-//! The machine's side of a POP3 connection: feeds `protocols::pop3` and does what it wants, as `node/src/pop3/driver.rs` does. Clients here
+//! The machine's side of a POP3 connection: feeds `protocols::pop3` and does what it wants, as `node/src/servers/pop3/driver.rs` does. Clients here
 //! retrieve nothing: they list and delete.
 
 use super::account_of;
 use super::here::owner;
 use super::line::Line;
 use bytes::{Buf, BytesMut};
-use mail::mailbox::{Inbox, Mailboxes};
+use mail::mailbox::Mailboxes;
+use mail::pop3::Inbox;
 use protocols::pop3::{Config, Event, Maildrop, Refusal, Session};
 use protocols::sasl::PasswordVerdict;
 use protocols::sasl::exchange::{Answer, Question};

@@ -1,14 +1,14 @@
 //! The machine's side of an SMTP connection: feeds `protocols::smtp::server` and answers what it asks, as
-//! `node/src/smtp/session.rs` and `reception.rs` do. All recipients of a message live in one shard, so its delivery is one
+//! `node/src/servers/smtp/session.rs` and `reception.rs` do. All recipients of a message live in one shard, so its delivery is one
 //! entry; what `node` gives to several shards goes through the queue, which is simulated elsewhere.
 
 use super::account_of;
 use super::here::{delivery, owner, pieces};
 use super::line::Line;
 use crate::world::shard_of;
+use mail::accounts::Proposer;
 use mail::body::BodyWriter;
-use mail::delivery::LocalTarget;
-use mail::mailbox::proposals::Proposer;
+use mail::recipients::LocalTarget;
 use mail::scripts::Arrival;
 use model::{AccountId, BodyRef, GroupId, MessageId};
 use protocols::address::Address;

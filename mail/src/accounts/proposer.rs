@@ -1,0 +1,95 @@
+//! Brings one decision into the log of an account's shard and waits until it is carried out. An unknown outcome is asked
+//! for again under the same operation id (I8) until the deadline; then the client hears that it is unknown.
+
+use crate::accounts::{Account, propose_for};
+use crate::ids;
+use crate::limits::PROPOSAL_DEADLINE;
+use crate::replication::rules::by_latest_rules;
+use cluster::{Clock, Cluster, ProposeError};
+use model::mailbox::MailboxCommand;
+use model::{GroupId, OperationId, Refusal, Reply};
+use protocols::imap::store::StoreError;
+use std::sync::Arc;
+
+/// Proposes on behalf of accounts.
+#[derive(Clone)]
+pub struct Proposer {
+    /// Takes the proposals.
+    pub cluster: Cluster,
+    /// For operation ids.
+    pub clock: Arc<dyn Clock>,
+}
+
+impl Proposer {
+    /// A fresh operation id.
+    pub fn operation(&self) -> OperationId {
+        ids::operation(self.clock.now())
+    }
+
+    /// Proposes `command` under `operation`. When the shard does not know the account yet, it is made there first.
+    ///
+    /// # Errors
+    /// What the rules refused, `Unavailable` when the outcome is unknown or there is no quorum (I10), `Limit` when the
+    /// entry is too large.
+    pub async fn carry_out(
+        &self,
+        owner: &Account,
+        operation: OperationId,
+        command: MailboxCommand,
+    ) -> Result<Reply, StoreError> {
+        let command = match by_latest_rules(&self.cluster, command).await {
+            Ok(command) => command,
+            Err(error) => return outcome(owner.shard, operation, Err(error)),
+        };
+        let _hold = self.cluster.hold(&command);
+        let unknown = |reply: &Reply| match reply {
+            Reply::Refused(Refusal::NoAccount) => vec![owner.clone()],
+            _ => Vec::new(),
+        };
+        let by = (&self.cluster, &*self.clock);
+        let proposed = propose_for(by, (owner.shard, operation), command, PROPOSAL_DEADLINE, unknown).await;
+        outcome(owner.shard, operation, proposed)
+    }
+
+    /// Makes the account in its shard; one that is there is left as it is.
+    ///
+    /// # Errors
+    /// As [`Self::carry_out`]; `NotPermitted` when the account is being removed.
+    pub async fn create_account(&self, owner: &Account) -> Result<(), StoreError> {
+        let operation = self.operation();
+        let proposed = owner.make(&self.cluster, operation, PROPOSAL_DEADLINE).await;
+        outcome(owner.shard, operation, proposed).map(|_| ())
+    }
+}
+
+fn outcome(shard: GroupId, operation: OperationId, proposed: Result<Reply, ProposeError>) -> Result<Reply, StoreError> {
+    match proposed {
+        Ok(Reply::Refused(refusal)) => Err(refused(refusal)),
+        Ok(reply) => Ok(reply),
+        Err(ProposeError::TooLarge { .. }) => Err(StoreError::Limit),
+        Err(ProposeError::DiskFull) => Err(StoreError::DiskFull),
+        Err(error) => {
+            tracing::warn!(%operation, %shard, %error, "a mailbox change was given up");
+            Err(StoreError::Unavailable)
+        }
+    }
+}
+
+/// A refusal of the rules in the words of RFC 5530 section 3.
+fn refused(refusal: Refusal) -> StoreError {
+    match refusal {
+        Refusal::NoFolder | Refusal::NotFound => StoreError::NonExistent,
+        Refusal::Exists => StoreError::AlreadyExists,
+        Refusal::Invalid | Refusal::Cannot => StoreError::Cannot,
+        Refusal::Limit | Refusal::UidsExhausted => StoreError::Limit,
+        Refusal::NameTooLong => StoreError::NameTooLong,
+        Refusal::Gone => StoreError::Gone,
+        // The account was removed while the session was open.
+        Refusal::NoAccount => StoreError::NotPermitted,
+        Refusal::Stale => StoreError::Stale,
+        // The account is being indexed.
+        Refusal::Outdated => StoreError::Unavailable,
+        // Said by the directory alone, about nodes.
+        Refusal::WrongGroup | Refusal::Expired | Refusal::Used => StoreError::Internal,
+    }
+}

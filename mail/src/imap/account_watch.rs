@@ -1,0 +1,79 @@
+//! Follows the mailboxes of an account for a session that has asked for notifications (RFC 5465). Each change costs a read of what
+//! changed alone.
+
+use super::metadata_changes::NotedEntries;
+use super::views;
+use crate::accounts::Account;
+use crate::mailbox::{Listener, Mailboxes};
+use model::ModSeq;
+use protocols::imap::store::{AccountChanges, StoreError};
+use std::sync::Arc;
+
+/// See the module.
+pub struct AccountWatch {
+    all: Listener,
+    names: Listener,
+    /// The list of mailboxes has changed and was not read since.
+    has_new_names: bool,
+    /// What clients noted about mailboxes, once the session follows that.
+    entries: Arc<NotedEntries>,
+}
+
+impl AccountWatch {
+    /// From now on; the first changes are all that there is.
+    pub fn new(mailboxes: &Mailboxes, owner: &Account) -> AccountWatch {
+        let names = mailboxes.fanout.listen_to_names(owner.id);
+        AccountWatch {
+            all: mailboxes.fanout.listen_to_all(owner.id),
+            names,
+            has_new_names: true,
+            entries: Arc::default(),
+        }
+    }
+
+    /// Waits for a change. Cancel-safe.
+    pub async fn news(&mut self) {
+        // Of one change of the list both hear, one after the other.
+        tokio::select! {
+            biased;
+            () = self.names.news() => self.has_new_names = true,
+            () = self.all.news() => {}
+        }
+    }
+
+    /// Whether there was a change since this or [`Self::news`] was last asked.
+    pub fn take_news(&mut self) -> bool {
+        let names = self.names.take_news();
+        self.has_new_names |= names;
+        self.all.take_news() || names
+    }
+
+    /// What changed since `since`; `metadata`: what clients noted about mailboxes too.
+    ///
+    /// # Errors
+    /// As [`Mailboxes::read`]; what changed is found again then.
+    pub async fn changes(
+        &mut self,
+        mailboxes: &Mailboxes,
+        owner: &Account,
+        (since, metadata): (Option<ModSeq>, bool),
+    ) -> Result<AccountChanges, StoreError> {
+        self.has_new_names |= self.names.take_news();
+        let (account, with_names, known) = (owner.id, self.has_new_names, Arc::clone(&self.entries));
+        let look = move |from: &dyn model::Read| {
+            let changes = views::account_changes(from, account, since, with_names)?;
+            Ok((changes, if metadata { known.read_again(from, account)? } else { None }))
+        };
+        let read = mailboxes.read(owner.shard, look).await;
+        self.has_new_names &= read.is_err();
+        let (mut changes, entries) = read?;
+        if let Some(entries) = entries {
+            changes.has_too_much_metadata = entries.is_full();
+            if since.is_some() {
+                changes.metadata = self.entries.changes(&entries);
+            }
+            self.entries = Arc::new(entries);
+        }
+        Ok(changes)
+    }
+}

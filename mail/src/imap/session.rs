@@ -1,0 +1,519 @@
+//! One session's view of the store: answers the IMAP machine's requests, one at a time, for the account that logged in.
+
+mod access;
+mod acl;
+mod appending;
+mod changing;
+mod guest;
+mod listing;
+mod selected;
+mod selecting;
+
+use super::account_watch::AccountWatch;
+use super::fetch::FetchRun;
+use super::sharing::shown_id;
+use super::staleness::Behind;
+use super::{search, sort_thread, views};
+use crate::accounts::Account;
+use crate::auth::passwords::{AuthError, Passwords};
+use crate::limits::READ_PATIENCE;
+use crate::mailbox::{Mailboxes, metadata, on_blocking_thread, unread};
+use appending::Appending;
+use changing::Storing;
+use model::directory::quota::Quota;
+use model::limits::FOLDERS_PER_ACCOUNT_MAX;
+use model::mailbox::{MailboxCommand, row};
+use model::{AccountId, FolderId, ModSeq, Read, ReadError};
+use protocols::imap::fetch::FetchPlan;
+use protocols::imap::order::OrderPlan;
+use protocols::imap::rights::permitted;
+use protocols::imap::search::SearchPlan;
+use protocols::imap::store::{Limited, PartFolder, Quotas, Reply, Request, Rights, SpecialUse, StoreError};
+use selected::Selected;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Who users are, and whose mailboxes they use.
+pub trait Identities: Send + Sync {
+    /// The account of a client that has proven its name.
+    ///
+    /// # Errors
+    /// See [`AuthError`].
+    fn proven(&self, username: &str) -> Result<Account, AuthError>;
+
+    /// The account with this address, disabled or not.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn by_address(&self, address: &str) -> Result<Option<Account>, ReadError>;
+
+    /// The account with this id, disabled or not.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn by_id(&self, account: AccountId) -> Result<Option<Account>, ReadError>;
+}
+
+impl Identities for Passwords {
+    fn proven(&self, username: &str) -> Result<Account, AuthError> {
+        Passwords::proven(self, username)
+    }
+
+    fn by_address(&self, address: &str) -> Result<Option<Account>, ReadError> {
+        self.account_by_address(address)
+    }
+
+    fn by_id(&self, account: AccountId) -> Result<Option<Account>, ReadError> {
+        self.account_by_id(account)
+    }
+}
+
+/// The entries of a mailbox's metadata that all its users see (RFC 5464 section 3.2).
+const SHARED: &str = "/shared/";
+
+/// A session's store.
+pub struct MailboxSession {
+    pub(super) mailboxes: Mailboxes,
+    pub(super) identities: Arc<dyn Identities>,
+    /// Who has logged in.
+    user: Option<Arc<Account>>,
+    /// On whose mailboxes the latest request works: the user's or, where access control allows it, another's.
+    owner: Option<Arc<Account>>,
+    selected: Option<Selected>,
+    /// Messages on their way.
+    appends: Option<Appending>,
+    behind: Behind,
+    /// For notifications of the whole account.
+    watch: Option<AccountWatch>,
+}
+
+/// What a session hears of.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct News {
+    /// Of the selected folder, or it may have some.
+    pub folder: bool,
+    /// Of the account that it watches.
+    pub account: bool,
+}
+
+type Answer = Result<Reply, StoreError>;
+
+impl MailboxSession {
+    /// A session that has not logged in.
+    pub fn new(mailboxes: Mailboxes, identities: Arc<dyn Identities>) -> Self {
+        let behind = Behind::default();
+        let (user, owner, selected, appends, watch) = (None, None, None, None, None);
+        MailboxSession { mailboxes, identities, user, owner, selected, appends, behind, watch }
+    }
+
+    /// Waits for news of the selected folder and of the account if it is watched, or until a lost quorum is back, which may bring
+    /// some; for ever when there is nothing to hear of. Cancel-safe.
+    pub async fn news(&mut self) -> News {
+        let (hears_folder, hears_account) = (self.selected.is_some(), self.watch.is_some());
+        let owner = self.owner.as_ref().filter(|_| self.behind.awaits_quorum() && (hears_folder || hears_account));
+        let is_back = async {
+            match owner {
+                // Boxed: it is rare, and every idle session would hold room for it.
+                Some(owner) => Box::pin(self.mailboxes.proposer.cluster.quorum_back(owner.shard)).await,
+                None => std::future::pending().await,
+            }
+        };
+        let of_folder = async {
+            match &mut self.selected {
+                Some(selected) => selected.news().await,
+                None => std::future::pending().await,
+            }
+        };
+        let of_account = async {
+            match &mut self.watch {
+                Some(watch) => watch.news().await,
+                None => std::future::pending().await,
+            }
+        };
+        tokio::select! {
+            biased;
+            () = of_folder => News { folder: true, account: false },
+            () = of_account => News { folder: false, account: true },
+            () = is_back => {
+                self.behind.quorum_is_back();
+                News { folder: hears_folder, account: hears_account }
+            }
+        }
+    }
+
+    /// What there was to hear of, as [`Self::news`] has it, since this was last asked.
+    pub fn take_news(&mut self) -> News {
+        let is_back = self.behind.awaits_quorum() && !self.has_lost_quorum();
+        if is_back {
+            self.behind.quorum_is_back();
+        }
+        News {
+            folder: self.selected.as_mut().is_some_and(|selected| selected.take_news() || is_back),
+            account: self.watch.as_mut().is_some_and(|watch| watch.take_news() || is_back),
+        }
+    }
+
+    /// Whether the client is to be told now that what it sees may be out of date: once, until that is over, and whenever it
+    /// selects a mailbox.
+    pub fn take_staleness(&mut self) -> bool {
+        self.behind.take_notice()
+    }
+
+    fn has_lost_quorum(&self) -> bool {
+        self.owner.as_ref().is_some_and(|owner| self.mailboxes.proposer.cluster.has_lost_quorum(owner.shard))
+    }
+
+    fn note_quorum(&mut self) {
+        if self.has_lost_quorum() {
+            self.behind.note_lost_quorum();
+        }
+    }
+
+    /// A refusal with its reason, when that is a lost quorum.
+    fn explained(&self, error: StoreError) -> StoreError {
+        if error == StoreError::Unavailable && self.has_lost_quorum() { StoreError::NoQuorum } else { error }
+    }
+
+    /// Answers any request but [`Request::Fetch`], which is [`Self::fetch`]'s.
+    pub async fn answer(&mut self, request: Request) -> Answer {
+        let answer = self.answer_request(request).await;
+        self.note_quorum();
+        answer.map_err(|error| self.explained(error))
+    }
+
+    async fn answer_request(&mut self, mut request: Request) -> Answer {
+        let (folder, rights) = self.admit(&mut request).await?;
+        match request {
+            Request::OpenAccount { username, authzid } => self.open_account(&username, authzid).await,
+            Request::CloseAccount => {
+                self.leave_folder();
+                (self.user, self.owner, self.appends, self.watch) = (None, None, None, None);
+                self.behind = Behind::default();
+                Ok(Reply::Done)
+            }
+            Request::Select { name, since, .. } => self.select(name, since, rights).await,
+            Request::Deselect { .. } => {
+                self.leave_folder();
+                Ok(Reply::Done)
+            }
+            Request::Changes { since, after_store, .. } => self.changes(folder, since, after_store).await,
+            Request::Vanished { since, .. } => {
+                let vanished = move |from: &dyn Read, account| views::vanished(from, account, folder, since);
+                self.read_or_stale(vanished).await?.map(Reply::Vanished).ok_or_else(|| self.missing())
+            }
+            Request::AccountChanges { since, metadata } => self.account_changes(since, metadata).await,
+            Request::ForgetAccountChanges => {
+                self.watch = None;
+                Ok(Reply::Done)
+            }
+            Request::Peek { name } => self.peek(name).await,
+            Request::List => self.list().await,
+            Request::Metadata { mailbox } => {
+                let (owner, is_own) = (self.owner()?, self.works_on_own());
+                let mut metadata = self.mailboxes.metadata(&owner, mailbox).await?;
+                metadata.retain(|name, _| is_own || name.starts_with(SHARED));
+                Ok(Reply::Metadata(metadata))
+            }
+            Request::SetMetadata { entries, .. }
+                if !self.works_on_own() && !entries.iter().all(|(name, _)| name.starts_with(SHARED)) =>
+            {
+                Err(StoreError::NotPermitted)
+            }
+            Request::SetMetadata { mailbox, entries } => {
+                let owner = self.owner()?;
+                self.mailboxes.set_metadata(&owner, mailbox, entries).await.map(|()| Reply::Done)
+            }
+            Request::MetadataOf { mailboxes, entries } => {
+                let look = move |from: &dyn Read, account| metadata::of_several(from, account, &mailboxes, &entries);
+                self.read(look).await.map(Reply::MetadataOf)
+            }
+            Request::AuthorizeUrl(url) => self.authorize_url(*url).await.map(Reply::UrlAuthorized),
+            Request::FetchUrl(url) => self.fetch_url(*url).await.map(Reply::UrlData),
+            Request::ResetUrlKeys { mailbox } => self.reset_url_keys(mailbox).await.map(|()| Reply::Done),
+            Request::SetQuota { bytes, messages } => {
+                let owner = self.owner()?;
+                self.mailboxes.set_own_quota(&owner, Quota { bytes, messages }).await.map(|()| Reply::Done)
+            }
+            Request::Quota => self.quotas().await.map(Reply::Quota),
+            Request::Status { names, want } => self.statuses(names, want).await,
+            Request::Search(plan) => self.search(folder, plan).await,
+            Request::Order(plan) => self.order(folder, plan).await,
+            Request::Acl { mailbox, action } => self.acl(&mailbox, action, rights).await,
+            Request::Fetch(_) => Err(StoreError::Internal),
+            change => self.answer_change(change, folder, rights).await,
+        }
+    }
+
+    async fn answer_change(&mut self, request: Request, folder: FolderId, rights: Rights) -> Answer {
+        match request {
+            Request::Create { name, special_use } => self.create(name, special_use).await,
+            Request::Delete { name } => self.done(|account| MailboxCommand::DeleteFolder { account, name }).await,
+            Request::Rename { from, to } => self.rename(from, to).await,
+            Request::Subscribe { name, subscribed } => {
+                self.done(|account| MailboxCommand::Subscribe { account, name, on: subscribed }).await
+            }
+            Request::Expunge { uids, .. } => self.expunge(folder, uids).await,
+            Request::Copy { uids, absent, to, .. } => self.copy(folder, uids, absent, &to, false).await,
+            Request::Move { uids, absent, to, .. } => self.copy(folder, uids, absent, &to, true).await,
+            Request::AppendStart { mailbox, flags, internaldate, size_bytes } => {
+                self.append_start(mailbox, permitted(flags, rights), internaldate, size_bytes).await
+            }
+            Request::AppendPart(mut source) => {
+                if matches!(source.folder, PartFolder::Id(_)) {
+                    source.folder = PartFolder::Id(folder);
+                }
+                self.append_part(*source).await
+            }
+            Request::AppendCommit { .. } => self.append_commit().await,
+            Request::Store { uids, action: mode, flags, unchanged_since, .. } => {
+                self.store(folder, rights, Storing { uids, mode, flags, unchanged_since }).await
+            }
+            _ => Err(StoreError::Internal),
+        }
+    }
+
+    /// The client's proven name leads to an account. Acting for others is not offered (RFC 4616 section 2).
+    async fn open_account(&mut self, username: &str, authzid: Option<String>) -> Answer {
+        if authzid.is_some_and(|other| !other.eq_ignore_ascii_case(username)) {
+            return Err(StoreError::NotPermitted);
+        }
+        let owner = self.identities.proven(username).map_err(|error| match error {
+            AuthError::Unavailable => StoreError::Unavailable,
+            AuthError::Disabled => StoreError::Disabled,
+            AuthError::AppPassword => StoreError::AppPassword,
+            _ => StoreError::NotPermitted,
+        })?;
+        if self.look_up_or_stale(&owner, |from| row::account(from, owner.id)).await?.is_none() {
+            // Without a quorum this fails: nothing is known here of the account's mail.
+            self.mailboxes.proposer.create_account(&owner).await?;
+        }
+        self.user = Some(Arc::new(owner));
+        self.owner.clone_from(&self.user);
+        Ok(Reply::Done)
+    }
+
+    fn user(&self) -> Result<Arc<Account>, StoreError> {
+        self.user.clone().ok_or(StoreError::NotPermitted)
+    }
+
+    pub(super) fn owner(&self) -> Result<Arc<Account>, StoreError> {
+        self.owner.clone().ok_or(StoreError::NotPermitted)
+    }
+
+    /// Whether the latest request works on the user's own mailboxes.
+    fn works_on_own(&self) -> bool {
+        self.owner == self.user
+    }
+
+    /// The id by which the machine knows a mailbox of the account on which the latest request works.
+    fn shown(&self, folder: FolderId) -> FolderId {
+        match &self.owner {
+            Some(owner) if !self.works_on_own() => shown_id(owner.id, folder),
+            _ => folder,
+        }
+    }
+
+    async fn read<T: Send + 'static>(
+        &self,
+        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        self.read_within(READ_PATIENCE, look).await
+    }
+
+    async fn read_within<T: Send + 'static>(
+        &self,
+        patience: Duration,
+        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let owner = self.owner()?;
+        self.mailboxes.read_within(owner.shard, patience, move |from| look(from, owner.id)).await
+    }
+
+    /// As [`Self::read_within`], for the rows of a folder that had the MODSEQ `stored` behind an entry of the running command. That
+    /// entry is a read barrier for the folder, so local rows that show it save the round trip to the leader.
+    async fn read_after<T: Send + 'static>(
+        &self,
+        folder: FolderId,
+        stored: Option<ModSeq>,
+        patience: Duration,
+        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let owner = self.owner()?;
+        let local = stored.and_then(|stored| {
+            let view = self.mailboxes.proposer.cluster.read_stale(owner.shard).ok()?;
+            (row::folder(&view, owner.id, folder).ok()??.highest_modseq >= stored).then_some(view)
+        });
+        match local {
+            Some(view) => {
+                on_blocking_thread(move || look(&view, owner.id).map_err(|error| unread(&view, &error))).await
+            }
+            None => self.read_within(patience, look).await,
+        }
+    }
+
+    /// As [`Self::read`], but without a quorum the rows are shown as they are here, and the client is told (I10).
+    async fn read_or_stale<T: Send + 'static>(
+        &mut self,
+        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let owner = self.owner()?;
+        let (view, stale) = self.mailboxes.view_or_stale(owner.shard, self.behind.patience()).await?;
+        self.behind.note_rows(stale);
+        on_blocking_thread(move || look(&view, owner.id).map_err(|error| unread(&view, &error))).await
+    }
+
+    /// As [`Self::read_or_stale`] for one or two rows, on this thread.
+    async fn look_up_or_stale<T>(
+        &mut self,
+        owner: &Account,
+        look: impl FnOnce(&dyn Read) -> Result<T, ReadError>,
+    ) -> Result<T, StoreError> {
+        let (view, stale) = self.mailboxes.view_or_stale(owner.shard, self.behind.patience()).await?;
+        self.behind.note_rows(stale);
+        look(&view).map_err(|error| unread(&view, &error))
+    }
+
+    /// What it means that a folder is not in the rows that were read last: old ones may lack it, and a client would forget
+    /// what it keeps of a mailbox that does not exist.
+    fn missing(&self) -> StoreError {
+        if self.behind.has_old_rows() { StoreError::Unavailable } else { StoreError::NonExistent }
+    }
+
+    async fn folder(&self, name: &str) -> Result<FolderId, StoreError> {
+        let owner = self.owner()?;
+        let folder = self.mailboxes.look_up(owner.shard, |from| views::folder_id(from, owner.id, name)).await?;
+        folder.ok_or(StoreError::NonExistent)
+    }
+
+    async fn change(&self, command: impl FnOnce(AccountId) -> MailboxCommand) -> Result<model::Reply, StoreError> {
+        let owner = self.owner()?;
+        self.mailboxes.change(&owner, command(owner.id)).await
+    }
+
+    async fn done(&self, command: impl FnOnce(AccountId) -> MailboxCommand) -> Answer {
+        self.change(command).await.map(|_| Reply::Done)
+    }
+
+    async fn quotas(&mut self) -> Result<Quotas, StoreError> {
+        let owner = self.owner()?;
+        let quota = self.mailboxes.quota(&owner)?;
+        let row = self.look_up_or_stale(&owner, |from| row::account(from, owner.id)).await?;
+        let (used, folders) = row.map(|row| (row.usage(), row.folders)).unwrap_or_default();
+        let limited = |limit: Option<u64>, used| limit.map(|limit| Limited { used, limit });
+        Ok(Quotas {
+            storage: limited(quota.bytes, used.bytes),
+            messages: limited(quota.messages, used.messages),
+            mailboxes: Limited { used: folders, limit: FOLDERS_PER_ACCOUNT_MAX },
+        })
+    }
+
+    /// The snapshot of a folder of which the session hears no news.
+    async fn peek(&mut self, name: String) -> Answer {
+        let snapshot = self.snapshot(name, None).await?.ok_or_else(|| self.missing())?;
+        let folder = self.shown(snapshot.folder);
+        Ok(Reply::Selected(Box::new(protocols::imap::store::Selected { folder, ..snapshot })))
+    }
+
+    async fn account_changes(&mut self, since: Option<u64>, metadata: bool) -> Answer {
+        let owner = self.owner()?;
+        let watch = match self.watch.take().filter(|_| since.is_some()) {
+            Some(watch) => watch,
+            None => AccountWatch::new(&self.mailboxes, &owner),
+        };
+        let changes = self.watch.insert(watch).changes(&self.mailboxes, &owner, (since, metadata)).await;
+        changes.map(|changes| Reply::AccountChanges(Box::new(changes)))
+    }
+
+    fn leave_folder(&mut self) {
+        self.selected = None;
+        self.behind.note_snapshot(false);
+    }
+
+    async fn changes(&mut self, folder: FolderId, since: u64, after_store: bool) -> Answer {
+        let (known, guest) = (self.keywords_known(folder), self.guest());
+        // What a guest has read is not in the folder's rows.
+        let stored = self.selected.as_mut().and_then(|selected| selected.stored.take());
+        let stored = stored.filter(|_| after_store && guest.is_none());
+        let changes = match self.behind.patience() {
+            Some(patience) => {
+                let look = move |from: &dyn Read, account| {
+                    let changes = views::changes(from, account, folder, since, &known)?;
+                    match (guest, changes) {
+                        (Some(guest), Some(changes)) => {
+                            guest.changes(from, (account, folder), since, changes).map(Some)
+                        }
+                        (_, changes) => Ok(changes),
+                    }
+                };
+                self.read_after(folder, stored, patience, look).await
+            }
+            None => Err(StoreError::Unavailable),
+        };
+        self.behind.note_snapshot(matches!(changes, Err(StoreError::Unavailable)));
+        let changes = changes?.ok_or(StoreError::NonExistent)?;
+        self.note_keywords(folder, changes.keywords.as_ref());
+        Ok(Reply::Changes(Box::new(changes)))
+    }
+
+    /// RENAME makes missing parents, which count as any folder does.
+    async fn rename(&self, from: String, to: String) -> Answer {
+        let name = to.clone();
+        if !self.read(move |rows, account| views::has_room_for_parents(rows, account, &name)).await? {
+            return Err(StoreError::Limit);
+        }
+        self.done(|account| MailboxCommand::RenameFolder { account, from, to }).await
+    }
+
+    async fn create(&self, name: String, special_use: Option<SpecialUse>) -> Answer {
+        // Uses are for the owner's programs.
+        if special_use.is_some() && !self.works_on_own() {
+            return Err(StoreError::UseAttribute);
+        }
+        let (use_wanted, inheritance) = (special_use.is_some(), self.inheritance(&name).await?);
+        let made = self.change(|account| MailboxCommand::CreateFolder { account, name, special_use }).await;
+        match made {
+            Ok(model::Reply::Folder { folder, .. }) => {
+                self.inherit(inheritance).await?;
+                Ok(Reply::Created { folder: self.shown(folder) })
+            }
+            Ok(_) => Err(StoreError::Internal),
+            // The rules refuse a second folder of the same use; a name that cannot be is refused before that.
+            Err(StoreError::Cannot) if use_wanted => Err(StoreError::UseAttribute),
+            Err(error) => Err(error),
+        }
+    }
+
+    async fn search(&mut self, folder: FolderId, plan: Arc<SearchPlan>) -> Answer {
+        let owner = self.owner()?;
+        let (matched, stale) = search::run(&self.mailboxes, &owner, folder, plan, self.behind.patience()).await?;
+        self.behind.note_rows(stale);
+        Ok(Reply::Matched(matched))
+    }
+
+    async fn order(&mut self, folder: FolderId, plan: Arc<OrderPlan>) -> Answer {
+        let owner = self.owner()?;
+        let (ordered, stale) = sort_thread::run(&self.mailboxes, &owner, folder, plan, self.behind.patience()).await?;
+        self.behind.note_rows(stale);
+        Ok(Reply::Ordered(ordered))
+    }
+
+    /// Renders messages; the slices go to the client in order, then [`FetchRun::answer`] has the answer.
+    ///
+    /// # Errors
+    /// When nobody has logged in or the shard cannot be read.
+    pub async fn fetch(&mut self, plan: Arc<FetchPlan>) -> Result<FetchRun, StoreError> {
+        let admitted = self.admit(&mut Request::Fetch(plan.clone())).await;
+        let (folder, _) = admitted.map_err(|error| self.explained(error))?;
+        let owner = self.owner()?;
+        let started = FetchRun::start(&self.mailboxes, &owner, folder, plan, self.behind.patience()).await;
+        let run = started.map_err(|error| self.explained(error))?;
+        self.behind.note_rows(run.is_stale());
+        self.note_quorum();
+        Ok(run)
+    }
+}
+
+fn unreadable(error: ReadError) -> StoreError {
+    tracing::error!(%error, "the directory cannot be read");
+    StoreError::Unavailable
+}

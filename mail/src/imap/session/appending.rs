@@ -1,0 +1,121 @@
+//! APPEND of a session: messages that the client sends, or that it makes of parts of others, until all are stored together.
+
+use super::super::catenate;
+use super::{Answer, MailboxSession};
+use crate::accounts::Account;
+use crate::limits::{FORMAT_OF_APPEND_BY_NAME, MESSAGE_BYTES_MAX};
+use crate::mailbox::append::Appends;
+use crate::mailbox::parts;
+use model::directory::quota::Usage;
+use model::limits::INLINE_BODY_BYTES_MAX;
+use model::{Flags, FolderId};
+use protocols::imap::store::{FlagNames, PartSource, Reply, StoreError};
+use std::sync::Arc;
+
+/// Messages on their way into a mailbox.
+pub(super) struct Appending {
+    owner: Arc<Account>,
+    appends: Box<Appends>,
+    /// The name of the mailbox, when only local rows say that it exists: the entry looks it up.
+    unconfirmed: Option<String>,
+    /// Whether the user has read each, when the mailbox is another's: `\Seen` is not a flag of the message then.
+    read: Vec<bool>,
+}
+
+impl MailboxSession {
+    pub(super) async fn append_start(
+        &mut self,
+        mailbox: String,
+        mut flags: FlagNames,
+        internal_date: Option<i64>,
+        size_bytes: u64,
+    ) -> Answer {
+        if size_bytes > MESSAGE_BYTES_MAX {
+            return Err(StoreError::TooBig);
+        }
+        if self.mailboxes.proposer.cluster.store().space().full {
+            return Err(StoreError::DiskFull);
+        }
+        // The client need not send what is refused; the commit counts all messages together.
+        let more = Usage { bytes: size_bytes, messages: 1 };
+        self.mailboxes.check_room(&*self.owner()?, more).await?;
+        let appending = match self.appends.take() {
+            Some(begun) => begun,
+            None => {
+                let owner = self.owner()?;
+                let (folder, unconfirmed) = match self.likely_target(&owner, &mailbox, size_bytes).await {
+                    Some(folder) => (folder, Some(mailbox)),
+                    None => (self.folder(&mailbox).await?, None),
+                };
+                let (cluster, pieces) = (self.mailboxes.proposer.cluster.clone(), self.mailboxes.pieces.clone());
+                let appends = Box::new(Appends::new(cluster, pieces, owner.shard, folder));
+                Appending { owner, appends, unconfirmed, read: Vec::new() }
+            }
+        };
+        let is_read = self.guest().is_some() && flags.system.contains(Flags::SEEN);
+        if is_read {
+            flags.system = flags.system & !Flags::SEEN;
+        }
+        let appending = self.appends.insert(appending);
+        appending.read.push(is_read);
+        appending.appends.start(flags, internal_date);
+        Ok(Reply::Done)
+    }
+
+    /// The user's own folder of this name in local rows, which save a round trip to the leader. A large message is worth the round
+    /// trip: the client need not send it in vain.
+    async fn likely_target(&self, owner: &Account, name: &str, size_bytes: u64) -> Option<FolderId> {
+        let is_plain = size_bytes <= INLINE_BODY_BYTES_MAX as u64 && self.works_on_own() && !self.has_lost_quorum();
+        let is_known = self.mailboxes.proposer.cluster.active_format().await >= FORMAT_OF_APPEND_BY_NAME;
+        (is_plain && is_known).then(|| self.local_folder(owner, name))?
+    }
+
+    pub(super) async fn append_part(&mut self, source: PartSource) -> Answer {
+        let bytes_max = source.bytes_max;
+        let mut part = catenate::find(&self.mailboxes, &*self.owner()?, source).await?;
+        let size_bytes = part.size().ok_or(StoreError::Internal)?;
+        if size_bytes > bytes_max {
+            return Err(StoreError::TooBig);
+        }
+        loop {
+            let next = part.next().await.map_err(|error| {
+                tracing::warn!(%error, "a part of a message cannot be read");
+                StoreError::Unavailable
+            })?;
+            let Some((piece, rest)) = next else { return Ok(Reply::PartAppended { size_bytes }) };
+            self.append_chunk(&piece).await;
+            part = rest;
+        }
+    }
+
+    /// Takes bytes of the message begun with [`Request::AppendStart`]; waits while they are written.
+    pub async fn append_chunk(&mut self, bytes: &[u8]) {
+        if let Some(Appending { appends, .. }) = &mut self.appends {
+            appends.chunk(bytes).await;
+        }
+    }
+
+    /// The message begun with [`Request::AppendStart`] is complete.
+    pub async fn append_end(&mut self) {
+        if let Some(Appending { appends, .. }) = &mut self.appends {
+            appends.end().await;
+        }
+    }
+
+    /// Forgets every message since the last commit.
+    pub fn append_abort(&mut self) {
+        self.appends = None;
+    }
+
+    pub(super) async fn append_commit(&mut self) -> Answer {
+        let Appending { owner, mut appends, unconfirmed, read } = self.appends.take().ok_or(StoreError::Internal)?;
+        let (messages, folder) = (appends.take()?, appends.folder());
+        let (uidvalidity, uids) = match unconfirmed {
+            Some(name) => parts::append_by_name(&self.mailboxes, &owner, name, messages).await?,
+            None => parts::append(&self.mailboxes, &owner, folder, messages).await?,
+        };
+        let read = uids.iter().zip(read).filter(|(_, is_read)| *is_read).map(|(uid, _)| *uid).collect();
+        self.keep_seen((&*owner, folder), &read).await;
+        Ok(Reply::Appended { uidvalidity, uids })
+    }
+}

@@ -1,0 +1,37 @@
+//! Finds the blob that a client downloads (RFC 8620 section 6.2).
+
+use super::Outbox;
+use crate::accounts::Account;
+use crate::mailbox::{Download, Mailboxes, on_blocking_thread};
+use protocols::imap::store::StoreError;
+use protocols::jmap::blob;
+use protocols::jmap::ids::BlobId;
+use tokio_util::sync::CancellationToken;
+
+impl Mailboxes {
+    /// The blob of an account; `None` when it has no such one.
+    ///
+    /// # Errors
+    /// `Unavailable` when rows or bytes cannot be read now.
+    pub async fn download(
+        &self,
+        owner: &Account,
+        outbox: &Outbox,
+        blob: BlobId,
+    ) -> Result<Option<Download>, StoreError> {
+        let store = self.account_store(owner, outbox, CancellationToken::new()).await?;
+        on_blocking_thread(move || {
+            let found = blob::find(&store, &blob).map_err(|_| StoreError::Unavailable)?;
+            let Some(source) = found else { return Ok(None) };
+            let whole = match source.held {
+                Some(bytes) => Download::shared(bytes),
+                None => Download::whole(store.bodies.open_whole(&source.hash, source.size).map_err(|error| {
+                    tracing::warn!(%error, hash = source.hash.to_hex(), "a blob cannot be read now");
+                    StoreError::Unavailable
+                })?),
+            };
+            Ok(Some(whole.decoding(source.range, source.encoding)))
+        })
+        .await
+    }
+}

@@ -1,0 +1,17 @@
+//! The JMAP backend: runs requests of `protocols::jmap` on [`crate::mailbox`], with blobs, submission and push.
+//! Never imports `imap` or `pop3`.
+
+mod blob;
+mod outbox;
+mod preferences;
+pub mod push;
+mod request;
+mod staging;
+mod state_watch;
+mod store;
+mod submitted;
+mod upload;
+
+pub use outbox::Outbox;
+pub use state_watch::StateWatch;
+pub use upload::Uploading;

@@ -1,0 +1,82 @@
+//! Mail that owners send without SMTP: their messages made ready for the queue of their shard.
+
+use crate::delivery::{Delivery, Message};
+use crate::directory::Directory;
+use crate::recipients::Policy;
+use crate::sending_rate::SendingRate;
+use futures::future::BoxFuture;
+use model::directory::view::Target;
+use model::queue::NewQueued;
+use model::{AccountId, BodyRef, MessageId, UnixMillis};
+use protocols::imap::store::StoreError;
+use protocols::jmap::compose::{Composition, Piece};
+use protocols::jmap::{Outgoing, Refused};
+use protocols::smtp::received::{by_http, return_path};
+
+/// What it takes to send. Clones share everything.
+#[derive(Clone)]
+pub struct Outbox {
+    /// Where addresses lead.
+    pub directory: Directory,
+    /// Knows how long is tried.
+    pub delivery: Delivery,
+    /// This host's name in trace fields and Message-IDs.
+    pub hostname: String,
+    /// Bounds what users send.
+    pub sending: SendingRate,
+}
+
+/// Keeps the bytes of a message, so that an entry can name them.
+pub trait Stage: Send {
+    /// Stages a message.
+    fn stage(&mut self, message: Composition) -> BoxFuture<'_, Result<BodyRef, StoreError>>;
+}
+
+impl Outbox {
+    /// The queued messages that carry a message of an account: one for mailboxes here and one for hosts outside. They wait for its time.
+    ///
+    /// # Errors
+    /// [`Refused`].
+    pub async fn make_ready(
+        &self,
+        stage: &mut dyn Stage,
+        (owner, id): (AccountId, MessageId),
+        now: UnixMillis,
+        message: Outgoing,
+    ) -> Result<Vec<NewQueued>, Refused> {
+        let Outgoing { header, content, mail, recipients, send_at } = message;
+        let policy = Policy { directory: &self.directory, hostname: &self.hostname, now };
+        let (mut resolved, mut invalid) = (Vec::with_capacity(recipients.len()), Vec::new());
+        for recipient in &recipients {
+            match policy.check_recipient(true, recipient).await {
+                Ok(found) => resolved.push(found),
+                Err(reply) if reply.is_permanent() => invalid.push(recipient.address.to_string()),
+                Err(_) => return Err(Refused::Unavailable),
+            }
+        }
+        if !invalid.is_empty() {
+            return Err(Refused::Recipients(invalid));
+        }
+        if !self.sending.take(owner, u32::try_from(recipients.len()).unwrap_or(u32::MAX), now) {
+            tracing::warn!(account = owner.0, "rate limit: too many recipients within an hour");
+            return Err(Refused::TooMany);
+        }
+        let is_local = |target: &Target| matches!(target, Target::Account { .. });
+        let received = by_http(&self.hostname, &id.to_hex(), i64::try_from(now / 1000).unwrap_or_default());
+        let mut body = async |wanted: bool, top: String| {
+            if !resolved.iter().flat_map(|to| &to.targets).any(|target| is_local(target) == wanted) {
+                return Ok(None);
+            }
+            let top = [top.as_bytes(), received.as_bytes(), &header].concat();
+            let rest = Piece::Blob { source: content.clone(), is_encoded: false };
+            let whole = Composition { pieces: vec![Piece::Bytes(top), rest] };
+            stage.stage(whole).await.map(Some).map_err(|_| Refused::Unavailable)
+        };
+        // RFC 5321 section 4.4: final delivery puts the reverse path on top.
+        let local_body = body(true, return_path(mail.sender.as_ref())).await?;
+        let outside_body = body(false, String::new()).await?;
+        let message =
+            Message { id, accepted_at: now, mail, recipients: resolved, local_body, outside_body, quarantine: None };
+        Ok(self.delivery.queued(&message, send_at))
+    }
+}

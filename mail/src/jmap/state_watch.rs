@@ -1,0 +1,79 @@
+//! Follows the states of an account for a client, whichever node changes it.
+
+use crate::accounts::Account;
+use crate::limits::READ_AGAIN_WAIT;
+use crate::mailbox::{Listener, Mailboxes};
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use protocols::jmap::push::States;
+
+/// Follows the states of an account.
+pub struct StateWatch {
+    mailboxes: Mailboxes,
+    owner: Account,
+    listener: Listener,
+    /// What the client knows.
+    known: Option<States>,
+}
+
+impl Mailboxes {
+    /// Follows the states of an account from now on, or from the event that a client heard last.
+    pub fn follow_states(&self, owner: &Account) -> StateWatch {
+        let listener = self.fanout.listen_to_all(owner.id);
+        StateWatch { mailboxes: self.clone(), owner: owner.clone(), listener, known: None }
+    }
+}
+
+impl StateWatch {
+    /// What the client heard last: what changed since is told at once.
+    pub async fn since(&mut self, event: &str) {
+        let now = self.read().await;
+        self.known = now.parse(event).or(Some(now));
+        // Something may have changed before this was listened to.
+        self.listener.ring();
+    }
+
+    /// The states as they are. [`Self::next`] waits for others from then on.
+    pub async fn now(&mut self) -> States {
+        let now = self.read().await;
+        self.known = Some(now.clone());
+        now
+    }
+
+    /// Waits until states differ from those that the client knows. Cancel-safe: what was not returned is found again.
+    pub async fn next(&mut self) -> (States, States) {
+        loop {
+            let Some(known) = self.known.clone() else {
+                self.known = Some(self.read().await);
+                continue;
+            };
+            self.listener.news().await;
+            let now = self.read().await;
+            if now != known {
+                self.known = Some(now.clone());
+                return (known, now);
+            }
+        }
+    }
+
+    /// In a box of its own: thousands of clients wait for news, and each would keep the room that reading takes.
+    fn read(&self) -> BoxFuture<'_, States> {
+        self.read_now().boxed()
+    }
+
+    async fn read_now(&self) -> States {
+        if self.known.is_none()
+            && let Err(error) = self.mailboxes.know(&self.owner).await
+        {
+            // Its first change is told as one of all types then.
+            tracing::debug!(account = self.owner.address, %error, "followed before its shard knows it");
+        }
+        loop {
+            let id = self.owner.id;
+            if let Ok(states) = self.mailboxes.read(self.owner.shard, move |from| States::read(from, id)).await {
+                return states;
+            }
+            cluster::runtime::sleep(READ_AGAIN_WAIT).await;
+        }
+    }
+}

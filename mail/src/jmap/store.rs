@@ -1,0 +1,129 @@
+//! One account in one state, as JMAP's methods read it. For blocking threads.
+
+use super::Outbox;
+use crate::ids;
+use crate::mailbox::digests::{self, Part};
+use crate::mailbox::email_indexes::EmailIndexes;
+use crate::mailbox::full_text::{self, FullText};
+use crate::mailbox::lookup::{DIGEST_RECORD, PREVIEW_RECORD};
+use crate::mailbox::preview::preview;
+use crate::mailbox::source::MessageSource;
+use crate::recipients::Policy;
+use cluster::{Bodies, ReadView};
+use model::mailbox::email::Location;
+use model::mailbox::lookup::Email;
+use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
+use protocols::Indexed;
+use protocols::jmap::{EmailIndex, Owner, Store};
+use protocols::mime::{Digest, ReadAt};
+use std::io;
+use std::sync::Arc;
+use storage::GroupState;
+use tokio_util::sync::CancellationToken;
+use words::{Condition, Question};
+
+/// See the module.
+pub struct AccountStore {
+    pub view: ReadView,
+    /// The shard's derived records.
+    pub state: GroupState,
+    pub bodies: Arc<Bodies>,
+    pub indexes: EmailIndexes,
+    pub full_text: Option<Arc<dyn FullText>>,
+    pub account: AccountId,
+    pub owner: Owner,
+    pub outbox: Outbox,
+    /// The proposer's time when the state was read.
+    pub now: UnixMillis,
+    /// Cancelled when the client no longer waits for the response.
+    pub cancelled: CancellationToken,
+}
+
+impl Store for AccountStore {
+    fn account(&self) -> AccountId {
+        self.account
+    }
+
+    fn owner(&self) -> &Owner {
+        &self.owner
+    }
+
+    fn rows(&self) -> &dyn Read {
+        &self.view
+    }
+
+    fn emails(&self) -> Result<Arc<EmailIndex>, ReadError> {
+        self.indexes.get(&self.view, self.account)
+    }
+
+    fn search(&self, condition: &Condition) -> Option<Indexed> {
+        let index = self.full_text.as_deref()?;
+        // A search that reads messages needs these rows too, and reports that they cannot be read.
+        let answer = full_text::search(index, &self.view, self.account, &Question::Words(condition.clone())).ok()?;
+        answer.map(full_text::Answer::into_indexed)
+    }
+
+    fn digest(&self, email: &Email) -> io::Result<Digest> {
+        let source = self.source(email.hash, email.size);
+        let Some(at) = email.locations.first() else { return digests::make(&source) };
+        let record = self.state.cache_get(self.account, at.folder, at.uid, DIGEST_RECORD)?;
+        if let Some(digest) = record.and_then(|record| digests::decode(&record, Part::Whole)) {
+            return Ok(digest);
+        }
+        let digest = digests::make(&source)?;
+        self.keep(at, DIGEST_RECORD, digests::encode(&digest));
+        Ok(digest)
+    }
+
+    fn preview(&self, email: &Email) -> io::Result<String> {
+        let make =
+            || preview(email.hash.to_hex(), &self.digest(email)?.structure, &self.source(email.hash, email.size));
+        let Some(at) = email.locations.first() else { return make() };
+        let record = self.state.cache_get(self.account, at.folder, at.uid, PREVIEW_RECORD)?;
+        if let Some(preview) = record.and_then(|record| String::from_utf8(record).ok()) {
+            return Ok(preview);
+        }
+        let preview = make()?;
+        self.keep(at, PREVIEW_RECORD, preview.clone().into());
+        Ok(preview)
+    }
+
+    fn bytes(&self, hash: BodyHash, size: u64) -> io::Result<Box<dyn ReadAt + '_>> {
+        Ok(Box::new(OwnedSource(self.source(hash, size))))
+    }
+
+    fn may_send_as(&self, address: &str) -> bool {
+        let policy = Policy { directory: &self.outbox.directory, hostname: &self.outbox.hostname, now: self.now };
+        policy.owns_text(self.account, address).unwrap_or(false)
+    }
+
+    fn now(&self) -> UnixMillis {
+        self.now
+    }
+
+    fn random(&self) -> [u8; 10] {
+        ids::random()
+    }
+}
+
+impl AccountStore {
+    fn source(&self, hash: BodyHash, size: u64) -> MessageSource<'_> {
+        MessageSource::new(&self.bodies, hash, size).until(&self.cancelled)
+    }
+
+    /// Caches a record of a message. Safe to lose: it is made again when next needed.
+    fn keep(&self, at: &Location, kind: u8, bytes: Vec<u8>) {
+        if let Err(error) = self.state.cache_put(self.account, at.folder, vec![(at.uid, kind, bytes)]) {
+            tracing::warn!(%error, "a digest or preview could not be cached");
+        }
+    }
+}
+
+/// A source that is read by itself and not by reference.
+struct OwnedSource<'a>(MessageSource<'a>);
+
+impl ReadAt for OwnedSource<'_> {
+    fn read_at(&mut self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
+        (&mut &self.0).read_at(offset, buffer)
+    }
+}

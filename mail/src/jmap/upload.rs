@@ -1,0 +1,95 @@
+//! Uploads: bytes that a client sends ahead for a message that it writes. They are replicated as messages are, so that any node
+//! finds them.
+
+use crate::accounts::Account;
+use crate::body::BodyWriter;
+use crate::limits::MESSAGE_BYTES_MAX;
+use crate::mailbox::Mailboxes;
+use model::mailbox::MailboxCommand;
+use model::mailbox::email::EmailId;
+use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
+use model::{OperationId, Reply};
+use protocols::imap::store::StoreError;
+use protocols::jmap::NewEmail;
+use protocols::limits::jmap::UPLOAD_BYTES_MAX;
+
+/// An upload that is arriving. Dropped it leaves nothing.
+pub struct Uploading {
+    mailboxes: Mailboxes,
+    owner: Account,
+    body: BodyWriter,
+    bytes_max: u64,
+}
+
+impl Mailboxes {
+    /// Begins an upload.
+    pub fn upload(&self, owner: &Account) -> Uploading {
+        self.receive(owner, UPLOAD_BYTES_MAX)
+    }
+
+    /// Begins a message that becomes an Email at once, by [`Uploading::finish_as_email`].
+    pub fn import(&self, owner: &Account) -> Uploading {
+        self.receive(owner, MESSAGE_BYTES_MAX)
+    }
+
+    fn receive(&self, owner: &Account, bytes_max: u64) -> Uploading {
+        let body = BodyWriter::new(&self.proposer.cluster.bodies(), &self.pieces);
+        Uploading { mailboxes: self.clone(), owner: owner.clone(), body, bytes_max }
+    }
+}
+
+impl Uploading {
+    /// The next bytes.
+    ///
+    /// # Errors
+    /// `Limit` when there are too many, `Unavailable` when they cannot be kept.
+    pub async fn write(&mut self, bytes: &[u8]) -> Result<(), StoreError> {
+        if self.body.size() + bytes.len() as u64 > self.bytes_max {
+            return Err(StoreError::Limit);
+        }
+        let cluster = &self.mailboxes.proposer.cluster;
+        self.body.write(bytes, || cluster.push(self.owner.shard)).await.map_err(|error| not_kept(&error))
+    }
+
+    /// All bytes are here. They are durable when this returns (I1); its id and size.
+    ///
+    /// # Errors
+    /// `Limit` when the account has too many uploads; otherwise as [`Self::write`].
+    pub async fn finish(self) -> Result<(OperationId, u64), StoreError> {
+        let Uploading { mailboxes, owner, body, .. } = self;
+        let (id, cluster) = (mailboxes.proposer.operation(), &mailboxes.proposer.cluster);
+        let body = body.finish(|| cluster.push(owner.shard)).await.map_err(|error| not_kept(&error))?;
+        let size = body.size;
+        let command = MailboxCommand::Upload { account: owner.id, id, body };
+        match mailboxes.change_unordered(&owner, command).await? {
+            Reply::Done => Ok((id, size)),
+            _ => Err(StoreError::Internal),
+        }
+    }
+}
+
+impl Uploading {
+    /// Makes an Email of the bytes, which are no upload then: an account has so many of those a day, and an import may have more. The
+    /// same bytes give the same Email, so that a repetition finds it.
+    ///
+    /// # Errors
+    /// `Limit` when a message cannot be so large; otherwise as [`Self::write`].
+    pub async fn finish_as_email(self, email: NewEmail) -> Result<(EmailId, EmailResult), StoreError> {
+        let Uploading { mailboxes, owner, body, .. } = self;
+        mailboxes.know(&owner).await?;
+        let cluster = &mailboxes.proposer.cluster;
+        let body = body.finish(|| cluster.push(owner.shard)).await.map_err(|error| not_kept(&error))?;
+        let (id, mailbox_ids) = (EmailId::of(&body.hash), email.mailboxes.clone());
+        let create = EmailChange::Create { message: email.message(body), mailboxes: mailbox_ids };
+        let changes = EmailChanges { if_in_state: None, changes: vec![create] };
+        match mailboxes.change_unordered(&owner, MailboxCommand::Emails { account: owner.id, changes }).await? {
+            Reply::Emails { results, .. } => results.first().map(|result| (id, *result)).ok_or(StoreError::Internal),
+            _ => Err(StoreError::Unavailable),
+        }
+    }
+}
+
+fn not_kept(error: &std::io::Error) -> StoreError {
+    tracing::warn!(%error, "an upload could not be staged");
+    StoreError::Unavailable
+}

@@ -1,0 +1,96 @@
+//! Indexes the accounts that were made before format 5, in the background, while they are used: the leader of a shard reads the
+//! headers of their mail and proposes part after part ([`model::mailbox::upgrade`]).
+
+use crate::accounts::Proposer;
+use crate::limits::{
+    FORMAT_LOOK_INTERVAL, FORMAT_OF_INDEX, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOK_INTERVAL, INDEX_LOOKS, PROPOSAL_DEADLINE,
+};
+use crate::mailbox::throttle::Pace;
+use crate::replication::propose::propose_until;
+use crate::threads::keys_of_stored;
+use cluster::runtime::{blocking, sleep};
+use cluster::{Bodies, ReadView};
+use model::limits::INDEXED_PER_ENTRY_MAX;
+use model::mailbox::upgrade::{self, IndexPart};
+use model::mailbox::{MailboxCommand, Rules};
+use model::{AccountId, Command, GroupId, Refusal, Reply};
+use std::collections::BTreeMap;
+use std::io;
+
+/// Indexes until no account of the shards that this node leads waits for it. Goes on looking for a while, since nodes may have
+/// made accounts by the rules before when the format rose, and whenever this node begins to lead a shard. Never ends.
+pub async fn run(proposer: Proposer) {
+    let mut looks: BTreeMap<GroupId, u32> = BTreeMap::new();
+    while proposer.cluster.active_format().await < FORMAT_OF_INDEX {
+        sleep(FORMAT_LOOK_INTERVAL).await;
+    }
+    loop {
+        for shard in proposer.cluster.groups().filter(|group| !group.is_directory()) {
+            if !proposer.cluster.leads(shard) {
+                looks.remove(&shard);
+            } else if *looks.entry(shard).or_default() < INDEX_LOOKS {
+                match index_shard(&proposer, shard).await {
+                    Ok(0) => *looks.entry(shard).or_default() += 1,
+                    Ok(accounts) => tracing::info!(%shard, accounts, "accounts of an earlier release are indexed"),
+                    Err(error) => tracing::info!(%shard, %error, "indexing accounts stopped, will retry"),
+                }
+            }
+        }
+        sleep(INDEX_LOOK_INTERVAL).await;
+    }
+}
+
+/// Indexes every account that waits for it. Returns how many there were.
+async fn index_shard(proposer: &Proposer, shard: GroupId) -> io::Result<usize> {
+    let (mut last, mut indexed) = (None, 0);
+    loop {
+        let (rows, after) = (read(proposer, shard).await?, last);
+        let waiting = blocking(move || upgrade::accounts_waiting(&rows, after, INDEX_ACCOUNTS_AT_ONCE)).await?;
+        let waiting = waiting.map_err(io::Error::other)?;
+        if waiting.is_empty() {
+            return Ok(indexed);
+        }
+        for account in waiting {
+            index_account(proposer, shard, account).await?;
+            (last, indexed) = (Some(account), indexed + 1);
+        }
+    }
+}
+
+async fn index_account(proposer: &Proposer, shard: GroupId, account: AccountId) -> io::Result<()> {
+    let mut pace = Pace::new(&proposer.cluster, shard);
+    loop {
+        let (rows, bodies) = (read(proposer, shard).await?, proposer.cluster.bodies());
+        let Some(part) = blocking(move || next_part(&rows, &bodies, account)).await?? else { return Ok(()) };
+        pace.next().await;
+        let command = Command::MailboxBy(Rules::Format5, MailboxCommand::Index { account, part });
+        let operation = proposer.operation();
+        match propose_until(&proposer.cluster, shard, operation, command, PROPOSAL_DEADLINE).await {
+            // Another leader was faster, or the outcome of an earlier part was unknown: the rows say where to go on.
+            Ok(Reply::Indexed { more: true } | Reply::Refused(Refusal::Stale)) => {}
+            Ok(_) => return Ok(()),
+            Err(error) => return Err(io::Error::other(error)),
+        }
+    }
+}
+
+async fn read(proposer: &Proposer, shard: GroupId) -> io::Result<ReadView> {
+    proposer.cluster.read(shard).await.map_err(|error| io::Error::other(error.to_string()))
+}
+
+/// What is to be proposed next for an account; `None` when it is indexed. Blocks.
+fn next_part(rows: &ReadView, bodies: &Bodies, account: AccountId) -> io::Result<Option<IndexPart>> {
+    let Some(waiting) = upgrade::next(rows, account, INDEXED_PER_ENTRY_MAX).map_err(io::Error::other)? else {
+        return Ok(None);
+    };
+    let mut messages = Vec::with_capacity(waiting.messages.len());
+    for (uid, hash, _) in waiting.messages {
+        let keys = match keys_of_stored(bodies, &hash) {
+            // Expunged meanwhile, or lost: a message without keys starts a thread.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Default::default(),
+            keys => keys?,
+        };
+        messages.push((uid, keys));
+    }
+    Ok(Some(IndexPart { at: waiting.at, messages }))
+}

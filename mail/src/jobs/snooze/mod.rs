@@ -1,0 +1,23 @@
+//! Snoozed messages come back: the leader of a shard moves them from Snoozed to the inbox when their time comes.
+//!
+//! ```text
+//! led shards → shard: when each account is due → plan: what is to be done → replicated commands
+//! ```
+//! A message returns once: the entry that moves it holds for the state that was read. After a change of the leader, or of the
+//! message, it does nothing, and the next look finds the message moved.
+
+mod plan;
+mod shard;
+mod times;
+
+use crate::accounts::Proposer;
+use crate::replication::leadership::while_led;
+use std::convert::Infallible;
+
+/// Serves each shard for as long as this node leads it. Never ends; dropping it ends everything.
+pub async fn run(proposer: Proposer) -> Infallible {
+    while_led(&proposer.cluster, |shard| shard::serve(proposer.clone(), shard)).await
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,167 @@
+//! Checks sender addresses and resolves recipients against the directory. Stateless.
+
+use super::srs::first_sender;
+use super::{Resolved, as_written};
+use crate::directory::{Directory, Resolution};
+use model::directory::view::{NoTarget, Target};
+use model::{AccountId, UnixMillis};
+use protocols::address::Address;
+use protocols::smtp::{EnhancedCode, Recipient, Reply};
+
+/// The directory, and the name of this host, whose postmaster is known.
+#[derive(Clone, Copy)]
+pub struct Policy<'a> {
+    /// Where addresses lead.
+    pub directory: &'a Directory,
+    /// This host's name.
+    pub hostname: &'a str,
+    /// The time: addresses of forwarded mail end.
+    pub now: UnixMillis,
+}
+
+impl Policy<'_> {
+    /// An address is an owner's own when mail to it reaches them: their address, an alias, a sub-address, a catch-all.
+    ///
+    /// # Errors
+    /// The reply to a client while the directory cannot be read.
+    pub fn owns(&self, account: AccountId, address: &Address) -> Result<bool, Reply> {
+        match self.resolve(address)? {
+            Resolution::Targets(targets) => {
+                let own =
+                    |target: &Target| matches!(target, Target::Account { account: other, .. } if *other == account);
+                Ok(targets.iter().any(own))
+            }
+            Resolution::Nowhere(_) => Ok(false),
+        }
+    }
+
+    /// Whether an address leads to several mailboxes or outside addresses.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn is_group(&self, address: &Address) -> Result<bool, Reply> {
+        let Resolution::Targets(targets) = self.resolve(address)? else { return Ok(false) };
+        fn mailbox(target: &Target) -> &str {
+            match target {
+                Target::Account { address, .. } | Target::Outside(address) => address,
+            }
+        }
+        Ok(targets.windows(2).any(|pair| mailbox(&pair[0]) != mailbox(&pair[1])))
+    }
+
+    /// As [`Self::owns`], for an address as it is written. Text that is no address belongs to no account.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn owns_text(&self, account: AccountId, address: &str) -> Result<bool, Reply> {
+        Address::parse(address).map_or(Ok(false), |address| self.owns(account, &address))
+    }
+
+    /// The first of these addresses that is not the account's own. Before one is named, this node's copy of the
+    /// directory is brought up to date.
+    ///
+    /// # Errors
+    /// The reply to a client while that cannot be known.
+    pub async fn find_foreign<'b>(
+        &self,
+        account: AccountId,
+        addresses: &'b [String],
+    ) -> Result<Option<&'b String>, Reply> {
+        let foreign = || {
+            for address in addresses {
+                if !self.owns_text(account, address)? {
+                    return Ok(Some(address));
+                }
+            }
+            Ok(None)
+        };
+        match foreign() {
+            Ok(Some(_)) if self.directory.catch_up().await => foreign(),
+            Ok(Some(_)) => {
+                Err(Reply::new(451, EnhancedCode::new(4, 4, 0), "Senders cannot be checked now, try again later"))
+            }
+            known => known,
+        }
+    }
+
+    /// Where a recipient leads; outside only when `may_relay`. Before one is refused for good this node's copy of the directory is
+    /// brought up to date.
+    ///
+    /// # Errors
+    /// The reply that refuses it.
+    pub async fn check_recipient(&self, may_relay: bool, recipient: &Recipient) -> Result<Resolved, Reply> {
+        match self.resolve_recipient(may_relay, recipient) {
+            Err(reply) if reply.is_permanent() => {
+                if self.directory.catch_up().await {
+                    self.resolve_recipient(may_relay, recipient)
+                } else {
+                    Err(Reply::new(
+                        451,
+                        EnhancedCode::new(4, 4, 0),
+                        "Recipients cannot be checked now, try again later",
+                    ))
+                }
+            }
+            resolved => resolved,
+        }
+    }
+
+    fn resolve_recipient(&self, may_relay: bool, recipient: &Recipient) -> Result<Resolved, Reply> {
+        let address = &recipient.address;
+        match first_sender(self.directory, address, self.now).map_err(|error| unreadable(&error))? {
+            None => {}
+            Some(Ok(sender)) => {
+                return Ok(Resolved {
+                    recipient: recipient.clone(),
+                    targets: vec![Target::Outside(sender.to_string())],
+                });
+            }
+            Some(Err(_)) => {
+                let text = "This return address is forged or has expired";
+                return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+            }
+        }
+        let targets = match self.resolve(address)? {
+            Resolution::Targets(targets) => as_written(address, &targets),
+            Resolution::Nowhere(reason) if self.is_postmaster(address, reason) => self.postmasters()?,
+            Resolution::Nowhere(NoTarget::NotLocal) if may_relay => vec![Target::Outside(address.to_string())],
+            Resolution::Nowhere(NoTarget::NotLocal) => {
+                return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), "Relaying denied"));
+            }
+            Resolution::Nowhere(NoTarget::Unknown) => {
+                return Err(Reply::new(550, EnhancedCode::new(5, 1, 1), "No such user here"));
+            }
+            Resolution::Nowhere(NoTarget::Loop) => {
+                return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), "The alias leads in a circle"));
+            }
+        };
+        Ok(Resolved { recipient: recipient.clone(), targets })
+    }
+
+    fn resolve(&self, address: &Address) -> Result<Resolution, Reply> {
+        // The directory keeps local parts without quotes.
+        let plain = format!("{}@{}", address.local_part(), address.domain());
+        self.directory.resolve(&plain).map_err(|error| unreadable(&error))
+    }
+
+    /// RFC 5321 section 4.5.1: mail to postmaster of this host and of its domains is taken, alias or not.
+    fn is_postmaster(&self, address: &Address, reason: NoTarget) -> bool {
+        let is_ours = || reason == NoTarget::Unknown || address.domain() == self.hostname.to_ascii_lowercase();
+        address.local_part().eq_ignore_ascii_case("postmaster") && is_ours()
+    }
+
+    /// The oldest account that administers.
+    fn postmasters(&self) -> Result<Vec<Target>, Reply> {
+        let admin = self.directory.with_rows(model::directory::view::first_admin);
+        let admin = admin.map_err(|error| unreadable(&error))?;
+        let target = admin.map(|(account, row)| Target::Account { account, address: row.address, folder: None });
+        target
+            .map(|target| vec![target])
+            .ok_or_else(|| Reply::new(450, EnhancedCode::new(4, 1, 1), "There is no postmaster yet, try again later"))
+    }
+}
+
+fn unreadable(error: &model::ReadError) -> Reply {
+    tracing::error!(%error, "the directory cannot be read");
+    Reply::try_later("The directory cannot be read, try again later")
+}

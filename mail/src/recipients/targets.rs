@@ -1,0 +1,91 @@
+//! Where a recipient address leads: the accounts and folders to deliver to. Pure.
+
+use crate::directory::fold;
+use model::directory::view::Target;
+use model::{AccountId, BodyRef};
+use protocols::address::Address;
+use protocols::smtp::Recipient;
+
+/// A recipient and the places its address leads to, at least one.
+#[derive(Clone, Debug)]
+pub struct Resolved {
+    /// As the client gave it.
+    pub recipient: Recipient,
+    /// Mailboxes here and addresses outside.
+    pub targets: Vec<Target>,
+}
+
+/// A mailbox to deliver to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LocalTarget {
+    /// Whose.
+    pub account: AccountId,
+    /// The account's own address, which names its Maildir.
+    pub address: String,
+    /// The folder its sub-address names.
+    pub folder: Option<String>,
+    /// The address by which the message came to it.
+    pub recipient: Address,
+    /// Its own copy of the message, when it does not get the shared body.
+    pub body: Option<BodyRef>,
+}
+
+/// The mailboxes among `targets`, each with the address that leads there: each account once, the first folder named for it; `None` when
+/// one leads outside.
+pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)>) -> Option<Vec<LocalTarget>> {
+    let mut unique: Vec<LocalTarget> = Vec::new();
+    for (recipient, target) in targets {
+        match target {
+            Target::Outside(_) => return None,
+            Target::Account { account, .. } if unique.iter().any(|known| known.account == *account) => {}
+            Target::Account { account, address, folder } => {
+                let (recipient, folder) = (recipient.clone(), folder.clone());
+                unique.push(LocalTarget { account: *account, address: address.clone(), folder, recipient, body: None });
+            }
+        }
+    }
+    Some(unique)
+}
+
+/// The targets of an address with the folder's name as it was written: the directory folds the case of local parts, the
+/// names of folders keep theirs.
+pub fn as_written(address: &Address, targets: &[Target]) -> Vec<Target> {
+    let (_, written) = address.sub_address();
+    let restore = |target: &Target| match (target, written) {
+        (Target::Account { account, address, folder: Some(folder) }, Some(written)) if fold(written) == *folder => {
+            Target::Account { account: *account, address: address.clone(), folder: Some(written.to_owned()) }
+        }
+        _ => target.clone(),
+    };
+    targets.iter().map(restore).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn account(account: u64, folder: Option<&str>) -> Target {
+        let address = format!("{account}@example.org");
+        Target::Account { account: AccountId(account), address, folder: folder.map(str::to_owned) }
+    }
+
+    #[test]
+    fn an_account_reached_twice_is_one_target_and_outside_needs_the_queue() {
+        let by = Address::parse("list@example.org").unwrap();
+        let targets = [account(1, Some("lists")), account(2, None), account(1, None)];
+        let unique = local_targets(targets.iter().map(|target| (&by, target))).unwrap();
+        assert_eq!(unique.len(), 2);
+        assert_eq!(unique[0].folder.as_deref(), Some("lists"));
+        let outside = [account(1, None), Target::Outside("bob@example.net".into())];
+        assert_eq!(local_targets(outside.iter().map(|target| (&by, target))), None);
+    }
+
+    #[test]
+    fn a_folder_keeps_the_case_it_was_written_in() {
+        let address = Address::parse("Ann+Lists/Rust@example.org").unwrap();
+        let written = as_written(&address, &[account(1, Some("lists/rust")), account(2, None), account(3, Some("x"))]);
+        assert_eq!(written, [account(1, Some("Lists/Rust")), account(2, None), account(3, Some("x"))]);
+        let address = Address::parse("ann+Rene\u{301}@example.org").unwrap();
+        assert_eq!(as_written(&address, &[account(1, Some("ren\u{e9}"))]), [account(1, Some("Rene\u{301}"))]);
+    }
+}

@@ -1,0 +1,8 @@
+//! How services use the replicated groups: proposing and reading with retries, following changes and leadership.
+
+pub mod following;
+pub mod leadership;
+pub mod object_news;
+pub mod propose;
+pub mod reading;
+pub mod rules;

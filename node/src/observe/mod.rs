@@ -1,0 +1,6 @@
+//! Logs and message traces, and the bounded on-disk journal that stores traces and received reports.
+
+pub(crate) mod journal;
+mod log_batching;
+pub mod logging;
+pub(crate) mod trace;

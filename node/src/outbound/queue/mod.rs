@@ -1,0 +1,25 @@
+//! The edge of the mail queue (`mail::queue`): its actors, and mail to other servers.
+//!
+//! ```text
+//! supervisor → shard → mail::queue → sender → route, sts → tls_policy → idle, hosts → connection → smtp_client → sessions (counts for reports)
+//! ```
+
+mod backlog;
+pub mod connection;
+pub mod hosts;
+pub mod idle;
+pub mod relay_fault;
+pub mod route;
+pub mod sender;
+mod sessions;
+pub mod shard;
+pub mod smtp_client;
+pub mod sources;
+pub mod sts;
+pub mod supervisor;
+mod tally;
+mod tls_fault;
+pub mod tls_policy;
+mod verifier;
+
+pub use supervisor::Queue;

@@ -1,0 +1,93 @@
+//! What the connection to a host must be before mail goes over it, and what came of it.
+
+use super::relay_fault;
+use super::smtp_client::Conversation;
+use mail::delivery::bounded;
+use mail::queue::result::{Obstacle, Protection};
+use protocols::smtp::client::{Report, TlsPolicy};
+use protocols::smtp::{EnhancedCode, Reply};
+use protocols::tlsa::TlsaRecords;
+use std::sync::Arc;
+
+/// What must be shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Demand {
+    /// Nothing: TLS if it is offered, with any certificate. A forged one is no worse than no TLS at all (RFC 7435).
+    Opportunistic,
+    /// The same, and reports say whether the certificate would do: the domain tests its MTA-STS policy (RFC 8461 section 5).
+    Observed,
+    /// A certificate of a known authority, since the relay gets a password.
+    Relay,
+    /// A certificate of a known authority: the MTA-STS policy of this domain is enforced (RFC 8461 section 5).
+    Policy(String),
+    /// A certificate that the host's TLSA records name (RFC 7672).
+    Records(Arc<Records>),
+    /// A certificate of a known authority: the sender of the message demands it (RFC 8689 section 4.2.1).
+    Message,
+    /// TLS, with any certificate: this host has TLSA records, and none that can be used (RFC 7672 section 2.2).
+    Encryption(String),
+}
+
+/// What a certificate is compared with.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Records {
+    /// The host, without aliases.
+    pub host: String,
+    /// The domain whose mail it takes.
+    pub domain: String,
+    /// Its records.
+    pub tlsa: TlsaRecords,
+}
+
+impl Demand {
+    /// Whether plain text will do.
+    pub fn is_opportunistic(&self) -> bool {
+        matches!(self, Demand::Opportunistic | Demand::Observed)
+    }
+
+    /// Whether no certificate is refused.
+    pub fn takes_any_certificate(&self) -> bool {
+        self.is_opportunistic() || matches!(self, Demand::Encryption(_))
+    }
+
+    /// What the client machine makes of it.
+    pub fn tls_policy(&self) -> TlsPolicy {
+        if self.is_opportunistic() { TlsPolicy::Opportunistic } else { TlsPolicy::Required }
+    }
+
+    /// How mail that was handed over was protected.
+    pub fn protection(&self, is_encrypted: bool) -> Protection {
+        match self {
+            _ if !is_encrypted => Protection::None,
+            Demand::Opportunistic | Demand::Observed | Demand::Encryption(_) => Protection::Opportunistic,
+            Demand::Records(_) => Protection::Dane,
+            Demand::Relay => Protection::Relay,
+            Demand::Message => Protection::Verified,
+            Demand::Policy(_) => Protection::Sts,
+        }
+    }
+
+    /// What stands in the way to a host that does not meet it. Never for good: policies change (RFC 8461 section 5), and somebody
+    /// on the way may have made the host fail.
+    pub fn obstacle(&self, host: &str, conversation: &Conversation, report: &Report) -> Obstacle {
+        let said = report.reply.text();
+        let error = conversation.tls_fault.as_ref().map(|fault| format!(": {fault}")).unwrap_or_default();
+        self.unmet(report.reply.enhanced(), &format!("{host}: {said}{error}"))
+    }
+
+    /// As [`Self::obstacle`], for what went wrong in these words.
+    pub fn unmet(&self, enhanced: Option<EnhancedCode>, text: &str) -> Obstacle {
+        let by = match self {
+            Demand::Opportunistic | Demand::Observed => String::new(),
+            Demand::Relay => relay_fault::TLS_REQUIRED.to_owned(),
+            Demand::Message => " (TLS is required by the sender of the message)".to_owned(),
+            Demand::Records(records) => format!(" (TLS is required by the TLSA records of {})", records.host),
+            Demand::Encryption(host) => format!(" (TLS is required by the TLSA records of {host})"),
+            Demand::Policy(domain) => format!(" (TLS is required by the MTA-STS policy of {domain})"),
+        };
+        // RFC 3463 X.7.5: cryptographic failure.
+        let enhanced = enhanced.filter(|enhanced| enhanced.class == 4).unwrap_or(EnhancedCode::new(4, 7, 5));
+        let reply = bounded(Reply::new(451, enhanced, format!("{text}{by}")));
+        Obstacle { reply, ..Obstacle::later(7, 5, "") }
+    }
+}

@@ -1,0 +1,89 @@
+//! IMAP sessions (ports 143 and 993): the driver between a connection, the IMAP machine of `protocols` and the mailbox
+//! service. It decides nothing about mail: bytes go to the machine, what the machine wants is done in order.
+
+mod driver;
+#[cfg(test)]
+mod extension_tests;
+#[cfg(test)]
+mod guest_tests;
+#[cfg(test)]
+mod hostile_tests;
+#[cfg(test)]
+mod sharing_tests;
+#[cfg(test)]
+mod tests;
+#[cfg(test)]
+mod thread_tests;
+
+use crate::net::{Connection, Pool, Protocol, SessionContext, SessionSummary};
+use crate::tls::Tls;
+use driver::Driver;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail::auth::passwords::Passwords;
+use mail::imap::MailboxSession;
+use mail::limits::MESSAGE_BYTES_MAX;
+use mail::mailbox::Mailboxes;
+use protocols::imap::{Config, Session};
+use std::sync::Arc;
+
+/// IMAP on one listener. Clones share everything.
+#[derive(Clone)]
+pub struct Imap {
+    /// Shown in the greeting.
+    pub hostname: Arc<str>,
+    /// URL of the JMAP session resource; `None` when HTTPS is not served.
+    pub jmap_session: Option<Arc<str>>,
+    /// Who may log in.
+    pub passwords: Passwords,
+    /// The mailboxes.
+    pub mailboxes: Mailboxes,
+    /// For STARTTLS.
+    pub tls: Tls,
+}
+
+impl Imap {
+    fn config(&self, connection: &Connection) -> Config {
+        let tls = connection.tls().is_some();
+        Config {
+            hostname: self.hostname.to_string(),
+            tls,
+            starttls: !tls,
+            insecure_login: connection.is_private(),
+            channel_binding: connection.channel_binding(),
+            scram_sha1: self.passwords.offers_sha1(),
+            compress: true,
+            append_bytes_max: MESSAGE_BYTES_MAX,
+            jmap_session: self.jmap_session.as_deref().map(str::to_owned),
+        }
+    }
+}
+
+impl Protocol for Imap {
+    fn name(&self) -> &'static str {
+        "imap"
+    }
+
+    fn pool(&self) -> Pool {
+        Pool::Imap
+    }
+
+    /// The registered name (RFC 7301 section 6).
+    fn alpn(&self) -> &'static [&'static str] {
+        &["imap"]
+    }
+
+    fn closed_line(&self) -> &'static str {
+        "* BYE [UNAVAILABLE] This server is going out of service, connect again\r\n"
+    }
+
+    fn busy_line(&self) -> &'static str {
+        "* BYE [UNAVAILABLE] Too many connections, try again later\r\n"
+    }
+
+    fn serve(&self, connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary> {
+        let machine = Box::new(Session::new(self.config(&connection)));
+        let store = MailboxSession::new(self.mailboxes.clone(), Arc::new(self.passwords.clone()));
+        Box::new(Driver::new(connection, machine, store, self.passwords.clone(), session)).run(self.tls.clone()).boxed()
+    }
+}

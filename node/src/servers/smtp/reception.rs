@@ -1,0 +1,336 @@
+//! One message while it arrives: trace fields first, then its bytes, into one body or two (mailboxes here get a
+//! Return-Path, hosts outside do not). What is found out about its sender stands above all.
+
+use super::SmtpServices;
+use super::authentication::{Arriving, Authenticator};
+use super::top::{Header, Top};
+use crate::milter::Findings;
+use cluster::{Bodies, HEAD_BYTES, Push};
+use mail::body::{BodyWriter, Head, Pieces};
+use mail::delivery::{Delivery, Message};
+use mail::optional::Step;
+use mail::recipients::Resolved;
+use mail::scripts::JUNK;
+use model::directory::view::Target;
+use model::{BodyRef, MessageId, UnixMillis};
+use protocols::authentication::{self, Policy, Results};
+use protocols::smtp::Envelope;
+use protocols::smtp::header_peek::HeaderFacts;
+use protocols::smtp::received::{self, Received};
+use protocols::smtp::server::Service;
+use protocols::smtp::submission;
+use std::io;
+use std::net::IpAddr;
+use std::sync::Arc;
+
+/// A message that is arriving. Dropped it leaves nothing.
+pub struct Reception {
+    id: MessageId,
+    envelope: Envelope,
+    recipients: Vec<Resolved>,
+    delivery: Delivery,
+    /// Where bodies are staged.
+    staging: (Arc<Bodies>, Pieces),
+    local: Option<BodyWriter>,
+    outside: Option<BodyWriter>,
+    /// What of them is written last.
+    top: Top,
+    /// The header section of a user's message as it came, held back until it ends.
+    header: Option<Vec<u8>>,
+    /// What looks at the octets on their way.
+    arriving: Option<Arriving>,
+    /// What was found out; absent when the message is not checked, or the check panicked.
+    results: Option<Results>,
+    /// A field that says why the message is junk or not.
+    score: String,
+}
+
+impl Reception {
+    /// Begins with the trace fields. `recipients` are those of the envelope, in its order. The sender is looked into when the
+    /// peer is a host of others.
+    ///
+    /// # Errors
+    /// When the bodies cannot be staged.
+    pub async fn begin(
+        services: &SmtpServices,
+        id: MessageId,
+        envelope: Envelope,
+        recipients: Vec<Resolved>,
+        (peer, service): (IpAddr, Service),
+        now: UnixMillis,
+    ) -> io::Result<Reception> {
+        let mut targets = recipients.iter().flat_map(|to| &to.targets);
+        let (any_local, any_outside) = (targets.clone().any(is_local), targets.any(|target| !is_local(target)));
+        let received = received_field(services, id, &envelope, peer, now);
+        let arriving = services.authenticator.begin(service, peer, &envelope);
+        let (bodies, pieces) = (&services.bodies, &services.pieces);
+        let (top, new_body): (_, fn(_, _) -> _) = if service != Service::Lmtp && !services.filters.is_empty() {
+            let header = Header { received: received.clone(), section: Vec::new(), is_complete: false };
+            (Top::Header(header), BodyWriter::new)
+        } else if arriving.as_ref().is_some_and(Arriving::is_checked) {
+            (Top::Trace, BodyWriter::below_head)
+        } else {
+            (Top::Nothing, BodyWriter::new)
+        };
+        let mut reception = Reception {
+            staging: (Arc::clone(bodies), pieces.clone()),
+            local: any_local.then(|| new_body(bodies, pieces)),
+            outside: any_outside.then(|| new_body(bodies, pieces)),
+            top,
+            id,
+            recipients,
+            envelope,
+            delivery: services.delivery.clone(),
+            header: (service == Service::Submission).then(Vec::new),
+            arriving,
+            results: None,
+            score: String::new(),
+        };
+        if let (Top::Nothing, Some(local)) = (&reception.top, &mut reception.local) {
+            let top = delivery_fields(&reception.envelope, &reception.recipients);
+            let push = || reception.delivery.push(id, &reception.envelope.mail, &reception.recipients);
+            local.write(top.as_bytes(), push).await?;
+        }
+        if !matches!(reception.top, Top::Header(_)) {
+            reception.write(received.as_bytes()).await?;
+        }
+        Ok(reception)
+    }
+
+    /// Its id.
+    pub fn id(&self) -> MessageId {
+        self.id
+    }
+
+    /// What MAIL and RCPT said.
+    pub fn envelope(&self) -> &Envelope {
+        &self.envelope
+    }
+
+    /// The next bytes of the message as the client sends it.
+    ///
+    /// # Errors
+    /// When they cannot be written; the message is lost then.
+    pub async fn take(&mut self, bytes: &[u8]) -> io::Result<()> {
+        if let Some(header) = &mut self.header {
+            header.extend_from_slice(bytes);
+            return Ok(());
+        }
+        let Some(mut arriving) = self.arriving.take() else { return self.write(bytes).await };
+        let written = self.write(arriving.take(bytes)).await;
+        self.arriving = Some(arriving);
+        written
+    }
+
+    /// The header section of a user's message, once, when it has ended. The SMTP machine bounds it.
+    pub fn take_header(&mut self) -> Vec<u8> {
+        self.header.take().unwrap_or_default()
+    }
+
+    /// All bytes are here: finds out about the sender. `None` when that is not done for this message.
+    ///
+    /// # Errors
+    /// As [`Self::take`].
+    pub async fn judge(&mut self, by: &Authenticator, now: UnixMillis) -> io::Result<Option<&Results>> {
+        let Some(mut arriving) = self.arriving.take() else { return Ok(None) };
+        self.write(&arriving.rest()).await?;
+        let judged = Step::Score.run_async(self.id, by.judge(arriving, now / 1000)).await;
+        let Some(results) = judged.flatten() else { return Ok(None) };
+        if by.policy(&results) == Policy::Quarantine {
+            self.deliver_to_junk();
+        }
+        Ok(Some(self.results.insert(results)))
+    }
+
+    /// What [`Self::judge`] found out.
+    pub fn results(&self) -> Option<&Results> {
+        self.results.as_ref()
+    }
+
+    /// Puts a field with its score into the copies for mailboxes here.
+    pub fn add_score(&mut self, field: String) {
+        self.score = field;
+    }
+
+    /// The message is suspicious. An alias with members here does not forward it to its outside members: that would cost this
+    /// host its reputation. One without members here does, as no mailbox would keep the message; so does any for a user's mail.
+    pub fn deliver_to_junk(&mut self) {
+        for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
+            if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
+                tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to outside members");
+                to.targets.retain(is_local);
+            }
+            for target in &mut to.targets {
+                if let Target::Account { folder, .. } = target {
+                    *folder = Some(JUNK.to_owned());
+                }
+            }
+        }
+        if self.recipients.iter().flat_map(|to| &to.targets).all(is_local) {
+            self.outside = None;
+        }
+    }
+
+    /// Bytes that go into the bodies as they are, or into the header section that is kept.
+    async fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        if let Top::Header(header) = &mut self.top
+            && !header.is_complete
+        {
+            header.section.extend_from_slice(bytes);
+            return Ok(());
+        }
+        let push = || async {
+            match self.top {
+                // It is copied below its header in the end, and goes to other nodes then.
+                Top::Header(_) => Push::empty(),
+                _ => self.delivery.push(self.id, &self.envelope.mail, &self.recipients).await,
+            }
+        };
+        for body in [&mut self.local, &mut self.outside].into_iter().flatten() {
+            body.write(bytes, push).await?;
+        }
+        Ok(())
+    }
+
+    /// The header section while it is kept for content filters.
+    pub fn kept_header(&self) -> &[u8] {
+        if let Top::Header(header) = &self.top { &header.section } else { &[] }
+    }
+
+    /// The header section ends.
+    pub fn end_header(&mut self) {
+        let Top::Header(header) = &mut self.top else { return };
+        header.section.extend(self.arriving.as_mut().map(Arriving::end_header).unwrap_or_default());
+        if !header.section.is_empty() && !header.section.ends_with(b"\n") {
+            // The message ends in the middle of a line, as one sent by BDAT can.
+            header.section.extend_from_slice(b"\r\n");
+        }
+        header.is_complete = true;
+    }
+
+    /// The end of the header section: that of a user's message, from [`Self::take_header`], is written without blind copies and with what
+    /// it lacks (RFC 6409 section 8).
+    ///
+    /// # Errors
+    /// As [`Self::write`].
+    pub async fn complete_header(
+        &mut self,
+        header: &[u8],
+        facts: &HeaderFacts,
+        hostname: &str,
+        now: UnixMillis,
+    ) -> io::Result<()> {
+        self.take(&submission::without_blind_copies(header)).await?;
+        let fields = submission::missing_fields(
+            facts,
+            self.envelope.mail.sender.as_ref(),
+            seconds(now),
+            &self.id.to_hex(),
+            hostname,
+        );
+        self.write(fields.as_bytes()).await
+    }
+
+    /// All bytes are here: the message as the delivery service takes it, with what content filters found.
+    ///
+    /// # Errors
+    /// When a body cannot be staged.
+    pub async fn finish(mut self, hostname: &str, findings: Findings, accepted_at: UnixMillis) -> io::Result<Message> {
+        let changes = &findings.changes;
+        let push = || self.delivery.push(self.id, &self.envelope.mail, &self.recipients);
+        let return_path = received::return_path(self.envelope.mail.sender.as_ref());
+        let top = delivery_fields(&self.envelope, &self.recipients) + &self.score;
+        if let Top::Header(header) = &self.top {
+            let whole = |above: &str| header.finish(above, hostname, self.results.as_ref(), changes);
+            for (body, above) in [(&mut self.local, top.as_str()), (&mut self.outside, "")] {
+                let Some(rest) = body.take() else { continue };
+                let mut joined = BodyWriter::new(&self.staging.0, &self.staging.1);
+                joined.write(&whole(above), push).await?;
+                joined.append(rest, push).await?;
+                *body = Some(joined);
+            }
+        }
+        let above =
+            |top: &str| matches!(self.top, Top::Trace).then(|| head(top, hostname, self.results.as_ref())).transpose();
+        // Beside a very long sender there is no room for the score; delivery adds the recipient.
+        let local_head = above(&top).or_else(|_| above(&return_path))?;
+        let local_body = finish(self.local, local_head, push).await?;
+        let outside_body = finish(self.outside, above("")?, push).await?;
+        Ok(Message {
+            id: self.id,
+            accepted_at,
+            mail: self.envelope.mail,
+            recipients: self.recipients,
+            local_body,
+            outside_body,
+            quarantine: findings.quarantine,
+        })
+    }
+}
+
+async fn finish<F: Future<Output = Push>>(
+    body: Option<BodyWriter>,
+    head: Option<Head>,
+    push: impl FnOnce() -> F,
+) -> io::Result<Option<BodyRef>> {
+    match (body, head) {
+        (Some(body), Some(head)) => body.finish_below(head, push).await.map(Some),
+        (Some(body), None) => body.finish(push).await.map(Some),
+        (None, _) => Ok(None),
+    }
+}
+
+fn is_local(target: &Target) -> bool {
+    matches!(target, Target::Account { .. })
+}
+
+/// What final delivery puts on top (RFC 5321 section 4.4, RFC 9228). With several recipients here, delivery names each in a copy of
+/// its own.
+fn delivery_fields(envelope: &Envelope, recipients: &[Resolved]) -> String {
+    let mut local = recipients.iter().filter(|to| to.targets.iter().any(is_local));
+    let return_path = received::return_path(envelope.mail.sender.as_ref());
+    match (local.next(), local.next()) {
+        (Some(only), None) => return_path + &received::delivered_to(&only.recipient.address),
+        _ => return_path,
+    }
+}
+
+/// RFC 8601 section 4: the results stand above the trace fields of this host.
+fn head(top: &str, hostname: &str, results: Option<&Results>) -> io::Result<Head> {
+    let (fields, filled) = authentication::head(HEAD_BYTES, top, hostname, results).unzip();
+    let filled = filled.and_then(|filled: Vec<u8>| filled.try_into().ok());
+    match (fields, filled) {
+        (Some(fields), Some(filled)) => Ok(Head { fields: fields.into_bytes(), filled }),
+        _ => Err(io::Error::other("the trace fields of a message are too long")),
+    }
+}
+
+fn received_field(
+    services: &SmtpServices,
+    id: MessageId,
+    envelope: &Envelope,
+    peer: IpAddr,
+    now: UnixMillis,
+) -> String {
+    let only = match envelope.recipients.as_slice() {
+        [only] => Some(&only.address),
+        _ => None,
+    };
+    let field = received::header(&Received {
+        helo: &envelope.helo,
+        peer,
+        peer_name: None,
+        by: &services.hostname,
+        transport: envelope.transport,
+        tls: envelope.tls.as_ref(),
+        id: &id.to_hex(),
+        recipient: only,
+        time: seconds(now),
+    });
+    // RFC 8689 section 4.1: all copies of the message are tagged.
+    field + if envelope.mail.requires_tls { received::REQUIRES_TLS } else { "" }
+}
+
+fn seconds(at: UnixMillis) -> i64 {
+    i64::try_from(at / 1000).unwrap_or(i64::MAX)
+}

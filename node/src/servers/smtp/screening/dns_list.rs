@@ -1,0 +1,198 @@
+//! Lists of addresses in the DNS (RFC 5782), which say whether a host is known to send unwanted mail, or good mail. A
+//! list that does not work is ignored.
+
+use crate::dns::Dns;
+use crate::limits::{DNS_LIST_CHECK_INTERVAL, DNS_LIST_PATIENCE};
+use futures::join;
+use parking_lot::Mutex;
+use protocols::authentication::{Answer, Question};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use tokio::time::{Instant, timeout};
+
+/// RFC 5782 section 5: every list has an entry for this address, and none for the other.
+const ALWAYS: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
+/// See [`ALWAYS`].
+const NEVER: Ipv4Addr = Ipv4Addr::LOCALHOST;
+
+/// A list.
+#[derive(Debug)]
+pub struct DnsList {
+    zone: String,
+    /// What it counts against a host; `None` decides alone.
+    pub points: Option<u32>,
+    /// When it was tested and whether it worked, for IPv4 and IPv6.
+    tested: Mutex<[Option<(Instant, bool)>; 2]>,
+    /// When a refused query was last logged.
+    refusal_logged: Mutex<Option<Instant>>,
+}
+
+/// What a list is asked for, which decides what its codes mean.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// Hosts that send unwanted mail.
+    Block,
+    /// Hosts that send good mail.
+    Allow,
+}
+
+/// What the DNS has for an address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Entry {
+    Nothing,
+    Listed,
+    /// `127.0.x.0` of an allow list: the host is known and has the trust level "none" (RFC 8904 appendix B).
+    Untrusted,
+    /// A code by which lists refuse to answer, such as one for public resolvers or for too many queries.
+    QueryRefused,
+}
+
+impl DnsList {
+    /// The list in this zone, which decides alone.
+    pub fn new(zone: String) -> DnsList {
+        DnsList { zone, points: None, tested: Mutex::default(), refusal_logged: Mutex::default() }
+    }
+
+    /// The same with so many points.
+    pub fn counting(self, points: Option<u32>) -> DnsList {
+        DnsList { points, ..self }
+    }
+
+    /// Its name for other people. The zone of a subscriber begins with the secret key of the subscription, which is
+    /// left out.
+    pub fn name(&self) -> &str {
+        const KEY_CHARACTERS_MIN: usize = 20;
+        let key = self.zone.split('.').position(|label| label.len() >= KEY_CHARACTERS_MIN);
+        let above = key.and_then(|place| self.zone.splitn(place + 2, '.').last());
+        above.unwrap_or(&self.zone)
+    }
+
+    /// Whether it lists an address. Without an answer in time it does not.
+    pub async fn has(&self, dns: &Dns, purpose: Purpose, address: IpAddr) -> bool {
+        let asked = async { join!(self.entry(dns, purpose, address), self.works(dns, purpose, address.is_ipv6())) };
+        let answer = timeout(DNS_LIST_PATIENCE, asked).await;
+        if matches!(answer, Ok((Some(Entry::QueryRefused), true))) {
+            self.log_refusal();
+        }
+        matches!(answer, Ok((Some(Entry::Listed), true)))
+    }
+
+    fn log_refusal(&self) {
+        let mut logged = self.refusal_logged.lock();
+        if logged.is_none_or(|at| at.elapsed() >= DNS_LIST_CHECK_INTERVAL) {
+            *logged = Some(Instant::now());
+            tracing::warn!(
+                list = self.name(),
+                "DNS list ignored: it refuses queries (over quota, or a public resolver)"
+            );
+        }
+    }
+
+    /// Why it lists an address, in its own words.
+    pub async fn reason(&self, dns: &Dns, address: IpAddr) -> Option<String> {
+        let question = Question::Texts(entry_name(address, &self.zone));
+        match timeout(DNS_LIST_PATIENCE, dns.answer(&question)).await {
+            Ok(Answer::Texts(texts)) => texts.first().map(|text| String::from_utf8_lossy(text).into_owned()),
+            _ => None,
+        }
+    }
+
+    /// `None` when the DNS gives no answer now.
+    async fn entry(&self, dns: &Dns, purpose: Purpose, address: IpAddr) -> Option<Entry> {
+        match dns.answer(&Question::Addresses4(entry_name(address, &self.zone))).await {
+            Answer::Trouble => None,
+            Answer::Addresses(found) => Some(entry(&found, purpose)),
+            _ => Some(Entry::Nothing),
+        }
+    }
+
+    /// Whether its test entries are as they must be, tested now and then.
+    async fn works(&self, dns: &Dns, purpose: Purpose, is_ipv6: bool) -> bool {
+        let known = self.tested.lock()[usize::from(is_ipv6)];
+        if let Some((_, works)) = known.filter(|(at, _)| at.elapsed() < DNS_LIST_CHECK_INTERVAL) {
+            return works;
+        }
+        let test = |address: Ipv4Addr| match is_ipv6 {
+            true => IpAddr::V6(address.to_ipv6_mapped()),
+            false => IpAddr::V4(address),
+        };
+        let (Some(always), Some(never)) =
+            join!(self.entry(dns, purpose, test(ALWAYS)), self.entry(dns, purpose, test(NEVER)))
+        else {
+            return false;
+        };
+        // The test entry of an allow list may have any trust level.
+        let works = matches!(always, Entry::Listed | Entry::Untrusted) && never == Entry::Nothing;
+        self.tested.lock()[usize::from(is_ipv6)] = Some((Instant::now(), works));
+        // Many lists have no IPv6 addresses at all.
+        let is_for_ipv4 = is_ipv6 && never == Entry::Nothing;
+        if !works && !is_for_ipv4 {
+            tracing::warn!(
+                list = self.name(),
+                ?always,
+                ?never,
+                "DNS list ignored: it does not answer as RFC 5782 section 5 demands"
+            );
+        }
+        works
+    }
+}
+
+/// Answers outside of 127.0.0.0/8 are those of a domain that was sold, or of a resolver that invents addresses.
+fn entry(found: &[IpAddr], purpose: Purpose) -> Entry {
+    let meaning = |address: &IpAddr| {
+        let IpAddr::V4(code) = address else { return Entry::Nothing };
+        match (code.octets(), purpose) {
+            // Spamhaus; RFC 8904 section 5.1; URIBL and SURBL.
+            ([127, 255, 255, _] | [127, 0, 0, 255], _) | ([127, 0, 0, 1], Purpose::Block) => Entry::QueryRefused,
+            ([127, 0, _, 0], Purpose::Allow) => Entry::Untrusted,
+            ([127, ..], _) => Entry::Listed,
+            _ => Entry::Nothing,
+        }
+    };
+    let strongest_first = [Entry::QueryRefused, Entry::Listed, Entry::Untrusted];
+    let is_found = |entry: &Entry| found.iter().any(|address| meaning(address) == *entry);
+    strongest_first.into_iter().find(is_found).unwrap_or(Entry::Nothing)
+}
+
+/// RFC 5782 sections 2.1 and 2.4: octets or nibbles from the last to the first.
+fn entry_name(address: IpAddr, zone: &str) -> String {
+    let reversed: Vec<String> = match address {
+        IpAddr::V4(address) => address.octets().iter().rev().map(u8::to_string).collect(),
+        IpAddr::V6(address) => nibbles(address).map(|nibble| format!("{nibble:x}")).collect(),
+    };
+    format!("{}.{zone}", reversed.join("."))
+}
+
+fn nibbles(address: Ipv6Addr) -> impl Iterator<Item = u8> {
+    address.octets().into_iter().rev().flat_map(|octet| [octet & 15, octet >> 4])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn entries_are_named_as_in_the_rfc() {
+        let name = |address: &str| entry_name(address.parse().unwrap(), "ugly.example.com");
+        assert_eq!(name("192.0.2.99"), "99.2.0.192.ugly.example.com");
+        let nibbles = "b.a.9.8.7.6.5.0.4.0.0.0.3.0.0.0.2.0.0.0.1.0.0.0.8.b.d.0.1.0.0.2";
+        assert_eq!(name("2001:db8:1:2:3:4:567:89ab"), format!("{nibbles}.ugly.example.com"));
+    }
+
+    #[test]
+    fn only_answers_of_a_list_count() {
+        let of =
+            |codes: &[&str]| entry(&codes.iter().map(|code| code.parse().unwrap()).collect::<Vec<_>>(), Purpose::Block);
+        assert_eq!(of(&["127.0.0.2"]), Entry::Listed);
+        assert_eq!(of(&["192.0.2.1", "127.0.1.3"]), Entry::Listed);
+        assert_eq!(of(&["192.0.2.1", "::1"]), Entry::Nothing);
+        assert_eq!(of(&["127.255.255.254"]), Entry::QueryRefused);
+    }
+
+    #[test]
+    fn the_key_of_a_subscriber_stays_secret_i14() {
+        let name = |zone: &str| DnsList::new(zone.into()).name().to_owned();
+        assert_eq!(name("zen.spamhaus.org"), "zen.spamhaus.org");
+        assert_eq!(name("abcdefghijklmnopqrstuvwxyz.zen.dq.spamhaus.net"), "zen.dq.spamhaus.net");
+    }
+}

@@ -1,0 +1,245 @@
+//! What is found out about a host of others while it introduces itself, and whether its mail is taken at all. What a
+//! message contains is looked at later (`super::authentication`).
+
+mod dns_list;
+mod greylist;
+mod host_name;
+
+pub use dns_list::DnsList;
+pub use greylist::{Greylist, NEWS_FORMAT};
+pub use host_name::HostName;
+
+use super::SmtpServices;
+use super::score::{Score, Thresholds};
+use crate::dns::Dns;
+use crate::http_client::is_public;
+use dns_list::Purpose;
+use futures::future::join_all;
+use futures::join;
+use greylist::Origin;
+use protocols::authentication::{Client, Results};
+use protocols::smtp::header_peek::HeaderFacts;
+use protocols::smtp::srs::is_rewritten;
+use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::task::AbortOnDropHandle;
+
+/// What it takes, and what is asked of hosts.
+pub struct Screening {
+    /// Asked about hosts.
+    pub dns: Dns,
+    /// A host on one of these is refused, or gets its points.
+    pub block_lists: Vec<DnsList>,
+    /// A host on one of these is neither refused nor delayed, whatever else is known.
+    pub allow_lists: Vec<DnsList>,
+    /// Whether the address of a host must have a name that leads back to it.
+    pub requires_name: bool,
+    /// Delays hosts that nobody has heard of.
+    pub greylist: Option<Greylist>,
+    /// What points lead to; without it none are counted.
+    pub thresholds: Option<Thresholds>,
+    /// How long the greeting is held back, to see whether a host waits for it.
+    pub greeting_delay: Duration,
+}
+
+/// What is known of a host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Standing {
+    Trusted,
+    /// What speaks against it.
+    Unknown(Score),
+    Refused(Reply),
+}
+
+static NOTHING_KNOWN: Standing = Standing::Unknown(Score::NONE);
+
+/// A host of others that brings mail.
+pub struct Host {
+    address: IpAddr,
+    /// Found out while it speaks, once for each connection.
+    standing: Asked,
+    /// The transaction under way.
+    client: Option<Client>,
+    /// The domain that lets it send this message, when it had to be asked for.
+    domain: Option<Option<String>>,
+    /// What speaks against the message under way by itself.
+    score: Score,
+}
+
+enum Asked {
+    UnderWay(AbortOnDropHandle<Standing>),
+    Known(Standing),
+}
+
+impl Screening {
+    fn has_questions(&self) -> bool {
+        !self.allow_lists.is_empty() || !self.block_lists.is_empty() || self.needs_name()
+    }
+
+    fn needs_name(&self) -> bool {
+        self.requires_name || self.thresholds.is_some()
+    }
+
+    /// The lists that have an address.
+    async fn listing<'a>(&self, lists: &'a [DnsList], purpose: Purpose, address: IpAddr) -> Vec<&'a DnsList> {
+        let answers = join_all(lists.iter().map(|list| list.has(&self.dns, purpose, address))).await;
+        lists.iter().zip(answers).filter(|(_, is_listed)| *is_listed).map(|(list, _)| list).collect()
+    }
+
+    async fn standing(&self, address: IpAddr) -> Standing {
+        let (allowed, blocked, is_named) = join!(
+            self.listing(&self.allow_lists, Purpose::Allow, address),
+            self.listing(&self.block_lists, Purpose::Block, address),
+            self.is_named(address)
+        );
+        if !allowed.is_empty() {
+            return Standing::Trusted;
+        }
+        if let Some(list) = blocked.iter().find(|list| list.points.is_none()) {
+            return Standing::Refused(self.refusal(list, address).await);
+        }
+        if !is_named && self.requires_name {
+            let text = format!("{address} has no name in the DNS that leads back to it");
+            // RFC 7372 section 3.3.
+            return Standing::Refused(Reply::new(550, EnhancedCode::new(5, 7, 25), text));
+        }
+        let mut score = Score::default();
+        if !is_named {
+            score.add("no-reverse-name", 2);
+        }
+        blocked.iter().for_each(|list| score.add(list.name(), list.points.unwrap_or_default()));
+        Standing::Unknown(score)
+    }
+
+    async fn refusal(&self, list: &DnsList, address: IpAddr) -> Reply {
+        let reason = list.reason(&self.dns, address).await.map(|reason| format!(": {reason}")).unwrap_or_default();
+        let text = format!("{address} is listed by {}{reason}", list.name());
+        let text: String = text.chars().map(|one| if one.is_ascii_graphic() { one } else { ' ' }).collect();
+        Reply::new(550, EnhancedCode::new(5, 7, 1), text)
+    }
+
+    /// Whether a name of the address has this address, where that matters. Trouble with the DNS is no fault of the
+    /// host.
+    async fn is_named(&self, address: IpAddr) -> bool {
+        !self.needs_name() || !HostName::look_up(&self.dns, address).await.has_failed()
+    }
+}
+
+impl Host {
+    /// Begins to ask about the host at this address. `None` for one that is not public: it is one's own host, or a
+    /// proxy that hides the real one.
+    pub fn meet(services: &Arc<SmtpServices>, address: IpAddr) -> Option<Host> {
+        let address = address.to_canonical();
+        if !is_public(address) {
+            return None;
+        }
+        let standing = if services.screening.has_questions() {
+            let services = Arc::clone(services);
+            let asking = tokio::spawn(async move { services.screening.standing(address).await });
+            Asked::UnderWay(AbortOnDropHandle::new(asking))
+        } else {
+            Asked::Known(Standing::Unknown(Score::default()))
+        };
+        Some(Host { address, standing, client: None, domain: None, score: Score::default() })
+    }
+
+    /// A transaction begins.
+    ///
+    /// # Errors
+    /// The reply to a host that calls itself by our name.
+    pub fn check_sender(&mut self, helo: &str, hostname: &str, mail: &Mail) -> Result<(), Reply> {
+        (self.domain, self.score) = (None, Score::default());
+        self.score.add_helo(helo);
+        self.client = Some(Client { address: self.address, helo: helo.to_owned(), sender: mail.sender.clone() });
+        if helo.trim_end_matches('.').eq_ignore_ascii_case(hostname) {
+            let text = format!("You are not {hostname}, say EHLO with your own name");
+            return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+        }
+        Ok(())
+    }
+
+    /// Whether it may write to a recipient. `accepted` is how many others this message has.
+    ///
+    /// # Errors
+    /// The reply that refuses it.
+    pub async fn check_recipient(&mut self, recipient: &Recipient, accepted: usize) -> Result<(), Reply> {
+        let is_report = self.client.as_ref().is_some_and(|client| client.sender.is_none());
+        // RFC 5321 section 4.5.5: the null sender is for reports about one message to its one sender. A host of good
+        // will sends the others by themselves.
+        if is_report && accepted > 0 {
+            return Err(Reply::new(452, EnhancedCode::new(4, 5, 3), "A message without a sender has one recipient"));
+        }
+        if !is_report && is_rewritten(recipient.address.local_part()) {
+            let text = "This address takes reports about forwarded mail only";
+            return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+        }
+        match self.standing().await {
+            Standing::Refused(reply) if !takes_complaints(recipient) => Err(reply.clone()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether it is known or has come back with its message. Asked for recipients that exist.
+    ///
+    /// # Errors
+    /// The reply that asks it to come back.
+    pub async fn check_familiarity(&mut self, services: &SmtpServices, recipient: &Recipient) -> Result<(), Reply> {
+        let (Some(greylist), Some(client)) = (&services.screening.greylist, self.client.clone()) else { return Ok(()) };
+        let (network, now) = (Origin::Network(self.address), services.clock.now());
+        if *self.standing().await == Standing::Trusted || greylist.knows(network, now) {
+            return Ok(());
+        }
+        let domain = match self.domain.take() {
+            Some(domain) => domain,
+            None => services.authenticator.responsible_domain(&client).await,
+        };
+        let origin = domain.as_deref().map_or(network, Origin::Domain);
+        let sender = client.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+        let is_familiar =
+            greylist.knows(origin, now) || greylist.has_come_back(origin, &sender, &recipient.address.to_string(), now);
+        self.domain = Some(domain);
+        if is_familiar {
+            return Ok(());
+        }
+        Err(Reply::new(451, EnhancedCode::new(4, 7, 1), "Greylisted: your host is new here, try again in some minutes"))
+    }
+
+    /// The header section of its message has ended.
+    pub fn note_header(&mut self, facts: &HeaderFacts) {
+        self.score.add_header(facts);
+    }
+
+    /// All that speaks against its message; `None` when it is trusted.
+    pub async fn score(&mut self, results: Option<&Results>) -> Option<Score> {
+        let mut score = std::mem::take(&mut self.score);
+        match self.standing().await {
+            Standing::Trusted => return None,
+            Standing::Unknown(of_host) => score.merge(of_host),
+            Standing::Refused(_) => {}
+        }
+        results.into_iter().for_each(|results| score.add_results(results));
+        Some(score)
+    }
+
+    async fn standing(&mut self) -> &Standing {
+        if let Asked::UnderWay(asking) = &mut self.standing {
+            // A panic there was logged by the runtime.
+            let standing = asking.await.unwrap_or_else(|_| NOTHING_KNOWN.clone());
+            if let Standing::Refused(reply) = &standing {
+                tracing::info!(address = %self.address, %reply, "mail of a host refused");
+            }
+            self.standing = Asked::Known(standing);
+        }
+        match &self.standing {
+            Asked::Known(standing) => standing,
+            Asked::UnderWay(_) => &NOTHING_KNOWN,
+        }
+    }
+}
+
+/// RFC 5321 section 4.5.1 and RFC 2142 section 2: who is refused by mistake must be able to say so.
+fn takes_complaints(recipient: &Recipient) -> bool {
+    ["postmaster", "abuse"].iter().any(|name| recipient.address.local_part().eq_ignore_ascii_case(name))
+}

@@ -1,0 +1,471 @@
+//! One session: owns the socket and the machine, does what the machine asks, answers it, and reads when it wants input.
+//! Back-pressure is that nothing is read while something is done.
+
+mod content;
+mod envelope;
+mod greeting;
+mod login;
+
+use super::pace::Pace;
+use super::reception::Reception;
+use super::screening::Host;
+use super::tarpit::Tarpit;
+use super::{SmtpServices, policy};
+use crate::limits::{SMTP_READ_BYTES, SMTP_WRITE_TIMEOUT};
+use crate::milter::Filters;
+use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, TlsInfo as Negotiated};
+use mail::accounts::Account;
+use mail::auth::logins::Attempt;
+use mail::auth::passwords::Grant;
+use mail::delivery::{Answers, listed};
+use mail::ids;
+use mail::limits::MESSAGE_BYTES_MAX;
+use mail::recipients::Resolved;
+use model::MessageId;
+use model::limits::RECIPIENTS_MAX;
+use protocols::limits::smtp::SERVER_TIMEOUT;
+use protocols::smtp::header_peek::HeaderFacts;
+use protocols::smtp::server::{
+    AuthMaterial, CloseReason, Config, Event, Fact, NotAwaited, Server, Service, Tls, Verdict,
+};
+use protocols::smtp::{EnhancedCode, Envelope, Reply, TlsInfo};
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::time::{Instant, sleep, timeout};
+use tokio_util::sync::WaitForCancellationFutureOwned;
+
+/// A session from greeting to close.
+pub(super) struct Session {
+    service: Service,
+    shared: Arc<SmtpServices>,
+    context: SessionContext,
+    connection: Connection,
+    machine: Server,
+    /// A host of others that brings mail.
+    host: Option<Host>,
+    /// Who logged in, and who is about to.
+    user: Option<Account>,
+    candidate: Option<Grant>,
+    /// A SCRAM exchange whose outcome is awaited.
+    attempt: Option<Attempt>,
+    /// The failure that the machine is about to state is logged already.
+    failure_noted: bool,
+    pace: Pace,
+    tarpit: Tarpit,
+    /// Recipients of the transaction that were accepted, and what all their addresses lead to.
+    recipients: Vec<Resolved>,
+    targets: usize,
+    /// What the client announced for the message (RFC 1870).
+    announced_bytes: Option<u64>,
+    reception: Option<Reception>,
+    filters: Filters,
+    /// Why the message under way is not taken although it is still coming.
+    failure: Option<Reply>,
+    commands: u64,
+    messages: u64,
+}
+
+/// What goes on after an event.
+enum Next {
+    Go(Box<Session>),
+    End(SessionSummary),
+}
+
+impl Session {
+    pub(super) fn new(
+        service: Service,
+        shared: Arc<SmtpServices>,
+        connection: Connection,
+        context: SessionContext,
+    ) -> Session {
+        let config = Config {
+            hostname: shared.hostname.clone(),
+            service,
+            message_bytes_max: MESSAGE_BYTES_MAX,
+            tls: connection.tls().map_or(Tls::Offered, |info| Tls::Active(told(info))),
+            channel_binding: connection.channel_binding(),
+            peer_is_loopback: connection.is_from_here(),
+            auth: (service == Service::Submission)
+                .then(|| AuthMaterial::new(ids::random(), shared.passwords.fake_salt_key())),
+        };
+        // What a local agent brings was filtered before.
+        let filters = Filters::new(if service == Service::Lmtp { &[] } else { &shared.filters });
+        let host = (service == Service::Mx).then(|| Host::meet(&shared, context.peer.ip())).flatten();
+        Session {
+            service,
+            host,
+            shared,
+            context,
+            connection,
+            machine: Server::new(config),
+            user: None,
+            candidate: None,
+            attempt: None,
+            failure_noted: false,
+            pace: Pace::new(service != Service::Lmtp),
+            tarpit: Tarpit::default(),
+            recipients: Vec::new(),
+            targets: 0,
+            announced_bytes: None,
+            reception: None,
+            filters,
+            failure: None,
+            commands: 0,
+            messages: 0,
+        }
+    }
+
+    pub(super) async fn run(self) -> SessionSummary {
+        let mut stop = Some(Box::pin(self.context.stop.clone().cancelled_owned()));
+        let mut session = Box::new(self);
+        let mut buffer = vec![0; SMTP_READ_BYTES];
+        let (mut taken, mut filled) = (0, 0);
+        if session.is_interrupted(&mut buffer).await {
+            return session.refuse_interruption().await;
+        }
+        loop {
+            while let Some(event) = session.poll() {
+                match session.act(event).await {
+                    Next::Go(same) => session = same,
+                    Next::End(summary) => return summary,
+                }
+            }
+            if taken < filled {
+                let count = session.machine.handle_input(buffer.get(taken..filled).unwrap_or_default());
+                if count == 0 {
+                    return session.summary(SessionEnd::Refused("input that cannot be taken"));
+                }
+                taken += count;
+                continue;
+            }
+            taken = 0;
+            filled = match session.read(&mut buffer, &mut stop).await {
+                Ok(filled) => filled,
+                Err(error) => return session.summary(SessionEnd::Broken(error.to_string())),
+            };
+        }
+    }
+
+    fn poll(&mut self) -> Option<Event> {
+        if let Some(reason) = self.context.permit.revocation() {
+            self.machine.revoke(reason);
+        }
+        self.machine.poll()
+    }
+
+    /// Reads once; 0 when the machine was told of something else instead.
+    async fn read(
+        &mut self,
+        buffer: &mut [u8],
+        stop: &mut Option<std::pin::Pin<Box<WaitForCancellationFutureOwned>>>,
+    ) -> io::Result<usize> {
+        let stopped = async {
+            match stop.as_mut() {
+                Some(stop) => stop.await,
+                None => std::future::pending().await,
+            }
+        };
+        let (now, login_by) = (Instant::now(), self.context.login_by.filter(|_| self.user.is_none()));
+        let login_patience = login_by.map_or(Duration::MAX, |login_by| login_by.saturating_duration_since(now));
+        let patience = SERVER_TIMEOUT.min(self.pace.patience()).min(login_patience);
+        tokio::select! {
+            read = timeout(patience, self.connection.read(buffer)) => match read {
+                Ok(Ok(0)) => self.machine.handle_end_of_input(),
+                Ok(Ok(count)) => {
+                    self.pace.note(now.elapsed(), count);
+                    return Ok(count);
+                }
+                Ok(Err(error)) => return Err(error),
+                Err(_) => self.machine.timeout(),
+            },
+            () = stopped => {
+                *stop = None;
+                self.machine.shutdown();
+            }
+        }
+        Ok(0)
+    }
+
+    async fn act(mut self: Box<Self>, event: Event) -> Next {
+        let answered = match event {
+            Event::Write(bytes) => match self.write(&bytes).await {
+                Ok(()) => Ok(()),
+                Err(error) => return Next::End(self.summary(SessionEnd::Broken(error.to_string()))),
+            },
+            Event::StartTls => return self.start_tls().await,
+            Event::CheckPassword { mechanism, username, password } => {
+                self.check_password(mechanism, &username, &password).await
+            }
+            Event::NeedScram { username } => self.scram_keys(&username).await,
+            Event::CheckMail(mail) => self.check_mail(&mail).await,
+            Event::CheckRecipient(recipient) => self.check_recipient(&recipient).await,
+            Event::DataStart(envelope) => self.begin_message(*envelope).await,
+            Event::DataChunk(bytes) => {
+                self.store(&bytes).await;
+                self.filters.take(&bytes).await;
+                Ok(())
+            }
+            Event::HeaderEnd(facts) => {
+                self.complete_header(&facts).await;
+                let header = self.reception.as_ref().map(Reception::kept_header).unwrap_or_default();
+                self.filters.end_header(header, facts.ended_by_empty_line).await;
+                Ok(())
+            }
+            Event::DataEnd { bytes } => self.end_message(bytes).await,
+            Event::DataAbort(reason) => {
+                self.end_data();
+                if let Some(reception) = self.reception.take() {
+                    let (message, session) = (reception.id(), self.context.id);
+                    tracing::info!(id = %message, %session, ?reason, "message given up");
+                }
+                self.recipients.clear();
+                Ok(())
+            }
+            Event::Fact(Fact::Authenticated { username }) => match self.logged_in(&username).await {
+                Ok(()) => Ok(()),
+                Err(end) => return Next::End(self.summary(end)),
+            },
+            Event::Fact(Fact::AuthenticationFailed { mechanism, username, failure }) => {
+                self.login_failed(mechanism, username.as_deref(), failure).await;
+                Ok(())
+            }
+            Event::Fact(Fact::Denied { username, denial }) => {
+                // A proof by SCRAM, which was right; of a password the password service has told.
+                if let Some(attempt) = self.attempt.take() {
+                    attempt.not_checked();
+                    tracing::info!(account = username, reason = ?denial, "login refused although the proof is right");
+                }
+                Ok(())
+            }
+            Event::Fact(fact) => {
+                self.note(&fact);
+                Ok(())
+            }
+            Event::Close(reason) => return Next::End(self.close(reason).await),
+        };
+        match answered {
+            Ok(()) => Next::Go(self),
+            Err(NotAwaited) => Next::End(self.summary(SessionEnd::Refused("an answer nobody waits for"))),
+        }
+    }
+
+    async fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        if self.host.is_some()
+            && let Some(delay) = self.tarpit.delay(self.machine.mistakes())
+        {
+            let (session, peer) = (self.context.id, self.context.peer);
+            tracing::debug!(%session, %peer, ?delay, "tarpit: reply delayed after many errors");
+            self.context.stop.run_until_cancelled(sleep(delay)).await;
+        }
+        timeout(SMTP_WRITE_TIMEOUT, self.connection.write_all(bytes)).await.map_err(|_| io::ErrorKind::TimedOut)??;
+        // Plain sockets have nothing to flush; TLS records leave here.
+        self.connection.flush().await
+    }
+
+    /// The handshake takes the connection; without it there is nothing left to say or close.
+    async fn start_tls(self: Box<Self>) -> Next {
+        let mut session = *self;
+        let traffic = session.connection.traffic();
+        match session.connection.start_tls(&session.shared.tls).await {
+            Ok(connection) => {
+                let (negotiated, binding) = (connection.tls(), connection.channel_binding());
+                session.connection = connection;
+                // RFC 3207 section 4.2: what was said before is forgotten.
+                (session.user, session.candidate) = (None, None);
+                session.recipients.clear();
+                match negotiated.map(|info| session.machine.tls_started(told(info), binding)) {
+                    Some(Ok(())) => Next::Go(Box::new(session)),
+                    _ => Next::End(session.summary(SessionEnd::Refused("TLS at the wrong time"))),
+                }
+            }
+            Err(error) => Next::End(SessionSummary {
+                traffic,
+                commands: session.commands,
+                messages: session.messages,
+                end: SessionEnd::Broken(format!("TLS handshake: {error}")),
+                ..SessionSummary::default()
+            }),
+        }
+    }
+
+    async fn begin_message(&mut self, envelope: Envelope) -> Result<(), NotAwaited> {
+        self.commands += 1;
+        self.failure = None;
+        self.pace.begin_data();
+        // What comes in may be accepted any moment: the session must not lose its place then.
+        self.context.permit.keep(true);
+        let now = self.shared.clock.now();
+        let recipients = std::mem::take(&mut self.recipients);
+        let (peer, id) = ((self.context.peer.ip(), self.service), ids::operation(now));
+        let begun = match self.filters.begin(id.to_string()).await {
+            Ok(()) => {
+                let begun = Reception::begin(&self.shared, id, envelope, recipients, peer, now).await;
+                begun.map_err(|error| not_stored(&error)).map(|reception| self.reception = Some(reception))
+            }
+            Err(refusal) => Err(refusal),
+        };
+        if begun.is_err() {
+            self.end_data();
+        }
+        self.machine.answer_data_start(verdict(begun))
+    }
+
+    async fn store(&mut self, bytes: &[u8]) {
+        if let Some(reception) = &mut self.reception
+            && let Err(error) = reception.take(bytes).await
+        {
+            self.lose_message(not_stored(&error));
+        }
+    }
+
+    async fn complete_header(&mut self, facts: &HeaderFacts) {
+        let Some(reception) = &mut self.reception else { return };
+        if let Some(host) = &mut self.host {
+            host.note_header(facts);
+        }
+        if let Some(user) = &self.user {
+            let header = reception.take_header();
+            if let Err(reply) = policy::check_authors(&self.shared, user, &header).await {
+                tracing::info!(id = %reception.id(), session = %self.context.id, %reply, "message refused");
+                return self.lose_message(reply);
+            }
+            let now = self.shared.clock.now();
+            if let Err(error) = reception.complete_header(&header, facts, &self.shared.hostname, now).await {
+                return self.lose_message(not_stored(&error));
+            }
+        }
+        reception.end_header();
+    }
+
+    /// The rest of the message is read, or the conversation would be out of step.
+    fn lose_message(&mut self, reply: Reply) {
+        self.failure = Some(reply);
+        self.reception = None;
+    }
+
+    fn end_data(&mut self) {
+        self.pace.end_data();
+        self.context.permit.keep(false);
+    }
+
+    async fn end_message(&mut self, bytes: u64) -> Result<(), NotAwaited> {
+        let began = Instant::now();
+        let answered = self.take_message(bytes).await;
+        self.shared.metrics.accept.observe(began.elapsed());
+        self.end_data();
+        answered
+    }
+
+    async fn take_message(&mut self, bytes: u64) -> Result<(), NotAwaited> {
+        let answers = if self.service == Service::Lmtp { Answers::Each } else { Answers::One };
+        let Some(mut reception) = self.reception.take() else {
+            let reply = self.failure.take().unwrap_or_else(|| Reply::try_later("The message is lost, send it again"));
+            return self.machine.answer_data_end(vec![Verdict::Refuse(reply); RECIPIENTS_MAX]);
+        };
+        let id = reception.id();
+        let sender = reception.envelope().mail.sender.clone();
+        let findings = match self.judge(&mut reception).await {
+            Ok(findings) if findings.is_discarded => {
+                tracing::info!(%id, session = %self.context.id, "message discarded by a milter");
+                return self.machine.answer_data_end(vec![accepted(id)]);
+            }
+            Ok(findings) => findings,
+            Err(reply) => {
+                tracing::info!(%id, session = %self.context.id, %reply, "message refused");
+                self.shared.metrics.messages_refused.increment();
+                return self.machine.answer_data_end(vec![Verdict::Refuse(reply)]);
+            }
+        };
+        let reporter = self.shared.received.reporter(reception.envelope(), reception.results());
+        let message = match reception.finish(&self.shared.hostname, findings, self.shared.clock.now()).await {
+            Ok(message) => message,
+            Err(error) => {
+                return self.machine.answer_data_end(vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX]);
+            }
+        };
+        let results = self.shared.delivery.accept(&message, answers).await;
+        let refused = results.iter().find_map(|result| result.as_ref().err());
+        let (session, recipients) = (self.context.id, message.recipients.len());
+        let from = sender.as_ref().map(ToString::to_string).unwrap_or_default();
+        match refused {
+            None => {
+                let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
+                tracing::info!(%id, %session, from, to, recipients, bytes, "message accepted");
+            }
+            Some(reply) => tracing::info!(%id, %session, from, recipients, bytes, %reply, "message refused"),
+        }
+        let is_taken = results.iter().any(Result::is_ok);
+        if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {
+            self.shared.received.take(self.shared.bodies.clone(), id, message.accepted_at, from, mail.clone());
+        }
+        self.messages += u64::from(is_taken);
+        let verdicts = results.into_iter().map(|result| result.map_or_else(Verdict::Refuse, |()| accepted(id)));
+        let verdicts = verdicts.collect();
+        self.machine.answer_data_end(verdicts)
+    }
+
+    fn note(&self, fact: &Fact) {
+        let session = self.context.id;
+        match fact {
+            // Each has a step of its own.
+            Fact::Authenticated { .. } | Fact::AuthenticationFailed { .. } | Fact::Denied { .. } => {}
+            Fact::PlaintextDiscarded { bytes } => {
+                tracing::warn!(%session, peer = %self.context.peer, bytes, "plaintext behind STARTTLS thrown away");
+            }
+            Fact::RecipientRefused { reply } => tracing::debug!(%session, %reply, "recipient refused"),
+        }
+    }
+
+    async fn close(mut self: Box<Self>, reason: CloseReason) -> SessionSummary {
+        // The peer may be gone; nothing depends on its hearing of the end.
+        let _ = timeout(CLOSE_TIMEOUT, self.connection.shutdown()).await;
+        let _ = timeout(CLOSE_TIMEOUT, self.filters.quit()).await;
+        self.summary(match reason {
+            CloseReason::Quit => SessionEnd::Quit,
+            CloseReason::EndOfInput => SessionEnd::Closed,
+            CloseReason::Shutdown => SessionEnd::Stopped,
+            CloseReason::Timeout => SessionEnd::TimedOut,
+            CloseReason::TooManyErrors => SessionEnd::Refused("too many errors"),
+            CloseReason::OutOfStep => SessionEnd::Refused("out of step"),
+            CloseReason::Http => SessionEnd::Refused("HTTP on a mail port"),
+            CloseReason::Refused => SessionEnd::Refused("421"),
+            CloseReason::TlsFailed => SessionEnd::Broken("TLS handshake".into()),
+        })
+    }
+
+    fn summary(self, end: SessionEnd) -> SessionSummary {
+        SessionSummary {
+            user: self.user.map(|user| user.address),
+            tls: self.connection.tls(),
+            traffic: self.connection.traffic(),
+            commands: self.commands,
+            messages: self.messages,
+            end,
+        }
+    }
+}
+
+/// How long the goodbye of TLS may take.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+
+fn verdict(checked: Result<(), Reply>) -> Verdict {
+    checked.map_or_else(Verdict::Refuse, |()| Verdict::Accept)
+}
+
+fn accepted(id: MessageId) -> Verdict {
+    Verdict::AcceptWith(format!("Ok, message {id}").into())
+}
+
+fn told(info: Negotiated) -> TlsInfo {
+    TlsInfo { version: info.version.to_owned(), cipher: info.cipher.to_owned() }
+}
+
+fn not_stored(error: &io::Error) -> Reply {
+    tracing::error!(%error, "a message could not be staged");
+    if error.kind() == io::ErrorKind::StorageFull {
+        return Reply::new(452, EnhancedCode::new(4, 3, 1), "Insufficient storage, try again later");
+    }
+    Reply::try_later("The message cannot be stored now, try again later")
+}

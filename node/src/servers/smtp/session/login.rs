@@ -1,0 +1,88 @@
+//! Logins of a session: what the machine asks about passwords and SCRAM, and what follows from its verdict.
+
+use super::Session;
+use crate::net::SessionEnd;
+use mail::auth::logins::Client;
+use mail::auth::passwords::{AuthError, ScramStart};
+use mail::directory::login_name;
+use protocols::sasl::{Failure, Mechanism, Password};
+use protocols::smtp::server::{Denial, NotAwaited, PasswordVerdict, ScramVerdict};
+
+impl Session {
+    fn client(&self, mechanism: Mechanism) -> Client {
+        Client { protocol: "submission", mechanism, session: self.context.id, peer: self.context.peer.ip() }
+    }
+
+    pub(super) async fn check_password(
+        &mut self,
+        mechanism: Mechanism,
+        username: &str,
+        password: &Password,
+    ) -> Result<(), NotAwaited> {
+        // One that was begun and not finished is given up.
+        self.attempt = None;
+        let verified = self.shared.passwords.identify(&self.client(mechanism), username, password).await;
+        self.failure_noted = matches!(verified, Err(AuthError::BadCredentials));
+        let verdict = match verified {
+            Ok((_, grant)) => {
+                self.candidate = Some(grant);
+                PasswordVerdict::Correct
+            }
+            Err(AuthError::BadCredentials) => PasswordVerdict::Wrong,
+            Err(AuthError::Disabled) => PasswordVerdict::Denied(Denial::Disabled),
+            Err(AuthError::AppPassword) => PasswordVerdict::Denied(Denial::AppPassword),
+            Err(AuthError::Unavailable) => PasswordVerdict::Unavailable,
+        };
+        self.commands += 1;
+        self.machine.answer_password(verdict)
+    }
+
+    pub(super) async fn scram_keys(&mut self, username: &str) -> Result<(), NotAwaited> {
+        let asked = self.shared.passwords.scram_keys(&self.client(Mechanism::ScramSha256), username).await;
+        let verdict = match asked {
+            Ok(ScramStart { keys, grant, denied, attempt }) => {
+                (self.attempt, self.candidate) = (Some(attempt), grant);
+                match (keys, denied) {
+                    (None, _) => ScramVerdict::Unknown,
+                    (Some(keys), None) => ScramVerdict::Keys(keys),
+                    (Some(keys), Some(AuthError::Disabled)) => ScramVerdict::Denied(keys, Denial::Disabled),
+                    (Some(keys), Some(_)) => ScramVerdict::Denied(keys, Denial::AppPassword),
+                }
+            }
+            Err(_) => ScramVerdict::Unavailable,
+        };
+        self.commands += 1;
+        self.machine.answer_scram(verdict)
+    }
+
+    /// Comes before the client is told; an error ends the session instead.
+    pub(super) async fn logged_in(&mut self, username: &str) -> Result<(), SessionEnd> {
+        if let Some(attempt) = self.attempt.take() {
+            attempt.succeeded(username);
+        }
+        let account = login_name(username);
+        if let Err(reason) = self.context.permit.logged_in(&account) {
+            tracing::info!(session = %self.context.id, account, ?reason, "a session of an account was refused");
+            // The session ends whether or not the client hears why.
+            let _ = self.write(b"421 4.7.0 Too many sessions of this account, try again later\r\n").await;
+            return Err(SessionEnd::Refused("too many sessions of this account"));
+        }
+        if let Some(grant) = self.candidate.take() {
+            self.context.permit.end_with(self.shared.passwords.watch(&grant));
+        }
+        self.user = self.shared.passwords.proven(username).ok();
+        Ok(())
+    }
+
+    /// Returns when the client may be answered.
+    pub(super) async fn login_failed(&mut self, mechanism: Mechanism, name: Option<&str>, failure: Failure) {
+        self.candidate = None;
+        if std::mem::take(&mut self.failure_noted) {
+            return;
+        }
+        match self.attempt.take() {
+            Some(attempt) => attempt.refuted(failure).await,
+            None => self.shared.passwords.logins().failed_early(&self.client(mechanism), name, failure).await,
+        }
+    }
+}

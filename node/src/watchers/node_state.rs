@@ -1,0 +1,55 @@
+//! What the directory says about this node: while it is active it takes sessions, while it drains or leaves it sends
+//! them elsewhere. Also forgets remembered answers when the directory changes.
+
+use crate::admin::lost_quorum;
+use crate::context::Services;
+use crate::net::Gate;
+use mail::directory::Directory;
+use mail::replication::following::follow;
+use model::directory::row::NodeState;
+use model::directory::view;
+use model::{GroupId, NodeId};
+
+/// Follows the directory. Never ends.
+pub async fn watch(services: Services) {
+    let node = services.cluster.node();
+    let hear = |_| {
+        services.directory.forget_answers();
+        obey(&services.directory, node, &services.gate);
+    };
+    match follow(&services.cluster, GroupId::DIRECTORY, hear).await {}
+}
+
+/// Logs when groups lose their quorum and when all have one again. Never ends.
+pub async fn watch_quorums(services: Services) {
+    let mut known = services.cluster.lost_quorums();
+    loop {
+        services.cluster.quorums_changed(&known).await;
+        known = services.cluster.lost_quorums();
+        match lost_quorum(&services.cluster, &services.directory) {
+            Some(loss) => tracing::error!("{loss}"),
+            None => tracing::info!("every group has a quorum again"),
+        }
+    }
+}
+
+/// Reads one row of the directory, which is in memory.
+fn obey(directory: &Directory, node: NodeId, gate: &Gate) {
+    let row = match directory.with_rows(|rows| view::node(rows, node)) {
+        Ok(row) => row,
+        // As on a node that was removed: its gate is closed already.
+        Err(error) => return tracing::debug!(%error, "what the directory says about this node cannot be read"),
+    };
+    let Some(row) = row else { return };
+    let name = row.facts.name;
+    match row.state {
+        NodeState::Active if gate.open() => tracing::info!("sessions are taken again"),
+        NodeState::Active => {}
+        NodeState::Draining if gate.close() => {
+            tracing::warn!("draining: no sessions are taken until: mailnode node undrain {name}");
+        }
+        NodeState::Leaving if gate.close() => tracing::warn!("leaving the cluster: no sessions are taken"),
+        NodeState::Removed if gate.close() => tracing::error!("removed from the cluster: this node can be stopped"),
+        NodeState::Draining | NodeState::Leaving | NodeState::Removed => {}
+    }
+}

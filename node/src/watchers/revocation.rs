@@ -1,0 +1,31 @@
+//! Follows the directory and has the logins on this node checked after each change, on whichever node it was made (I18).
+
+use crate::context::Services;
+use crate::limits::{DISMISSAL_GATHER, DISMISSAL_LOOK_INTERVAL};
+use mail::replication::following::follow;
+use model::GroupId;
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep, timeout};
+
+/// The pause after a sweep, in multiples of its duration: a node with few logins reacts at once, one with many is not kept busy.
+const PAUSE_FACTOR: u32 = 10;
+
+/// Never ends.
+pub async fn watch(services: Services) {
+    let changed = Notify::new();
+    let sweep = async {
+        loop {
+            // Sessions and temporary passwords also expire without a change.
+            let _ = timeout(DISMISSAL_LOOK_INTERVAL, changed.notified()).await;
+            let (passwords, began) = (services.passwords.clone(), Instant::now());
+            if let Err(error) = tokio::task::spawn_blocking(move || passwords.signal_revoked()).await {
+                tracing::error!(%error, "the check for revoked logins failed");
+            }
+            sleep((began.elapsed() * PAUSE_FACTOR).min(DISMISSAL_GATHER)).await;
+        }
+    };
+    tokio::select! {
+        never = follow(&services.cluster, GroupId::DIRECTORY, |_| changed.notify_one()) => match never {},
+        () = sweep => {}
+    }
+}
