@@ -21,7 +21,7 @@ sources=$(grep '\.cc' rocksdb_lib_sources.txt | grep -v util/build_version.cc | 
 compile() { for source; do PATH=$folder/bin:$PATH "$wrapper" -o "$OUT_DIR/object" -c "rocksdb/$source"; done; }
 # shellcheck disable=SC2086
 compiled=$(compile $sources)
-diff <(echo "$sources") <(sed 's/#include "\(.*\)"/\1/' <<<"$compiled" | sort)
+diff <(echo "$sources") <(sed 's/#include "\(.*\)"/\1/' <<<"$compiled" | grep . | sort)
 
 # Another profile gets the same object without the compiler.
 first=$(grep -m 1 '\.cc' rocksdb_lib_sources.txt)
