@@ -28,7 +28,7 @@ pids+=("$!")
   head -c 3400 /usr/share/common-licenses/Apache-2.0 && echo
 } | dkimsign one sender.example "$dir/key" | tr -d '\r' >"$dir/message"
 
-start_node --bind $host --dns 127.0.0.1:53 --junk-score 5 --require-reverse-dns
+start_node --bind $host --dns 127.0.0.1:53 --relay 127.0.0.1:9 --junk-score 5 --require-reverse-dns
 for n in $(seq 0 19); do "$MAILNODE" --data "$dir/mailnode" account add "u$n@bench.test" --generate >/dev/null; done
 
 printf 'Mode v\nSocket inet:8891@127.0.0.1\nNameservers 127.0.0.1\n' >"$dir/opendkim.conf"

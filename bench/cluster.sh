@@ -39,7 +39,7 @@ start_node() { # number, more flags
   local n=$1
   shift
   "$mailnode" --data "$dir/n$n" --name "n$n" --bind 127.0.0.1 --port-offset "$(offset "$n")" --domain bench.test "$@" \
-    >"$dir/n$n.log" 2>&1 &
+    --dns 127.0.0.1:9 --relay 127.0.0.1:9 >"$dir/n$n.log" 2>&1 &
   pid[$n]=$!
   until "$mailnode" --data "$dir/n$n" status >/dev/null 2>&1; do
     kill -0 "${pid[$n]}" || { cat "$dir/n$n.log"; exit 1; }

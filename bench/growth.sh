@@ -113,7 +113,7 @@ admin() { "${binary[$1]}" --data "${data[$1]}" "${@:2}"; }
 launch() { # slot, more flags
   local slot=$1
   "${binary[$slot]}" --data "${data[$slot]}" --name "${data[$slot]##*/}" --bind 127.0.0.1 --port-offset "$(offset "$slot")" \
-    --domain bench.test "${@:2}" >>"${data[$slot]}.log" 2>&1 &
+    --domain bench.test --dns 127.0.0.1:9 --relay 127.0.0.1:9 "${@:2}" >>"${data[$slot]}.log" 2>&1 &
   pid[$slot]=$!
 }
 

@@ -28,7 +28,7 @@ class World:
         self.directory, self.binary = directory, binary
         self.log = open(os.path.join(directory, "log"), "w")
         arguments = [binary, "--data", directory + "/data", "--bind", "127.0.0.1", "--ephemeral-ports", "--domain",
-                     "bench.test", "--proxy-protocol-from", "127.0.0.0/8"]
+                     "bench.test", "--proxy-protocol-from", "127.0.0.0/8", "--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9"]
         self.node = subprocess.Popen(arguments, stdout=self.log, stderr=self.log)
         path = directory + "/data/listeners.json"
         while not os.path.exists(path) or self.cli("status").returncode != 0:

@@ -34,7 +34,8 @@ for number in range(messages):
         file.write(head + lines + "\n")
 PYTHON
 
-"$BIN/mailnode" --data "$dir/node" --bind 127.0.0.1 --ephemeral-ports --domain bench.test >"$dir/node.log" 2>&1 &
+"$BIN/mailnode" --data "$dir/node" --bind 127.0.0.1 --ephemeral-ports --domain bench.test \
+  --dns 127.0.0.1:9 --relay 127.0.0.1:9 >"$dir/node.log" 2>&1 &
 node_pid=$!
 until run status >/dev/null 2>&1; do
   kill -0 $node_pid || { cat "$dir/node.log"; exit 1; }

@@ -36,6 +36,7 @@ class Node:
     def __init__(self, binary, directory, number, *flags):
         self.binary, self.data, self.number = binary, f"{directory}/n{number}", number
         command = [binary, "--data", self.data, "--name", f"n{number}", "--bind", "127.0.0.1"]
+        command += ["--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9"]
         command += ["--port-offset", str(offset(number)), "--domain", "bench.test", *flags]
         self.process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=open(f"{self.data}.log", "w"))
         while subprocess.run([binary, "--data", self.data, "status"], capture_output=True).returncode:

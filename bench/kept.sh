@@ -26,7 +26,8 @@ trap finish EXIT
 pause() { read -rt "$1" <> <(:) || true; }
 
 start() { # binary, data directory
-  "$1" --data "$2" --name n1 --bind 127.0.0.1 --port-offset "$offset" --domain bench.test >>"$2.log" 2>&1 &
+  "$1" --data "$2" --name n1 --bind 127.0.0.1 --port-offset "$offset" --domain bench.test \
+    --dns 127.0.0.1:9 --relay 127.0.0.1:9 >>"$2.log" 2>&1 &
   pid=$!
   until "$1" --data "$2" status >/dev/null 2>&1; do
     kill -0 "$pid" || exit 1

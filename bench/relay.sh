@@ -35,7 +35,7 @@ measure() { # name, port, pid, recipient
   report "$1" $((ended - began)) $(($(cpu "$3") - used))
 }
 
-start_node --bind 127.0.0.1 --relay "127.0.0.1:$sink"
+start_node --bind 127.0.0.1 --dns 127.0.0.1:9 --relay "127.0.0.1:$sink"
 "$MAILNODE" --data "$dir/mailnode" alias add out@bench.test someone@sink.test >/dev/null
 PEER_RELAY="[127.0.0.1]:$sink" bench/peer.sh start "$dir/peer" 1 >"$dir/peer.where" 2>"$dir/peer.log"
 read -r smtp_port _ postfix _ <"$dir/peer.where"

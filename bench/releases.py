@@ -26,7 +26,6 @@ from pathlib import Path
 from jmap_bench import PASSWORD, USER, Jmap, Node, wait_for_index
 
 USERS = 50
-LOOPBACK_ONLY = ("--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9")
 # The index waits so long for a burst of mail to end, and `status` does not count those messages yet.
 BURST_S = 35
 IMAP_SEARCHES = ("SUBJECT linux", "TEXT mortgage", "FUZZY TEXT mortgage")
@@ -41,7 +40,7 @@ def running(binaries: list[str], has_index: bool) -> Iterator[list[Node]]:
     with tempfile.TemporaryDirectory() as directory:
         try:
             for number, binary in enumerate(binaries):
-                nodes.append(Node(binary, directory, number, *LOOPBACK_ONLY, "--search-index", str(has_index).lower()))
+                nodes.append(Node(binary, directory, number, "--search-index", str(has_index).lower()))
                 nodes[-1].cli("account", "import", "-", text=f"address,password\n{USER},{PASSWORD}\n{users}")
             yield nodes
         finally:

@@ -20,7 +20,8 @@ finish() {
 trap finish EXIT
 
 start_mailnode() {
-  "$bin/mailnode" --data "$dir/mailnode" --bind 127.0.0.1 --port-offset $offset --domain bench.test >"$dir/mailnode.log" 2>&1 &
+  "$bin/mailnode" --data "$dir/mailnode" --bind 127.0.0.1 --port-offset $offset --domain bench.test \
+    --dns 127.0.0.1:9 --relay 127.0.0.1:9 >"$dir/mailnode.log" 2>&1 &
   node_pid=$!
   until "$bin/mailnode" --data "$dir/mailnode" status >/dev/null 2>&1; do
     kill -0 $node_pid || { cat "$dir/mailnode.log"; exit 1; }

@@ -30,6 +30,10 @@ export async function startNode(binary, directory) {
     "127.0.0.1",
     "--domain",
     "bench.test",
+    "--dns",
+    "127.0.0.1:9",
+    "--relay",
+    "127.0.0.1:9",
   ];
   const node = spawn(binary, args, { stdio: "ignore" });
   const run = (...command) =>
