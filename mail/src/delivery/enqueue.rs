@@ -159,7 +159,7 @@ mod tests {
     use super::*;
     use model::{AccountId, BodyHash};
     use protocols::address::Address;
-    use protocols::smtp::Mail;
+    use protocols::smtp::{EnhancedCode, Mail};
 
     fn resolved(address: &str, targets: Vec<Target>) -> Resolved {
         Resolved { recipient: Recipient::new(Address::parse(address).unwrap()), targets }
@@ -230,5 +230,16 @@ mod tests {
         assert_eq!(rows.len(), 1);
         assert_eq!(rows[0].message, message.id);
         assert_eq!(rows[0].row.recipients[0].address, "ann+b@example.org");
+    }
+
+    #[test]
+    fn a_long_reply_is_cut_between_characters_and_keeps_its_codes() {
+        let long = Reply::new(550, EnhancedCode::new(5, 7, 1), "é".repeat(REPLY_TEXT_BYTES_MAX));
+        let cut = bounded(long);
+        assert_eq!((cut.code(), cut.enhanced()), (550, Some(EnhancedCode::new(5, 7, 1))));
+        assert_eq!(cut.text().len(), REPLY_TEXT_BYTES_MAX);
+        assert_eq!(bounded(Reply::plain(250, "short")), Reply::plain(250, "short"));
+        let escape = bounded(Reply::plain(450, "x \u{1b}[31m\u{7}\u{9b}y\nz"));
+        assert_eq!(escape, Reply::plain(450, "x ?[31m??y\nz"));
     }
 }

@@ -29,7 +29,7 @@ use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
 use model::queue::{NewQueued, QueueCommand, small_body};
 use model::{BodyRef, Command, GroupId, MessageId, Reply as Applied, UnixMillis};
-use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
+use protocols::smtp::{EnhancedCode, Mail, Reply};
 use std::sync::Arc;
 
 /// A message that is complete and staged.

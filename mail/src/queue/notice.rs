@@ -15,7 +15,7 @@ use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
 use model::queue::NewQueued;
 use model::queue::deliver_by::DeliverBy;
-use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
+use model::queue::row::{Content, Notify, QueueRecipient, QueueRow};
 use model::{BodyRef, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};

@@ -2,12 +2,11 @@
 //! Bodies on disk are read in pieces by blocking threads.
 
 use crate::dkim::{Form, Signatures, Source};
-use crate::limits::queue::{HEADER_SEARCHED_BYTES_MAX, SEND_PIECE_BYTES};
+use crate::limits::queue::HEADER_SEARCHED_BYTES_MAX;
 use cluster::BodyReader;
 use cluster::runtime::blocking;
 use model::MessageId;
-use protocols::mime::ReadAt;
-use protocols::mime::seven_bit::{self, Conversion, Survey};
+use protocols::mime::seven_bit::{self, Conversion, Converter, Survey};
 use protocols::smtp::header_peek::{HeaderFacts, HeaderPeek};
 use protocols::smtp::{Body, Mail, Recipient};
 use std::io;

@@ -153,15 +153,4 @@ mod tests {
         assert_eq!(status(Reply::new(450, EnhancedCode::new(5, 1, 1), "no")), EnhancedCode::new(4, 0, 0));
         assert_eq!(status(Reply::new(451, EnhancedCode::new(4, 7, 1), "grey")), EnhancedCode::new(4, 7, 1));
     }
-
-    #[test]
-    fn a_long_reply_is_cut_between_characters_and_keeps_its_codes() {
-        let long = Reply::new(550, EnhancedCode::new(5, 7, 1), "é".repeat(REPLY_TEXT_BYTES_MAX));
-        let cut = bounded(long);
-        assert_eq!((cut.code(), cut.enhanced()), (550, Some(EnhancedCode::new(5, 7, 1))));
-        assert_eq!(cut.text().len(), REPLY_TEXT_BYTES_MAX);
-        assert_eq!(bounded(Reply::plain(250, "short")), Reply::plain(250, "short"));
-        let escape = bounded(Reply::plain(450, "x \u{1b}[31m\u{7}\u{9b}y\nz"));
-        assert_eq!(escape, Reply::plain(450, "x ?[31m??y\nz"));
-    }
 }

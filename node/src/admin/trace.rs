@@ -7,7 +7,9 @@ use chrono::{DateTime, SecondsFormat};
 use serde_json::{Map, Value};
 
 pub(super) async fn show(admin: &NodeAdmin, about: &str) -> Result<AdminReply, AdminError> {
-    let way = way(&admin.services, about.trim()).await.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    let way = way(&admin.services.cluster, &admin.services.config, about.trim())
+        .await
+        .map_err(|error| AdminError::Unavailable(error.to_string()))?;
     let missing = way.missing.into_iter().map(|(node, reason)| format!("{node}: {reason}"));
     let events = way.events.into_iter().map(|(node, event)| item(node, event));
     Ok(AdminReply::Trace(TraceReport { events: events.collect(), missing: missing.collect() }))
