@@ -1,5 +1,5 @@
 # Prometheus alerting rules for mailnode: load this file under `rule_files`. docs/monitoring.md explains them.
-# They expect one scrape job per cluster, with `mailnode` in its name. Each alert names the next command to type.
+# They expect one scrape job per cluster, with `mailnode` in its name. Each alert suggests a command to run next.
 groups:
   - name: mailnode
     rules:
@@ -9,7 +9,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is down"
           command: "systemctl status mailnode    # on that machine; then: journalctl -u mailnode -n 100"
 
       - alert: MailnodeQuorumLost
@@ -18,8 +18,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Group {{ $labels.group }} has lost its quorum: it takes no writes"
-          command: "mailnode status    # names the nodes that must come back"
+          summary: "Group {{ $labels.group }} has lost quorum and rejects writes"
+          command: "mailnode status    # lists the unreachable nodes"
 
       - alert: MailnodeNoLeader
         expr: max by (job, group) (mailnode_group_has_leader) == 0 and max by (job, group) (mailnode_group_has_quorum) == 1
@@ -27,7 +27,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Group {{ $labels.group }} has a quorum and elects no leader"
+          summary: "Group {{ $labels.group }} has quorum but no leader"
           command: "mailnode status"
 
       - alert: MailnodePeerAway
@@ -36,7 +36,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "No node reaches {{ $labels.peer }}"
+          summary: "{{ $labels.peer }} is unreachable from all other nodes"
           command: "systemctl status mailnode    # on {{ $labels.peer }}; also check that UDP port 7025 is open"
 
       - alert: MailnodeReplicaFailed
@@ -46,7 +46,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} have failed and cannot be rebuilt"
-          command: "mailnode status    # on that machine; then for the shard it names: mailnode shard repair N"
+          command: "mailnode status    # on that machine; then, for each failed shard: mailnode shard repair N"
 
       - alert: MailnodeReplicationLag
         expr: max by (job, peer) (mailnode_replication_lag_entries) > 5000
@@ -54,7 +54,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.peer }} is {{ $value }} entries behind and does not catch up"
+          summary: "{{ $labels.peer }} is {{ $value }} entries behind and is not catching up"
           command: "mailnode node list"
 
       - alert: MailnodeElections
@@ -66,7 +66,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} elections in 15 minutes: nodes or the network between them stall"
+          summary: "{{ $value }} elections in 15 minutes: nodes or the network are stalling"
           command: "mailnode status --watch"
 
       - alert: MailnodeDiskNearlyFull
@@ -83,7 +83,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses new mail: its disk is nearly full"
+          summary: "{{ $labels.instance }} is rejecting new mail: its disk is nearly full"
           command: "df -h /var/lib/mailnode; df -i /var/lib/mailnode"
 
       - alert: MailnodeQueueGrowing
@@ -94,7 +94,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} messages wait in the queue, 1.5 times as many as 30 minutes ago"
+          summary: "{{ $value }} messages are queued, over 1.5 times as many as 30 minutes ago"
           command: "mailnode queue list"
 
       - alert: MailnodeQueueOld
@@ -103,8 +103,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The oldest message in the queue has waited for {{ $value | humanizeDuration }}"
-          command: "mailnode queue list    # then: mailnode queue show ID has what the other server replied"
+          summary: "The oldest queued message has been waiting for {{ $value | humanizeDuration }}"
+          command: "mailnode queue list    # then: mailnode queue show ID, for the remote server's reply"
 
       - alert: MailnodeCertificateExpiry
         expr: mailnode_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -112,8 +112,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The certificate for {{ $labels.usage }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          command: "certbot renew    # for mail; the node renews the one for the cluster: journalctl -u mailnode | grep certificate"
+          summary: "The {{ $labels.usage }} certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          command: "certbot renew    # for mail; the cluster certificate renews automatically: journalctl -u mailnode | grep certificate"
 
       - alert: MailnodeRefusedLogins
         expr: sum by (job) (rate(mailnode_logins_total{result!="accepted"}[10m])) * 60 > 60
@@ -121,7 +121,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanize }} logins per minute fail: somebody guesses passwords, or a client has an old one"
+          summary: "{{ $value | humanize }} failed logins per minute: password guessing, or a client with an outdated password"
           command: "journalctl -u mailnode --since -10m | grep 'login failed'"
 
       - alert: MailnodeRestarts
@@ -129,7 +129,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has started {{ $value }} times within an hour"
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in the last hour"
           command: "journalctl -u mailnode --since -1h | grep -E 'WARN|ERROR'"
 
       - alert: MailnodeSlowDisk
@@ -138,7 +138,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "One in a hundred syncs on {{ $labels.instance }} takes {{ $value | humanizeDuration }} or longer: mail is accepted late"
+          summary: "p99 log sync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}, which slows down accepting mail"
           command: "iostat -x 5    # on that machine"
 
       - alert: MailnodeOpenFiles
@@ -147,7 +147,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its open files in use"
+          summary: "{{ $labels.instance }} is using {{ $value | humanizePercentage }} of its file descriptor limit"
           command: "systemctl show mailnode -p LimitNOFILE"
 
       - alert: MailnodeOptionalStepFailed
@@ -155,5 +155,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} handled a message without the step {{ $labels.step }}"
+          summary: "{{ $labels.instance }} skipped the failed optional step {{ $labels.step }} for a message"
           command: "journalctl -u mailnode --grep 'optional step failed|panicked'    # on that machine"

@@ -22,33 +22,41 @@ use clap_complete::Shell;
 use std::path::PathBuf;
 
 const AFTER_HELP: &str = "\
+Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET) or in the file given with
+--config (as port-offset).
+
 Examples:
-  mailnode                                       start a node with everything in ./mailnode-data
-  mailnode --hostname mail.example.org           the same, for example.org
-  mailnode domain add example.net                make a second domain local
-  mailnode account add ann@example.org           asks for the password
-  mailnode account list --json                   for scripts
-  mailnode status --watch                        state of node and cluster
-  mailnode token create                          invite a node; prints the command for it
-  mailnode --join mail.example.org:7025 --token T     the second node
+  mailnode                                       start a node with its data in ./mailnode-data
+  mailnode --hostname mail.example.org           start a node for example.org
+  mailnode domain add example.net                add a second domain
+  mailnode account add ann@example.org           create an account (prompts for a password)
+  mailnode account list --json                   list accounts as JSON
+  mailnode status --watch                        monitor node and cluster status
+  mailnode token create                          print a join command for a new node
+  mailnode --join mail.example.org:7025 --token T     join a cluster
 
 Exit codes:
-  0 done   1 refused   2 wrong usage or configuration   3 no node runs there, or it does not answer
-  4 the node cannot do it now   5 the node could not start   6 the node was removed from the cluster";
+  0  success
+  1  request rejected
+  2  invalid usage or configuration
+  3  node not running or not responding
+  4  temporary failure, try again later
+  5  node failed to start
+  6  node was removed from the cluster";
 
 const IMPORT_HELP: &str = "\
-CSV has a header line that names its columns, in any order: address, name, password or hash, aliases, admin.
-JSON lines have the same names. Hashes are in Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...;
-aliases are separated by spaces or semicolons, in JSON they are an array.
+CSV needs a header line. Columns, in any order: address, name, password or hash, aliases, admin, disabled.
+JSON Lines uses the same field names. Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
+Aliases are separated by spaces or semicolons in CSV, and are an array in JSON.
 
-Everything is checked before anything is written. Wrong lines are named and left out; accounts that exist are
-left as they are, so the same command continues an import that was cut short.
+The whole file is validated first. Invalid lines are reported and skipped. Existing accounts are not changed,
+so you can run the command again to resume an interrupted import.
 
 Examples:
   mailnode account import accounts.csv --dry-run
   mailnode account import accounts.jsonl";
 
-/// A whole replicated mail service in one binary. Without a command it runs a node; commands talk to a running one.
+/// A replicated mail server in one binary. Without a command, starts a node. Commands manage a running node.
 #[derive(Debug, Parser)]
 #[command(name = "mailnode", version, after_help = AFTER_HELP, subcommand_help_heading = "Commands")]
 #[command(disable_help_subcommand = true)]
@@ -64,7 +72,7 @@ pub struct Arguments {
 /// Everything that is done to a running node.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Local domains
+    /// Manage local domains
     #[command(subcommand)]
     Domain(DomainCommand),
     /// Print the DNS records that a domain needs, as a zone file
@@ -72,96 +80,96 @@ pub enum Command {
         after_help = "With --check the exit code is 1 when a record is missing or wrong.\nExamples:\n  mailnode dns example.org\n  mailnode dns example.org --check"
     )]
     Dns {
-        /// A local domain
+        /// Local domain
         domain: String,
-        /// Compare them with what the DNS has now, and print those that are missing or wrong
+        /// Query DNS and print only the records that are missing or wrong
         #[arg(long)]
         check: bool,
         /// How they are shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Mailboxes and their passwords
+    /// Manage accounts and passwords
     #[command(subcommand)]
     Account(AccountCommand),
-    /// Groups of accounts that users share mailboxes with
+    /// Manage groups for mailbox sharing
     #[command(subcommand)]
     Group(GroupCommand),
-    /// Limits on what accounts may store
+    /// Manage storage quotas
     #[command(subcommand)]
     Quota(QuotaCommand),
-    /// Copy mail from another server or from files into a mailbox
+    /// Import mail from an IMAP server, a Maildir or an mbox file
     #[command(subcommand)]
     Import(ImportCommand),
-    /// Copy a mailbox into files
+    /// Export an account's mail as Maildir or mbox
     #[command(after_help = mail::EXPORT_HELP)]
     Export(ExportArguments),
-    /// Pages on which somebody is logged in
+    /// Manage webmail sessions
     #[command(subcommand)]
     Session(SessionCommand),
-    /// Passwords for mail programs
+    /// Manage app passwords for mail clients
     #[command(subcommand)]
     AppPassword(AppPasswordCommand),
-    /// Keys of devices that log in to the webmail page without a password
+    /// Manage passkeys for webmail login
     #[command(subcommand)]
     Passkey(PasskeyCommand),
-    /// One-time passwords beside the password
+    /// Manage two-factor authentication (TOTP)
     #[command(subcommand)]
     SecondFactor(SecondFactorCommand),
-    /// Addresses whose mail goes to other addresses
+    /// Manage aliases
     #[command(subcommand)]
     Alias(AliasCommand),
-    /// Where mail to unknown addresses of a domain goes
+    /// Set or remove a domain's catch-all address
     #[command(
         after_help = "Examples:\n  mailnode catch-all example.org ann@example.org\n  mailnode catch-all example.org --off"
     )]
     CatchAll {
-        /// A local domain
+        /// Local domain
         domain: String,
-        /// An address, local or not
+        /// Local or remote address that receives mail for unknown recipients
         #[arg(required_unless_present = "off")]
         target: Option<String>,
-        /// Refuse such mail again
+        /// Remove the catch-all and reject unknown recipients
         #[arg(long, conflicts_with = "target")]
         off: bool,
     },
-    /// State of node and cluster, and which nodes the cluster can lose
+    /// Show node status, cluster status and fault tolerance
     Status {
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
-        /// Show it again every two seconds
+        /// Refresh every two seconds
         #[arg(long)]
         watch: bool,
     },
-    /// Invitations for new nodes
+    /// Manage join tokens for new nodes
     #[command(subcommand)]
     Token(TokenCommand),
-    /// The nodes of the cluster
+    /// Manage cluster nodes
     #[command(subcommand)]
     Node(NodeCommand),
-    /// Shard placement
+    /// Manage shard placement
     #[command(subcommand)]
     Shard(ShardCommand),
-    /// Show what happened to a message on its way through all nodes
+    /// Show a message's delivery history across all nodes
     #[command(
         after_help = "Examples:\n  mailnode trace 019b3c5e7d2a4f6b8c0d1e2f3a4b5c6d\n  mailnode trace ann@example.org\n\n\
-        The id is in Received, in the reply to the client, and in the log. Nodes remember two weeks."
+        The ID appears in the Received header, the SMTP reply and the log. History is kept for two weeks."
     )]
     Trace {
-        /// A message's id, or an address for its latest messages
+        /// Message ID, or an address to show its recent messages
         about: String,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Outbound queue
+    /// Manage the outbound queue
     #[command(subcommand)]
     Queue(QueueCommand),
-    /// Sieve scripts: errors, and what they do with a message
+    /// Check, test and manage Sieve scripts
     #[command(subcommand)]
     Sieve(SieveCommand),
-    /// Reports of other mail hosts on the domains here
+    /// Show DMARC and TLS reports received from other servers
     #[command(subcommand)]
     Reports(ReportsCommand),
     /// Disaster recovery (last resort)
@@ -170,7 +178,7 @@ pub enum Command {
     /// Write shell completions to standard output
     #[command(after_help = "Example:\n  mailnode completions bash > /etc/bash_completion.d/mailnode")]
     Completions {
-        /// For which shell
+        /// Shell to generate completions for
         shell: Shell,
     },
 }
@@ -178,10 +186,10 @@ pub enum Command {
 /// `reports …`
 #[derive(Debug, Subcommand)]
 pub enum ReportsCommand {
-    /// Show the latest reports on DMARC and TLS that arrived for --report-address on any node
+    /// List recent DMARC and TLS reports received at --report-address on any node
     #[command(after_help = "Example:\n  mailnode reports list --domain example.org")]
     List {
-        /// Only those on this domain
+        /// Show only reports about this domain
         #[arg(long)]
         domain: Option<String>,
         /// How they are shown
@@ -193,22 +201,22 @@ pub enum ReportsCommand {
 /// `domain dkim …`
 #[derive(Debug, Subcommand)]
 pub enum DkimCommand {
-    /// Show the keys of a domain with the records that publish them
+    /// List a domain's DKIM keys and their DNS records
     List {
-        /// A local domain
+        /// Local domain
         domain: String,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Make new keys; the old ones sign until the new records are known everywhere
+    /// Generate new keys; the old keys keep signing while the new DNS records propagate
     #[command(
-        after_help = "Publish the new records at once; those of the old keys stay until the list says so.\nExample:\n  mailnode domain dkim rotate example.org --after 2d"
+        after_help = "Publish the new records right away. Keep the old ones until `dkim list` says they can be removed.\nExample:\n  mailnode domain dkim rotate example.org --after 2d"
     )]
     Rotate {
-        /// A local domain
+        /// Local domain
         domain: String,
-        /// When the new keys begin to sign, such as 30m, 1h or 2d
+        /// Delay before the new keys start signing, such as 30m, 1h or 2d
         #[arg(long, value_name = "TIME", default_value = "2d", value_parser = cluster::parse_validity)]
         after: u64,
         /// How they are shown
@@ -220,19 +228,19 @@ pub enum DkimCommand {
 /// `domain …`
 #[derive(Debug, Subcommand)]
 pub enum DomainCommand {
-    /// Make a domain local
+    /// Add a domain
     Add {
-        /// Its name, such as example.org
+        /// Domain name, such as example.org
         name: String,
     },
-    /// Show local domains
+    /// List local domains
     List(Listing),
-    /// Keys that sign the mail of a domain
+    /// Manage DKIM signing keys
     #[command(subcommand)]
     Dkim(DkimCommand),
-    /// A domain without accounts and aliases stops being local
+    /// Remove a domain that has no accounts or aliases
     Remove {
-        /// Its name
+        /// Domain name
         name: String,
     },
 }
@@ -240,100 +248,100 @@ pub enum DomainCommand {
 /// `account …`
 #[derive(Debug, Subcommand)]
 pub enum AccountCommand {
-    /// Make an account
+    /// Create an account
     #[command(
-        after_help = "Examples:\n  mailnode account add ann@example.org\n  echo secret | mailnode account add ann@example.org --password-stdin"
+        after_help = "Examples:\n  mailnode account add ann@example.org\n  echo 'correct horse battery' | mailnode account add ann@example.org --password-stdin"
     )]
     Add {
-        /// Its address
+        /// Account address
         address: String,
         /// How its password is given
         #[command(flatten)]
         password: PasswordSource,
-        /// May administer
+        /// Grant administrator rights
         #[arg(long)]
         admin: bool,
     },
-    /// Change a password
+    /// Change an account's password
     #[command(
-        after_help = "Sessions and connections that logged in with the old one end. App passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
+        after_help = "Closes sessions and connections that used the old password. App passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
     )]
     Password {
-        /// Whose
+        /// Account address
         address: String,
         /// How the new one is given
         #[command(flatten)]
         password: PasswordSource,
     },
-    /// Print a temporary password that opens a mailbox by IMAP on this node, to copy mail
+    /// Print a temporary password for IMAP access to an account on this node, for migration
     #[command(
-        after_help = "The owner's password stays as it is. Nothing can be sent with the temporary one; a restart of the node ends it.\nExample:\n  mailnode account access ann@example.org --valid 2d"
+        after_help = "The account's own password is unchanged. The temporary one cannot send mail and expires when the node restarts.\nExample:\n  mailnode account access ann@example.org --valid 2d"
     )]
     Access {
-        /// Whose
+        /// Account address
         address: String,
-        /// How long it is valid, such as 30m, 1h or 2d
+        /// Password lifetime, such as 30m, 1h or 2d
         #[arg(long, value_name = "TIME", default_value = "1h", value_parser = cluster::parse_validity)]
         valid: u64,
     },
-    /// Show accounts
+    /// List accounts
     List(Listing),
-    /// Refuse logins to an account and end its sessions; it still receives mail
+    /// Disable logins and close the account's sessions; it still receives mail
     Disable {
-        /// Its address
+        /// Account address
         address: String,
     },
-    /// Allow logins again
+    /// Enable logins for a disabled account
     Enable {
-        /// Its address
+        /// Account address
         address: String,
     },
-    /// List mailboxes of an account that belongs to no person under Shared/ for those who may use them
+    /// Mark an account as shared, so that users with access see its mailboxes under Shared/
     #[command(
-        after_help = "SETACL of IMAP says who may use them.\nExample:\n  mailnode account share info@example.org"
+        after_help = "Grant access with the IMAP command SETACL.\nExample:\n  mailnode account share info@example.org"
     )]
     Share {
-        /// Its address
+        /// Account address
         address: String,
-        /// List them under Other Users/ again
+        /// Show its mailboxes under Other Users/ again
         #[arg(long)]
         off: bool,
     },
-    /// Remove an account, all its mail and the aliases that lead to it alone
+    /// Remove an account, all its mail, and aliases that have no other target
     Remove {
-        /// Its address
+        /// Account address
         address: String,
         /// Confirmation
         #[command(flatten)]
         consent: Consent,
-        /// Return when its mail is removed from disk
+        /// Wait until the mail has been deleted from disk
         #[arg(long)]
         wait: bool,
     },
-    /// Make accounts from a file of another server
+    /// Create accounts from a CSV or JSON Lines file
     #[command(after_help = IMPORT_HELP)]
     Import {
-        /// The file; - is standard input
+        /// File to read, or - for standard input
         file: PathBuf,
-        /// csv or jsonl; without it the name of the file or its first byte decides
+        /// File format [default: detected from the file name or the first byte]
         #[arg(long)]
         format: Option<FileFormat>,
-        /// Check everything, write nothing
+        /// Validate the file without creating accounts
         #[arg(long)]
         dry_run: bool,
         /// How the report is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Write accounts with their password hashes to a file that `account import` reads
+    /// Export accounts and password hashes in the format of `account import`
     #[command(after_help = "Example:\n  mailnode account export accounts.csv")]
     Export {
-        /// The file, made readable for its owner only; without it standard output
+        /// File to write, readable only by its owner [default: standard output]
         file: Option<PathBuf>,
-        /// csv or jsonl; without it the name of the file decides
+        /// File format [default: detected from the file name]
         #[arg(long)]
         format: Option<FileFormat>,
-        /// Replace the file if it exists
+        /// Overwrite the file if it exists
         #[arg(long)]
         force: bool,
     },
@@ -354,7 +362,7 @@ pub struct PasswordSource {
     /// Read the password from the first line of standard input
     #[arg(long)]
     pub password_stdin: bool,
-    /// Let the node make a password and print it
+    /// Generate a password and print it
     #[arg(long, conflicts_with = "password_stdin")]
     pub generate: bool,
 }
@@ -362,20 +370,20 @@ pub struct PasswordSource {
 /// `alias …`
 #[derive(Debug, Subcommand)]
 pub enum AliasCommand {
-    /// Make or replace an alias
+    /// Create or replace an alias
     #[command(after_help = "Example:\n  mailnode alias add sales@example.org ann@example.org bob@example.net")]
     Add {
-        /// Its address
+        /// Alias address
         address: String,
-        /// Where its mail goes
+        /// Target addresses
         #[arg(required = true)]
         targets: Vec<String>,
     },
-    /// Show aliases
+    /// List aliases
     List(Listing),
     /// Remove an alias
     Remove {
-        /// Its address
+        /// Alias address
         address: String,
     },
 }
@@ -392,7 +400,7 @@ pub struct Consent {
 /// How a listing is shown.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Listing {
-    /// As JSON
+    /// Output as JSON
     #[arg(long)]
     pub json: bool,
 }

@@ -10,178 +10,246 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
 
+// Headings in `--help` and in docs/reference/configuration.md.
+const GLOBAL: &str = "Global options";
+const NODE: &str = "Node";
+const NETWORK: &str = "Network";
+const TLS: &str = "TLS and authentication";
+const CLUSTER: &str = "Cluster";
+const INBOUND: &str = "Incoming mail and spam filtering";
+const OUTBOUND: &str = "Outgoing mail";
+const REPORTS: &str = "DMARC and TLS reports";
+const STORAGE: &str = "Storage";
+const MONITORING: &str = "Logging and metrics";
+
 /// Settings of one source. Each flag has an environment variable `MAILNODE_…` and a TOML key of the same name.
 #[derive(Clone, Debug, Default, PartialEq, clap::Args)]
-#[command(next_help_heading = "Options of the node (each also as MAILNODE_… in the environment)")]
 pub struct Settings {
-    /// Data directory [default: ./mailnode-data; commands also find a service's /var/lib/mailnode]
+    /// Data directory [default: ./mailnode-data; commands fall back to /var/lib/mailnode]
+    #[arg(help_heading = GLOBAL)]
     #[arg(long, value_name = "DIR", env = "MAILNODE_DATA", hide_env = true, global = true)]
     pub data: Option<PathBuf>,
-    /// TOML file with settings of the same names
+    /// TOML configuration file
+    #[arg(help_heading = GLOBAL)]
     #[arg(long, value_name = "FILE", env = "MAILNODE_CONFIG", hide_env = true, global = true)]
     pub config: Option<PathBuf>,
-    /// Name of this node in the cluster [default: the host name's first part]
+    /// Name of this node in the cluster [default: the first label of the host name]
+    #[arg(help_heading = NODE)]
     #[arg(long, value_name = "NODE", env = "MAILNODE_NAME", hide_env = true, value_parser = parse::name)]
     pub name: Option<String>,
-    /// Name said in greetings and Received fields [default: the machine's]
+    /// Host name used in greetings and Received headers [default: the system host name]
+    #[arg(help_heading = NODE)]
     #[arg(long, value_name = "HOST", env = "MAILNODE_HOSTNAME", hide_env = true, value_parser = parse::hostname)]
     pub hostname: Option<String>,
-    /// First local domain, made at the first start [default: the host name's domain, else localhost]
+    /// First local domain, created at the first start [default: the domain of the host name, or localhost]
+    #[arg(help_heading = NODE)]
     #[arg(long, value_name = "DOMAIN", env = "MAILNODE_DOMAIN", hide_env = true, value_parser = parse::domain)]
     pub domain: Option<String>,
-    /// Address to listen on; may be repeated [default: all]
-    #[arg(long, value_name = "ADDR", env = "MAILNODE_BIND", hide_env = true, value_delimiter = ',', value_parser = parse::address)]
-    pub bind: Option<Vec<IpAddr>>,
-    /// Added to every standard port [default: 0 for root, else 10000]
-    #[arg(long, value_name = "N", env = "MAILNODE_PORT_OFFSET", hide_env = true, value_parser = parse::port_offset)]
-    pub port_offset: Option<u16>,
-    /// Listen on free ports that the system chooses; they are written to DIR/listeners.json
-    #[arg(long, env = "MAILNODE_EPHEMERAL_PORTS", hide_env = true)]
-    pub ephemeral_ports: bool,
-    /// Send all outgoing mail to this host instead of looking up MX records
-    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_RELAY", hide_env = true, value_parser = parse::host_port)]
-    pub relay: Option<HostPort>,
-    /// Send mail for DOMAIN, or *.DOMAIN for the names below it, to this host; with "lmtp:" in front of HOST by LMTP; may be repeated
-    #[arg(long, value_name = "DOMAIN=HOST:PORT", env = "MAILNODE_ROUTE", hide_env = true, value_delimiter = ',')]
-    pub route: Option<Vec<Route>>,
-    /// File with the user name and the password for a host that --route names, as --relay-login for the relay; may be repeated
-    #[arg(long, value_name = "HOST:PORT=FILE", env = "MAILNODE_ROUTE_LOGIN", hide_env = true, value_delimiter = ',', value_parser = parse::host_login)]
-    pub route_login: Option<Vec<(HostPort, PathBuf)>>,
-    /// Address of this machine that outgoing mail comes from, one IPv4 and one IPv6 address at most; a family without one is not used.
-    /// 0.0.0.0 and :: let the system choose, so 0.0.0.0 alone switches IPv6 off [default: 0.0.0.0,::]
-    #[arg(long, value_name = "ADDR", env = "MAILNODE_SOURCE_ADDRESS", hide_env = true, value_delimiter = ',', value_parser = parse::address)]
-    pub source_address: Option<Vec<IpAddr>>,
-    /// Report the results of SPF, DKIM and DMARC in each message, but refuse and sort nothing by the policies of other domains
-    #[arg(long, env = "MAILNODE_DMARC_OBSERVE_ONLY", hide_env = true)]
-    pub dmarc_observe_only: bool,
-    /// Whether domains that ask for it get a daily report on the TLS of sessions with their mail hosts [default: true]
-    #[arg(long, value_name = "BOOL", env = "MAILNODE_TLS_REPORTS", hide_env = true)]
-    pub tls_reports: Option<bool>,
-    /// Whether domains that ask for it get a daily report on mail that came in their name [default: true]
-    #[arg(long, value_name = "BOOL", env = "MAILNODE_DMARC_REPORTS", hide_env = true)]
-    pub dmarc_reports: Option<bool>,
-    /// Local address for the reports of other hosts, which `mailnode reports list` shows and `mailnode dns` publishes
-    #[arg(long, value_name = "ADDRESS", env = "MAILNODE_REPORT_ADDRESS", hide_env = true, value_parser = parse::mail_address)]
-    pub report_address: Option<String>,
-    /// Heed the signed TLSA records of other mail hosts (DANE); needs a name server that passes DNSSEC signatures on
-    #[arg(long, env = "MAILNODE_DANE", hide_env = true)]
-    pub dane: bool,
-    /// File with the user name and the password for the relay, a line each; the relay must then speak TLS with a valid certificate, unless it is on loopback
-    #[arg(long, value_name = "FILE", env = "MAILNODE_RELAY_LOGIN", hide_env = true)]
-    pub relay_login: Option<PathBuf>,
-    /// Recipients to which an account may send within an hour by submission to this node; 0 is no limit [default: 2000]
-    #[arg(long, value_name = "N", env = "MAILNODE_RECIPIENTS_PER_HOUR", hide_env = true, value_parser = parse::number)]
-    pub recipients_per_hour: Option<u32>,
-    /// DNS resolver to ask instead of the system's
-    #[arg(long, value_name = "ADDR:PORT", env = "MAILNODE_DNS", hide_env = true, value_parser = parse::socket_address)]
-    pub dns: Option<SocketAddr>,
-    /// Content filter that speaks the milter protocol, as HOST:PORT or unix:PATH; with "optional:" in front, mail is accepted without it
-    /// when it fails; may be repeated
-    #[arg(long, value_name = "ADDRESS", env = "MAILNODE_MILTER", hide_env = true, value_delimiter = ',')]
-    pub milter: Option<Vec<FilterAddress>>,
-    /// Seal mail that aliases lead on to other servers with what this cluster has found of its sender (ARC)
-    #[arg(long, env = "MAILNODE_ARC_SEAL", hide_env = true)]
-    pub arc_seal: bool,
-    /// Offer logins that are bound to the TLS connection (SCRAM-SHA-256-PLUS); clients that know only tls-unique fail then
-    #[arg(long, env = "MAILNODE_CHANNEL_BINDING", hide_env = true)]
-    pub channel_binding: bool,
-    /// Offer SCRAM-SHA-1 in IMAP, for old clients; a password works with it once it was set or used by PLAIN with this option
-    #[arg(long, env = "MAILNODE_SCRAM_SHA1", hide_env = true)]
-    pub scram_sha1: bool,
-    /// DNS list of hosts whose mail is refused, such as zen.spamhaus.org, or gets points; may be repeated
-    #[arg(long, value_name = "ZONE[=POINTS]", env = "MAILNODE_DNSBL", hide_env = true, value_delimiter = ',', value_parser = parse::block_list)]
-    pub dnsbl: Option<Vec<BlockList>>,
-    /// DNS list of hosts that are never refused because of --dnsbl, such as list.dnswl.org; may be repeated
-    #[arg(long, value_name = "ZONE", env = "MAILNODE_DNSWL", hide_env = true, value_delimiter = ',', value_parser = parse::hostname)]
-    pub dnswl: Option<Vec<String>>,
-    /// Domain whose ARC seal vouches for mail that it forwards, such as a mailing list's; may be repeated
-    #[arg(long, value_name = "DOMAIN", env = "MAILNODE_TRUSTED_FORWARDER", hide_env = true, value_delimiter = ',', value_parser = parse::hostname)]
-    pub trusted_forwarder: Option<Vec<String>>,
-    /// Copy messages that users move to or from Junk into DIR/junk and DIR/ham, for sa-learn or rspamc to learn from
-    #[arg(long, value_name = "DIR", env = "MAILNODE_JUNK_TRAINING", hide_env = true)]
-    pub junk_training: Option<PathBuf>,
-    /// Points from which mail of other hosts goes to Junk, such as 5 [default: none are counted]
-    #[arg(long, value_name = "POINTS", env = "MAILNODE_JUNK_SCORE", hide_env = true, value_parser = parse::points)]
-    pub junk_score: Option<u32>,
-    /// Points from which such mail is held in the queue for an operator [default: never]
-    #[arg(long, value_name = "POINTS", env = "MAILNODE_QUARANTINE_SCORE", hide_env = true, value_parser = parse::points)]
-    pub quarantine_score: Option<u32>,
-    /// Points from which such mail is rejected [default: never]
-    #[arg(long, value_name = "POINTS", env = "MAILNODE_REJECT_SCORE", hide_env = true, value_parser = parse::points)]
-    pub reject_score: Option<u32>,
-    /// Make new DKIM keys after so many days; they sign once their records are published [default: never]
-    #[arg(long, value_name = "DAYS", env = "MAILNODE_DKIM_ROTATION", hide_env = true, value_parser = parse::key_days)]
-    pub dkim_rotation: Option<Duration>,
-    /// Ask hosts that nobody has heard of to try again a minute later (greylisting)
-    #[arg(long, env = "MAILNODE_GREYLIST", hide_env = true)]
-    pub greylist: bool,
-    /// Refuse mail of hosts whose address has no name in the DNS that leads back to it
-    #[arg(long, env = "MAILNODE_REQUIRE_REVERSE_DNS", hide_env = true)]
-    pub require_reverse_dns: bool,
-    /// Seconds by which the greeting on port 25 is held back: hosts that do not wait for it are refused [default: 0]
-    #[arg(long, value_name = "SECONDS", env = "MAILNODE_GREETING_DELAY", hide_env = true, value_parser = parse::greeting_delay)]
-    pub greeting_delay: Option<u64>,
-    /// Join the cluster of the node with this cluster port; a data directory that belongs to one just starts
-    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_JOIN", hide_env = true, value_parser = parse::host_port)]
-    pub join: Option<HostPort>,
-    /// The token from `mailnode token create`; others can see the flag, so give it as MAILNODE_TOKEN or --token-file
-    #[arg(long, value_name = "TOKEN", env = "MAILNODE_TOKEN", hide_env = true, value_parser = parse::token)]
-    pub token: Option<Token>,
-    /// A file that holds the token
-    #[arg(long, value_name = "FILE", env = "MAILNODE_TOKEN_FILE", hide_env = true, conflicts_with = "token")]
-    pub token_file: Option<PathBuf>,
-    /// Begin a new cluster although this machine belongs to one and has lost its data; for one start, not for good
-    #[arg(long, env = "MAILNODE_NEW_CLUSTER", hide_env = true, conflicts_with = "join")]
-    pub new_cluster: bool,
-    /// File outside of the data directory that notes that this machine belongs to a cluster: then an empty data
-    /// directory is an error, not a new cluster
-    #[arg(long, value_name = "FILE", env = "MAILNODE_CLUSTER_MARKER", hide_env = true)]
-    pub cluster_marker: Option<PathBuf>,
-    /// Where the other nodes reach this one's cluster port [default: found out by connecting]
-    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_ADVERTISE", hide_env = true, value_parser = parse::host_port)]
-    pub advertise: Option<HostPort>,
-    /// Networks of balancers whose connections begin with a PROXY protocol header; may be repeated
-    #[arg(long, value_name = "NET", env = "MAILNODE_PROXY_PROTOCOL_FROM", hide_env = true, value_delimiter = ',', value_parser = parse::network)]
-    pub proxy_protocol_from: Option<Vec<IpNet>>,
-    /// Networks of HTTP proxies whose X-Forwarded-For names the client; may be repeated
-    #[arg(long, value_name = "NET", env = "MAILNODE_FORWARDED_FROM", hide_env = true, value_delimiter = ',', value_parser = parse::network)]
-    pub forwarded_from: Option<Vec<IpNet>>,
-    /// Networks beside the public ones to which push messages of JMAP may be sent; may be repeated
-    #[arg(long, value_name = "NET", env = "MAILNODE_PUSH_NETWORKS", hide_env = true, value_delimiter = ',', value_parser = parse::network)]
-    pub push_networks: Option<Vec<IpNet>>,
-    /// text or json
-    #[arg(long, value_name = "FORMAT", env = "MAILNODE_LOG_FORMAT", hide_env = true, value_parser = parse::log_format)]
-    pub log_format: Option<LogFormat>,
-    /// Certificate chain (PEM) [default: a self-signed one, made at the first start]
-    #[arg(long, value_name = "FILE", env = "MAILNODE_CERTIFICATE", hide_env = true)]
-    pub certificate: Option<PathBuf>,
-    /// Private key of the certificate (PEM)
-    #[arg(long, value_name = "FILE", env = "MAILNODE_PRIVATE_KEY", hide_env = true)]
-    pub private_key: Option<PathBuf>,
-    /// Seconds before an undelivered message is tried again for the first time
-    #[arg(long, value_name = "SECONDS", env = "MAILNODE_QUEUE_RETRY_FIRST", hide_env = true, value_parser = parse::seconds)]
-    pub queue_retry_first: Option<u64>,
-    /// How long a message is tried before it is returned, such as 5d or 36h [default: 5d]
-    #[arg(long, value_name = "TIME", env = "MAILNODE_QUEUE_EXPIRY", hide_env = true, value_parser = parse::duration)]
-    pub queue_expiry: Option<Duration>,
-    /// After how long the sender of a message hears that it waits, or "never" [default: 4h]
-    #[arg(long, value_name = "TIME", env = "MAILNODE_QUEUE_DELAY_NOTICE", hide_env = true, value_parser = parse::duration_or_never)]
-    pub queue_delay_notice: Option<Duration>,
-    /// Megabytes per second this node sends to others that catch up, so that mail is not held up [default: 64]
-    #[arg(long, value_name = "MB", env = "MAILNODE_CATCH_UP_RATE", hide_env = true, value_parser = parse::megabytes)]
-    pub catch_up_rate: Option<u64>,
-    /// Megabytes of memory for reading rows of the index [default: 1/192 of the machine's memory, from 32 to 1024]
-    #[arg(long, value_name = "MB", env = "MAILNODE_BLOCK_CACHE", hide_env = true, value_parser = parse::cache_megabytes)]
-    pub block_cache: Option<u64>,
-    /// Whether this node keeps a full-text index; without it, searches read messages [default: true]
-    #[arg(long, value_name = "BOOL", env = "MAILNODE_SEARCH_INDEX", hide_env = true)]
-    pub search_index: Option<bool>,
-    /// Where metrics are served [default: 127.0.0.1, port 7024 plus the offset]
-    #[arg(long, value_name = "ADDR:PORT", env = "MAILNODE_METRICS", hide_env = true, value_parser = parse::socket_address)]
-    pub metrics: Option<SocketAddr>,
-    /// User to run as when started by root, as NAME or NAME:GROUP [default: mailnode, where there is such a user]
+    /// User to switch to when started as root, as NAME or NAME:GROUP [default: mailnode, if that user exists]
+    #[arg(help_heading = NODE)]
     #[arg(long, value_name = "USER", env = "MAILNODE_USER", hide_env = true, value_parser = parse::user)]
     pub user: Option<String>,
+    /// Address to listen on; may be repeated [default: all addresses]
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, value_name = "ADDR", env = "MAILNODE_BIND", hide_env = true, value_delimiter = ',', value_parser = parse::address)]
+    pub bind: Option<Vec<IpAddr>>,
+    /// Offset added to every standard port [default: 0 for root, otherwise 10000]
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, value_name = "N", env = "MAILNODE_PORT_OFFSET", hide_env = true, value_parser = parse::port_offset)]
+    pub port_offset: Option<u16>,
+    /// Listen on free ports chosen by the system, and write them to listeners.json in the data directory
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, env = "MAILNODE_EPHEMERAL_PORTS", hide_env = true)]
+    pub ephemeral_ports: bool,
+    /// DNS resolver [default: the system resolver]
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, value_name = "ADDR:PORT", env = "MAILNODE_DNS", hide_env = true, value_parser = parse::socket_address)]
+    pub dns: Option<SocketAddr>,
+    /// Network of load balancers that send a PROXY protocol header; may be repeated
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, value_name = "NET", env = "MAILNODE_PROXY_PROTOCOL_FROM", hide_env = true, value_delimiter = ',', value_parser = parse::network)]
+    pub proxy_protocol_from: Option<Vec<IpNet>>,
+    /// Network of HTTP proxies whose X-Forwarded-For header is trusted; may be repeated
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, value_name = "NET", env = "MAILNODE_FORWARDED_FROM", hide_env = true, value_delimiter = ',', value_parser = parse::network)]
+    pub forwarded_from: Option<Vec<IpNet>>,
+    /// Private network that JMAP push notifications may be sent to; may be repeated
+    #[arg(help_heading = NETWORK)]
+    #[arg(long, value_name = "NET", env = "MAILNODE_PUSH_NETWORKS", hide_env = true, value_delimiter = ',', value_parser = parse::network)]
+    pub push_networks: Option<Vec<IpNet>>,
+    /// Certificate chain (PEM) [default: self-signed, generated at the first start]
+    #[arg(help_heading = TLS)]
+    #[arg(long, value_name = "FILE", env = "MAILNODE_CERTIFICATE", hide_env = true)]
+    pub certificate: Option<PathBuf>,
+    /// Private key for the certificate (PEM)
+    #[arg(help_heading = TLS)]
+    #[arg(long, value_name = "FILE", env = "MAILNODE_PRIVATE_KEY", hide_env = true)]
+    pub private_key: Option<PathBuf>,
+    /// Offer SCRAM-SHA-256-PLUS (TLS channel binding); clients that only support tls-unique will fail to log in
+    #[arg(help_heading = TLS)]
+    #[arg(long, env = "MAILNODE_CHANNEL_BINDING", hide_env = true)]
+    pub channel_binding: bool,
+    /// Offer SCRAM-SHA-1 in IMAP for old clients; a password must first be set, or used with PLAIN, while this is on
+    #[arg(help_heading = TLS)]
+    #[arg(long, env = "MAILNODE_SCRAM_SHA1", hide_env = true)]
+    pub scram_sha1: bool,
+    /// Cluster port of an existing node to join; ignored if the data directory already belongs to a cluster
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_JOIN", hide_env = true, value_parser = parse::host_port)]
+    pub join: Option<HostPort>,
+    /// Join token from `mailnode token create`; prefer MAILNODE_TOKEN or --token-file, since other users can see flags
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "TOKEN", env = "MAILNODE_TOKEN", hide_env = true, value_parser = parse::token)]
+    pub token: Option<Token>,
+    /// File that contains the join token
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "FILE", env = "MAILNODE_TOKEN_FILE", hide_env = true, conflicts_with = "token")]
+    pub token_file: Option<PathBuf>,
+    /// Address at which other nodes reach this node's cluster port [default: detected when connecting]
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_ADVERTISE", hide_env = true, value_parser = parse::host_port)]
+    pub advertise: Option<HostPort>,
+    /// File outside the data directory that records cluster membership; if it exists, an empty data directory is an
+    /// error instead of a new cluster
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "FILE", env = "MAILNODE_CLUSTER_MARKER", hide_env = true)]
+    pub cluster_marker: Option<PathBuf>,
+    /// Create a new cluster even though the cluster marker exists; use for one start only
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, env = "MAILNODE_NEW_CLUSTER", hide_env = true, conflicts_with = "join")]
+    pub new_cluster: bool,
+    /// Bandwidth limit for sending data to replicas that are catching up, in megabytes per second [default: 64]
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "MB", env = "MAILNODE_CATCH_UP_RATE", hide_env = true, value_parser = parse::megabytes)]
+    pub catch_up_rate: Option<u64>,
+    /// Milter at HOST:PORT or unix:PATH; prefix with "optional:" to accept mail when it fails; may be repeated
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "ADDRESS", env = "MAILNODE_MILTER", hide_env = true, value_delimiter = ',')]
+    pub milter: Option<Vec<FilterAddress>>,
+    /// DNS blocklist, such as zen.spamhaus.org; listed hosts are rejected, or scored if POINTS is given; may be
+    /// repeated
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "ZONE[=POINTS]", env = "MAILNODE_DNSBL", hide_env = true, value_delimiter = ',', value_parser = parse::block_list)]
+    pub dnsbl: Option<Vec<BlockList>>,
+    /// DNS allowlist that overrides --dnsbl, such as list.dnswl.org; may be repeated
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "ZONE", env = "MAILNODE_DNSWL", hide_env = true, value_delimiter = ',', value_parser = parse::hostname)]
+    pub dnswl: Option<Vec<String>>,
+    /// Greylist unknown hosts for one minute
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, env = "MAILNODE_GREYLIST", hide_env = true)]
+    pub greylist: bool,
+    /// Reject mail from hosts without forward-confirmed reverse DNS
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, env = "MAILNODE_REQUIRE_REVERSE_DNS", hide_env = true)]
+    pub require_reverse_dns: bool,
+    /// Delay the greeting on port 25 and reject clients that talk before it [default: 0]
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "SECONDS", env = "MAILNODE_GREETING_DELAY", hide_env = true, value_parser = parse::greeting_delay)]
+    pub greeting_delay: Option<u64>,
+    /// Record SPF, DKIM and DMARC results in each message, but do not enforce DMARC policies
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, env = "MAILNODE_DMARC_OBSERVE_ONLY", hide_env = true)]
+    pub dmarc_observe_only: bool,
+    /// Domain whose ARC seals are trusted, such as a mailing list's; may be repeated
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "DOMAIN", env = "MAILNODE_TRUSTED_FORWARDER", hide_env = true, value_delimiter = ',', value_parser = parse::hostname)]
+    pub trusted_forwarder: Option<Vec<String>>,
+    /// Spam score at which incoming mail is filed in Junk, such as 5 [default: no scoring]
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "POINTS", env = "MAILNODE_JUNK_SCORE", hide_env = true, value_parser = parse::points)]
+    pub junk_score: Option<u32>,
+    /// Spam score at which incoming mail is held in the queue for review [default: never]
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "POINTS", env = "MAILNODE_QUARANTINE_SCORE", hide_env = true, value_parser = parse::points)]
+    pub quarantine_score: Option<u32>,
+    /// Spam score at which incoming mail is rejected [default: never]
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "POINTS", env = "MAILNODE_REJECT_SCORE", hide_env = true, value_parser = parse::points)]
+    pub reject_score: Option<u32>,
+    /// Copy messages that users move into or out of Junk to DIR/junk and DIR/ham, for training with sa-learn or rspamc
+    #[arg(help_heading = INBOUND)]
+    #[arg(long, value_name = "DIR", env = "MAILNODE_JUNK_TRAINING", hide_env = true)]
+    pub junk_training: Option<PathBuf>,
+    /// Send all outgoing mail through this host instead of looking up MX records
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_RELAY", hide_env = true, value_parser = parse::host_port)]
+    pub relay: Option<HostPort>,
+    /// File with the relay's user name and password on two lines; requires TLS with a valid certificate, except on
+    /// loopback
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "FILE", env = "MAILNODE_RELAY_LOGIN", hide_env = true)]
+    pub relay_login: Option<PathBuf>,
+    /// Send mail for DOMAIN (or *.DOMAIN for subdomains) to this host; prefix HOST with "lmtp:" for LMTP; may be
+    /// repeated
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "DOMAIN=HOST:PORT", env = "MAILNODE_ROUTE", hide_env = true, value_delimiter = ',')]
+    pub route: Option<Vec<Route>>,
+    /// Credentials file for a --route host, in the format of --relay-login; may be repeated
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "HOST:PORT=FILE", env = "MAILNODE_ROUTE_LOGIN", hide_env = true, value_delimiter = ',', value_parser = parse::host_login)]
+    pub route_login: Option<Vec<(HostPort, PathBuf)>>,
+    /// Source address for outgoing mail, at most one IPv4 and one IPv6; a family without an address is not used.
+    /// 0.0.0.0 and :: let the system choose, so 0.0.0.0 alone disables IPv6 [default: 0.0.0.0,::]
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "ADDR", env = "MAILNODE_SOURCE_ADDRESS", hide_env = true, value_delimiter = ',', value_parser = parse::address)]
+    pub source_address: Option<Vec<IpAddr>>,
+    /// Enforce DANE (TLSA records); requires a resolver that returns DNSSEC signatures
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, env = "MAILNODE_DANE", hide_env = true)]
+    pub dane: bool,
+    /// Add an ARC seal to mail that aliases forward to other servers
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, env = "MAILNODE_ARC_SEAL", hide_env = true)]
+    pub arc_seal: bool,
+    /// Rotate DKIM keys after this many days; new keys sign once their records are published [default: never]
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "DAYS", env = "MAILNODE_DKIM_ROTATION", hide_env = true, value_parser = parse::key_days)]
+    pub dkim_rotation: Option<Duration>,
+    /// Maximum recipients per account and hour for submission on this node; 0 for no limit [default: 2000]
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "N", env = "MAILNODE_RECIPIENTS_PER_HOUR", hide_env = true, value_parser = parse::number)]
+    pub recipients_per_hour: Option<u32>,
+    /// Delay before the first retry of a deferred message [default: 300]
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "SECONDS", env = "MAILNODE_QUEUE_RETRY_FIRST", hide_env = true, value_parser = parse::seconds)]
+    pub queue_retry_first: Option<u64>,
+    /// How long to retry a message before bouncing it, such as 5d or 36h [default: 5d]
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "TIME", env = "MAILNODE_QUEUE_EXPIRY", hide_env = true, value_parser = parse::duration)]
+    pub queue_expiry: Option<Duration>,
+    /// Delay before a "delivery delayed" notice is sent, or "never" [default: 4h]
+    #[arg(help_heading = OUTBOUND)]
+    #[arg(long, value_name = "TIME", env = "MAILNODE_QUEUE_DELAY_NOTICE", hide_env = true, value_parser = parse::duration_or_never)]
+    pub queue_delay_notice: Option<Duration>,
+    /// Send daily DMARC aggregate reports to domains that request them [default: true]
+    #[arg(help_heading = REPORTS)]
+    #[arg(long, value_name = "BOOL", env = "MAILNODE_DMARC_REPORTS", hide_env = true)]
+    pub dmarc_reports: Option<bool>,
+    /// Send daily TLS reports (TLS-RPT) to domains that request them [default: true]
+    #[arg(help_heading = REPORTS)]
+    #[arg(long, value_name = "BOOL", env = "MAILNODE_TLS_REPORTS", hide_env = true)]
+    pub tls_reports: Option<bool>,
+    /// Local address that receives reports; published by `mailnode dns` and read by `mailnode reports list`
+    #[arg(help_heading = REPORTS)]
+    #[arg(long, value_name = "ADDRESS", env = "MAILNODE_REPORT_ADDRESS", hide_env = true, value_parser = parse::mail_address)]
+    pub report_address: Option<String>,
+    /// Size of the database block cache in megabytes [default: 1/192 of system memory, between 32 and 1024]
+    #[arg(help_heading = STORAGE)]
+    #[arg(long, value_name = "MB", env = "MAILNODE_BLOCK_CACHE", hide_env = true, value_parser = parse::cache_megabytes)]
+    pub block_cache: Option<u64>,
+    /// Keep a full-text index on this node; without it, searches scan messages [default: true]
+    #[arg(help_heading = STORAGE)]
+    #[arg(long, value_name = "BOOL", env = "MAILNODE_SEARCH_INDEX", hide_env = true)]
+    pub search_index: Option<bool>,
+    /// Log format: text or json [default: text]
+    #[arg(help_heading = MONITORING)]
+    #[arg(long, value_name = "FORMAT", env = "MAILNODE_LOG_FORMAT", hide_env = true, value_parser = parse::log_format)]
+    pub log_format: Option<LogFormat>,
+    /// Address of the metrics endpoint [default: 127.0.0.1, port 7024 plus the port offset]
+    #[arg(help_heading = MONITORING)]
+    #[arg(long, value_name = "ADDR:PORT", env = "MAILNODE_METRICS", hide_env = true, value_parser = parse::socket_address)]
+    pub metrics: Option<SocketAddr>,
     /// Addresses of single services: only in the file, table `[listeners]`.
     #[arg(skip)]
     pub listeners: BTreeMap<Service, Vec<SocketAddr>>,

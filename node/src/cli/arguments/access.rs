@@ -6,25 +6,25 @@ use clap::Subcommand;
 /// `session …`
 #[derive(Debug, Subcommand)]
 pub enum SessionCommand {
-    /// Show where somebody is logged in
+    /// List an account's webmail sessions
     List {
-        /// Whose
+        /// Account address
         address: String,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Log a page out, on every node at once
+    /// Revoke a session on all nodes
     #[command(
         after_help = "Examples:\n  mailnode session revoke ann@example.org 17\n  mailnode session revoke ann@example.org --all"
     )]
     Revoke {
-        /// Whose
+        /// Account address
         address: String,
-        /// The number in the list
+        /// Session ID from `session list`
         #[arg(required_unless_present = "all")]
         id: Option<u64>,
-        /// Every session of the account
+        /// Revoke all sessions of the account
         #[arg(long, conflicts_with = "id")]
         all: bool,
     },
@@ -33,35 +33,35 @@ pub enum SessionCommand {
 /// `app-password …`
 #[derive(Debug, Subcommand)]
 pub enum AppPasswordCommand {
-    /// Make a password for a mail program and print it
+    /// Generate an app password and print it
     #[command(
-        after_help = "Example:\n  mailnode app-password add ann@example.org \"Ann's telephone\" --protocol imap --protocol submission"
+        after_help = "Example:\n  mailnode app-password add ann@example.org \"Ann's phone\" --protocol imap --protocol submission"
     )]
     Add {
-        /// Whose
+        /// Account address
         address: String,
-        /// What it is for
+        /// Label, such as the name of the device
         name: String,
-        /// A protocol that takes it: imap, pop3, submission, managesieve or jmap; all when none is given
+        /// Restrict to imap, pop3, submission, managesieve or jmap; may be repeated [default: all]
         #[arg(long = "protocol", value_name = "PROTOCOL")]
         protocols: Vec<String>,
     },
-    /// Show app passwords and when they were used
+    /// List app passwords and when they were last used
     List {
-        /// Whose
+        /// Account address
         address: String,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Remove one and end the connections that use it
+    /// Remove an app password and close the connections that use it
     Remove {
-        /// Whose
+        /// Account address
         address: String,
-        /// The number in the list
+        /// App password ID from `app-password list`
         #[arg(required_unless_present = "all")]
         id: Option<u64>,
-        /// Every app password of the account
+        /// Remove all app passwords of the account
         #[arg(long, conflicts_with = "id")]
         all: bool,
     },
@@ -70,19 +70,19 @@ pub enum AppPasswordCommand {
 /// `passkey …`
 #[derive(Debug, Subcommand)]
 pub enum PasskeyCommand {
-    /// Show passkeys and when they were used
+    /// List passkeys and when they were last used
     List {
-        /// Whose
+        /// Account address
         address: String,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Remove one and end the sessions that it has opened
+    /// Remove a passkey and revoke the sessions opened with it
     Remove {
-        /// Whose
+        /// Account address
         address: String,
-        /// The number in the list
+        /// Passkey ID from `passkey list`
         id: u64,
     },
 }
@@ -90,17 +90,17 @@ pub enum PasskeyCommand {
 /// `second-factor …`
 #[derive(Debug, Subcommand)]
 pub enum SecondFactorCommand {
-    /// Ask for a one-time password on pages; mail programs need app passwords then
+    /// Require a one-time code for webmail login; mail clients then need app passwords
     #[command(
-        after_help = "Prints the secret for an authenticator program and codes for who has lost it. An earlier second factor ends,\nand so do all sessions and the connections that logged in with the password."
+        after_help = "Prints the secret for an authenticator app, and recovery codes. Replaces any existing second factor,\nrevokes all sessions and closes connections that logged in with the password."
     )]
     On {
-        /// Whose
+        /// Account address
         address: String,
     },
-    /// The password alone logs in again
+    /// Turn off two-factor authentication
     Off {
-        /// Whose
+        /// Account address
         address: String,
     },
 }

@@ -8,21 +8,21 @@ use clap::Subcommand;
 /// `token …`
 #[derive(Debug, Subcommand)]
 pub enum TokenCommand {
-    /// Make a token for one node; prints the command that joins it
+    /// Create a single-use join token and print the join command
     #[command(after_help = "Examples:\n  mailnode token create\n  mailnode token create --valid 1d --json")]
     Create {
-        /// How long it is good, such as 30m, 1h or 2d
+        /// Token lifetime, such as 30m, 1h or 2d
         #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_validity)]
         valid: u64,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Show tokens: open, used and expired ones
+    /// List open, used and expired tokens
     List(Listing),
-    /// Make an open token worthless
+    /// Revoke an unused token
     Revoke {
-        /// Its id from `token list`, or the token itself
+        /// Token ID from `token list`, or the token itself
         token: String,
     },
 }
@@ -30,56 +30,56 @@ pub enum TokenCommand {
 /// `node …`
 #[derive(Debug, Subcommand)]
 pub enum NodeCommand {
-    /// Show nodes
+    /// List nodes
     List(Listing),
-    /// Before a restart: leadership moves to other nodes, sessions are asked to reconnect, nothing is lost
+    /// Prepare a node for a restart: transfer its leaderships and ask its clients to reconnect
     Drain {
-        /// Its name
+        /// Node name
         name: String,
         /// Confirmation
         #[command(flatten)]
         consent: Consent,
-        /// Return when it leads nothing any more
+        /// Wait until the node no longer leads any group
         #[arg(long)]
         wait: bool,
     },
-    /// After a restart: it leads again
+    /// Return a drained node to service
     Undrain {
-        /// Its name
+        /// Node name
         name: String,
     },
-    /// For good: its replicas move to other nodes, then it is refused
+    /// Remove a node permanently, after moving its replicas to other nodes
     Remove {
-        /// Its name
+        /// Node name
         name: String,
         /// Confirmation
         #[command(flatten)]
         consent: Consent,
-        /// Return when it has left the cluster
+        /// Wait until the node has left the cluster
         #[arg(long)]
         wait: bool,
     },
-    /// For good: its replicas move to a node that has joined
+    /// Replace a node permanently, moving its replicas to a node that has already joined
     Replace {
-        /// The node that goes
+        /// Node to remove
         old: String,
-        /// The node that takes its place
+        /// Replacement node
         new: String,
         /// Confirmation
         #[command(flatten)]
         consent: Consent,
-        /// Return when the old one has left the cluster
+        /// Wait until the old node has left the cluster
         #[arg(long)]
         wait: bool,
     },
-    /// Find a node that has moved, when the nodes do not find each other by themselves
+    /// Set a node's new address when it cannot be discovered automatically
     #[command(
-        after_help = "For nodes that all changed their addresses at once: type it on one node, for each node that does not answer.\nExample:\n  mailnode node address mail2 192.0.2.12:7025"
+        after_help = "Use this when all nodes changed address at once. Run it on one node, once for each unreachable node.\nExample:\n  mailnode node address mail2 192.0.2.12:7025"
     )]
     Address {
-        /// Its name
+        /// Node name
         name: String,
-        /// Where its cluster port is now
+        /// New address of the node's cluster port
         #[arg(value_name = "HOST:PORT")]
         address: HostPort,
     },
@@ -88,31 +88,30 @@ pub enum NodeCommand {
 /// `shard …`
 #[derive(Debug, Subcommand)]
 pub enum ShardCommand {
-    /// Show shards with leader and replicas
+    /// List shards with their leaders and replicas
     List(Listing),
     /// Move a replica to another node
     Move {
-        /// The shard's number
+        /// Shard number
         #[arg(value_parser = clap::value_parser!(u32).range(1..=i64::from(model::limits::SHARDS)))]
         shard: u32,
-        /// The node that has it
+        /// Source node
         from: String,
-        /// The node that gets it
+        /// Destination node
         to: String,
     },
-    /// Show why this node's replica of a shard has stopped or lacks names on disk, and repair it
+    /// Diagnose and repair a replica on this node that has stopped or has missing files
     #[command(
-        after_help = "Without --write nothing is changed.\nExamples:\n  mailnode shard repair 3\n  mailnode shard repair 3 --write"
+        after_help = "Nothing is changed without --write.\nExamples:\n  mailnode shard repair 3\n  mailnode shard repair 3 --write"
     )]
     Repair {
-        /// The shard's number; 0 is the directory
+        /// Shard number, or 0 for the directory
         #[arg(value_parser = clap::value_parser!(u32).range(0..=i64::from(model::limits::SHARDS)))]
         shard: u32,
-        /// Repair, instead of only showing what is wrong
+        /// Apply the repair instead of only reporting problems
         #[arg(long)]
         write: bool,
-        /// Skip this log entry, as a last resort: its change is lost. Every replica of the shard must skip the same
-        /// entries
+        /// Skip this log entry and lose its change (last resort). All replicas of the shard must skip the same entries
         #[arg(long, value_name = "INDEX", requires = "write")]
         skip_entry: Option<u64>,
         /// Confirmation
@@ -122,9 +121,9 @@ pub enum ShardCommand {
         #[command(flatten)]
         listing: Listing,
     },
-    /// Spread replicas evenly
+    /// Distribute replicas evenly across nodes
     Rebalance {
-        /// Only say what would move
+        /// Show the planned moves without making them
         #[arg(long)]
         dry_run: bool,
         /// How it is shown
@@ -136,9 +135,9 @@ pub enum ShardCommand {
 /// `cluster …`
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
-    /// Make a stopped node a cluster of one, when too many others are lost for good
+    /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(
-        after_help = "The node must not run. What may be lost is printed first.\nExample:\n  mailnode cluster recover --data /srv/mail"
+        after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nExample:\n  mailnode cluster recover --data /srv/mail"
     )]
     Recover {
         /// Do not ask for confirmation

@@ -4,33 +4,33 @@ use super::Listing;
 use clap::Subcommand;
 
 const EXAMPLE: &str = "\
-Members may use what owners share with the group: in the access control lists of IMAP its name begins with $.
+Members can access mailboxes shared with the group. In IMAP ACLs, prefix the group name with $.
 Example:
   mailnode group add sales ann@example.org bob@example.org";
 
 /// `group …`
 #[derive(Debug, Subcommand)]
 pub enum GroupCommand {
-    /// Add accounts to a group, which exists while it has members
+    /// Add accounts to a group, creating it if needed
     #[command(after_help = EXAMPLE)]
     Add {
-        /// Its name
+        /// Group name
         name: String,
-        /// Addresses of the accounts
+        /// Account addresses
         #[arg(required = true)]
         members: Vec<String>,
     },
-    /// Remove accounts from a group; they lose what it may do at once
+    /// Remove accounts from a group; they lose its access rights immediately
     Remove {
-        /// Its name
+        /// Group name
         name: String,
-        /// Addresses of the accounts
+        /// Account addresses
         #[arg(required_unless_present = "all")]
         members: Vec<String>,
-        /// Remove the group with all its members
+        /// Remove all members, which deletes the group
         #[arg(long, conflicts_with = "members")]
         all: bool,
     },
-    /// Show groups and their members
+    /// List groups and their members
     List(Listing),
 }

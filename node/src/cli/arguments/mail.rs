@@ -6,23 +6,23 @@ use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
 const MAILDIR_HELP: &str = "\
-Reads Maildir++ and Dovecot's layouts, with flags, keywords, dates and subscriptions. Run it as a user who may read the directory
-and the node's data directory. The same command copies later what has arrived since.
+Reads Maildir++ and Dovecot layouts, including flags, keywords, dates and subscriptions. Run it as a user who can
+read both the Maildir and the node's data directory. Run it again to import mail that has arrived since.
 
 Examples:
   mailnode import maildir ann@example.org /var/vmail/example.org/ann/Maildir --dry-run
   mailnode import maildir ann@example.org /var/vmail/example.org/ann/Maildir";
 
 const IMAP_HELP: &str = "\
-Nothing changes on the other server. The password is asked for, or read from standard input or a file.
-The same command copies later what has arrived since.
+The source server is not modified. The password is read from a prompt, standard input or a file.
+Run the command again to import mail that has arrived since.
 
 Examples:
   mailnode import imap ann@example.org imap.example.net --user ann
   mailnode import imap ann@example.org old.example.org --user 'ann*master' --password-file master";
 
 pub(super) const EXPORT_HELP: &str = "\
-A Maildir can be completed by the same command later. It keeps flags, keywords, dates, UIDs and subscriptions.
+A Maildir export keeps flags, keywords, dates, UIDs and subscriptions. Run the command again to update it.
 
 Example:
   mailnode export ann@example.org ann-mail";
@@ -30,12 +30,12 @@ Example:
 /// `import …`
 #[derive(Debug, Subcommand)]
 pub enum ImportCommand {
-    /// Copy a Maildir with all its folders
+    /// Import a Maildir with all its folders
     #[command(after_help = MAILDIR_HELP)]
     Maildir {
-        /// Whose mailbox gets the mail
+        /// Account to import into
         address: String,
-        /// The directory with cur and new
+        /// Maildir path (the directory that contains cur and new)
         directory: PathBuf,
         /// Where it goes
         #[command(flatten)]
@@ -44,21 +44,21 @@ pub enum ImportCommand {
         #[command(flatten)]
         how: ImportOptions,
     },
-    /// Copy the messages of an mbox file
+    /// Import an mbox file
     #[command(after_help = "Example:\n  mailnode import mbox ann@example.org Lists.mbox --folder Lists")]
     Mbox {
-        /// Whose mailbox gets the mail
+        /// Account to import into
         address: String,
-        /// The file
+        /// Path of the mbox file
         file: PathBuf,
-        /// Where the messages go; without it to the inbox
+        /// Destination folder [default: INBOX]
         #[arg(long, value_name = "NAME")]
         folder: Option<String>,
         /// What is done with it
         #[command(flatten)]
         how: ImportOptions,
     },
-    /// Copy all folders of an account on an IMAP server
+    /// Import all folders of an account on an IMAP server
     #[command(after_help = IMAP_HELP)]
     Imap(ImapArguments),
 }
@@ -66,24 +66,24 @@ pub enum ImportCommand {
 /// `import imap …`
 #[derive(Debug, Args)]
 pub struct ImapArguments {
-    /// Whose mailbox gets the mail
+    /// Account to import into
     pub address: String,
-    /// The other server
+    /// Source IMAP server
     #[arg(value_name = "HOST[:PORT]")]
     pub server: String,
-    /// The user name there
+    /// User name on the source server
     #[arg(long)]
     pub user: String,
-    /// A file whose first line is the password
+    /// Read the password from the first line of this file
     #[arg(long, value_name = "FILE")]
     pub password_file: Option<PathBuf>,
-    /// How the connection is protected; without it by the port: starttls for 143, else implicit
+    /// TLS mode [default: starttls for port 143, otherwise implicit]
     #[arg(long)]
     pub tls: Option<Tls>,
-    /// Accept this certificate (PEM) and no other
+    /// Trust only this server certificate (PEM)
     #[arg(long, value_name = "FILE")]
     pub trust_certificate: Option<PathBuf>,
-    /// Accept any certificate
+    /// Do not verify the server certificate
     #[arg(long, conflicts_with = "trust_certificate")]
     pub insecure: bool,
     /// Where it goes
@@ -97,10 +97,10 @@ pub struct ImapArguments {
 /// Where several folders go.
 #[derive(Clone, Debug, Args)]
 pub struct PlaceOptions {
-    /// Keep UIDs and UIDVALIDITY, so that mail programs do not download everything again
+    /// Keep UIDs and UIDVALIDITY, so that mail clients do not download everything again
     #[arg(long)]
     pub keep_uids: bool,
-    /// Put all folders into this one
+    /// Import all folders under this parent folder
     #[arg(long, value_name = "FOLDER")]
     pub below: Option<String>,
 }
@@ -108,7 +108,7 @@ pub struct PlaceOptions {
 /// What every import knows.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct ImportOptions {
-    /// List folders with messages and bytes, copy nothing
+    /// List folders with message counts and sizes without importing
     #[arg(long)]
     pub dry_run: bool,
     /// How the report is shown
@@ -119,11 +119,11 @@ pub struct ImportOptions {
 /// `export …`
 #[derive(Debug, Args)]
 pub struct ExportArguments {
-    /// Whose mailbox
+    /// Account to export
     pub address: String,
-    /// Where the files go; it is created
+    /// Output directory, created if missing
     pub directory: PathBuf,
-    /// The form of the files
+    /// Output format
     #[arg(long, default_value = "maildir")]
     pub format: ExportFormat,
     /// How the report is shown

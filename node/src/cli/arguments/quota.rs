@@ -5,44 +5,44 @@ use clap::{ArgGroup, Subcommand};
 
 const EXAMPLES: &str = "\
 Examples:
-  mailnode quota set default 5G                    each account
-  mailnode quota set example.net 20G               each account of a domain
+  mailnode quota set default 5G                    per account
+  mailnode quota set example.net 20G               per account in this domain
   mailnode quota set ann@example.org 50G --messages 500000
   mailnode quota set ann@example.org --unlimited";
 
 /// `quota …`
 #[derive(Debug, Subcommand)]
 pub enum QuotaCommand {
-    /// Limit what an account may store; the most specific limit counts
+    /// Set a per-account quota; the most specific quota applies
     #[command(after_help = EXAMPLES)]
     #[command(group(ArgGroup::new("limit").required(true).multiple(true).args(["size", "messages", "unlimited"])))]
     Set {
-        /// An account, a domain for each of its accounts, or `default` for all others
+        /// Account address, domain (applies to each of its accounts), or `default`
         of: String,
-        /// The size of all messages, such as 500M, 5G or 1T
+        /// Maximum total size of messages, such as 500M, 5G or 1T
         #[arg(value_parser = parse_size)]
         size: Option<u64>,
-        /// The number of messages
+        /// Maximum number of messages
         #[arg(long)]
         messages: Option<u64>,
-        /// No limit, whatever the domain or the default has
+        /// Set no limit, overriding the domain and default quotas
         #[arg(long, conflicts_with_all = ["size", "messages"])]
         unlimited: bool,
     },
-    /// Remove a limit, so that the one of the domain or the default counts
+    /// Remove a quota, so that the domain or default quota applies
     Remove {
-        /// An account, a domain, or `default`
+        /// Account address, domain, or `default`
         of: String,
     },
-    /// Show the limit of an account and what it stores
+    /// Show a quota and current usage
     Show {
-        /// An account, a domain, or `default`
+        /// Account address, domain, or `default`
         of: String,
         /// How it is shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Show all limits that are set
+    /// List all configured quotas
     List(Listing),
 }
 

@@ -5,30 +5,30 @@ use clap::Subcommand;
 use std::path::PathBuf;
 
 const GLOBAL_HELP: &str = "\
-The script named `before` runs for each message before the script of its recipient, `after` runs behind it. Others run where
-a script includes them: include :global \"NAME\";";
+The scripts named `before` and `after` run for every message, before and after the recipient's own script.
+Other scripts run only when included: include :global \"NAME\";";
 
 /// `sieve global …`
 #[derive(Debug, Subcommand)]
 pub enum GlobalCommand {
-    /// Store a script for all accounts
+    /// Create or replace a global script
     #[command(after_help = "Example:\n  mailnode sieve global set before rules.sieve")]
     Set {
-        /// Its name
+        /// Script name
         name: String,
-        /// The script
+        /// Script file
         script: PathBuf,
     },
-    /// Show the names of the scripts
+    /// List global scripts
     List(Listing),
-    /// Print a script
+    /// Print a global script
     Show {
-        /// Its name
+        /// Script name
         name: String,
     },
-    /// Remove a script
+    /// Remove a global script
     Remove {
-        /// Its name
+        /// Script name
         name: String,
     },
 }
@@ -36,40 +36,40 @@ pub enum GlobalCommand {
 /// `sieve …`
 #[derive(Debug, Subcommand)]
 pub enum SieveCommand {
-    /// Show the errors of a script
+    /// Check a script for errors
     #[command(
         after_help = "The exit code is 1 when the script has errors.\nExample:\n  mailnode sieve check rules.sieve"
     )]
     Check {
-        /// The script
+        /// Script file
         script: PathBuf,
     },
-    /// Show what a script does with a message, and why; nothing is stored or sent
+    /// Trace a script against a message without storing or sending anything
     #[command(
-        after_help = "Every mailbox that the script names is taken to exist, and no message to be a duplicate. There are no contacts and no\n\
-        annotations. Scripts that it includes are looked for beside it, as NAME or NAME.sieve.\nExample:\n  mailnode sieve test rules.sieve message.eml --from ann@example.net"
+        after_help = "Assumes that every mailbox exists, no message is a duplicate, and there are no contacts or annotations.\n\
+        Included scripts are read from the script's directory, as NAME or NAME.sieve.\nExample:\n  mailnode sieve test rules.sieve message.eml --from ann@example.net"
     )]
     Test {
-        /// The script
+        /// Script file
         script: PathBuf,
-        /// A message: header, empty line, text
+        /// Message file (RFC 5322)
         message: PathBuf,
-        /// The sender of the envelope, "" for a report; without it the first address in From
+        /// Envelope sender, or "" for a bounce [default: the first address in From]
         #[arg(long)]
         from: Option<String>,
-        /// The recipient of the envelope, who owns the script; without it the first address in To
+        /// Envelope recipient and owner of the script [default: the first address in To]
         #[arg(long)]
         to: Option<String>,
     },
-    /// Show why scripts of an account failed: the latest error of each; the messages are in the inbox
+    /// Show the last runtime error of each of an account's scripts; affected messages went to the inbox
     Errors {
-        /// Whose scripts
+        /// Account address
         address: String,
         /// How they are shown
         #[command(flatten)]
         listing: Listing,
     },
-    /// Scripts of the administrator for all accounts
+    /// Manage global scripts, which apply to all accounts
     #[command(subcommand, after_help = GLOBAL_HELP)]
     Global(GlobalCommand),
 }

@@ -13,7 +13,7 @@ use std::path::Path;
 /// The form of the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum ExportFormat {
-    /// A Maildir as Dovecot keeps it, with UIDs
+    /// Dovecot-compatible Maildir, with UIDs
     Maildir,
     /// One file per folder
     Mbox,

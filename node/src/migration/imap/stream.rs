@@ -23,11 +23,11 @@ pub struct Trust {
 /// When TLS begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Tls {
-    /// At once, as on port 993
+    /// Implicit TLS, as on port 993
     Implicit,
-    /// By STARTTLS, as on port 143
+    /// STARTTLS, as on port 143
     Starttls,
-    /// Never: everybody on the way can read password and mail
+    /// No TLS: the password and mail are sent in cleartext
     None,
 }
 
