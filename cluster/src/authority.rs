@@ -88,7 +88,7 @@ impl Authority {
         let certificate = CertificateDer::from_pem_slice(ca_certificate.as_bytes());
         let certificate = certificate.map_err(|error| damaged(CA_CERTIFICATE, error))?;
         if certificate_key_hash(&certificate) != Some(key_hash(&given)) {
-            return Err(damaged(CA_CERTIFICATE, "it is not the certificate of the authority's key"));
+            return Err(damaged(CA_CERTIFICATE, "the certificate does not match the CA key"));
         }
         if files.read(CA_KEY)?.is_some() && key_hash(&key(files, CA_KEY)?) != key_hash(&given) {
             return Err(damaged(CA_KEY, "this data directory belongs to another cluster"));
@@ -107,7 +107,7 @@ impl Authority {
     /// The authority's key and certificate as PEM texts, for a node that is being admitted. Blocks.
     pub fn export(&self) -> Result<(String, String), AuthorityError> {
         let read = |name: &str| {
-            let bytes = self.files.read(name)?.ok_or_else(|| damaged(name, "it is gone"))?;
+            let bytes = self.files.read(name)?.ok_or_else(|| damaged(name, "the file is missing"))?;
             String::from_utf8(bytes).map_err(|error| damaged(name, error))
         };
         Ok((read(CA_KEY)?, read(CA_CERTIFICATE)?))

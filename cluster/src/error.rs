@@ -10,19 +10,19 @@ use model::{GroupId, NodeId};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeError {
     /// Not proposed: another node leads this group.
-    #[error("this node does not lead the group")]
+    #[error("this node is not the group's leader")]
     NotLeader {
         /// The leader's node, when it is known.
         hint: Option<NodeId>,
     },
     /// Not proposed: the group has no leader or no quorum, is being rebuilt, or is overloaded.
-    #[error("the group cannot take proposals now")]
+    #[error("the group cannot accept writes right now")]
     Unavailable,
     /// The command may or may not be applied (I8): retry under the same operation id to learn the outcome.
     #[error("the outcome is unknown")]
     Unknown,
     /// Not proposed: the entry exceeds [`crate::limits::ENTRY_BYTES_MAX`].
-    #[error("the entry has {bytes} bytes, more than the bound")]
+    #[error("the entry exceeds the size limit ({bytes} bytes)")]
     TooLarge {
         /// Its encoded size.
         bytes: usize,
@@ -39,13 +39,13 @@ pub enum ProposeError {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
     /// Another node leads this group.
-    #[error("this node does not lead the group")]
+    #[error("this node is not the group's leader")]
     NotLeader {
         /// The leader's node, when it is known.
         hint: Option<NodeId>,
     },
     /// The read barrier was not passed: no leader, no quorum, or the group is being rebuilt.
-    #[error("the group cannot be read now")]
+    #[error("the group cannot serve reads right now")]
     Unavailable,
     /// This node is shutting down.
     #[error("the node is shutting down")]
@@ -73,7 +73,7 @@ pub enum StartError {
         reason: String,
     },
     /// A replica that existed before has nothing on disk. Starting it empty could lose acknowledged mail (C10).
-    #[error("{group}: replica {replica} was here before but its log and rows are gone; restore the data directory")]
+    #[error("{group}: the log and state of replica {replica} are missing from this node; restore the data directory")]
     ReplicaLost {
         /// The group.
         group: GroupId,
@@ -81,14 +81,15 @@ pub enum StartError {
         replica: u64,
     },
     /// A group did not elect a leader and apply its log in time.
-    #[error("{group}: recovery took too long")]
+    #[error("{group}: recovery timed out")]
     Slow {
         /// The group.
         group: GroupId,
     },
     /// The other nodes use a later format than this release supports.
     #[error(
-        "the cluster uses format {active}, this release speaks only up to {spoken}: install the release of the other nodes"
+        "the cluster uses format {active}, but this release only supports up to {spoken}; install the same release \
+         as the other nodes"
     )]
     Outdated {
         /// The active format.
@@ -97,9 +98,7 @@ pub enum StartError {
         spoken: u32,
     },
     /// An interrupted recovery must be finished first; half of it is neither the old cluster nor the new one.
-    #[error(
-        "a recovery of this data directory was begun and not finished; repeat it: mailnode cluster recover --data {data}"
-    )]
+    #[error("recovery of this data directory was interrupted; run it again: mailnode cluster recover --data {data}")]
     Recovering {
         /// The data directory.
         data: String,

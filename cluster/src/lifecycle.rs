@@ -204,7 +204,7 @@ async fn identify(options: &StartOptions, facts: &NodeFacts) -> Result<(Identity
         let authority = Authority::open(&Files::open(store.disk())?, identity.node)?;
         if let Some(join) = invitation.filter(|_| belongs) {
             members::check_belongs(store, &join, &identity, &authority, &name)?;
-            tracing::info!("this data directory already belongs to the cluster; the join token is not used");
+            tracing::info!("data directory already belongs to the cluster, ignoring the join token");
         }
         Ok((identity, authority))
     })

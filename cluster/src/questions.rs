@@ -22,7 +22,7 @@ impl Questions {
     pub async fn answer(&self, question: Bytes) -> Result<Bytes, String> {
         match self.0.get() {
             Some(handler) => handler(question).await,
-            None => Err("the node is starting; ask again".into()),
+            None => Err("the node is starting; try again".into()),
         }
     }
 }

@@ -40,7 +40,7 @@ impl RpcHandler {
 
     fn context(&self) -> Result<Arc<NodeContext>, String> {
         let context = self.context.get().and_then(Weak::upgrade);
-        context.ok_or_else(|| "the node is starting or stopping; ask again".into())
+        context.ok_or_else(|| "the node is starting or stopping; try again".into())
     }
 }
 
@@ -64,7 +64,7 @@ impl Handler for RpcHandler {
                     Ok(Bytes::new())
                 }
                 Service::Question => context.questions.answer(request).await,
-                _ => Err(format!("node {} asks for {service:?}, which is not answered here", from.0)),
+                _ => Err(format!("node {} requested unsupported service {service:?}", from.0)),
             }
         })
     }

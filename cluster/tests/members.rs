@@ -142,17 +142,19 @@ async fn wrong_used_and_expired_tokens_and_taken_names_are_told_and_change_nothi
     let (one, stranger) = (first().await, first().await);
     let good = invitation(&one.cluster).await;
     let with = |token: String| Join { token, ..good.clone() };
-    assert!(refused(&one.cluster, "x", with("MN1.zz".into())).await.contains("cut short"));
+    assert!(refused(&one.cluster, "x", with("MN1.zz".into())).await.contains("truncated"));
     let foreign = stranger.cluster.create_token(HOUR).await.unwrap();
-    assert!(refused(&one.cluster, "x", with(foreign)).await.contains("another cluster"));
+    assert!(refused(&one.cluster, "x", with(foreign)).await.contains("a different cluster"));
     let cut = good.token.rsplit_once('.').unwrap().0;
-    assert!(refused(&one.cluster, "x", with(format!("{cut}.{}", "00".repeat(32)))).await.contains("secret is wrong"));
+    assert!(
+        refused(&one.cluster, "x", with(format!("{cut}.{}", "00".repeat(32)))).await.contains("invalid token secret")
+    );
     let parts: Vec<&str> = good.token.split('.').collect();
     let unknown = format!("{}.{}.{}.{}", parts[0], parts[1], "00".repeat(8), parts[3]);
-    assert!(refused(&one.cluster, "x", with(unknown)).await.contains("not known"));
+    assert!(refused(&one.cluster, "x", with(unknown)).await.contains("unknown token"));
     let expired = one.cluster.create_token(Duration::ZERO).await.unwrap();
     assert!(refused(&one.cluster, "x", with(expired)).await.contains("expired"));
-    assert!(refused(&one.cluster, "n1", good.clone()).await.contains("a node of the cluster has the name n1"));
+    assert!(refused(&one.cluster, "n1", good.clone()).await.contains("a node named n1 already exists"));
     // None of these has used the token.
     let data = tempfile::tempdir().unwrap();
     let two = Node { cluster: launch(data.path(), "n2", Some(good.clone())).await.unwrap(), data };

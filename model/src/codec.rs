@@ -39,7 +39,7 @@ pub fn decode_as<T: DeserializeOwned>(format: u8, bytes: &[u8]) -> Result<T, Rea
     let config = bincode::config::standard().with_limit::<{ crate::limits::ENCODED_BYTES_MAX }>();
     match bincode::serde::decode_from_slice(rest, config) {
         Ok((value, used)) if used == rest.len() => Ok(value),
-        Ok(_) => Err(ReadError("bytes left over behind a value".into())),
+        Ok(_) => Err(ReadError("trailing bytes after a value".into())),
         Err(error) => Err(ReadError(error.to_string())),
     }
 }

@@ -4,7 +4,7 @@ use std::ops::{ControlFlow, Range};
 
 /// A row could not be read or decoded: a broken disk or a broken row, never a client's mistake.
 #[derive(Debug, thiserror::Error)]
-#[error("replicated state cannot be read: {0}")]
+#[error("cannot read replicated state: {0}")]
 pub struct ReadError(pub String);
 
 /// Visits one row; `Break` ends the scan.

@@ -8,7 +8,7 @@ use tantivy::directory::error::{OpenDirectoryError, OpenReadError, OpenWriteErro
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The disk is full or fails. What was committed is still there.
-    #[error("the full-text index cannot be written or read: {0}")]
+    #[error("full-text index I/O error: {0}")]
     Io(#[from] io::Error),
     /// Its files do not make sense: it has to be built again.
     #[error("the full-text index is damaged: {0}")]

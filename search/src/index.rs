@@ -54,7 +54,7 @@ fn try_open(folder: &Path) -> Result<(Writer, Reader), Error> {
     // tantivy trusts its files: a wrong length in one may ask for more memory than there is, which ends the process.
     let damaged = index.validate_checksum()?;
     if let Some(file) = damaged.iter().next() {
-        return Err(Error::Damaged(format!("{} has a wrong checksum", file.display())));
+        return Err(Error::Damaged(format!("checksum mismatch in {}", file.display())));
     }
     let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
     let reader = Reader::new(reader, columns);

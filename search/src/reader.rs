@@ -164,5 +164,5 @@ fn is(term: Term) -> Box<dyn Query> {
 
 /// tantivy trusts its files: damaged ones may make it panic, which is an error as any other here.
 pub fn without_panic<T>(work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
-    catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|_| Err(Error::Damaged("reading it panicked".to_owned())))
+    catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|_| Err(Error::Damaged("the index reader panicked".to_owned())))
 }

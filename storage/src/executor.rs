@@ -24,7 +24,7 @@ impl Executor {
             for job in receiver {
                 // One group's fault must not silence the others on this thread; its waiter sees its completion dropped.
                 if catch_unwind(AssertUnwindSafe(job)).is_err() {
-                    tracing::error!("work on an apply thread panicked");
+                    tracing::error!("task on an apply thread panicked");
                 }
             }
         })?;

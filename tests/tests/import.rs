@@ -115,23 +115,26 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
     let tried = import(&node, &path, &["--dry-run"]);
     assert_eq!(code(&tried), 1);
     assert_eq!(accounts(&node).len(), 1, "a dry run writes nothing");
-    assert!(text(&tried.stdout).contains(&format!("{good} would be made, 0 already there, 9 wrong")), "{tried:?}");
+    assert!(
+        text(&tried.stdout).contains(&format!("{good} would be created, 0 already present, 9 invalid")),
+        "{tried:?}"
+    );
 
     let done = import(&node, &path, &[]);
     assert_eq!(code(&done), 1);
-    assert!(text(&done.stdout).contains(&format!("{good} made, 0 already there, 9 wrong")), "{done:?}");
+    assert!(text(&done.stdout).contains(&format!("{good} created, 0 already present, 9 invalid")), "{done:?}");
     let named = text(&done.stderr);
     let first_wrong = HASHES.len() + 3;
     let expected = [
         "away@example.net: example.net is no local domain; see: mailnode domain add",
-        "a quoted field is not closed on its line",
+        "unterminated quoted field",
         "md5@example.org: the scheme {MD5-CRYPT} is not supported",
-        "GIVEN@example.org: given@example.org is in line",
-        "alias@example.org: given@example.org is in line",
+        "GIVEN@example.org: given@example.org already appears on line",
+        "alias@example.org: given@example.org already appears on line",
         "none@example.org: there is neither a password nor a hash",
         "weak@example.org: the password is too short: at least 8 characters are needed",
         "weak2@example.org: the password is the account's own name",
-        "2 fields where the header has 5",
+        "found 2 fields, but the header has 5",
     ];
     assert_eq!(named.lines().count(), expected.len(), "{named}");
     for ((number, line), expected) in (first_wrong..).zip(named.lines()).zip(expected) {
@@ -186,7 +189,10 @@ fn moves_on(node: &Node, directory: &Path) {
     let taken = import(&second, &directory.join("export.csv"), &[]);
     assert_eq!(code(&taken), 0, "{taken:?}");
     // The administrator of the second node has the same address and is left as it is.
-    assert!(text(&taken.stdout).contains(&format!("{} made, 1 already there, 0 wrong", HASHES.len() + 2)), "{taken:?}");
+    assert!(
+        text(&taken.stdout).contains(&format!("{} created, 1 already present, 0 invalid", HASHES.len() + 2)),
+        "{taken:?}"
+    );
     assert_eq!(code(&import(&second, &directory.join("export.jsonl"), &[])), 0);
     for (name, _) in HASHES {
         assert_eq!(

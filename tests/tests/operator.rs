@@ -182,7 +182,8 @@ fn an_account_takes_its_own_aliases_with_it_and_names_the_others() {
     assert_eq!(code(&removed), 0, "{removed:?}");
     let said = stdout(&removed);
     assert!(
-        said.contains("removed with it: sales@example.org\n") && said.contains("leading to it: all@example.org\n"),
+        said.contains("also removed aliases: sales@example.org\n")
+            && said.contains("still referenced by: all@example.org\n"),
         "{said}"
     );
     let aliases = stdout(&node.cli(&["alias", "list"]));
@@ -254,5 +255,5 @@ fn a_message_is_held_redirected_released_and_its_way_is_known() {
             stages.iter().all(|stage| way.contains(stage))
         });
     }
-    assert_eq!(done(&["trace", "joebob@example.net"]), "nothing is known of it\n");
+    assert_eq!(done(&["trace", "joebob@example.net"]), "no matching events found\n");
 }

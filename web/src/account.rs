@@ -136,7 +136,7 @@ async fn preferences(owner: Owner, from: From) -> Response {
 async fn set_preferences(owner: Owner, from: From, body: Bytes) -> Response {
     match serde_json::from_slice::<Map<String, Value>>(&body) {
         Ok(_) => carry_out(owner, from, AccountCommand::SetPreferences(body.into())).await,
-        Err(error) => (StatusCode::BAD_REQUEST, format!("this is no JSON object: {error}\n")).into_response(),
+        Err(error) => (StatusCode::BAD_REQUEST, format!("expected a JSON object: {error}\n")).into_response(),
     }
 }
 
@@ -188,7 +188,7 @@ mod tests {
             ("DELETE", "/account/second-factor", r#"{"password":"x"}"#, 403, "wrong"),
             ("GET", "/account/preferences", "", 200, "{}"),
             ("PUT", "/account/preferences", r#"{"theme":"dark"}"#, 204, ""),
-            ("PUT", "/account/preferences", "[1]", 400, "no JSON object"),
+            ("PUT", "/account/preferences", "[1]", 400, "expected a JSON object"),
         ] {
             let (found, _, text) = ask(method, path, body).await;
             assert!(found == status && text.contains(expected), "{method} {path}: {found} {text}");

@@ -30,7 +30,7 @@ async fn export(User(account): User, Query(asked): Query<HashMap<String, String>
             (headers, Body::from_stream(cards)).into_response()
         }
         Err(error) => {
-            (StatusCode::SERVICE_UNAVAILABLE, format!("the contacts cannot be read now: {error}\n")).into_response()
+            (StatusCode::SERVICE_UNAVAILABLE, format!("cannot read contacts right now: {error}\n")).into_response()
         }
     }
 }
@@ -40,7 +40,7 @@ async fn import(User(account): User, headers: HeaderMap, body: Body) -> Response
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let media_type = media_type.split(';').next().unwrap_or_default().trim();
     if !["text/vcard", "text/x-vcard"].iter().any(|known| known.eq_ignore_ascii_case(media_type)) {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "contacts are of type text/vcard\n").into_response();
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be text/vcard\n").into_response();
     }
     let content = body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed();
     respond(account.import_contacts(content).await)

@@ -25,9 +25,9 @@ pub async fn download(
     let range = wanted_range(&headers, &tag);
     let blob = match account.download(owner, id, range).await {
         Ok(Some(blob)) => blob,
-        Ok(None) => return (StatusCode::NOT_FOUND, "there is no such blob\n").into_response(),
+        Ok(None) => return (StatusCode::NOT_FOUND, "blob not found\n").into_response(),
         Err(error) => {
-            return (StatusCode::SERVICE_UNAVAILABLE, format!("the blob cannot be read now: {error}\n"))
+            return (StatusCode::SERVICE_UNAVAILABLE, format!("cannot read the blob right now: {error}\n"))
                 .into_response();
         }
     };
@@ -60,7 +60,7 @@ fn part(Blob { size, range, content }: Blob) -> Response {
         // RFC 9110 section 15.5.17.
         Some(range) if range.is_empty() => {
             let place = [(header::CONTENT_RANGE, format!("bytes */{total}"))];
-            return (StatusCode::RANGE_NOT_SATISFIABLE, place, "the blob has no such bytes\n").into_response();
+            return (StatusCode::RANGE_NOT_SATISFIABLE, place, "range not satisfiable\n").into_response();
         }
         Some(range) => {
             let place = format!("bytes {}-{}/{total}", range.start, range.end - 1);

@@ -63,11 +63,11 @@ async fn image(mut content: Content, seconds: u64) -> Response {
 }
 
 fn forbidden() -> Response {
-    (StatusCode::FORBIDDEN, "this address was not made here, or it has expired\n").into_response()
+    (StatusCode::FORBIDDEN, "invalid or expired URL\n").into_response()
 }
 
 fn not_found() -> Response {
-    (StatusCode::NOT_FOUND, "there is no such image\n").into_response()
+    (StatusCode::NOT_FOUND, "image not found\n").into_response()
 }
 
 /// The type of an image by its first bytes; `None` for anything that is none, or may have scripts.

@@ -42,7 +42,7 @@ impl FromRequestParts<Mail> for Owner {
     async fn from_request_parts(parts: &mut Parts, mail: &Mail) -> Result<Owner, Response> {
         let is_page = matches!(Credentials::of(&parts.headers), None | Some(Credentials::Cookie(_)));
         let User(account) = User::from_request_parts(parts, mail).await?;
-        let refused = || (StatusCode::FORBIDDEN, "this is for those who have logged in on a page\n").into_response();
+        let refused = || (StatusCode::FORBIDDEN, "a webmail session is required\n").into_response();
         is_page.then_some(Owner(account)).ok_or_else(refused)
     }
 }
@@ -146,7 +146,7 @@ fn set_cookie(token: &str, seconds: u64) -> String {
 }
 
 pub fn foreign_page() -> Response {
-    (StatusCode::FORBIDDEN, "the request comes from a page of another site\n").into_response()
+    (StatusCode::FORBIDDEN, "cross-site request rejected\n").into_response()
 }
 
 /// An answer for a page, which shows what is missing. Not 401, which would have to name a scheme that the page does not use.

@@ -98,7 +98,7 @@ pub fn server(parts: &Parts) -> Option<String> {
 async fn session(User(account): User, parts: Parts) -> Response {
     match server(&parts) {
         Some(server) => respond(account.session(&server)),
-        None => (StatusCode::BAD_REQUEST, "the request names no host\n").into_response(),
+        None => (StatusCode::BAD_REQUEST, "missing Host header\n").into_response(),
     }
 }
 
@@ -118,7 +118,7 @@ async fn request(User(account): User, headers: HeaderMap, body: Bytes) -> Respon
     // Another type could be sent by a page of somebody else without being asked (RFC 8620 section 8.1 wants this one).
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("application/json") {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "requests are of type application/json\n").into_response();
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json\n").into_response();
     }
     compress::respond(&headers, account.request(body.into()).await).await
 }
@@ -150,7 +150,7 @@ async fn import(
 ) -> Response {
     // A form of another site cannot send this type.
     if headers.get(header::CONTENT_TYPE).is_none_or(|value| value != "message/rfc822") {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "messages are of type message/rfc822\n").into_response();
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be message/rfc822\n").into_response();
     }
     respond(account.import(owner, email, content(body)).await)
 }

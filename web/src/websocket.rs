@@ -38,11 +38,11 @@ pub async fn websocket(
     // RFC 6455 section 10.2: browsers let pages of any site connect, with the credentials they know for this one.
     let origin = parts.headers.get(header::ORIGIN);
     if origin.is_some_and(|origin| server(&parts).is_none_or(|server| origin.as_bytes() != server.as_bytes())) {
-        return (StatusCode::FORBIDDEN, "pages of other sites cannot connect\n").into_response();
+        return (StatusCode::FORBIDDEN, "cross-site connection rejected\n").into_response();
     }
     let upgrade = upgrade.protocols([PROTOCOL]);
     if upgrade.selected_protocol().is_none() {
-        return (StatusCode::BAD_REQUEST, "the subprotocol is jmap\n").into_response();
+        return (StatusCode::BAD_REQUEST, "the jmap subprotocol is required\n").into_response();
     }
     upgrade
         .read_buffer_size(SOCKET_BUFFER_BYTES)
@@ -99,7 +99,7 @@ impl Connection {
             // Nothing is read while there is no room: the client's writes wait.
             let has_room = self.requests.len() < REQUESTS_PER_SOCKET_MAX && self.request_bytes < REQUEST_BYTES_MAX;
             let goes_on = tokio::select! {
-                _ = stopping.changed() => Err(Some((close_code::AWAY, "the server stops"))),
+                _ = stopping.changed() => Err(Some((close_code::AWAY, "server shutting down"))),
                 Some(done) = self.requests.join_next() => self.respond(done).await,
                 change = next(&mut self.push) => self.push(change).await,
                 _ = pings.tick() => self.ping().await,
@@ -120,7 +120,7 @@ impl Connection {
         let asked = match message {
             Message::Text(text) => Some((text.len(), self.account.clone().message(&text))),
             // RFC 8887 section 4.3.1.
-            Message::Binary(_) => return Err(Some((close_code::UNSUPPORTED, "messages are text"))),
+            Message::Binary(_) => return Err(Some((close_code::UNSUPPORTED, "only text messages are supported"))),
             // The library answers pings.
             Message::Ping(_) | Message::Pong(_) => None,
             Message::Close(_) => return Err(None),
@@ -139,7 +139,7 @@ impl Connection {
         }
         self.settings += 1;
         if self.settings > SOCKET_SETTINGS_PER_PING_MAX {
-            return Err(Some((close_code::POLICY, "too many messages that are no requests")));
+            return Err(Some((close_code::POLICY, "too many invalid messages")));
         }
         Ok(())
     }

@@ -110,9 +110,10 @@ async fn fetch_from(
         let mut incoming = IncomingBodies::new(bodies.clone(), some.iter().copied().collect());
         while incoming.waits() {
             let deadline = Instant::now() + BODY_FETCH_TIMEOUT;
-            let late = || CallError::Unknown("a body did not come in time".into());
+            let late = || CallError::Unknown("timed out waiting for a body".into());
             let frame = timeout_at(deadline, receiver.next()).await.map_err(|_| late())??;
-            let frame = frame.ok_or_else(|| CallError::Unknown("the peer stopped in the middle of a body".into()))?;
+            let frame =
+                frame.ok_or_else(|| CallError::Unknown("the peer stopped sending in the middle of a body".into()))?;
             incoming = incoming.take(frame).await?;
         }
         absent.extend(incoming.absent);
@@ -155,7 +156,7 @@ impl IncomingBodies {
         for chunk in chunks {
             match chunk {
                 BodyChunk::Absent(hash) if self.wanted.remove(&hash) => self.absent.push(hash),
-                BodyChunk::Absent(_) => return Err(invalid("a body that was not asked for").into()),
+                BodyChunk::Absent(_) => return Err(invalid("received a body that was not requested").into()),
                 BodyChunk::Part { hash, bytes, last } => self.part(hash, &bytes, last)?,
             }
         }
@@ -165,9 +166,9 @@ impl IncomingBodies {
     fn part(&mut self, hash: BodyHash, bytes: &[u8], last: bool) -> Result<(), FetchError> {
         let mut body = match self.open.take() {
             Some((open, body)) if open == hash => body,
-            Some(_) => return Err(invalid("bodies are mixed up").into()),
+            Some(_) => return Err(invalid("received bodies out of order").into()),
             None if self.wanted.contains(&hash) => self.bodies.stage(),
-            None => return Err(invalid("a body that was not asked for").into()),
+            None => return Err(invalid("received a body that was not requested").into()),
         };
         body.write(bytes)?;
         if !last {
@@ -175,7 +176,7 @@ impl IncomingBodies {
         } else if body.finish_as(hash)? {
             self.wanted.remove(&hash);
         } else {
-            return Err(invalid(format!("body {} is rotten", hash.to_hex())).into());
+            return Err(invalid(format!("body {} is corrupt", hash.to_hex())).into());
         }
         Ok(())
     }

@@ -248,7 +248,7 @@ async fn while_it_takes<T>(
         }
         let now = transport.bulk_frames_sent(node);
         if std::mem::replace(&mut sent, now) == now {
-            return Err(CallError::Unknown("the node takes no more of a body".into()));
+            return Err(CallError::Unknown("the peer stopped accepting the body".into()));
         }
     }
 }

@@ -55,18 +55,18 @@ async fn stage(bodies: &Arc<Bodies>, receiver: &mut FrameReceiver, bytes_max: u6
 }
 
 async fn next(receiver: &mut FrameReceiver) -> Result<StageFrame, FetchError> {
-    let late = |_| CallError::Unknown("a pushed body stopped coming".into());
+    let late = |_| CallError::Unknown("body push timed out".into());
     let frame = timeout(PUSH_PAUSE_MAX, receiver.next()).await.map_err(late)??;
-    let frame = frame.ok_or_else(|| CallError::Unknown("a pushed body was given up".into()))?;
+    let frame = frame.ok_or_else(|| CallError::Unknown("body push aborted".into()))?;
     Ok(codec::decode(&frame).map_err(invalid)?)
 }
 
 /// Appends bytes; the body is gone when the thread that wrote them panicked.
 async fn write(body: &mut Option<StagedBody>, bytes: Bytes, bytes_max: u64) -> io::Result<()> {
-    let Some(mut writing) = body.take() else { return Err(invalid("a body was lost")) };
+    let Some(mut writing) = body.take() else { return Err(invalid("staged body is missing")) };
     if writing.size() + bytes.len() as u64 > bytes_max {
         *body = Some(writing);
-        return Err(invalid("a pushed body is above the bound"));
+        return Err(invalid("pushed body exceeds the size limit"));
     }
     let (written, result) = crate::runtime::blocking(move || {
         let result = writing.write(&bytes);
@@ -78,7 +78,7 @@ async fn write(body: &mut Option<StagedBody>, bytes: Bytes, bytes_max: u64) -> i
 }
 
 async fn name(body: Option<StagedBody>, hash: BodyHash) -> io::Result<bool> {
-    let Some(body) = body else { return Err(invalid("a body was lost")) };
+    let Some(body) = body else { return Err(invalid("staged body is missing")) };
     crate::runtime::blocking(move || body.finish_as(hash)).await?
 }
 

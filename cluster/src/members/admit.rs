@@ -11,9 +11,9 @@ use model::directory::row::NodeFacts;
 use model::directory::view;
 use model::{GroupId, NodeId, Refusal, Reply, codec};
 
-const UNKNOWN: &str = "the token is not known: mistyped, revoked or expired long ago; make another on a node of the \
-                       cluster: mailnode token create";
-const OUTDATED: &str = "this release is older than what the cluster uses; install the release of the other nodes";
+const UNKNOWN: &str =
+    "unknown token (mistyped, revoked or expired); create a new one on an existing node: mailnode token create";
+const OUTDATED: &str = "this release is too old for the cluster; install the same release as the other nodes";
 
 /// Handles the request of a joining node on the connection that `binding` belongs to.
 pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> Result<Bytes, String> {
@@ -42,7 +42,7 @@ async fn decide(context: &NodeContext, binding: [u8; 32], request: JoinRequest) 
     match context.change_members(command).await {
         Ok(Reply::Node(node)) => admitted(context, node).await,
         Ok(Reply::Refused(refusal)) => JoinResponse::Refused(explain(refusal, &facts)),
-        Ok(reply) => JoinResponse::Later(format!("an unexpected answer: {reply:?}")),
+        Ok(reply) => JoinResponse::Later(format!("unexpected reply: {reply:?}")),
         Err(error @ ProposeError::TooLarge { .. }) => JoinResponse::Refused(error.to_string()),
         Err(error) => JoinResponse::Later(error.to_string()),
     }
@@ -59,7 +59,7 @@ async fn check(context: &NodeContext, binding: [u8; 32], request: &JoinRequest) 
     let (token, format) = found.map_err(|error| error.to_string())?;
     let Some(token) = token else { return Ok(Some(UNKNOWN.into())) };
     if !is_proved(&token.key, &binding, &request.facts, &request.proof) {
-        return Ok(Some("the token's secret is wrong".into()));
+        return Ok(Some("invalid token secret".into()));
     }
     let is_old = request.facts.format < format;
     Ok(is_old.then(|| OUTDATED.into()))
@@ -76,23 +76,23 @@ async fn admitted(context: &NodeContext, node: NodeId) -> JoinResponse {
             JoinResponse::Admitted(Admitted { node, ca_key, ca_certificate, peers })
         }
         (Err(reason), _) => JoinResponse::Later(reason),
-        (_, None) => JoinResponse::Later("the directory cannot be read now".into()),
+        (_, None) => JoinResponse::Later("the directory is temporarily unavailable".into()),
     }
 }
 
 fn explain(refusal: Refusal, facts: &NodeFacts) -> String {
-    const AGAIN: &str = "make another: mailnode token create";
+    const AGAIN: &str = "create a new one: mailnode token create";
     match refusal {
         Refusal::NotFound => UNKNOWN.into(),
         Refusal::Expired => format!("the token has expired; {AGAIN}"),
         Refusal::Used => format!("the token was used by another node; {AGAIN}"),
         Refusal::Exists => format!(
-            "a node of the cluster has the name {0}; choose another (--name), or if this machine was {0} before it lost its \
-             data, type on another node: mailnode node remove {0}",
+            "a node named {0} already exists; choose another --name, or if this machine was {0} and lost its data, \
+             run on another node: mailnode node remove {0}",
             facts.name
         ),
-        Refusal::Invalid => format!("the name {:?} or the address {:?} cannot be", facts.name, facts.address),
-        Refusal::Limit => "the cluster has as many nodes as it can have".into(),
+        Refusal::Invalid => format!("invalid node name {:?} or address {:?}", facts.name, facts.address),
+        Refusal::Limit => "the cluster has reached the maximum number of nodes".into(),
         Refusal::Outdated => OUTDATED.into(),
         Refusal::Cannot => "this node was removed from the cluster; empty its data directory and join again".into(),
         other => format!("refused: {other:?}"),

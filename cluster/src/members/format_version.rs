@@ -82,7 +82,7 @@ mod tests {
         let address = "127.0.0.1:9".to_string();
         let facts = NodeFacts { name: "two".into(), address, format: FORMAT - 1, ..NodeFacts::default() };
         let refused = join(&store, &invited, facts.clone(), None).await.err().unwrap().to_string();
-        assert!(refused.contains("older than what the cluster uses"), "{refused}");
+        assert!(refused.contains("too old for the cluster"), "{refused}");
         let admitted = join(&store, &invited, NodeFacts { format: FORMAT, ..facts }, None).await;
         assert!(admitted.is_ok(), "the token is still good");
         cluster.shutdown().await;

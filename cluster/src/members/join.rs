@@ -74,7 +74,7 @@ pub async fn join(
 ) -> Result<(Identity, Authority), StartError> {
     let token: Token = join.token.parse().map_err(|reason: &str| StartError::Join(reason.into()))?;
     if join.address == facts.address {
-        return Err(StartError::Join(format!("{} is this node itself; name another node", join.address)));
+        return Err(StartError::Join(format!("{} is this node's own address; specify another node", join.address)));
     }
     let key = blocking_with(store, prepare_node_key).await?;
     let facts = NodeFacts { key, ..facts };
@@ -97,14 +97,14 @@ pub fn check_belongs(
     let other = join.token.parse::<Token>().is_ok_and(|token| token.fingerprint != authority.fingerprint());
     if other {
         return Err(StartError::Join(format!(
-            "{data} belongs to another cluster than the token; to join that one begin with an empty data directory, \
-             to start this node again leave --join and --token away"
+            "{data} belongs to a different cluster than the token; use an empty data directory to join, or omit \
+             --join and --token to restart this node"
         )));
     }
     match known_name(store, identity)? {
         Some(own) if own != name => Err(StartError::Join(format!(
-            "{data} is that of node {own}, not of {name}; to join as {name} begin with an empty data directory, to start \
-             {own} again say so: --name {own}"
+            "{data} belongs to node {own}, not {name}; use an empty data directory to join as {name}, or restart \
+             {own} with: --name {own}"
         ))),
         _ => Ok(()),
     }
@@ -159,7 +159,7 @@ async fn request(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Instant) 
         Some(network) => network.request_join(&join.address, Box::new(request), deadline).await?,
         None => join_request(&join.address, token.fingerprint, request, deadline).await?,
     };
-    codec::decode(&answer).map_err(|error| JoinError::Unknown(format!("the answer cannot be read: {error}")))
+    codec::decode(&answer).map_err(|error| JoinError::Unknown(format!("cannot decode the response: {error}")))
 }
 
 fn prepare_node_key(store: &Store) -> Result<[u8; 32], StartError> {
@@ -230,7 +230,7 @@ mod tests {
         }
         let (fingerprint, other) = (join.token.split('.').nth(1).unwrap(), "ab".repeat(32));
         let refused = begin(join.token.replace(fingerprint, &other)).await.err().unwrap().to_string();
-        assert!(refused.contains("another cluster"), "{refused}");
+        assert!(refused.contains("a different cluster"), "{refused}");
         let renamed = StartOptions { join: Some(join.clone()), ..StartOptions::alone(two_store.clone(), "three") };
         let refused = Cluster::start(renamed).await.err().unwrap().to_string();
         assert!(refused.contains("--name two"), "{refused}");

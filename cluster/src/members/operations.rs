@@ -22,13 +22,13 @@ use std::time::Duration;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
     /// The directory rejected it.
-    #[error("too many tokens are waiting to be used; wait until some have ended")]
+    #[error("too many unused tokens; wait for some to expire")]
     TooMany,
     /// The directory could not be changed.
     #[error(transparent)]
     Propose(#[from] ProposeError),
     /// The system provides no random bytes.
-    #[error("no random bytes: {0}")]
+    #[error("cannot get random bytes: {0}")]
     Random(String),
 }
 
@@ -62,7 +62,7 @@ impl Cluster {
     /// The reason why it was not reached.
     pub async fn find_node(&self, node: NodeId, address: &str) -> Result<(), String> {
         let transport = &self.context().transport;
-        let mut reason = format!("{address} has no address");
+        let mut reason = format!("cannot resolve {address}");
         for found in resolve(address).await? {
             transport.try_address(node, found);
             let deadline = Instant::now() + FIND_NODE_TIMEOUT;

@@ -16,7 +16,7 @@ type Peers = BTreeMap<NodeId, Peer>;
 
 /// The members that this node knows, for another member.
 pub async fn known_members(context: &NodeContext) -> Result<Bytes, String> {
-    let rows = context.directory.rows().await.ok_or("the directory is not here yet")?;
+    let rows = context.directory.rows().await.ok_or("the directory has not been replicated to this node yet")?;
     Ok(codec::encode(&peers::of(&rows)).into())
 }
 

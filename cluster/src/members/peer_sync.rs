@@ -29,7 +29,7 @@ pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
             context.transport.set_removed(peers::removed(&rows));
         }
         if let Err(error) = context.replicas.record_formed().await {
-            tracing::error!(%error, "the identity record could not be written, will retry");
+            tracing::error!(%error, "failed to write the identity record, will retry");
         }
         watch.changed(PEER_SYNC_INTERVAL).await;
     }
@@ -38,6 +38,6 @@ pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
 async fn save(context: &NodeContext, peers: BTreeMap<NodeId, Peer>) {
     let save = move |store: &Store| Ok::<_, StartError>(peers::save(&Files::open(store.disk())?, &peers)?);
     if let Err(error) = blocking_with(&context.store, save).await {
-        tracing::error!(%error, "the list of peers could not be written");
+        tracing::error!(%error, "failed to write the peer list");
     }
 }

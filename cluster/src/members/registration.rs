@@ -21,14 +21,13 @@ pub async fn register(context: Arc<NodeContext>) {
         match context.change_members(MemberCommand::Announce { node, facts }).await {
             Ok(Reply::Done) => return,
             Ok(Reply::Refused(Refusal::Exists)) => {
-                tracing::error!(
-                    "registration rejected: another node has this node's name; the cluster keeps the old one"
-                );
+                tracing::error!("registration rejected: another node already has this name; keeping the previous name");
                 return;
             }
             Ok(Reply::Refused(Refusal::Outdated)) => {
                 tracing::error!(
-                    "registration rejected: this release is too old for the cluster; install that of the other nodes"
+                    "registration rejected: this release is too old for the cluster; install the same release as the \
+                     other nodes"
                 );
                 return;
             }

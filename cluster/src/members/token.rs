@@ -55,12 +55,12 @@ impl FromStr for Token {
         let mut parts = text.trim().split('.');
         let mut part = || parts.next().unwrap_or_default();
         if part() != PREFIX {
-            return Err("not a token: it begins with MN1, see: mailnode token create");
+            return Err("invalid token: must start with MN1, see: mailnode token create");
         }
         let read = (hex::decode(part()), hex::decode(part()), hex::decode(part()), parts.next());
         match read {
             (Some(fingerprint), Some(id), Some(secret), None) => Ok(Token { fingerprint, id, secret }),
-            _ => Err("the token is cut short or mistyped"),
+            _ => Err("the token is truncated or mistyped"),
         }
     }
 }

@@ -66,7 +66,7 @@ pub fn decode_log_id(record: &[u8]) -> Result<LogId, DecodeError> {
 fn decode_head(record: &[u8]) -> Result<(u8, LogId), DecodeError> {
     let number = |from: usize| {
         let bytes = record.get(from..from + 8).and_then(|bytes| <[u8; 8]>::try_from(bytes).ok());
-        bytes.map(u64::from_be_bytes).ok_or_else(|| DecodeError::new("cut short"))
+        bytes.map(u64::from_be_bytes).ok_or_else(|| DecodeError::new("truncated record"))
     };
     let (Some(&FORMAT), Some(&kind)) = (record.first(), record.get(1)) else {
         return Err(DecodeError::new("unknown format"));

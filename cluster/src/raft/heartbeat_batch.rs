@@ -37,7 +37,7 @@ impl HeartbeatBatches {
             let mut waiting = self.waiting.lock();
             let queue = waiting.entry(node).or_default();
             if queue.len() >= HEARTBEATS_QUEUED_MAX {
-                return Err(CallError::Unreachable("too many heartbeats wait".into()));
+                return Err(CallError::Unreachable("too many pending heartbeats".into()));
             }
             if queue.is_empty() {
                 let (batches, peer_client) = (self.clone(), peer_client.clone());

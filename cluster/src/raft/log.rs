@@ -167,7 +167,7 @@ impl RaftLogReader<TypeConfig> for Log {
 fn following(next: u64, entries: &[LogEntry]) -> io::Result<u64> {
     let consecutive = entries.iter().zip(next..).all(|(entry, index)| entry.log_id.index == index);
     if entries.is_empty() || !consecutive {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, format!("the log has a hole at entry {next}")));
+        return Err(io::Error::new(io::ErrorKind::InvalidData, format!("the log has a gap at entry {next}")));
     }
     Ok(next + entries.len() as u64)
 }

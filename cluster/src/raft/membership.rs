@@ -39,13 +39,13 @@ pub struct Leadership {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeError {
     /// Another replica leads.
-    #[error("this replica does not lead its group")]
+    #[error("this replica is not the leader")]
     NotLeader,
     /// Rejected: another change is in progress, or this one is invalid.
     #[error("{0}")]
     Refused(String),
     /// The outcome is unknown: read the membership again.
-    #[error("the change was not seen through in time")]
+    #[error("the membership change timed out")]
     Unknown,
 }
 

@@ -119,7 +119,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
     ) -> RpcResult<AppendEntriesResponse<TypeConfig>> {
         let mut answers = self.stream_append(futures::stream::iter([request]), option).await?;
         let answer = answers.next().await;
-        answer.ok_or_else(|| rpc_error(CallError::Unknown("no answer to an append".into())))?.map(Into::into)
+        answer.ok_or_else(|| rpc_error(CallError::Unknown("no response to an append request".into())))?.map(Into::into)
     }
 
     fn stream_append<'s, S>(

@@ -66,7 +66,7 @@ impl Answers {
         }
         match self.room.is_closed() && self.room.is_empty() {
             true => Ok(None),
-            false => Err(CallError::Unknown("the peer ended the stream".into())),
+            false => Err(CallError::Unknown("the peer closed the stream".into())),
         }
     }
 }

@@ -124,7 +124,7 @@ pub fn take_over(log: &GroupLog, takeover: &Takeover, node: NodeId, entry: Optio
         if codec::decode_log_id(record)? == position(index) {
             return Ok(());
         }
-        return Err(io::Error::other("the log has grown since the recovery was decided"));
+        return Err(io::Error::other("the log has grown since the recovery was planned"));
     }
     wait(|done| log.save_vote(codec::encode(&Vote::new(term, replica)), done))?;
     let member = Member { node, address: String::new() };

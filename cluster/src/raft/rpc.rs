@@ -64,7 +64,7 @@ impl PeerClient {
 
     /// The current transport.
     pub fn transport(&self) -> Result<Transport, CallError> {
-        self.transport.read().clone().ok_or_else(|| CallError::Unreachable("this node is alone".into()))
+        self.transport.read().clone().ok_or_else(|| CallError::Unreachable("this node has no peers".into()))
     }
 
     /// Sends heartbeats of several groups to `node` in one call.

@@ -75,7 +75,7 @@ impl RaftService {
                     join_all(heartbeats.into_iter().map(|heartbeat| self.heartbeat(heartbeat))).await;
                 Ok(codec::encode(&responses))
             }
-            _ => Err(format!("{service:?} is no call of consensus")),
+            _ => Err(format!("{service:?} is not a Raft call")),
         }
     }
 
@@ -95,7 +95,7 @@ impl RaftService {
     }
 
     fn find(&self, to: ReplicaAddress) -> Result<Replica, String> {
-        self.replicas.find(to).ok_or_else(|| format!("{}: replica {} is not here", to.group, to.replica))
+        self.replicas.find(to).ok_or_else(|| format!("{}: replica {} is not on this node", to.group, to.replica))
     }
 
     /// Serves a stream until it ends.
@@ -105,7 +105,7 @@ impl RaftService {
             Service::Snapshot => self.snapshot(&head, duplex).await,
             Service::Bodies => self.send_bodies(&head, duplex).await,
             Service::Stage => self.receive_body(duplex).await,
-            _ => Err(format!("{service:?} is no stream of consensus")),
+            _ => Err(format!("{service:?} is not a Raft stream")),
         };
         if let Err(error) = served {
             tracing::debug!(from = from.0, ?service, error, "stream from a peer aborted");
@@ -127,7 +127,7 @@ impl RaftService {
     async fn send_bodies(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
         let request: BodiesRequest = codec::decode(head).map_err(text)?;
         if !request.is_bounded() {
-            return Err("too many bodies were asked for".into());
+            return Err("too many bodies requested".into());
         }
         let _turn = self.serving.acquire().await.map_err(text)?;
         let mut sender = duplex.sender;
@@ -142,10 +142,10 @@ impl RaftService {
 
     async fn receive_body(&self, duplex: Duplex) -> Result<(), String> {
         // A push does not wait for a permit: the body can be fetched later.
-        let _turn = self.taking.try_acquire().map_err(|_| "too many bodies are pushed")?;
+        let _turn = self.taking.try_acquire().map_err(|_| "too many concurrent body pushes")?;
         match body_transfer::receive_push(&self.bodies, duplex).await.map_err(text)? {
             true => Ok(()),
-            false => Err("a pushed body is not the one it was said to be".into()),
+            false => Err("pushed body does not match its hash".into()),
         }
     }
 }

@@ -77,7 +77,7 @@ impl Snapshots {
 
     /// Installs a snapshot: rows, applied position and membership change in one synced step.
     pub async fn install(&self, meta: &SnapshotMeta, data: SnapshotData) -> io::Result<()> {
-        let refused = || io::Error::new(io::ErrorKind::InvalidInput, "a snapshot of nothing");
+        let refused = || io::Error::new(io::ErrorKind::InvalidInput, "empty snapshot");
         let last = meta.last_log_id.ok_or_else(refused)?;
         let membership = Some(codec::encode(&meta.last_membership));
         let position = Position { index: last.index, position: codec::encode(&last), membership };
@@ -135,7 +135,7 @@ impl Pinned {
         if to.finish_as_file()? == hash {
             Ok(())
         } else {
-            Err(io::Error::new(io::ErrorKind::InvalidData, format!("body {hash:?} is rotten")))
+            Err(io::Error::new(io::ErrorKind::InvalidData, format!("body {hash:?} is corrupt")))
         }
     }
 }

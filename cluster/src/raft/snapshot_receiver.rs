@@ -31,7 +31,7 @@ pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) ->
     })
     .await?;
     let (group, count) = (head.to.group, missing.len());
-    tracing::info!(%group, missing = count, "received the rows of a snapshot, fetching its bodies");
+    tracing::info!(%group, missing = count, "received snapshot rows, fetching message bodies");
     take_bodies(&context.bodies, missing, &mut sender, &mut receiver).await?;
     let received = Box::new(Received { install, hold });
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(received) };
@@ -51,7 +51,7 @@ async fn take_rows(install: Install, receiver: &mut FrameReceiver) -> Result<(In
             SnapshotFrame::End => return Ok((install, names)),
         }
         if names.len() > MANIFEST_NAMES_MAX {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "a snapshot names too many bodies").into());
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "the snapshot references too many bodies").into());
         }
     }
 }
@@ -87,7 +87,7 @@ async fn ask(hashes: Option<&[BodyHash]>, sender: &mut FrameSender) -> Result<()
 }
 
 async fn next(receiver: &mut FrameReceiver) -> Result<Bytes, CallError> {
-    receiver.next().await?.ok_or_else(|| CallError::Unknown("the snapshot ended too soon".into()))
+    receiver.next().await?.ok_or_else(|| CallError::Unknown("the snapshot is truncated".into()))
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> io::Result<T> {

@@ -24,7 +24,7 @@ pub async fn send(
     snapshot: SnapshotOf<TypeConfig, SnapshotData>,
 ) -> Result<Vote, CallError> {
     let SnapshotData::Pinned(pinned) = snapshot.snapshot else {
-        return Err(CallError::Unreachable("there is nothing to send yet".into()));
+        return Err(CallError::Unreachable("no snapshot available yet".into()));
     };
     let transport = peer_client.transport()?;
     let turn = peer_client.sending.acquire().await;
@@ -76,7 +76,7 @@ async fn send_bodies(
             SnapshotReply::Installed(vote) => return Ok(vote),
         }
     }
-    Err(CallError::Unknown("the peer gave up on the snapshot".into()))
+    Err(CallError::Unknown("the peer aborted the snapshot transfer".into()))
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> Result<T, CallError> {

@@ -71,7 +71,7 @@ impl StateMachine {
         });
         let outcomes = outcomes.await?;
         if outcomes.len() != count {
-            return Err(io::Error::other(format!("{count} entries gave {} outcomes", outcomes.len())));
+            return Err(io::Error::other(format!("{count} entries produced {} results", outcomes.len())));
         }
         self.counters.applied_batches.fetch_add(1, Relaxed);
         self.counters.applied_entries.fetch_add(count as u64, Relaxed);

@@ -36,10 +36,10 @@ use storage::Store;
 #[derive(Debug, thiserror::Error)]
 pub enum RecoverError {
     /// The data directory belongs to no node.
-    #[error("this data directory belongs to no node yet: it holds nothing to recover")]
+    #[error("this data directory is not initialized; there is nothing to recover")]
     Blank,
     /// Without the directory it is unknown what the other groups belong to.
-    #[error("this node has no copy of the cluster's directory; recover another node that is left")]
+    #[error("this node has no replica of the cluster directory; recover another surviving node")]
     NoDirectory,
     /// A file or group cannot be read or written.
     #[error(transparent)]

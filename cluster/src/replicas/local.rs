@@ -128,14 +128,16 @@ impl LocalReplicas {
             let is_it = there.context().replica == replica;
             return there.replica().filter(|_| is_it).ok_or_else(|| match is_it {
                 true => format!("{group}: replica {replica} is being rebuilt"),
-                false => format!("{group}: replica {} is here, not {replica}", there.context().replica),
+                false => format!("{group}: this node has replica {}, not {replica}", there.context().replica),
             });
         }
         if self.stopping.is_cancelled() {
             return Err("the node is shutting down".into());
         }
         let created = self.create(&mut identity, group, replica).await;
-        created.map_err(|error| error.to_string())?.ok_or_else(|| format!("{group}: replica {replica} was here before"))
+        created
+            .map_err(|error| error.to_string())?
+            .ok_or_else(|| format!("{group}: replica {replica} was previously removed from this node"))
     }
 
     async fn create(

@@ -61,7 +61,7 @@ impl Router {
         let named = proposal.entry().command.staged_bodies();
         let _hold = self.bodies.hold(&named);
         if !self.missing(named).await?.is_empty() {
-            tracing::warn!("proposal rejected: a body that it names is missing on this node");
+            tracing::warn!("proposal rejected: a referenced body is missing on this node");
             return Err(ProposeError::Unavailable);
         }
         replica.propose(proposal.clone(), deadline).await.map(|(reply, _)| reply)
@@ -191,7 +191,7 @@ impl Router {
 
     async fn missing(&self, named: Vec<BodyHash>) -> Result<Vec<BodyHash>, ProposeError> {
         crate::body_transfer::missing(&self.bodies, named).await.map_err(|error| {
-            tracing::error!(%error, "bodies cannot be looked up");
+            tracing::error!(%error, "body lookup failed");
             ProposeError::Unavailable
         })
     }

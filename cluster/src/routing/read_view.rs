@@ -94,18 +94,18 @@ impl Pinned {
         let asked = async {
             stream.sender.send(encode(ask)).await.map_err(|error| error.to_string())?;
             let deadline = Instant::now() + VIEW_READ_TIMEOUT;
-            let answer = timeout_at(deadline, stream.receiver.next()).await.map_err(|_| "it took too long")?;
-            let answer = answer.map_err(|error| error.to_string())?.ok_or("the other node let go of the rows")?;
+            let answer = timeout_at(deadline, stream.receiver.next()).await.map_err(|_| "request timed out")?;
+            let answer = answer.map_err(|error| error.to_string())?.ok_or("the remote node closed the read view")?;
             decode(&answer)
         };
         let asked: Result<_, String> = self.waiter.wait(asked).map_err(|error| error.to_string()).flatten();
-        asked.map_err(|error| ReadError(format!("rows on another node: {error}")))
+        asked.map_err(|error| ReadError(format!("remote read failed: {error}")))
     }
 }
 
 fn unexpected(answer: &ViewResponse) -> ReadError {
     ReadError(match answer {
-        ViewResponse::Failed(error) => format!("rows on another node: {error}"),
-        _ => "rows on another node: the answer is to another question".into(),
+        ViewResponse::Failed(error) => format!("remote read failed: {error}"),
+        _ => "remote read failed: response does not match the request".into(),
     })
 }

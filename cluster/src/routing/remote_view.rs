@@ -71,7 +71,7 @@ impl Router {
         let deadline = Instant::now() + READ_TIMEOUT;
         let head = encode(&ViewRequest { group });
         let mut duplex = self.peer_client.transport()?.open(node, Service::View, head, deadline).await?;
-        let late = |_| CallError::Unknown("it took too long".into());
+        let late = |_| CallError::Unknown("request timed out".into());
         let opened = crate::runtime::timeout_at(deadline, duplex.receiver.next()).await.map_err(late)??;
         match opened.map(|frame| decode::<ViewResponse>(&frame)) {
             Some(Ok(ViewResponse::Open)) => Ok(ReadView::pinned(duplex)),
@@ -84,7 +84,7 @@ impl Router {
     pub(super) async fn serve_view(self: &Arc<Self>, head: &[u8], mut duplex: Duplex) -> Result<(), String> {
         let ViewRequest { group } = decode(head)?;
         let opened = match self.views.0.try_acquire() {
-            _ if self.groups.group(group).is_none() => Err(format!("{group} is not here")),
+            _ if self.groups.group(group).is_none() => Err(format!("{group} is not on this node")),
             // Only from the local replica: nodes would forward the request in a ring.
             Ok(permit) => match self.barrier(group).await {
                 Ok(Barrier::Ready { held, .. }) => self.rows_of(&held).map(|rows| (rows, permit)),

@@ -72,7 +72,7 @@ impl Router {
     /// everything again.
     pub(super) async fn serve_watch(&self, head: &[u8], mut duplex: Duplex) -> Result<(), String> {
         let WatchRequest { group } = decode(head)?;
-        let held = self.groups.group(group).ok_or_else(|| format!("{group} is not here"))?;
+        let held = self.groups.group(group).ok_or_else(|| format!("{group} is not on this node"))?;
         let mut changes = held.context().changes.subscribe();
         // Changes before the subscription were missed.
         let mut notice = Notice::Lagged;

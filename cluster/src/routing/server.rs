@@ -24,7 +24,7 @@ impl Router {
                 let index = self.handle_read_index(from, decode(&request)?).await;
                 Ok(encode(&ReadIndexResponse::from(index)))
             }
-            _ => Err(format!("{service:?} is no call about groups")),
+            _ => Err(format!("{service:?} is not a group call")),
         }
     }
 
@@ -33,7 +33,7 @@ impl Router {
         let served = match service {
             Service::View => self.serve_view(&head, duplex).await,
             Service::Watch => self.serve_watch(&head, duplex).await,
-            _ => Err(format!("{service:?} is no stream about groups")),
+            _ => Err(format!("{service:?} is not a group stream")),
         };
         if let Err(error) = served {
             tracing::debug!(from = from.0, ?service, error, "stream to a peer aborted");

@@ -63,7 +63,7 @@ impl Waiter {
             simulation.run_until(pin!(async { output = Some(future.await) }));
             return output.ok_or_else(|| std::io::Error::other("the simulation has ended"));
         }
-        let runtime = self.runtime.as_ref().ok_or_else(|| std::io::Error::other("nothing runs tasks here"))?;
+        let runtime = self.runtime.as_ref().ok_or_else(|| std::io::Error::other("no async runtime available"))?;
         Ok(match Handle::try_current() {
             Ok(current) if current.runtime_flavor() == RuntimeFlavor::MultiThread => {
                 tokio::task::block_in_place(|| runtime.block_on(future))

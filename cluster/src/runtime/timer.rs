@@ -56,7 +56,7 @@ impl Ticks {
 
 /// The deadline has passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("it did not come in time")]
+#[error("deadline exceeded")]
 pub struct Elapsed(());
 
 pin_project! {

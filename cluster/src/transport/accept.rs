@@ -58,11 +58,11 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
     let connection = match timeout(HANDSHAKE_TIMEOUT, incoming).await {
         Ok(Ok(connection)) => connection,
         Ok(Err(error)) => {
-            quic.log_throttle.log(&from, &format!("a connection was not let in: {}", describe(&error)));
+            quic.log_throttle.log(&from, &format!("connection rejected: {}", describe(&error)));
             return None;
         }
         Err(_) => {
-            quic.log_throttle.log(&from, "a connection did not finish its handshake in time");
+            quic.log_throttle.log(&from, "connection handshake timed out");
             return None;
         }
     };
@@ -74,13 +74,13 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
         Some(certificate) if protocol.as_deref() == Some(MEMBER_PROTOCOL) => {
             admit(quic, &certificate, &connection).await
         }
-        _ => Err((Code::NotAdmitted, "it shows no certificate".into())),
+        _ => Err((Code::NotAdmitted, "no certificate presented".into())),
     };
     match admitted {
         Ok(node) => Some((connection, Client::Member(node))),
         Err((code, reason)) => {
-            quic.log_throttle.log(&from, &format!("a connection was not let in: {reason}"));
-            connection.close(code.number(), format!("not let in: {reason}").as_bytes());
+            quic.log_throttle.log(&from, &format!("connection rejected: {reason}"));
+            connection.close(code.number(), format!("rejected by the peer: {reason}").as_bytes());
             None
         }
     }
@@ -94,12 +94,12 @@ async fn admit(
 ) -> Result<NodeId, (Code, String)> {
     let refused = |reason| (Code::NotAdmitted, reason);
     let heard = timeout(HANDSHAKE_TIMEOUT, Instance::receive_hello(connection)).await;
-    let instance = heard.map_err(|_| refused("it does not say which process it is".into()))?.map_err(refused)?;
+    let instance = heard.map_err(|_| refused("no process identity presented".into()))?.map_err(refused)?;
     loop {
         let admission = quic.peer_table.lock().admit(certificate, connection, instance).map_err(refused)?;
         match admission {
             Admission::Member(node) => return Ok(node),
-            Admission::Removed => return Err((Code::NodeRemoved, "its node was removed from the cluster".into())),
+            Admission::Removed => return Err((Code::NodeRemoved, "the node was removed from the cluster".into())),
             Admission::Conflicting(node, conflicting) => {
                 quic.replace_dead(node, &conflicting).await.map_err(|why| (Code::Duplicate, why))?
             }
@@ -148,14 +148,14 @@ async fn serve_stream(
     let Some(service) = service else {
         duplex.sender.reset(Code::BadHead);
         duplex.receiver.stop(Code::BadHead);
-        return Err(format!("a stream of unknown version {version} or service {number}"));
+        return Err(format!("stream with unknown version {version} or service {number}"));
     };
     duplex.sender.set_priority(service);
     let read = match service.is_stream() {
         true => stream(quic, from, service, duplex).await,
         false => call(quic, from, service, room, duplex).await,
     };
-    read.map_err(|reason| format!("a bad frame for {service:?}: {reason}"))
+    read.map_err(|reason| format!("invalid frame for {service:?}: {reason}"))
 }
 
 async fn stream(quic: &QuicTransport, from: NodeId, service: Service, mut duplex: Duplex) -> Result<(), String> {

@@ -52,7 +52,7 @@ impl Dialer {
     }
 
     async fn dial_listed(&self, to: &Outgoing, lane: Lane) -> Result<Reached, String> {
-        let mut reason = format!("{} has no address", to.peer.address);
+        let mut reason = format!("cannot resolve {}", to.peer.address);
         let addresses = resolve(&to.peer.address).await?;
         to.record_resolved(&addresses);
         for address in addresses {
@@ -67,7 +67,7 @@ impl Dialer {
     async fn attempt(&self, node: NodeId, peer: &Peer, lane: Lane, address: SocketAddr) -> Result<Reached, String> {
         match timeout(DIAL_TIMEOUT, self.connect(node, peer, lane, address)).await {
             Ok(connected) => connected.map_err(|error| format!("{address}: {error}")),
-            Err(_) => Err(format!("{address} does not answer")),
+            Err(_) => Err(format!("no response from {address}")),
         }
     }
 
@@ -79,8 +79,8 @@ impl Dialer {
         let connecting = self.endpoint.connect_with(config, address, &node_name(node));
         let connection = connecting.map_err(|error| error.to_string())?.await.map_err(|error| describe(&error))?;
         if peer_certificate(&connection).and_then(|certificate| certificate_key_hash(&certificate)) != Some(peer.key) {
-            connection.close(Code::NotAdmitted.number(), b"the directory pins another key for this node");
-            return Err(format!("node {} shows another key than the directory pins", node.0));
+            connection.close(Code::NotAdmitted.number(), b"the directory pins a different key for this node");
+            return Err(format!("the key of node {} does not match the key pinned in the directory", node.0));
         }
         match self.greet(&connection).await {
             Ok(instance) => {

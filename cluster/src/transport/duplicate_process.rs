@@ -49,7 +49,7 @@ impl Instance {
         let (mut version, mut instance) = ([0], [0; INSTANCE_BYTES]);
         hello.read_exact(&mut version).await.map_err(|error| error.to_string())?;
         if version != [VERSION] {
-            return Err(format!("it speaks version {} of the transport", version[0]));
+            return Err(format!("unsupported transport version {}", version[0]));
         }
         hello.read_exact(&mut instance).await.map_err(|error| error.to_string())?;
         Ok(Instance(instance))
@@ -81,7 +81,7 @@ async fn answers(connection: &Connection) -> Result<(), ()> {
 /// The reason that a rejected process receives.
 pub fn rejection_reason(node: NodeId) -> String {
     format!(
-        "another process runs as node {} and answers: its data directory was copied, and only one of the copies may run",
+        "another process is already running as node {}: its data directory was copied, and only one copy may run",
         node.0
     )
 }

@@ -11,7 +11,7 @@ pub enum CallError {
     #[error("unreachable: {0}")]
     Unreachable(String),
     /// The request may or may not have been processed.
-    #[error("no answer: {0}")]
+    #[error("no response: {0}")]
     Unknown(String),
     /// The peer has rejected the request.
     #[error("refused: {0}")]
@@ -44,13 +44,13 @@ pub enum JoinError {
     #[error("cannot reach the cluster: {0}")]
     Unreachable(String),
     /// The node that responds is of another cluster than the token. Nothing was requested.
-    #[error("the node that answers belongs to another cluster than the token")]
+    #[error("the remote node belongs to a different cluster than the token")]
     OtherCluster,
     /// The cluster has rejected the request.
     #[error("{0}")]
     Refused(String),
     /// The request was sent and the response lost: retry with the same token.
-    #[error("the cluster did not answer: {0}")]
+    #[error("no response from the cluster: {0}")]
     Unknown(String),
 }
 
@@ -88,11 +88,11 @@ impl Code {
 
     fn meaning(number: VarInt) -> String {
         let meaning = match number.into_inner() {
-            5 => "the stream was given up",
-            6 => "the other node does not speak this version or service",
-            7 => "the other node takes no such frame",
-            8 => "the other node is busy",
-            other => return format!("the stream was ended (code {other})"),
+            5 => "stream aborted",
+            6 => "the peer does not support this version or service",
+            7 => "the peer rejected the frame",
+            8 => "the peer is busy",
+            other => return format!("stream reset (code {other})"),
         };
         meaning.into()
     }
@@ -102,9 +102,9 @@ impl Code {
 pub(super) fn describe(error: &ConnectionError) -> String {
     match error {
         ConnectionError::ApplicationClosed(close) => String::from_utf8_lossy(&close.reason).into_owned(),
-        ConnectionError::TimedOut => "nothing was heard for too long".into(),
-        ConnectionError::Reset => "the other node was started again".into(),
-        ConnectionError::LocallyClosed => "the connection was closed here".into(),
+        ConnectionError::TimedOut => "connection timed out".into(),
+        ConnectionError::Reset => "the peer restarted".into(),
+        ConnectionError::LocallyClosed => "connection closed locally".into(),
         other => other.to_string(),
     }
 }

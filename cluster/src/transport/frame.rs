@@ -98,7 +98,7 @@ impl FrameSender {
             return Err(CallError::Unreachable("the stream has ended".into()));
         }
         let Outward::Quic(stream) = &mut self.backend else {
-            return Err(CallError::Unreachable("this stream takes whole frames".into()));
+            return Err(CallError::Unreachable("this stream only accepts whole frames".into()));
         };
         self.state = Sending::InFrame;
         stream.write_all_chunks(chunks).await.map_err(CallError::of_write)?;
@@ -109,7 +109,7 @@ impl FrameSender {
     /// Ends the stream after the last frame. Everything sent still arrives.
     pub fn finish(&mut self) -> Result<(), CallError> {
         if self.state == Sending::InFrame {
-            return Err(CallError::Unreachable("the stream was given up in the middle of a frame".into()));
+            return Err(CallError::Unreachable("stream aborted in the middle of a frame".into()));
         }
         self.state = Sending::Finished;
         match &mut self.backend {
@@ -156,7 +156,7 @@ impl Drop for FrameSender {
 
 fn bounded(bytes: usize) -> Result<u32, CallError> {
     let length = u32::try_from(bytes).ok().filter(|_| bytes <= FRAME_BYTES_MAX + 1);
-    length.ok_or_else(|| CallError::Refused(format!("a frame of {bytes} bytes is above the bound")))
+    length.ok_or_else(|| CallError::Refused(format!("frame of {bytes} bytes exceeds the size limit")))
 }
 
 enum Inward {
@@ -181,7 +181,7 @@ impl Inward {
                 let chunk = stream.read_chunk(bytes_max, true).await.map_err(CallError::of_read)?;
                 Ok(chunk.map(|chunk| chunk.bytes))
             }
-            Inward::Custom(_) => Err(CallError::Unknown("this stream gives whole frames".into())),
+            Inward::Custom(_) => Err(CallError::Unknown("this stream only returns whole frames".into())),
         }
     }
 }
@@ -214,7 +214,7 @@ impl FrameReceiver {
             let left = length - self.frame.len();
             match self.backend.read_chunk(left).await? {
                 Some(chunk) => self.frame.put_slice(&chunk),
-                None => return Err(self.bad("a frame is cut short")),
+                None => return Err(self.bad("truncated frame")),
             }
         }
         self.length_read = 0;
@@ -230,12 +230,12 @@ impl FrameReceiver {
                     self.length_read += chunk.len();
                 }
                 None if self.length_read == 0 => return Ok(None),
-                None => return Err(self.bad("a frame is cut short")),
+                None => return Err(self.bad("truncated frame")),
             }
         }
         let length = u32::from_be_bytes(self.length) as usize;
         if length > self.bytes_max + 1 {
-            return Err(self.bad(&format!("a frame of {length} bytes is above the bound")));
+            return Err(self.bad(&format!("frame of {length} bytes exceeds the size limit")));
         }
         Ok(Some(length))
     }

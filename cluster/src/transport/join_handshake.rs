@@ -36,10 +36,10 @@ pub async fn serve(quic: &QuicTransport, connection: Connection) {
         Ok(Ok((mut sender, request))) => {
             let answer = match binding(&connection) {
                 Some(binding) => quic.handler.join(binding, request).await,
-                None => Err("the connection cannot be bound".into()),
+                None => Err("TLS channel binding failed".into()),
             };
             if let Err(reason) = &answer {
-                quic.log_throttle.log(&from, &format!("a node was not admitted: {reason}"));
+                quic.log_throttle.log(&from, &format!("join rejected: {reason}"));
             }
             if sender.answer(answer).await.is_ok() {
                 // Until the response has arrived; the client closes the connection.
@@ -47,10 +47,10 @@ pub async fn serve(quic: &QuicTransport, connection: Connection) {
             }
         }
         Ok(Err(reason)) => {
-            quic.log_throttle.log(&from, &format!("a node that asks to join sent no request: {reason}"));
+            quic.log_throttle.log(&from, &format!("joining node sent no request: {reason}"));
         }
         Err(_) => {
-            quic.log_throttle.log(&from, "a node that asks to join sent no request in time");
+            quic.log_throttle.log(&from, "timed out waiting for a join request");
         }
     }
     connection.close(Code::Done.number(), b"");
@@ -62,7 +62,7 @@ async fn hear(connection: &Connection) -> Result<(FrameSender, Bytes), CallError
     let mut version = [0];
     let read = receive.read_exact(&mut version).await;
     if read.is_err() || version != [VERSION] {
-        return Err(CallError::Refused(format!("version {version:?} is not spoken here")));
+        return Err(CallError::Refused(format!("unsupported version {version:?}")));
     }
     let request = FrameReceiver::new(receive, JOIN_BYTES_MAX).next().await?;
     let request = request.ok_or_else(|| CallError::Refused("the request is missing".into()))?;
@@ -83,7 +83,7 @@ pub async fn join_request(
     request: impl FnOnce([u8; 32]) -> Bytes,
     deadline: Instant,
 ) -> Result<Bytes, JoinError> {
-    let mut reason = JoinError::Address(format!("{address} has no address"));
+    let mut reason = JoinError::Address(format!("cannot resolve {address}"));
     for address in resolve(address).await.map_err(JoinError::Address)? {
         let connected = timeout_at(deadline, timeout(DIAL_TIMEOUT, connect(address, fingerprint))).await;
         match connected {
@@ -91,10 +91,10 @@ pub async fn join_request(
                 let answer = timeout_at(deadline, ask(&connection, request)).await;
                 connection.close(Code::Done.number(), b"");
                 endpoint.wait_idle().await;
-                return answer.unwrap_or_else(|_| Err(JoinError::Unknown("it took too long".into())));
+                return answer.unwrap_or_else(|_| Err(JoinError::Unknown("request timed out".into())));
             }
             Ok(Ok(Err(error))) => reason = error,
-            _ => reason = JoinError::Unreachable(format!("{address} does not answer")),
+            _ => reason = JoinError::Unreachable(format!("no response from {address}")),
         }
     }
     Err(reason)
@@ -134,11 +134,11 @@ async fn ask(connection: &Connection, request: impl FnOnce([u8; 32]) -> Bytes) -
     duplex.sender.begin(&[VERSION], request(binding)).await.map_err(not_asked)?;
     duplex.sender.finish().map_err(not_asked)?;
     let answer = duplex.receiver.next().await.map_err(|error| JoinError::Unknown(error.to_string()))?;
-    let mut answer = answer.ok_or_else(|| JoinError::Unknown("the answer is missing".into()))?;
+    let mut answer = answer.ok_or_else(|| JoinError::Unknown("the response is missing".into()))?;
     match answer.first().copied() {
         Some(ANSWERED) => Ok(answer.split_off(1)),
         Some(REFUSED) => Err(JoinError::Refused(String::from_utf8_lossy(&answer.split_off(1)).into_owned())),
-        _ => Err(JoinError::Unknown("the answer has no known status".into())),
+        _ => Err(JoinError::Unknown("unknown status in the response".into())),
     }
 }
 
@@ -177,7 +177,7 @@ impl ServerCertVerifier for Pinned {
         _certificate: &CertificateDer<'_>,
         _signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        Err(Error::General("QUIC has no TLS 1.2".into()))
+        Err(Error::General("QUIC does not support TLS 1.2".into()))
     }
 
     fn verify_tls13_signature(

@@ -148,11 +148,7 @@ impl Transport {
         match &self.backend {
             Backend::Quic(quic) => {
                 let peer = quic.rejections.evicted().await;
-                format!(
-                    "node {} does not let this process in: {}",
-                    peer.0,
-                    duplicate_process::rejection_reason(self.node)
-                )
+                format!("node {} rejected this process: {}", peer.0, duplicate_process::rejection_reason(self.node))
             }
             Backend::Custom(_) => std::future::pending().await,
         }
@@ -218,19 +214,19 @@ impl Transport {
         deadline: Instant,
     ) -> Result<Bytes, CallError> {
         if request.len() > FRAME_BYTES_MAX {
-            return Err(CallError::Refused(format!("a request of {} bytes is above the bound", request.len())));
+            return Err(CallError::Refused(format!("request of {} bytes exceeds the size limit", request.len())));
         }
         let Duplex { mut sender, mut receiver } = self.open_stream(node, service, request, deadline).await?;
         sender.finish()?;
         let answer = match timeout_at(deadline, receiver.next()).await {
             Ok(answer) => answer.map_err(CallError::after_asking)?,
-            Err(_) => return Err(CallError::Unknown(format!("node {} did not answer in time", node.0))),
+            Err(_) => return Err(CallError::Unknown(format!("request to node {} timed out", node.0))),
         };
-        let mut answer = answer.ok_or_else(|| CallError::Unknown("the answer is missing".into()))?;
+        let mut answer = answer.ok_or_else(|| CallError::Unknown("the response is missing".into()))?;
         match answer.first().copied() {
             Some(frame::ANSWERED) => Ok(answer.split_off(1)),
             Some(frame::REFUSED) => Err(CallError::Refused(String::from_utf8_lossy(&answer.split_off(1)).into_owned())),
-            _ => Err(CallError::Unknown("the answer has no known status".into())),
+            _ => Err(CallError::Unknown("unknown status in the response".into())),
         }
     }
 
@@ -266,7 +262,7 @@ impl Transport {
             Ok(Duplex { sender, receiver: FrameReceiver::new(receive, FRAME_BYTES_MAX) })
         };
         let opened = timeout_at(deadline, opening).await;
-        opened.unwrap_or_else(|_| Err(CallError::Unreachable(format!("node {} was not reached in time", node.0))))
+        opened.unwrap_or_else(|_| Err(CallError::Unreachable(format!("connection to node {} timed out", node.0))))
     }
 
     /// The state of the connections to the peers, by node.
@@ -319,10 +315,10 @@ async fn renew(authority: Arc<Authority>) {
         crate::runtime::sleep(CERTIFICATE_CHECK_INTERVAL).await;
         let authority = authority.clone();
         match crate::runtime::blocking(move || authority.renew_if_due(SystemTime::now())).await {
-            Ok(Ok(true)) => tracing::info!("the node's cluster certificate was renewed"),
+            Ok(Ok(true)) => tracing::info!("cluster certificate renewed"),
             Ok(Ok(false)) => {}
-            Ok(Err(error)) => tracing::error!(%error, "the node's cluster certificate cannot be renewed"),
-            Err(error) => tracing::error!(%error, "renewing the node's cluster certificate was cut short"),
+            Ok(Err(error)) => tracing::error!(%error, "failed to renew the cluster certificate"),
+            Err(error) => tracing::error!(%error, "cluster certificate renewal was interrupted"),
         }
     }
 }

@@ -114,7 +114,7 @@ impl Outgoing {
                 }
                 State::Idle { failures, .. } => *failures,
                 State::Closed => {
-                    next = Next::Fail(format!("node {} is no known peer", self.node.0));
+                    next = Next::Fail(format!("node {} is not a known peer", self.node.0));
                     return false;
                 }
             };
@@ -140,7 +140,7 @@ impl Outgoing {
         self.lane(lane).send_if_modified(|state| {
             if !matches!(state, State::Dialing) {
                 if let Ok((connection, _)) = &dialed {
-                    connection.close(Code::Removed.number(), b"this node is no member as it was");
+                    connection.close(Code::Removed.number(), b"the node's membership has changed");
                 }
                 return false;
             }
@@ -161,7 +161,7 @@ impl Outgoing {
         for lane in [Lane::Control, Lane::Bulk] {
             let state = self.lane(lane).send_replace(State::Closed);
             if let State::Connected { connection, .. } = state {
-                connection.close(Code::Removed.number(), b"this node is no member as it was");
+                connection.close(Code::Removed.number(), b"the node's membership has changed");
             }
         }
     }

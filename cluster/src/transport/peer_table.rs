@@ -44,7 +44,7 @@ impl PeerTable {
         self.peers.retain(|node, entry| {
             let is_same = peers.get(node) == Some(&entry.outgoing.peer);
             if !is_same {
-                entry.close(Code::Removed, b"this node is no member as it was");
+                entry.close(Code::Removed, b"the node's membership has changed");
             }
             is_same
         });
@@ -78,17 +78,17 @@ impl PeerTable {
         connection: &Connection,
         instance: Instance,
     ) -> Result<Admission, String> {
-        let key = certificate_key_hash(certificate).ok_or("its certificate cannot be read")?;
+        let key = certificate_key_hash(certificate).ok_or("cannot parse the peer's certificate")?;
         let mut peers = self.peers.iter_mut();
         let known = peers.find(|(_, entry)| entry.outgoing.peer.key == key);
         let Some((node, entry)) = known else {
             return match self.removed.contains(&key) {
                 true => Ok(Admission::Removed),
-                false => Err("this node is no member, or not yet known to be one".into()),
+                false => Err("the node is not a known cluster member".into()),
             };
         };
         if !is_named(certificate, *node) {
-            return Err(format!("the certificate is not that of node {}", node.0));
+            return Err(format!("the certificate does not belong to node {}", node.0));
         }
         let conflicting = entry.conflicting(instance);
         if !conflicting.is_empty() {
@@ -96,7 +96,7 @@ impl PeerTable {
         }
         entry.incoming.retain(|(_, connection)| connection.close_reason().is_none());
         if entry.incoming.len() >= CONNECTIONS_PER_PEER_MAX {
-            entry.incoming.remove(0).1.close(Code::Replaced.number(), b"newer connections took its place");
+            entry.incoming.remove(0).1.close(Code::Replaced.number(), b"replaced by newer connections");
         }
         entry.incoming.push((instance, connection.clone()));
         entry.outgoing.record_address(connection.remote_address());

@@ -46,7 +46,8 @@ impl QuicTransport {
         deadline: Instant,
     ) -> Result<Connection, CallError> {
         let outgoing = self.peer_table.lock().outgoing(node);
-        let outgoing = outgoing.ok_or_else(|| CallError::Unreachable(format!("node {} is no known peer", node.0)))?;
+        let outgoing =
+            outgoing.ok_or_else(|| CallError::Unreachable(format!("node {} is not a known peer", node.0)))?;
         let mut changes = outgoing.subscribe(lane);
         loop {
             changes.mark_unchanged();
@@ -58,7 +59,7 @@ impl QuicTransport {
             }
             match timeout_at(deadline, changes.changed()).await {
                 Ok(Ok(())) => {}
-                _ => return Err(CallError::Unreachable(format!("node {} was not reached in time", node.0))),
+                _ => return Err(CallError::Unreachable(format!("connection to node {} timed out", node.0))),
             }
         }
     }
@@ -93,7 +94,7 @@ impl QuicTransport {
         if duplicate_process::is_alive(conflicting).await {
             return Err(duplicate_process::rejection_reason(node));
         }
-        let reason = b"a newer process of this node took its place";
+        let reason = b"replaced by a newer process of the same node";
         conflicting.iter().for_each(|connection| connection.close(Code::Replaced.number(), reason));
         Ok(())
     }

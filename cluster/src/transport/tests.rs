@@ -239,21 +239,30 @@ async fn who_is_not_listed_is_not_let_in_and_is_told() {
     let third = Node::start(3, Some(&one.authority)).await;
     third.knows(&[&one]);
     let refused = third.call(&one, Service::Vote, b"").await;
-    assert!(matches!(&refused, Err(CallError::Unreachable(reason)) if reason.contains("no member")), "{refused:?}");
+    assert!(
+        matches!(&refused, Err(CallError::Unreachable(reason)) if reason.contains("not a known cluster member")),
+        "{refused:?}"
+    );
     // A member's certificate with a key that the directory does not pin.
     let posing = Node::start(2, Some(&one.authority)).await;
     posing.knows(&[&one]);
     assert!(matches!(posing.call(&one, Service::Vote, b"").await, Err(CallError::Unreachable(_))));
     one.transport.set_peers(BTreeMap::from([(two.id, Peer { address: posing.peer().address, ..two.peer() })]));
     let posed = one.call(&two, Service::Vote, b"").await;
-    assert!(matches!(&posed, Err(CallError::Unreachable(reason)) if reason.contains("another key")), "{posed:?}");
+    assert!(
+        matches!(&posed, Err(CallError::Unreachable(reason)) if reason.contains("pinned in the directory")),
+        "{posed:?}"
+    );
     // A listed key with the name of another node.
     let renamed = authority(&two.directory, NodeId(5), Some(&one.authority));
     let renamed = Transport::bind(options(&renamed, NodeId(5), &two.handler, 0)).await.unwrap();
     one.knows(&[&two]);
     renamed.set_peers(BTreeMap::from([(one.id, one.peer())]));
     let refused = renamed.call(one.id, Service::Vote, Bytes::new(), later()).await;
-    assert!(matches!(&refused, Err(CallError::Unreachable(reason)) if reason.contains("not that of")), "{refused:?}");
+    assert!(
+        matches!(&refused, Err(CallError::Unreachable(reason)) if reason.contains("does not belong to")),
+        "{refused:?}"
+    );
     assert_eq!(*one.handler.seen.lock(), []);
 }
 
@@ -276,7 +285,7 @@ async fn a_removed_peer_is_cut_in_the_middle_of_a_stream() {
     assert!(one.call(&two, Service::Vote, b"").await.is_ok());
     one.knows(&[]);
     let cut = receiver.next().await;
-    assert!(matches!(&cut, Err(CallError::Unknown(reason)) if reason.contains("no member")), "{cut:?}");
+    assert!(matches!(&cut, Err(CallError::Unknown(reason)) if reason.contains("membership has changed")), "{cut:?}");
     assert!(matches!(two.call(&one, Service::Vote, b"").await, Err(CallError::Unreachable(_))));
     assert!(matches!(one.call(&two, Service::Vote, b"").await, Err(CallError::Unreachable(_))));
     one.knows(&[&two]);
@@ -346,7 +355,7 @@ async fn the_process_of_a_peer_is_killed_and_started_again() {
     runtime.shutdown_background();
     let (runtime, transport) = start();
     let lost = one.transport.call(id, Service::Vote, Bytes::new(), later()).await;
-    assert_eq!(lost, Err(CallError::Unknown("the other node was started again".into())));
+    assert_eq!(lost, Err(CallError::Unknown("the peer restarted".into())));
     assert!(one.transport.call(id, Service::Vote, Bytes::new(), later()).await.is_ok());
     drop(transport);
     runtime.shutdown_background();
@@ -420,7 +429,7 @@ async fn a_copy_of_a_node_is_turned_away_while_the_node_answers() {
         from.call(to, Service::Vote, b"here").await.unwrap();
         let copy = copy(&two, &[&one]).await;
         let (why, answers) = until_evicted(&copy, one.id).await;
-        assert!(why.contains("another process runs as node 2"), "{why}");
+        assert!(why.contains("another process is already running as node 2"), "{why}");
         assert!(answers.iter().all(|answer| matches!(answer, Err(CallError::Unreachable(_)))), "{answers:?}");
         assert!(
             one.transport.quic().log_throttle.logged().iter().any(|complaint| complaint.contains("another process"))
@@ -460,7 +469,7 @@ async fn a_process_that_stood_still_is_replaced_and_told_when_it_wakes_up() {
     }
     drop(wakes);
     let (why, _) = runtime.spawn(async move { until_evicted(&first, to).await }).await.unwrap();
-    assert!(why.contains("another process runs as node 2"), "{why}");
+    assert!(why.contains("another process is already running as node 2"), "{why}");
     assert!(second.call(one.id, Service::Vote, Bytes::new(), later()).await.is_ok());
     runtime.shutdown_background();
 }

@@ -227,9 +227,9 @@ pub enum AccountError {
     #[error("{0}")]
     Passkey(String),
     /// There is no such session, app password or passkey.
-    #[error("there is no such session, app password or passkey")]
+    #[error("no such session, app password or passkey")]
     NotFound,
     /// The account has as many as it can have, or what was sent is too large.
-    #[error("there are too many, or it is too large")]
+    #[error("count or size limit exceeded")]
     Limit,
 }

@@ -134,16 +134,16 @@ pub enum LoginError {
     #[error("the account is disabled")]
     Disabled,
     /// The password is right, but the account has a second factor.
-    #[error("this account needs an app password for mail programs")]
+    #[error("this account requires an app password for mail clients")]
     AppPassword,
     /// The password is right, and a one-time password is needed beside it.
-    #[error("a one-time password is needed")]
+    #[error("a one-time password is required")]
     CodeNeeded,
     /// The one-time password is wrong, or was used before.
-    #[error("the one-time password is wrong or was used before")]
+    #[error("the one-time password is wrong or was already used")]
     WrongCode,
     /// Passwords cannot be checked now, or there were too many wrong ones.
-    #[error("passwords cannot be checked now, try again later")]
+    #[error("cannot verify passwords right now, try again later")]
     Unavailable,
 }
 

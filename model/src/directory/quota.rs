@@ -85,7 +85,7 @@ impl Scope<'_> {
     /// When the directory cannot be read.
     pub fn read(self, directory: &dyn Read) -> Result<Option<Quota>, ReadError> {
         let Some(text) = view::setting(directory, &self.setting())? else { return Ok(None) };
-        Quota::parse(&text).map(Some).ok_or_else(|| ReadError(format!("{text:?} is no quota")))
+        Quota::parse(&text).map(Some).ok_or_else(|| ReadError(format!("invalid quota {text:?}")))
     }
 }
 

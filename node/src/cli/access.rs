@@ -62,7 +62,9 @@ pub fn second_factor(client: &mut Client, command: SecondFactorCommand) -> Resul
     };
     let codes = factor.recovery_codes.join("\n  ");
     listing::print(&format!(
-        "for the authenticator program:\n  {}\nor typed:\n  {}\nrecovery codes, each good once:\n  {codes}\n",
+        "URI for the authenticator app:\n  {}\n\
+         secret for manual entry:\n  {}\n\
+         recovery codes (single use):\n  {codes}\n",
         factor.uri, factor.secret
     ))
 }

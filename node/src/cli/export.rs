@@ -28,7 +28,8 @@ pub fn run(client: &mut Client, file: Option<&Path>, format: Option<FileFormat>,
     let left: usize = aliases.values().map(Vec::len).sum();
     if left > 0 {
         eprintln!(
-            "mailnode: {left} aliases with other targets, or over the bound of an account, are not in the file; see: mailnode alias list"
+            "mailnode: {left} aliases were not exported (other targets, or over the per-account limit); see: \
+             mailnode alias list"
         );
     }
     Ok(Exit::Done)
@@ -41,7 +42,7 @@ fn open(path: &Path, force: bool) -> io::Result<File> {
     let file = match options.clone().create_new(true).open(path) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
             if !force {
-                return Err(io::Error::new(error.kind(), "exists already; --force replaces it"));
+                return Err(io::Error::new(error.kind(), "already exists; use --force to overwrite it"));
             }
             options.open(path)?
         }

@@ -55,7 +55,7 @@ fn compared(records: &[DnsRecordItem]) -> String {
     let open = records.iter().filter(|record| matches!(result(record), "missing" | "wrong"));
     let open: Vec<DnsRecordItem> = open.cloned().collect();
     if !open.is_empty() {
-        text.push_str(&format!("\n; To be published\n{}", zone(&open)));
+        text.push_str(&format!("\n; Records to publish\n{}", zone(&open)));
     }
     text
 }
@@ -103,7 +103,7 @@ mod tests {
         let expected = "RESULT  TYPE  NAME          REMARK\n\
                         ok      MX    example.org.  MX is ok\n\
                         wrong   TXT   example.org.  TXT is wrong\n\n\
-                        ; To be published\nexample.org. IN TXT mx.example.org.\n";
+                        ; Records to publish\nexample.org. IN TXT mx.example.org.\n";
         assert_eq!(text, expected);
     }
 }

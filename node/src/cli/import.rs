@@ -65,7 +65,7 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
     let wrong_at_check = report.name_wrong_lines(file, 0)?;
     if dry_run {
         report.made = fresh.len();
-        return report.show(how, "would be made");
+        return report.show(how, "would be created");
     }
     let total = fresh.len();
     let written = in_batches(
@@ -77,10 +77,10 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
     );
     report.name_wrong_lines(file, wrong_at_check)?;
     if let Err(failure) = written {
-        eprintln!("mailnode: stopped after {} of {total} accounts; the same command continues", report.made);
+        eprintln!("mailnode: stopped after {} of {total} accounts; run the command again to resume", report.made);
         return Err(failure);
     }
-    report.show(how, "made")
+    report.show(how, "created")
 }
 
 impl Report {
@@ -115,7 +115,13 @@ impl Report {
             json(self)?;
         } else {
             let mut out = io::stdout().lock();
-            writeln!(out, "{} {made}, {} already there, {} wrong", self.made, self.already_there, self.wrong.len())?;
+            writeln!(
+                out,
+                "{} {made}, {} already present, {} invalid",
+                self.made,
+                self.already_there,
+                self.wrong.len()
+            )?;
         }
         Ok(if self.wrong.is_empty() { Exit::Done } else { Exit::Refused })
     }
@@ -166,7 +172,7 @@ fn check_here(lines: Vec<Line>, report: &mut Report) -> Vec<Entry> {
         let mut addresses = std::iter::once(checked.address()).chain(checked.aliases().iter().map(String::as_str));
         let earlier = addresses.find_map(|address| seen.get(address).map(|line| (address.to_owned(), *line)));
         if let Some((address, earlier)) = earlier {
-            report.wrong(line, item.address, format!("{address} is in line {earlier} already"));
+            report.wrong(line, item.address, format!("{address} already appears on line {earlier}"));
             continue;
         }
         seen.insert(checked.address().to_owned(), line);
@@ -246,7 +252,7 @@ mod tests {
         );
         assert_eq!(entries.iter().map(|entry| entry.line).collect::<Vec<_>>(), [2, 6]);
         let wrong: Vec<_> = report.wrong.iter().map(|wrong| (wrong.line, wrong.reason.as_str())).collect();
-        let (ann, alias) = ("ann@example.org is in line 2 already", "a@example.org is in line 2 already");
+        let (ann, alias) = ("ann@example.org already appears on line 2", "a@example.org already appears on line 2");
         assert_eq!(wrong, [(3, ann), (4, alias), (5, alias)]);
     }
 

@@ -43,7 +43,7 @@ pub fn quotas(items: &[QuotaItem], how: Listing) -> Result<Exit, Failure> {
     let row = |item: &QuotaItem| {
         vec![item.of.clone(), used(item.used_bytes), limit(item.bytes), used(item.used_messages), limit(item.messages)]
     };
-    show(items, how, &["OF", "BYTES USED", "LIMIT", "MESSAGES", "LIMIT"], row)
+    show(items, how, &["SCOPE", "BYTES USED", "LIMIT", "MESSAGES", "LIMIT"], row)
 }
 
 /// Limits on mail to destinations.
@@ -95,7 +95,7 @@ pub fn queue(items: &[QueueItem], how: Listing) -> Result<Exit, Failure> {
 /// What happened to messages, a line for each event.
 pub fn trace(report: &TraceReport, how: Listing) -> Result<Exit, Failure> {
     for missing in &report.missing {
-        eprintln!("no answer from {}", printable(missing));
+        eprintln!("no response from {}", printable(missing));
     }
     if how.json {
         return json(report);
@@ -111,13 +111,13 @@ pub fn trace(report: &TraceReport, how: Listing) -> Result<Exit, Failure> {
         let line = format!("{}  {}  {}  {}", item.at, item.node, item.event, details.join(" "));
         let _ = writeln!(text, "  {}", printable(line.trim_end()));
     }
-    print_raw(if text.is_empty() { "nothing is known of it\n" } else { &text })
+    print_raw(if text.is_empty() { "no matching events found\n" } else { &text })
 }
 
 /// Reports of other hosts, and below each what came from where.
 pub fn reports(reports: &ReceivedReports, how: Listing) -> Result<Exit, Failure> {
     for missing in &reports.missing {
-        eprintln!("no answer from {}", printable(missing));
+        eprintln!("no response from {}", printable(missing));
     }
     if how.json {
         return json(reports);
@@ -163,12 +163,12 @@ fn message_shown(items: &[QueueItem]) -> String {
         let sender = if item.sender.is_empty() { "<>" } else { &item.sender };
         let _ = writeln!(text, "id        {}\nfrom      {}\nbytes     {}", item.id, printable(sender), item.size);
         let _ = writeln!(text, "accepted  {}\nexpires   {}", item.accepted, item.expires);
-        let next = next_attempt(item, "being tried now");
+        let next = next_attempt(item, "delivery in progress");
         let _ = writeln!(text, "next      {next}\ntries     {}", item.attempts);
         for recipient in &item.recipients {
             // What the remote server said may be anything.
             let said = printable(&recipient.said);
-            let by = recipient.relay.as_ref().map(|relay| format!(" by {relay}")).unwrap_or_default();
+            let by = recipient.relay.as_ref().map(|relay| format!(" via {relay}")).unwrap_or_default();
             let _ = writeln!(text, "to        {}{by} ({}) {said}", printable(&recipient.address), recipient.state);
         }
     }

@@ -87,10 +87,10 @@ fn show(report: &Report, done: Result<(), Stop>, how: Listing) -> Result<Exit, F
     } else {
         let Report { copied, bytes, already_there, problem_count, .. } = report;
         let bytes = HumanBytes(*bytes);
-        print(&format!("{copied} copied ({bytes}), {already_there} already there, {problem_count} problems\n"))?;
+        print(&format!("{copied} copied ({bytes}), {already_there} already present, {problem_count} problems\n"))?;
     }
     if let Err(stop) = done {
-        eprintln!("mailnode: not complete; the same command continues");
+        eprintln!("mailnode: incomplete; run the command again to resume");
         return Err(failure(stop));
     }
     Ok(if report.problem_count == 0 { Exit::Done } else { Exit::Refused })
@@ -113,7 +113,7 @@ fn server(arguments: &ImapArguments) -> Result<ImapServer, Failure> {
     };
     let password = match &arguments.password_file {
         Some(file) => first_line(file).map_err(|error| about(file, &error))?,
-        None => password::existing(&format!("Password of {} at {host}: ", arguments.user))?,
+        None => password::existing(&format!("Password for {} at {host}: ", arguments.user))?,
     };
     Ok(ImapServer { host, port, trust: Trust { tls, certificate }, user: arguments.user.clone(), password })
 }
@@ -126,14 +126,14 @@ fn host_and_port(text: &str, tls: Option<Tls>) -> io::Result<(String, u16)> {
         _ => (text, Some(usual)),
     };
     let host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
-    let wrong = || io::Error::new(io::ErrorKind::InvalidInput, format!("{text}: not HOST or HOST:PORT"));
+    let wrong = || io::Error::new(io::ErrorKind::InvalidInput, format!("{text}: expected HOST or HOST:PORT"));
     port.filter(|_| !host.is_empty()).map(|port| (host, port)).ok_or_else(wrong)
 }
 
 fn certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
     let found = CertificateDer::pem_file_iter(file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let found = found.map_err(|error| about(file, &io::Error::other(error)))?;
-    if found.is_empty() { Err(about(file, &io::Error::other("no certificate in it"))) } else { Ok(found) }
+    if found.is_empty() { Err(about(file, &io::Error::other("no certificate found"))) } else { Ok(found) }
 }
 
 fn first_line(file: &Path) -> io::Result<String> {

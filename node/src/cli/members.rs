@@ -39,7 +39,7 @@ fn create_token(client: &mut Client, valid: u64, listing: Listing) -> Result<Exi
         return json(&serde_json::json!({ "id": id, "token": token.token, "address": token.address, "join": join }));
     }
     let minutes = token.valid_seconds / 60;
-    print(&format!("On the new machine, within {minutes} minutes, once:\n\n  {join}\n"))
+    print(&format!("Run this on the new machine within {minutes} minutes (the token works once):\n\n  {join}\n"))
 }
 
 fn join_command(token: &TokenItem) -> String {
@@ -54,24 +54,27 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
             _ => Err(unexpected()),
         },
         NodeCommand::Drain { name, consent, wait } => {
-            consent::ask(consent, &format!("{name} will ask its sessions to reconnect and take no new ones."))?;
+            consent::ask(
+                consent,
+                &format!("{name} will ask its clients to reconnect and stop accepting new sessions."),
+            )?;
             done(client, AdminCommand::NodeDrain { name: name.clone() })?;
             if wait { waiting::for_drain(client, &name) } else { Ok(Exit::Done) }
         }
         NodeCommand::Undrain { name } => done(client, AdminCommand::NodeUndrain { name }),
         NodeCommand::Remove { name, consent, wait } => {
-            consent::ask(consent, &format!("{name} will leave the cluster for good."))?;
+            consent::ask(consent, &format!("{name} will be permanently removed from the cluster."))?;
             done(client, AdminCommand::NodeRemove { name: name.clone() })?;
             if wait { waiting::for_removal(client, &name) } else { Ok(Exit::Done) }
         }
         NodeCommand::Replace { old, new, consent, wait } => {
-            consent::ask(consent, &format!("{old} will leave the cluster for good."))?;
+            consent::ask(consent, &format!("{old} will be permanently removed from the cluster."))?;
             done(client, AdminCommand::NodeReplace { old: old.clone(), new })?;
             if wait { waiting::for_removal(client, &old) } else { Ok(Exit::Done) }
         }
         NodeCommand::Address { name, address } => {
             done(client, AdminCommand::NodeAddress { name: name.clone(), address: address.to_string() })?;
-            print(&format!("{name} answers at {address}\n"))
+            print(&format!("{name} is reachable at {address}\n"))
         }
     }
 }
@@ -85,7 +88,7 @@ pub(super) fn shard(client: &mut Client, command: ShardCommand) -> Result<Exit, 
         ShardCommand::Move { shard, from, to } => done(client, AdminCommand::ShardMove { shard, from, to }),
         ShardCommand::Repair { shard, write, skip_entry, consent, listing } => {
             if let Some(entry) = skip_entry {
-                consent::ask(consent, &format!("{}: the change of entry {entry} will be lost.", group_name(shard)))?;
+                consent::ask(consent, &format!("{}: the change in entry {entry} will be lost.", group_name(shard)))?;
             }
             match client.call(AdminCommand::ShardRepair { shard, write, skip_entry })? {
                 AdminReply::Repair(report) if listing.json => json(&report),
@@ -107,9 +110,9 @@ fn shards_shown(shards: &[ShardItem], how: Listing) -> Result<Exit, Failure> {
 
 fn moves_shown(moves: &[MoveItem], dry_run: bool, how: Listing) -> Result<Exit, Failure> {
     if moves.is_empty() && !how.json {
-        return print("replicas are spread evenly\n");
+        return print("replicas are already balanced\n");
     }
-    let titles = if dry_run { ["SHARD", "WOULD LEAVE", "FOR"] } else { ["SHARD", "LEAVES", "FOR"] };
+    let titles = ["SHARD", if dry_run { "WOULD MOVE FROM" } else { "FROM" }, "TO"];
     let name = |node: &Option<String>| node.clone().unwrap_or_else(|| "-".to_owned());
     show(moves, how, &titles, |item| vec![item.shard.to_string(), name(&item.from), name(&item.to)])
 }
@@ -119,8 +122,8 @@ pub(super) fn node_rows(nodes: &[NodeItem]) -> Vec<Vec<String>> {
     let titles = ["NODE", "STATE", "LEADS", "HOLDS", "LAG", "CLOCK", "RELEASE", "ADDRESS"];
     let row = |node: &NodeItem| {
         let state = match (node.reachable, node.here) {
-            (false, _) => format!("{}, does not answer", node.standing.word()),
-            (true, true) => format!("{}, here", node.standing.word()),
+            (false, _) => format!("{}, unreachable", node.standing.word()),
+            (true, true) => format!("{}, this node", node.standing.word()),
             (true, false) => node.standing.word().to_owned(),
         };
         vec![
@@ -174,13 +177,13 @@ fn replicas(shard: &ShardItem) -> String {
 fn replica(replica: &ReplicaItem) -> String {
     let mut said = Vec::new();
     if !replica.reachable {
-        said.push("does not answer".to_owned());
+        said.push("unreachable".to_owned());
     }
     if replica.stopped {
         said.push("has stopped".to_owned());
     }
     if !replica.voter {
-        said.push("no vote".to_owned());
+        said.push("non-voter".to_owned());
     }
     if let Some(lag) = replica.lag.filter(|lag| *lag > 0) {
         said.push(format!("{lag} behind"));
@@ -219,7 +222,7 @@ mod tests {
 SHARDS     LEADER  REPLICAS
 directory  a       a, b
 1-2        a       a, b
-3          a       a (has stopped), b (no vote, 7 behind)
+3          a       a (has stopped), b (non-voter, 7 behind)
 4          b       b
 ";
         assert_eq!(table(&shard_rows(&shards)), expected);
@@ -235,7 +238,7 @@ directory  a       a, b
             ..NodeItem::default()
         };
         let rows = table(&node_rows(&[node]));
-        let expected = "b     active, does not answer  0      0      ?    -61 s!  0.1.0    192.0.2.2:7025\n";
+        let expected = "b     active, unreachable  0      0      ?    -61 s!  0.1.0    192.0.2.2:7025\n";
         assert!(rows.ends_with(expected), "{rows}");
     }
 

@@ -80,8 +80,8 @@ fn node(arguments: Arguments) -> Exit {
     let _flushed_at_the_end = logging::start(config.log_format);
     match runs_as {
         RunsAs::Starter => {}
-        RunsAs::User(user) => tracing::info!(user, "ports are bound, root is given up"),
-        RunsAs::Root(advice) => tracing::warn!("the node runs as root; {advice}"),
+        RunsAs::User(user) => tracing::info!(user, "ports bound, root privileges dropped"),
+        RunsAs::Root(advice) => tracing::warn!("running as root; {advice}"),
     }
     config::unknown_variables().iter().for_each(|warning| tracing::warn!("{warning}"));
     let runtime = match runtime::build() {

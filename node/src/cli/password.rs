@@ -17,12 +17,12 @@ pub fn from_terminal(address: &str) -> io::Result<Option<String>> {
     if !io::stdin().is_terminal() {
         return Ok(None);
     }
-    let first = ask(&format!("Password for {address} (empty: make one): "))?;
+    let first = ask(&format!("Password for {address} (leave empty to generate one): "))?;
     if first.is_empty() {
         return Ok(None);
     }
     if ask("Again: ")? != first {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "the passwords differ"));
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, "passwords do not match"));
     }
     Ok(Some(first))
 }

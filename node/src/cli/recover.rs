@@ -16,7 +16,7 @@ use storage::{OpenError, Options, Store};
 pub(super) fn run(data: &Path, consents: bool) -> Exit {
     // Opening a store would make one.
     if !data.join("rows").is_dir() {
-        let reason = "there is no data directory of a node; name the right one: mailnode cluster recover --data DIR";
+        let reason = "not a mailnode data directory; specify one with: mailnode cluster recover --data DIR";
         return tell(&format!("{}: {reason}", data.display()), Exit::Usage);
     }
     privileges::keep_files_private();
@@ -49,7 +49,9 @@ fn with_store(store: &Store, consents: bool) -> Result<Exit, Failure> {
         return Ok(tell(&"nothing was changed", Exit::Refused));
     }
     match recover(store, SystemClock.now()) {
-        Ok(_) => print("Done. Start the node; others can join it with empty data directories: mailnode token create\n"),
+        Ok(_) => print(
+            "Recovery complete. Start the node, then add nodes with empty data directories: mailnode token create\n",
+        ),
         Err(error) => Ok(tell(&error, Exit::NotStarted)),
     }
 }
@@ -57,24 +59,28 @@ fn with_store(store: &Store, consents: bool) -> Result<Exit, Failure> {
 fn words(report: &Report) -> String {
     let mut said = Vec::new();
     if report.is_begun {
-        said.push("A recovery was begun here and not finished. It will be finished as it was decided then:".to_owned());
+        said.push("An earlier recovery was interrupted. It will be resumed with its original plan:".to_owned());
     }
     let others: Vec<&str> = report.dropped.iter().map(|node| node.name.as_str()).collect();
     if others.is_empty() {
-        said.push(format!("{} is a cluster of one already; its copies would begin anew under new ids.", report.name));
+        said.push(format!("{} is already a single-node cluster; its replicas will get new IDs.", report.name));
     } else {
-        said.push(format!("{} would go on alone and refuse for ever: {}.", report.name, others.join(", ")));
-        said.push("Switch these off first: together they might go on as another cluster of the same name.".to_owned());
+        said.push(format!(
+            "{} will continue alone and permanently reject these nodes: {}.",
+            report.name,
+            others.join(", ")
+        ));
+        said.push("Shut them down first, or they could form a second cluster with the same identity.".to_owned());
     }
     if report.nothing_is_lost() {
-        said.push("Nothing acknowledged is lost: nothing could be acknowledged without this node.".to_owned());
+        said.push("No acknowledged data will be lost: every write required this node.".to_owned());
     } else {
-        said.push("What may be lost:".to_owned());
+        said.push("Possible data loss:".to_owned());
         said.extend(losses(report).into_iter().map(|loss| format!("- {loss}")));
     }
     let uncertain = report.not_known_committed();
     if uncertain > 0 {
-        said.push(format!("{uncertain} entries are not known to have been acknowledged; they are kept and count."));
+        said.push(format!("{uncertain} log entries may never have been acknowledged; they will be kept and applied."));
     }
     said.join("\n") + "\n"
 }
@@ -85,16 +91,17 @@ fn losses(report: &Report) -> Vec<String> {
         let newest = report.newest().and_then(|at| DateTime::from_timestamp_millis(i64::try_from(at).ok()?));
         let newest = newest.map_or("unknown".to_owned(), |at| at.to_rfc3339_opts(SecondsFormat::Secs, true));
         said.push(format!(
-            "mail and changes that the other nodes acknowledged without this one; the newest entry here is of {newest}"
+            "mail and changes that the other nodes acknowledged without this one; the newest local entry is from \
+             {newest}"
         ));
     }
     for (group, copy) in report.copies() {
-        said.extend(weakness(copy).map(|weakness| format!("{group}: the copy here {weakness}")));
+        said.extend(weakness(copy).map(|weakness| format!("{group}: the local replica {weakness}")));
     }
     for lost in report.lost() {
         said.push(match &lost.accounts[..] {
-            [] => format!("{}: no copy is here, and no account lives there", lost.group),
-            accounts => format!("{}: no copy is here; all mail of {} is lost", lost.group, some_of(accounts)),
+            [] => format!("{}: no local replica, but it has no accounts", lost.group),
+            accounts => format!("{}: no local replica; all mail of {} will be lost", lost.group, some_of(accounts)),
         });
     }
     said
@@ -102,8 +109,8 @@ fn losses(report: &Report) -> Vec<String> {
 
 fn weakness(copy: &Copy) -> Option<&'static str> {
     match (copy.is_voter, copy.is_listed) {
-        (_, false) => Some("was about to be removed and may be old"),
-        (false, true) => Some("was still being made and may be far behind"),
+        (_, false) => Some("was being removed and may be out of date"),
+        (false, true) => Some("was still catching up and may be far behind"),
         (true, true) => None,
     }
 }
@@ -156,10 +163,10 @@ mod tests {
     fn of_two_nodes_nothing_acknowledged_is_lost() {
         let said = words(&report(vec![Some(copy()), Some(Copy { not_known_committed: 3, ..copy() })]));
         let expected = "\
-n1 would go on alone and refuse for ever: n2.
-Switch these off first: together they might go on as another cluster of the same name.
-Nothing acknowledged is lost: nothing could be acknowledged without this node.
-3 entries are not known to have been acknowledged; they are kept and count.
+n1 will continue alone and permanently reject these nodes: n2.
+Shut them down first, or they could form a second cluster with the same identity.
+No acknowledged data will be lost: every write required this node.
+3 log entries may never have been acknowledged; they will be kept and applied.
 ";
         assert_eq!(said, expected);
     }
@@ -170,13 +177,13 @@ Nothing acknowledged is lost: nothing could be acknowledged without this node.
         let old = Copy { has_everything: false, is_listed: false, ..copy() };
         let said = words(&report(vec![Some(copy()), Some(behind), Some(old), None]));
         for loss in [
-            "- mail and changes that the other nodes acknowledged without this one; the newest entry here is of 2027-01-15T08:00:00Z\n",
-            "- shard 1: the copy here was still being made and may be far behind\n",
-            "- shard 2: the copy here was about to be removed and may be old\n",
-            "- shard 3: no copy is here; all mail of a@example.org, b@example.org is lost\n",
+            "- mail and changes that the other nodes acknowledged without this one; the newest local entry is from 2027-01-15T08:00:00Z\n",
+            "- shard 1: the local replica was still catching up and may be far behind\n",
+            "- shard 2: the local replica was being removed and may be out of date\n",
+            "- shard 3: no local replica; all mail of a@example.org, b@example.org will be lost\n",
         ] {
             assert!(said.contains(loss), "{said}");
         }
-        assert!(!said.contains("Nothing acknowledged"));
+        assert!(!said.contains("No acknowledged data"));
     }
 }

@@ -162,10 +162,10 @@ fn remove_account(client: &mut Client, address: String, wait: bool) -> Result<Ex
         return Err(unexpected());
     };
     if !removed.aliases.is_empty() {
-        listing::print(&format!("aliases removed with it: {}\n", some_of(&removed.aliases)))?;
+        listing::print(&format!("also removed aliases: {}\n", some_of(&removed.aliases)))?;
     }
     if !removed.still_there.is_empty() {
-        listing::print(&format!("still leading to it: {}\n", some_of(&removed.still_there)))?;
+        listing::print(&format!("still referenced by: {}\n", some_of(&removed.still_there)))?;
     }
     if wait { waiting::for_mail(client, &removed) } else { Ok(Exit::Done) }
 }
@@ -206,5 +206,5 @@ fn given(address: &str, source: &PasswordSource) -> io::Result<Option<String>> {
 }
 
 pub(super) fn unexpected() -> Failure {
-    Failure::Client(ClientError::Broken(io::Error::other("an unexpected reply")))
+    Failure::Client(ClientError::Broken(io::Error::other("unexpected reply from the node")))
 }

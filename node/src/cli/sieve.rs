@@ -47,9 +47,7 @@ pub(super) fn test(script: &Path, message: &Path, from: Option<String>, to: Opti
     };
     let recipient = match to {
         Some(to) => parse(&to)?,
-        None => {
-            first_address(&message, "To").ok_or_else(|| wrong("the message names no recipient: add --to ADDRESS"))?
-        }
+        None => first_address(&message, "To").ok_or_else(|| wrong("the message has no recipient; use --to ADDRESS"))?,
     };
     let now = Local::now();
     let occasion = Occasion {

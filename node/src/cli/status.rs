@@ -13,7 +13,7 @@ pub fn show(report: &StatusReport, how: Listing) -> Result<Exit, Failure> {
 }
 
 fn text(report: &StatusReport) -> String {
-    let state = if report.available { "takes mail" } else { "does not take mail" };
+    let state = if report.available { "accepting mail" } else { "not accepting mail" };
     let mut text = String::new();
     for (number, sentence) in report.outlook.iter().enumerate() {
         let _ = writeln!(text, "{:<9} {sentence}", if number == 0 { "cluster" } else { "" });
@@ -27,7 +27,7 @@ fn text(report: &StatusReport) -> String {
     if let Some(free) = report.disk_free_bytes {
         let _ = writeln!(text, "disk      {} MiB free", free / (1024 * 1024));
     }
-    let _ = writeln!(text, "groups    {} of {} led here", report.groups_led, report.groups);
+    let _ = writeln!(text, "groups    leading {} of {}", report.groups_led, report.groups);
     let _ = writeln!(text, "logs      {} entries, {} KiB", report.log_entries, report.log_bytes / 1024);
     let _ = writeln!(
         text,
@@ -66,16 +66,13 @@ mod tests {
         let node = |name: &str| NodeItem { name: name.into(), reachable: true, ..NodeItem::default() };
         let mut report = StatusReport {
             name: "a".into(),
-            outlook: vec!["can lose any 1 node".into(), "c does not answer".into()],
+            outlook: vec!["can lose any 1 node".into(), "c unreachable".into()],
             nodes: vec![node("a")],
             shards: vec![ShardItem::default()],
             ..StatusReport::default()
         };
         let alone = text(&report);
-        assert!(
-            alone.starts_with("cluster   can lose any 1 node\n          c does not answer\nnode      a"),
-            "{alone}"
-        );
+        assert!(alone.starts_with("cluster   can lose any 1 node\n          c unreachable\nnode      a"), "{alone}");
         assert!(!alone.contains("LEADER"));
         report.nodes.push(node("b"));
         assert!(text(&report).contains("LEADER"));

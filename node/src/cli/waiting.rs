@@ -42,7 +42,7 @@ fn left_on(client: &mut Client, name: &str) -> Result<Option<String>, Failure> {
     }
     let AdminReply::Shards(shards) = client.call(AdminCommand::ShardList)? else { return Err(unexpected()) };
     let left = shards.iter().filter(|shard| shard.replicas.iter().any(|replica| replica.node == name)).count();
-    Ok(Some(format!("{name} holds {left} groups")))
+    Ok(Some(format!("{name} still has replicas of {left} groups")))
 }
 
 fn find(client: &mut Client, name: &str) -> Result<Option<NodeItem>, Failure> {

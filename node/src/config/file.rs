@@ -182,7 +182,8 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
 }
 
 fn listeners(value: &Spanned<DeValue<'_>>) -> Result<std::collections::BTreeMap<Service, Vec<SocketAddr>>, Wrong> {
-    let expected = || "listeners is a table such as [listeners] with lines such as smtp = \"192.0.2.1:25\"".to_owned();
+    let expected =
+        || "listeners must be a table: [listeners], followed by lines such as smtp = \"192.0.2.1:25\"".to_owned();
     let table = value.get_ref().as_table().ok_or_else(|| Wrong { at: value.span().start, reason: expected() })?;
     let mut all = std::collections::BTreeMap::new();
     for (key, value) in table {
@@ -197,7 +198,7 @@ fn listeners(value: &Spanned<DeValue<'_>>) -> Result<std::collections::BTreeMap<
 }
 
 fn path(text: &str) -> Result<PathBuf, String> {
-    if text.is_empty() { Err("a path is expected".to_owned()) } else { Ok(PathBuf::from(text)) }
+    if text.is_empty() { Err("expected a path".to_owned()) } else { Ok(PathBuf::from(text)) }
 }
 
 fn one<T>(name: &str, value: &Spanned<DeValue<'_>>, parse: fn(&str) -> Result<T, String>) -> Result<T, Wrong> {
@@ -206,7 +207,7 @@ fn one<T>(name: &str, value: &Spanned<DeValue<'_>>, parse: fn(&str) -> Result<T,
         DeValue::String(text) => text.to_string(),
         DeValue::Integer(number) => number.as_str().to_owned(),
         DeValue::Boolean(flag) => flag.to_string(),
-        other => return Err(wrong(format!("{name}: a single value is expected, not {}", other.type_str()))),
+        other => return Err(wrong(format!("{name}: expected a single value, found {}", other.type_str()))),
     };
     parse(&text).map_err(|expected| wrong(format!("{name} = \"{text}\": {expected}")))
 }
@@ -318,7 +319,7 @@ mod tests {
             "1: log-format = \"jso\": text or json is expected (did you mean \"json\"?)"
         );
         assert_eq!(wrong("token = \"se cret\""), "1: token: a token as `mailnode token create` prints it is expected");
-        assert_eq!(wrong("name = [1]"), "1: name: a single value is expected, not array");
+        assert_eq!(wrong("name = [1]"), "1: name: expected a single value, found array");
         assert!(wrong("name = \"a\"\nname = \"b\"\n").starts_with("2: "));
         assert!(wrong("a\n= 3").starts_with("1: "));
     }

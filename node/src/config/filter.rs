@@ -42,7 +42,7 @@ impl FromStr for FilterAddress {
         };
         let place = match place.strip_prefix("unix:") {
             Some(path) if path.starts_with('/') => Place::Unix(path.into()),
-            Some(_) => return Err("an absolute path is expected behind unix:".to_owned()),
+            Some(_) => return Err("expected an absolute path after unix:".to_owned()),
             None => Place::Inet(place.strip_prefix("inet:").unwrap_or(place).parse()?),
         };
         Ok(FilterAddress { place, on_failure })

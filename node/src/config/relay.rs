@@ -66,7 +66,7 @@ impl FromStr for Route {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Route, String> {
-        let expected = || "a domain and a host are expected: example.net=mx.example.net:25".to_owned();
+        let expected = || "expected DOMAIN=HOST:PORT, such as example.net=mx.example.net:25".to_owned();
         let (domains, to) = text.split_once('=').ok_or_else(expected)?;
         let (above, name) = domains.strip_prefix("*.").map_or(("", domains), |name| ("*.", name));
         let name = idna::domain_to_ascii_strict(name).ok().filter(|name| !name.is_empty()).ok_or_else(expected)?;

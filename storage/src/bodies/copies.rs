@@ -33,7 +33,7 @@ impl Bodies {
                 linked => return linked.map(|()| made),
             }
         }
-        Err(io::Error::new(io::ErrorKind::TooManyLinks, "a body has too many names"))
+        Err(io::Error::new(io::ErrorKind::TooManyLinks, "too many hard links to a body"))
     }
 
     fn link_file(&self, hash: &BodyHash, from: &str, to: &str) -> io::Result<()> {

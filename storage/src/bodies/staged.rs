@@ -48,7 +48,7 @@ impl StagedBody {
     /// Fills in what was reserved.
     pub fn set_head(&mut self, head: &[u8; HEAD_BYTES]) -> io::Result<()> {
         let Hashing::BehindHead(_, kept) = &mut self.hashing else {
-            return Err(io::Error::other("a staged body has no free head"));
+            return Err(io::Error::other("the staged body has no reserved header block"));
         };
         **kept = *head;
         match (&self.file, self.memory.get_mut(..HEAD_BYTES)) {
@@ -57,7 +57,7 @@ impl StagedBody {
                 start.copy_from_slice(head);
                 Ok(())
             }
-            (None, None) => Err(io::Error::other("a staged body lost its head")),
+            (None, None) => Err(io::Error::other("the header block of the staged body is missing")),
         }
     }
 
@@ -135,7 +135,7 @@ impl Drop for StagedBody {
         if let Some((path, _)) = self.file.take()
             && let Err(error) = disk::ensure_unlinked(&*self.bodies.disk, &path)
         {
-            tracing::warn!(path, %error, "an unfinished body could not be removed; the next start does it");
+            tracing::warn!(path, %error, "failed to remove an incomplete body; it will be removed at the next start");
         }
     }
 }

@@ -39,7 +39,7 @@ fn here(path: &str) -> &str {
 /// After a failed sync the kernel has dropped the dirty pages: a second try would succeed without them (C1).
 fn or_abort(what: &str, path: &str, result: rustix::io::Result<()>) -> io::Result<()> {
     if let Err(error) = result {
-        tracing::error!(path, %error, "{what} failed; stopping so that nothing unsaved is acknowledged");
+        tracing::error!(path, %error, "{what} failed; stopping to avoid acknowledging unsaved data");
         std::process::abort();
     }
     Ok(())

@@ -129,7 +129,7 @@ impl GroupLog {
                 let follows = state.last.map(|(last, _)| last).max(state.purged).is_none_or(|last| index == last + 1);
                 if !follows {
                     drop(state);
-                    let error = format!("{}: record {index} does not follow the last one", self.shared.group);
+                    let error = format!("{}: record {index} is out of sequence", self.shared.group);
                     return done(Err(io::Error::new(io::ErrorKind::InvalidInput, error)));
                 }
                 let total = state.last.map_or(state.purged_total, |(_, total)| total) + bytes.len() as u64;

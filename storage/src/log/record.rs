@@ -52,7 +52,7 @@ pub fn decode_purged(value: &[u8]) -> io::Result<(u64, u64, Bytes)> {
 
 /// The error of a row that is not what this crate wrote.
 pub fn broken() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, "a row of the raft log is broken")
+    io::Error::new(io::ErrorKind::InvalidData, "corrupt Raft log record")
 }
 
 #[cfg(test)]

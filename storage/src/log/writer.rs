@@ -175,7 +175,7 @@ impl Batches {
     pub fn refuse(&self, requests: &mut Vec<Request>) {
         self.refuse_without_bodies(requests);
         for request in requests.extract_if(.., |request| follows_failed(request)) {
-            (request.done)(Err(io::Error::other("a record before this one was not written")));
+            (request.done)(Err(io::Error::other("an earlier record was not written")));
         }
     }
 
@@ -206,7 +206,8 @@ impl Batches {
         *requests = good;
         let bad: Vec<Request> = bad;
         for request in bad {
-            let error = io::Error::new(io::ErrorKind::NotFound, "a record names a body that is not on this node");
+            let error =
+                io::Error::new(io::ErrorKind::NotFound, "the record references a body that is not on this node");
             request.log.write_failed();
             (request.done)(Err(error));
         }

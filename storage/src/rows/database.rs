@@ -137,11 +137,11 @@ impl Database {
         if error.kind() == io::ErrorKind::StorageFull {
             let was_full = std::mem::replace(&mut self.disk.lock().is_full, true);
             if !was_full {
-                tracing::error!(%error, "the disk is full: nothing is written until there is space");
+                tracing::error!(%error, "disk full: writes are suspended until space is available");
             }
         } else if sync == Sync::Yes {
             // As with files: what the kernel dropped after a failed sync cannot be had back by trying again.
-            tracing::error!(%error, "the log cannot be synced; stopping so that nothing unsaved is acknowledged");
+            tracing::error!(%error, "log sync failed; stopping to avoid acknowledging unsaved data");
             std::process::abort();
         }
         error
@@ -198,14 +198,14 @@ impl Database {
             Ok(db) => *open = Some(Arc::new(db)),
             Err(error) if error.kind() == io::ErrorKind::StorageFull => return Err(error),
             Err(error) => {
-                tracing::error!(%error, "the rows cannot be opened again after a full disk; stopping for a new start");
+                tracing::error!(%error, "failed to reopen the database after the disk was full; stopping, restart required");
                 std::process::abort();
             }
         }
         drop(open);
         self.disk.lock().is_full = false;
         self.changed.notify_all();
-        tracing::info!("there is space again: writes are taken");
+        tracing::info!("disk space available again, resuming writes");
         Ok(())
     }
 
@@ -278,7 +278,7 @@ fn encoded(db: &DB, batch: &Batch) -> io::Result<WriteBatch> {
 pub fn broken(error: &rocksdb::Error) -> io::Error {
     let text = error.to_string();
     let is_full = ["No space left on device", "Disk quota exceeded"].iter().any(|said| text.contains(said));
-    io::Error::new(if is_full { io::ErrorKind::StorageFull } else { io::ErrorKind::Other }, format!("rows: {text}"))
+    io::Error::new(if is_full { io::ErrorKind::StorageFull } else { io::ErrorKind::Other }, format!("database: {text}"))
 }
 
 fn full() -> io::Error {
@@ -286,5 +286,5 @@ fn full() -> io::Error {
 }
 
 fn closed() -> io::Error {
-    io::Error::new(io::ErrorKind::StorageFull, "the rows are closed until the disk has space")
+    io::Error::new(io::ErrorKind::StorageFull, "the database is closed until disk space is available")
 }

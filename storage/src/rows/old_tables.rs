@@ -52,7 +52,7 @@ impl OldTables {
         db.compact_range_cf_opt(column_of(&db, column)?, first, last, &options);
         drop(db);
         if self.left()?.iter().any(|(left, same)| *left == number && same.level == table.level) {
-            tracing::warn!(table = table.name, "a table of an earlier form was not rewritten");
+            tracing::warn!(table = table.name, "failed to rewrite a table in an old format");
             self.kept.lock().insert(number);
         }
         Ok(true)

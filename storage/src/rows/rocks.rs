@@ -134,7 +134,7 @@ impl RocksView {
         // Recursive: what visits a row may read others of the same moment.
         match &*self.0.read_recursive() {
             Some(snapshot) => read(snapshot.borrow_owner(), snapshot.borrow_dependent()),
-            None => Err(io::Error::other("the rows were opened again after a full disk; read them anew")),
+            None => Err(io::Error::other("the database was reopened after the disk was full; retry the read")),
         }
     }
 }

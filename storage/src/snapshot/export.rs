@@ -48,7 +48,7 @@ pub(crate) fn build(shared: &Arc<Shared>, done: Done<Snapshot>) {
 
 fn capture(shared: &Arc<Shared>) -> io::Result<Snapshot> {
     let view = ReadView::new(shared.group, shared.core.rows.snapshot())?;
-    let (index, position) = view.applied()?.ok_or_else(|| io::Error::other("nothing is applied yet"))?;
+    let (index, position) = view.applied()?.ok_or_else(|| io::Error::other("no entries have been applied yet"))?;
     let position = Position { index, position, membership: view.membership()? };
     let pin = shared.pin(index);
     Ok(Snapshot { position, view, shared: shared.clone(), pin })

@@ -80,7 +80,7 @@ fn touch_of(key: &[u8]) -> Option<Touch> {
 
 /// The error of a stream that no snapshot makes.
 fn broken() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, "a snapshot's stream is broken")
+    io::Error::new(io::ErrorKind::InvalidData, "corrupt snapshot stream")
 }
 
 /// A body hash from a local row's value.

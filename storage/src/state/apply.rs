@@ -112,13 +112,13 @@ fn check<'a>(shared: &Shared, items: &'a [ApplyItem]) -> io::Result<&'a ApplyIte
     let mut before = shared.meta.lock().applied.as_ref().map(|(index, _)| *index);
     for item in items {
         if before.is_some_and(|before| item.index != before + 1) {
-            return Err(refuse(format!("entry {} does not follow the last applied one", item.index)));
+            return Err(refuse(format!("entry {} does not follow the last applied entry", item.index)));
         }
         before = Some(item.index);
     }
     let last = items.last().ok_or_else(|| refuse("nothing to apply".into()))?;
     if shared.log.durable_index() < Some(last.index) {
-        return Err(refuse(format!("entry {} is not durable here", last.index)));
+        return Err(refuse(format!("entry {} is not durable on this node", last.index)));
     }
     Ok(last)
 }
@@ -136,7 +136,7 @@ fn decide(shared: &Shared, items: &[ApplyItem], overlay: &mut Overlay<'_>) -> io
             continue;
         };
         if skipped.contains(&item.index) {
-            tracing::warn!(group = %shared.group, entry = item.index, "an entry is passed over, as an operator asked");
+            tracing::warn!(group = %shared.group, entry = item.index, "skipping log entry at the operator's request");
             outcomes.push(Outcome { reply: Reply::Refused(Refusal::Cannot), ..Outcome::default() });
             continue;
         }

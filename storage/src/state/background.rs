@@ -56,8 +56,8 @@ impl Background {
             }
             match catch_unwind(AssertUnwindSafe(|| self.round(core))) {
                 Ok(Ok(())) => {}
-                Ok(Err(error)) => tracing::error!(%error, "work behind the acknowledgements failed; it is tried again"),
-                Err(_) => tracing::error!("work behind the acknowledgements panicked; it is tried again"),
+                Ok(Err(error)) => tracing::error!(%error, "background storage task failed, will retry"),
+                Err(_) => tracing::error!("background storage task panicked, will retry"),
             }
             if space.status().full {
                 // Writing buffers to files takes the space that is left.
@@ -66,7 +66,7 @@ impl Background {
             match memory.look(&*core.rows, Instant::now()) {
                 Ok(true) => tracing::debug!("memory was given back while little is written"),
                 Ok(false) => {}
-                Err(error) => tracing::warn!(%error, "buffers could not be written to free their memory"),
+                Err(error) => tracing::warn!(%error, "failed to flush write buffers"),
             }
         }
     }
@@ -203,7 +203,7 @@ fn start_naming(shared: &Arc<Shared>, rounds: usize) {
         match name_round(&again) {
             Ok(true) if !matches!(*again.executor, Executor::Inline) => start_naming(&again, rounds - 1),
             Ok(_) => {}
-            Err(error) => tracing::error!(group = %again.group, %error, "names on disk could not be brought in line"),
+            Err(error) => tracing::error!(group = %again.group, %error, "failed to update Maildir files"),
         }
     }));
 }

@@ -62,7 +62,7 @@ fn described(redo: &Redo) -> String {
         Redo::Message(account, folder, uid, _) => {
             format!("file of message {uid} in folder {} of account {}", folder.0, account.0)
         }
-        Redo::Queue(message) => format!("hold of queued message or upload {}", message.to_hex()),
+        Redo::Queue(message) => format!("body reference of queued message or upload {}", message.to_hex()),
         Redo::Body(hash) => format!("body {}", hash.to_hex()),
     }
 }
@@ -100,7 +100,7 @@ pub fn tend(shared: &Arc<Shared>) {
         let tried = retry(&again);
         again.meta.lock().retrying = false;
         if let Err(error) = tried {
-            tracing::error!(group = %again.group, %error, "names could not be brought in line with their rows");
+            tracing::error!(group = %again.group, %error, "failed to reconcile files with the database");
         }
     }));
 }
@@ -124,7 +124,7 @@ pub fn retry(shared: &Shared) -> io::Result<()> {
     if meta.deferred == 0 {
         meta.deferred_wait = 0;
         meta.deferred_rounds = 0;
-        tracing::info!(group = %shared.group, names = before, "every name on disk is in line with its row again");
+        tracing::info!(group = %shared.group, names = before, "all files match the database again");
     }
     Ok(())
 }
@@ -201,7 +201,7 @@ impl Projection<'_> {
         if before.is_none() {
             self.deferred += 1;
             let what = described(&redo);
-            tracing::warn!(group = %self.group(), entry = self.index, what, %error, "a name is not made now; it is tried again");
+            tracing::warn!(group = %self.group(), entry = self.index, what, %error, "file operation failed, will retry");
         }
         let noted = Deferred {
             body: body.or(before.as_ref().and_then(|before| before.body)),

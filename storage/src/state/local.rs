@@ -255,7 +255,7 @@ fn text(value: Vec<u8>) -> io::Result<String> {
 }
 
 fn broken() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, "a row of what is on disk is broken")
+    io::Error::new(io::ErrorKind::InvalidData, "corrupt file state record")
 }
 
 /// Encodes the redo row of one batch. Each name is listed once: the recovery from a crash writes the names of all earlier rows

@@ -150,7 +150,7 @@ impl GroupState {
         recover::keep_unapplied(&state.shared)?;
         let recovered = recover::drop_other_generations(&state.shared).and_then(|()| state.shared.recovered());
         if let Err(error) = recovered {
-            tracing::error!(%group, %error, "bodies cannot be made whole after a crash; the group waits until they can");
+            tracing::error!(%group, %error, "failed to restore message bodies after a crash; the group is paused until this succeeds");
         }
         state.shared.move_purge_limit();
         Ok(state)
@@ -274,7 +274,7 @@ impl Shared {
         }
         recover::recover(self).map_err(|error| {
             let next = self.meta.lock().applied.as_ref().map_or(0, |(index, _)| index + 1);
-            let what = "bodies cannot be made whole after a crash";
+            let what = "cannot restore message bodies after a crash";
             io::Error::new(error.kind(), format!("before entry {next}: {what}: {error}"))
         })?;
         self.meta.lock().recovered = true;

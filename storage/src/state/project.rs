@@ -435,7 +435,7 @@ impl<'a> Projection<'a> {
                 Ok(true)
             }
             Placed::Missing => {
-                tracing::warn!(body = %hash.to_hex(), "a body that rows name is not on this node");
+                tracing::warn!(body = %hash.to_hex(), "a referenced message body is missing on this node");
                 self.local.set_missing(hash, true);
                 self.core.bodies.add_missing(*hash);
                 Ok(false)

@@ -69,7 +69,7 @@ pub fn recover(shared: &Shared) -> io::Result<()> {
     let serials = unsettled.serials().clone();
     let is_unsettled = !serials.is_empty();
     if is_unsettled {
-        tracing::info!(group = %shared.group, "names on disk are brought in line in the background after a crash");
+        tracing::info!(group = %shared.group, "reconciling files in the background after a crash");
     }
     let mut meta = shared.meta.lock();
     (meta.redo_first, meta.redo_next) = (serials.end, serials.end);

@@ -57,7 +57,7 @@ pub fn find(shared: &Shared) -> io::Result<Found> {
     let mut serials: Option<Range<u64>> = None;
     shared.core.rows.scan(Column::Local, &range.start..&range.end, &mut |key, value| {
         let (Some(serial), Ok(row)) = (number_at(key, key::LOCAL_BYTES), decode_redo(value)) else {
-            problem = Some(io::Error::new(io::ErrorKind::InvalidData, "a redo row is broken"));
+            problem = Some(io::Error::new(io::ErrorKind::InvalidData, "corrupt redo record"));
             return ControlFlow::Break(());
         };
         serials = Some(serials.as_ref().map_or(serial, |serials| serials.start)..serial + 1);
@@ -103,7 +103,7 @@ pub fn round(shared: &Shared) -> io::Result<bool> {
     meta.removed.extend(finished);
     meta.unsettled = Some(unsettled).filter(|_| !is_over);
     if is_over {
-        tracing::info!(group = %shared.group, "names on disk are in line with their rows after a crash");
+        tracing::info!(group = %shared.group, "finished reconciling files after a crash");
     }
     Ok(!is_over)
 }

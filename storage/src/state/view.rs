@@ -111,5 +111,5 @@ pub fn decode_index(value: Option<Vec<u8>>) -> io::Result<Option<u64>> {
 }
 
 fn broken() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, "a row of the group's state is broken")
+    io::Error::new(io::ErrorKind::InvalidData, "corrupt group state record")
 }

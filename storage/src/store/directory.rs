@@ -22,7 +22,7 @@ pub enum OpenError {
     #[error("{0} is in use by another mailnode process")]
     Locked(String),
     /// The directory was written by a release with another format.
-    #[error("the data directory has the format {found:?}; this release knows {VERSION:?}")]
+    #[error("the data directory has format {found:?}; this release supports {VERSION:?}")]
     Version {
         /// What the file says.
         found: String,
@@ -31,7 +31,7 @@ pub enum OpenError {
     #[error("the disk is full: {0}. Free some space and start again")]
     Full(#[source] io::Error),
     /// The database does not open: damage or a missing file. Nothing was changed.
-    #[error("the rows cannot be opened: {0}. Restore this node from its peers rather than removing files")]
+    #[error("cannot open the database: {0}. Restore this node from its peers rather than removing files")]
     Rows(#[source] io::Error),
     /// Anything else.
     #[error(transparent)]
@@ -82,7 +82,7 @@ pub fn check_file_system(disk: &dyn Disk) -> io::Result<()> {
     let cleared = clear();
     linked.and(cleared).map_err(|error| match error.kind() {
         io::ErrorKind::PermissionDenied | io::ErrorKind::Unsupported | io::ErrorKind::InvalidFilename => {
-            let what = "the file system of the data directory needs hard links and file names of 255 bytes";
+            let what = "the data directory's file system must support hard links and 255-byte file names";
             io::Error::new(error.kind(), format!("{what}: {error}"))
         }
         _ => error,
@@ -116,7 +116,7 @@ mod tests {
         check_file_system(&disk).unwrap();
         disk.limit_names(Some(143));
         let error = check_file_system(&disk).unwrap_err().to_string();
-        assert!(error.contains("255 bytes"), "{error}");
+        assert!(error.contains("255-byte"), "{error}");
         disk.limit_names(None);
         let under = format!("staging/{}", "p".repeat(255));
         disk.fail(Failure { errno: Errno::PERM, first: 0, count: u64::MAX, under, changes_only: true });

@@ -31,7 +31,7 @@ impl Store {
         self.wait(|done| install.finish(nothing, done))?;
         let left = state.deferred()?;
         if let Some((name, reason)) = left.some.into_iter().next() {
-            return Err(io::Error::other(format!("{name} cannot be removed: {reason}")));
+            return Err(io::Error::other(format!("cannot remove {name}: {reason}")));
         }
         self.sweep_bodies(group)?;
         drop((log, state));

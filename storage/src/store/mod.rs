@@ -187,7 +187,7 @@ impl Store {
         }
         let orphans = self.inner.core.bodies.take_over_staging(&named)?;
         if orphans > 0 {
-            tracing::info!(orphans, "bodies of unfinished messages were removed");
+            tracing::info!(orphans, "removed bodies of incomplete messages");
         }
         for (at, (group, log)) in groups.iter().zip(logs).enumerate() {
             progress(at, groups.len());
@@ -399,7 +399,7 @@ impl Store {
         let threads = std::mem::take(&mut *self.inner.threads.lock());
         for thread in threads {
             if thread.join().is_err() {
-                return Err(io::Error::other("a storage thread had panicked"));
+                return Err(io::Error::other("a storage thread panicked"));
             }
         }
         Ok(())

@@ -59,14 +59,14 @@ impl Rewrite {
         if self.total_bytes == 0 {
             return;
         }
-        tracing::info!(bytes = self.total_bytes, "tables of an earlier release are rewritten in the background");
+        tracing::info!(bytes = self.total_bytes, "rewriting tables from an earlier release in the background");
         loop {
             let began = Instant::now();
             let pause = match self.step() {
                 Ok(true) => began.elapsed() * (limits::REWRITE_TIME_PART - 1),
-                Ok(false) => return tracing::info!("tables of an earlier release are all rewritten"),
+                Ok(false) => return tracing::info!("finished rewriting tables from an earlier release"),
                 Err(error) => {
-                    tracing::warn!(%error, "a table of an earlier release could not be rewritten, will retry");
+                    tracing::warn!(%error, "failed to rewrite a table from an earlier release, will retry");
                     Duration::from_millis(limits::REWRITE_AGAIN_MS)
                 }
             };

@@ -75,7 +75,7 @@ impl SpaceWatch {
         }
         match self.disk.space() {
             Ok(space) => self.note(space, rows.is_full()),
-            Err(error) => tracing::warn!(%error, "free space cannot be measured"),
+            Err(error) => tracing::warn!(%error, "failed to measure free disk space"),
         }
     }
 
@@ -86,11 +86,11 @@ impl SpaceWatch {
         let before = std::mem::replace(&mut *self.shared.status.lock(), status);
         let Space { total, free, files, files_free } = space;
         if exhausted && !before.exhausted {
-            tracing::error!(free, total, "the disk is full: every change is refused, reading goes on");
+            tracing::error!(free, total, "disk full: rejecting all writes, reads still work");
         } else if status.full && !before.full {
-            tracing::error!(free, total, files_free, files, "the disk is nearly full: new mail is refused");
+            tracing::error!(free, total, files_free, files, "disk nearly full: rejecting new mail");
         } else if before.full && !status.full {
-            tracing::info!(free, files_free, "there is space again: mail is taken");
+            tracing::info!(free, files_free, "disk space available again, accepting mail");
         }
     }
 
@@ -99,7 +99,7 @@ impl SpaceWatch {
         let roomy = !is_full(space) && space.free >= 4 * limits::BALLAST_BYTES;
         let is_there = self.disk.stat(BALLAST)?.is_some();
         if is_there && is_exhausted(space) {
-            tracing::warn!("the ballast is removed: what was accepted needs the space");
+            tracing::warn!("ballast file removed to make room for mail already accepted");
             return self.disk.unlink(BALLAST);
         }
         if is_there || !roomy {

@@ -94,7 +94,7 @@ fn a_message_is_shown_in_a_frame_that_loads_nothing_from_elsewhere() {
     anonymous(&world, picture).args(["-o", file.to_str().unwrap()]).run().ok();
     assert!(fs::read(&file).unwrap().starts_with(b"GIF89a"));
     let forged = picture.replacen("/inline/1", "/inline/2", 1);
-    assert!(anonymous(&world, &forged).run().fails_with(22).contains("not made here"));
+    assert!(anonymous(&world, &forged).run().fails_with(22).contains("invalid or expired URL"));
     anonymous(&world, &path).run().fails_with(22);
 
     let file = world.home().join("attachments.zip");
@@ -104,7 +104,7 @@ fn a_message_is_shown_in_a_frame_that_loads_nothing_from_elsewhere() {
         "import sys, zipfile; z = zipfile.ZipFile(sys.argv[1]); assert z.testzip() is None; print(*z.namelist())";
     let names = world.program("python3").args(["-c", script, archive]).run().ok();
     assert_eq!(names.trim(), "image.gif _list.txt");
-    assert!(browser.refused("POST", &format!("{path}/unsubscribe"), &json!({})).contains("no address"));
+    assert!(browser.refused("POST", &format!("{path}/unsubscribe"), &json!({})).contains("no unsubscribe address"));
 }
 
 #[test]

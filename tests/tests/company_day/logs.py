@@ -6,13 +6,13 @@ from pathlib import Path
 
 EXPECTED = [
     # Of the machine.
-    "the node runs as root",
+    "running as root",
     "the limit of open files is low",
     # Of the kill, also after it.
     "node is unreachable",
-    "a connection was not let in: aborted by peer",
+    "connection rejected: aborted by peer",
     "missing body could not be fetched, will retry",
-    "proposal rejected: a body that it names is missing on this node",
+    "proposal rejected: a referenced body is missing on this node",
     "proposal rejected: its bodies could not be fetched",
     "queue messages could not be claimed",
     "results could not be kept yet, will retry",

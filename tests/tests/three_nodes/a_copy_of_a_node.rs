@@ -26,7 +26,7 @@ fn a_copy_beside_its_original_is_turned_away_and_ends() {
     let mut copy = Node::spawn(&copied, &flags).unwrap();
     let (code, log) = copy.ended(PATIENCE).expect("the copy goes on");
     assert!(!matches!(code, None | Some(0)) && log.contains("copied"), "{code:?}: {log}");
-    let told = |node: usize| cluster.log(node).contains("another process runs as node 3");
+    let told = |node: usize| cluster.log(node).contains("another process is already running as node 3");
     assert!(told(0) || told(1), "nobody says who was turned away");
     for node in 0..3 {
         assert_eq!(cluster.deliver(node, USER, "still here").unwrap().code, 250);

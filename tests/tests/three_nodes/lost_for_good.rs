@@ -35,7 +35,7 @@ fn the_last_node_goes_on_alone_and_grows_again() {
     assert!(unanswered.status.code() == Some(1) && said(&unanswered).contains("nothing was changed"), "{unanswered:?}");
     let recovered = cluster.cli(0, &["cluster", "recover", "--yes"]);
     let report = said(&recovered);
-    assert!(recovered.status.success() && report.contains("refuse for ever: n2, n3"), "{report}");
+    assert!(recovered.status.success() && report.contains("permanently reject these nodes: n2, n3"), "{report}");
     cluster.restart(0);
     assert_eq!(cluster.deliver(0, USER, "alone").unwrap().code, 250);
     cluster.grow();

@@ -63,7 +63,7 @@ fn the_name_of_another_and_ones_own_address_are_refused() {
     let lonely = cluster.add_member();
     let itself = cluster.advertised(lonely).to_string();
     let said = refused(&mut cluster, lonely, &itself, &token);
-    assert!(said.contains("itself"), "{said}");
+    assert!(said.contains("own address"), "{said}");
     assert_eq!(cluster.deliver(0, "ann@example.org", "still").unwrap().code, 250);
     // A data directory that belongs to the cluster starts, whatever token is given.
     let (host, token) = cluster.invitation();
@@ -90,7 +90,7 @@ fn a_data_directory_of_another_cluster_or_node_is_refused_and_left_as_it_is() {
     let foreign = cluster.add_member();
     cluster.set_data(foreign, folder.path());
     let said = refused(&mut cluster, foreign, &host, &token);
-    assert!(said.contains("another cluster"), "{said}");
+    assert!(said.contains("a different cluster"), "{said}");
     assert_eq!(cluster.names_of_members(0), members, "nothing changed here");
     // Nor there: it is its own cluster as before.
     cluster.spawn(foreign, &[]);

@@ -68,7 +68,7 @@ async fn export(
 ) -> Result<Response, Response> {
     let mut writing = Writing { account, owner, mailbox, left: VecDeque::new(), page: Vec::new() };
     writing.read(None).await.map_err(|trouble| match trouble {
-        Trouble::Gone => (StatusCode::NOT_FOUND, "there is no such folder\n").into_response(),
+        Trouble::Gone => (StatusCode::NOT_FOUND, "folder not found\n").into_response(),
         Trouble::Other(response) => *response,
     })?;
     let messages = stream::try_unfold(writing, Writing::next);
@@ -111,7 +111,7 @@ impl Writing {
             }
         }
         // A broken download says that something is missing; a shorter file would not.
-        Err(io::Error::other("the folder cannot be read any more"))
+        Err(io::Error::other("the folder is no longer readable"))
     }
 
     async fn read(&mut self, behind: Option<&str>) -> Result<(), Trouble> {
@@ -145,7 +145,7 @@ impl Writing {
             let is_gone = errors
                 .next()
                 .is_some_and(|error| ["anchorNotFound", "accountNotFound", "invalidArguments"].contains(&error));
-            let text = "the folder cannot be read now\n";
+            let text = "cannot read the folder right now\n";
             let unavailable = || Trouble::Other(Box::new((StatusCode::SERVICE_UNAVAILABLE, text).into_response()));
             return Err(if is_gone { Trouble::Gone } else { unavailable() });
         };

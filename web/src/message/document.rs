@@ -53,7 +53,8 @@ fn document(look: Look, parts: &[Sanitized], blocked: usize, is_cut: bool) -> St
         html.push_str(if look.german {
             "<p class=\"note\" lang=\"de\">Diese Nachricht ist zu groß, um sie ganz anzuzeigen. Ihr Quelltext hat alles.</p>"
         } else {
-            "<p class=\"note\" lang=\"en\">This message is too large to be shown whole. Its source has everything.</p>"
+            "<p class=\"note\" lang=\"en\">This message is too large to display in full. View its source to see all \
+             of it.</p>"
         });
     }
     html.extend(["<script>", SCRIPT, "</script></body></html>"]);

@@ -76,10 +76,10 @@ async fn get<T: DeserializeOwned>(
     // Ids of others, or no ids at all, are those of no message.
     let is_trouble = |error: &Value| !matches!(error.as_str(), Some("accountNotFound" | "invalidArguments"));
     if call.get(0).is_some_and(|name| name == "error") && call.pointer("/1/type").is_none_or(is_trouble) {
-        return Err((StatusCode::SERVICE_UNAVAILABLE, "the message cannot be read now\n").into_response());
+        return Err((StatusCode::SERVICE_UNAVAILABLE, "cannot read the message right now\n").into_response());
     }
     let found = call.pointer("/1/list/0").cloned().and_then(|email| serde_json::from_value(email).ok());
-    found.ok_or_else(|| (StatusCode::NOT_FOUND, "there is no such message\n").into_response())
+    found.ok_or_else(|| (StatusCode::NOT_FOUND, "message not found\n").into_response())
 }
 
 /// The parts of an Email, without their texts.

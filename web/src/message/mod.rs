@@ -50,8 +50,7 @@ async fn show(
     Query(asked): Query<HashMap<String, String>>,
     parts: Parts,
 ) -> Result<Response, Response> {
-    let server =
-        server(&parts).ok_or_else(|| (StatusCode::BAD_REQUEST, "the request names no host\n").into_response())?;
+    let server = server(&parts).ok_or_else(|| (StatusCode::BAD_REQUEST, "missing Host header\n").into_response())?;
     let has = |name: &str, value: &str| asked.get(name).is_some_and(|given| given == value);
     let look = Look { images: has("images", "1"), dark: has("dark", "1"), german: has("lang", "de") };
     let of = (owner.as_str(), id.as_str());
@@ -68,7 +67,7 @@ async fn show(
         document::respond(&server, look, &parts, &images, is_cut)
     });
     // A panic of the parser is one message that is not shown.
-    shown.await.map_err(|_| (StatusCode::INTERNAL_SERVER_ERROR, "the message cannot be shown\n").into_response())
+    shown.await.map_err(|_| (StatusCode::INTERNAL_SERVER_ERROR, "cannot display the message\n").into_response())
 }
 
 async fn attachments(User(account): User, Path((owner, id)): Path<(String, String)>) -> Result<Response, Response> {
@@ -90,7 +89,7 @@ async fn unsubscribe(
     let urls = headers.get(URLS).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
     let url = urls.into_iter().find(|url| url.get(..8).is_some_and(|start| start.eq_ignore_ascii_case("https://")));
     let Some(url) = url.filter(|_| is_one_click) else {
-        return Err((StatusCode::NOT_FOUND, "the message has no address for leaving its list\n").into_response());
+        return Err((StatusCode::NOT_FOUND, "the message has no unsubscribe address\n").into_response());
     };
     Ok(match mail.unsubscribe(url).await {
         Ok(()) => StatusCode::NO_CONTENT.into_response(),

@@ -43,7 +43,7 @@ impl RepairReport {
         }
         if self.names > 0 {
             lines.push(format!(
-                "{name}: {} files of messages could not be made or removed in the Maildir tree; mail is served all the same:",
+                "{name}: {} message files could not be created or removed in the Maildir tree; mail is still served:",
                 self.names
             ));
             lines.extend(self.some_names.iter().map(|(name, reason)| format!("  {name}: {reason}")));
@@ -54,17 +54,17 @@ impl RepairReport {
         lines.extend(self.done.iter().cloned());
         if self.dry_run && (self.failure.is_some() || self.names > 0) {
             lines.push(
-                "The node tries again by itself: remove the cause (free space, file system, permissions).".to_owned(),
+                "The node retries automatically. Fix the cause (free space, file system, permissions).".to_owned(),
             );
-            lines.push(format!("To try now: mailnode shard repair {shard} --write"));
+            lines.push(format!("To retry now: mailnode shard repair {shard} --write"));
         }
         if self.dry_run && self.failure.is_some() {
             lines.push(format!(
-                "If the disk is lost and other nodes hold {name}: mailnode node replace THIS-NODE NEW-NODE, or to move {name} \
-                 alone: mailnode shard move {shard} THIS-NODE OTHER-NODE"
+                "If the disk is lost and other nodes have replicas of {name}: mailnode node replace THIS-NODE \
+                 NEW-NODE, or to move only {name}: mailnode shard move {shard} THIS-NODE OTHER-NODE"
             ));
             lines.push(format!(
-                "Last resort, loses what the entry says: mailnode shard repair {shard} --write --skip-entry {}",
+                "Last resort (loses the entry's change): mailnode shard repair {shard} --write --skip-entry {}",
                 self.next_entry
             ));
         }

@@ -35,15 +35,17 @@ pub fn columns(header: &str) -> Result<Vec<Column>, String> {
         "aliases" => Ok(Column::Aliases),
         "admin" => Ok(Column::Admin),
         "disabled" => Ok(Column::Disabled),
-        _ => Err(format!("unknown column {name:?}; known are address, name, password, hash, aliases, admin, disabled")),
+        _ => Err(format!(
+            "unknown column {name:?}; valid columns are address, name, password, hash, aliases, admin, disabled"
+        )),
     };
     let columns: Vec<Column> = fields(header)?.iter().map(column).collect::<Result<_, _>>()?;
     let count = |wanted: Column| columns.iter().filter(|column| **column == wanted).count();
     if columns.iter().any(|column| count(*column) > 1) {
-        return Err("a column is named twice".to_owned());
+        return Err("duplicate column name".to_owned());
     }
     if count(Column::Address) == 0 {
-        return Err("the header line has no column address".to_owned());
+        return Err("the header line has no address column".to_owned());
     }
     Ok(columns)
 }
@@ -53,7 +55,7 @@ pub fn parse(columns: &[Column], line: &str) -> Result<ImportItem, Wrong> {
     let fields = fields(line).map_err(Wrong::new)?;
     let mut item = ImportItem::default();
     if fields.len() != columns.len() {
-        return Err(Wrong::new(format!("{} fields where the header has {}", fields.len(), columns.len())));
+        return Err(Wrong::new(format!("found {} fields, but the header has {}", fields.len(), columns.len())));
     }
     let mut wrong = None;
     for (column, field) in columns.iter().zip(fields) {
@@ -68,11 +70,11 @@ pub fn parse(columns: &[Column], line: &str) -> Result<ImportItem, Wrong> {
             }
             Column::Admin => match flag(&field) {
                 Some(flag) => item.admin = flag,
-                None => wrong = Some("the column admin holds neither true nor false"),
+                None => wrong = Some("column admin must be true or false"),
             },
             Column::Disabled => match flag(&field) {
                 Some(flag) => item.disabled = flag,
-                None => wrong = Some("the column disabled holds neither true nor false"),
+                None => wrong = Some("column disabled must be true or false"),
             },
         }
     }
@@ -112,7 +114,7 @@ fn fields(line: &str) -> Result<Vec<String>, String> {
             None => {
                 let (field, behind) = rest.split_at(rest.find(',').unwrap_or(rest.len()));
                 if field.contains('"') {
-                    return Err("a quote in a field that is not quoted".to_owned());
+                    return Err("quote character in an unquoted field".to_owned());
                 }
                 (field.to_owned(), behind)
             }
@@ -121,7 +123,7 @@ fn fields(line: &str) -> Result<Vec<String>, String> {
         match behind.strip_prefix(',') {
             Some(next) => rest = next,
             None if behind.is_empty() => return Ok(fields),
-            None => return Err("characters behind a quoted field".to_owned()),
+            None => return Err("unexpected characters after a quoted field".to_owned()),
         }
     }
 }
@@ -131,7 +133,7 @@ fn unquote(mut rest: &str) -> Result<(String, &str), String> {
     let mut field = String::new();
     loop {
         let Some((part, behind)) = rest.split_once('"') else {
-            return Err("a quoted field is not closed on its line".to_owned());
+            return Err("unterminated quoted field".to_owned());
         };
         field.push_str(part);
         match behind.strip_prefix('"') {

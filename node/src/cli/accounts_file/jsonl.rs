@@ -10,7 +10,7 @@ pub fn parse(line: &str) -> Result<ImportItem, Wrong> {
         Wrong::new(if error.is_data() {
             "not a JSON object".to_owned()
         } else {
-            format!("no JSON at column {}", error.column())
+            format!("invalid JSON at column {}", error.column())
         })
     })?;
     let mut item = ImportItem::default();
@@ -35,12 +35,12 @@ fn fill(item: &mut ImportItem, object: Map<String, Value>) -> Result<(), String>
             ("aliases", Value::Array(aliases)) => {
                 let alias = |alias| if let Value::String(alias) = alias { Some(alias) } else { None };
                 let aliases: Option<Vec<String>> = aliases.into_iter().map(alias).collect();
-                item.aliases = aliases.ok_or("the field aliases is no array of strings")?;
+                item.aliases = aliases.ok_or("field aliases must be an array of strings")?;
             }
             ("name" | "password" | "hash" | "admin" | "disabled" | "aliases", Value::Null) => {}
-            ("address" | "name" | "password" | "hash", _) => return Err(format!("the field {name} is no string")),
-            ("admin" | "disabled", _) => return Err(format!("the field {name} is neither true nor false")),
-            ("aliases", _) => return Err("the field aliases is no array of strings".to_owned()),
+            ("address" | "name" | "password" | "hash", _) => return Err(format!("field {name} must be a string")),
+            ("admin" | "disabled", _) => return Err(format!("field {name} must be true or false")),
+            ("aliases", _) => return Err("field aliases must be an array of strings".to_owned()),
             _ => return Err(format!("unknown field {:?}", name.chars().take(40).collect::<String>())),
         }
     }

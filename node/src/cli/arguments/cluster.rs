@@ -149,7 +149,7 @@ pub enum ClusterCommand {
 /// A time with a unit, in seconds.
 pub(super) fn parse_validity(text: &str) -> Result<u64, String> {
     let expected =
-        || format!("a time from 1m to {}d such as 30m, 1h or 2d is expected", TOKEN_VALID_SECONDS_MAX / 86_400);
+        || format!("expected a duration from 1m to {}d, such as 30m, 1h or 2d", TOKEN_VALID_SECONDS_MAX / 86_400);
     let (number, unit) = match text.char_indices().last() {
         Some((at, 's')) => (text.get(..at), 1),
         Some((at, 'm')) => (text.get(..at), 60),

@@ -56,9 +56,9 @@ fn parse_size(text: &str) -> Result<u64, String> {
         "M" => 20,
         "G" => 30,
         "T" => 40,
-        _ => return Err("units are K, M, G and T".to_owned()),
+        _ => return Err("unit must be K, M, G or T".to_owned()),
     };
-    let number: u64 = digits.parse().map_err(|_| "not a size, such as 500M or 5G".to_owned())?;
+    let number: u64 = digits.parse().map_err(|_| "expected a size such as 500M or 5G".to_owned())?;
     number.checked_mul(1 << shift).ok_or_else(|| "too large".to_owned())
 }
 
