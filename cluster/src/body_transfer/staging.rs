@@ -122,7 +122,10 @@ mod tests {
             on_virtual_time(staging).0
         };
         let refused = staged_within(bytes.len() - 1);
-        assert!(matches!(&refused, Err(FetchError::Io(error)) if error.to_string().contains("bound")), "{refused:?}");
+        assert!(
+            matches!(&refused, Err(FetchError::Io(error)) if error.to_string().contains("size limit")),
+            "{refused:?}"
+        );
         assert_eq!(store.disk().list("staging").unwrap(), Vec::<String>::new());
         assert!(matches!(staged_within(bytes.len()), Ok(true)));
         assert!(store.bodies().contains(&hash).unwrap());
