@@ -83,8 +83,7 @@ export class MailList {
 
   /** Reads again what is on screen; the rest when it is scrolled to. */
   async refresh(): Promise<void> {
-    this.#generation++;
-    this.#underWay.clear();
+    this.#dropLoads();
     const range = this.#range;
     const [first, last] = range.map((row) => Math.floor(row / PAGE));
     const pages = Array.from({ length: last - first + 1 }, (_, index) => first + index);
@@ -95,10 +94,17 @@ export class MailList {
     if (results.includes(null)) return this.show(...this.#range);
     const next: (Id | undefined)[] = new Array(results[0]!.total).fill(undefined);
     results.forEach((result) => place(next, result!));
+    // A page that is being rendered loses its first portions here, so it has to be loaded again.
+    this.#dropLoads();
     this.ids = next;
     this.phase = "ready";
     // Somebody may have scrolled meanwhile.
     if (this.#range !== range) await this.show(...this.#range);
+  }
+
+  #dropLoads(): void {
+    this.#generation++;
+    this.#underWay.clear();
   }
 
   /** Shows rows that are known from before, until the server answers. */

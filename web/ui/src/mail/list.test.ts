@@ -138,3 +138,22 @@ test("rows that are looked at while a refresh is under way are there after it", 
   expect(mail.ids[505]).toBe("M505");
   expect(mail.ids[5]).toBe("M5");
 });
+
+test("a refresh that ends while a page is being rendered leaves no row on screen empty", async () => {
+  const mail = list();
+  await show(mail, 0, 10);
+  const answer = vi.mocked(jmap.batch).getMockImplementation()!;
+  let release = () => {};
+  vi.mocked(jmap.batch).mockImplementationOnce(async (calls) => {
+    await new Promise<void>((done) => (release = done));
+    return answer(calls);
+  });
+  const refreshed = mail.refresh();
+  const shown = mail.show(480, 490);
+  while (mail.ids[480] === undefined) await vi.advanceTimersToNextTimerAsync();
+  expect(mail.ids[539]).toBeUndefined();
+  release();
+  await vi.runAllTimersAsync();
+  await Promise.all([refreshed, shown]);
+  expect(mail.ids.slice(480, 491)).toEqual(ids.slice(480, 491));
+});
