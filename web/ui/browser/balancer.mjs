@@ -6,7 +6,9 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "./harness.mjs";
+import { findProgram } from "./programs.mjs";
 
+export const HAPROXY = findProgram("haproxy");
 const SHIPPED = new URL("../../../docker/haproxy/haproxy.cfg", import.meta.url);
 /** The nodes expect the PROXY protocol from this address alone; tests call them from 127.0.0.1. */
 export const BALANCER_ADDRESS = "127.0.0.2";
@@ -22,9 +24,7 @@ export async function balance(nodes) {
   const configuration = join(directory, "haproxy.cfg");
   writeFileSync(configuration, configure(readFileSync(SHIPPED, "utf8"), nodes, control));
   const stdio = ["ignore", "ignore", "inherit", socket._handle.fd];
-  // Debian has it where only root looks.
-  const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
-  const haproxy = spawn("haproxy", ["-db", "-f", configuration], { stdio, env });
+  const haproxy = spawn(HAPROXY, ["-db", "-f", configuration], { stdio });
   const failed = new Promise((_, fail) => haproxy.once("error", fail));
   socket.close();
   const command = (text) => ask(control, text);

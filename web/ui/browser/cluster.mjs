@@ -1,13 +1,14 @@
 // Three nodes of one cluster, each a process of its own that can be killed and started again.
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { BALANCER_ADDRESS } from "./balancer.mjs";
-import { BINARY, ISOLATED, PASSWORD, until } from "./harness.mjs";
+import { PASSWORD, until } from "./harness.mjs";
+import { BINARY, ENVIRONMENT, NodeProcess } from "./process.mjs";
 
 const NODES = [0, 1, 2];
 /** On a machine that also compiles, syncs to disk take seconds. */
@@ -51,7 +52,7 @@ export class Cluster {
   async kill(index) {
     const node = this.#processes[index];
     this.#processes[index] = null;
-    await end(node);
+    await node.stop("SIGKILL");
   }
 
   /** Starts a killed node; resolves when any node can be killed. */
@@ -61,8 +62,10 @@ export class Cluster {
   }
 
   async stop() {
-    await Promise.all(this.#started.map(end));
+    const stopped = this.#started.map((node) => node.stop("SIGKILL"));
+    await Promise.allSettled(stopped);
     rmSync(this.#directory, { recursive: true });
+    await Promise.all(stopped);
   }
 
   #data(index) {
@@ -72,7 +75,7 @@ export class Cluster {
   #command(index, command) {
     return new Promise((done) => {
       const args = ["--data", this.#data(index), ...command];
-      const child = execFile(BINARY, args, (error, stdout) => done({ error, stdout }));
+      const child = execFile(BINARY, args, { env: ENVIRONMENT }, (error, stdout) => done({ error, stdout }));
       child.stdin.on("error", () => {}).end(`${PASSWORD}\n`);
     });
   }
@@ -83,22 +86,11 @@ export class Cluster {
   }
 
   async #spawn(index, ...more) {
-    const names = [
-      "--name",
-      `n${index + 1}`,
-      "--domain",
-      "example.org",
-      "--proxy-protocol-from",
-      BALANCER_ADDRESS,
-    ];
-    const args = ["--data", this.#data(index), "--ephemeral-ports", "--bind", "127.0.0.1", ...names, ...more];
-    const node = spawn(BINARY, [...args, ...ISOLATED], { stdio: "ignore" });
+    const names = ["--name", `n${index + 1}`, "--proxy-protocol-from", BALANCER_ADDRESS];
+    const node = new NodeProcess(this.#data(index), ...names, ...more);
     this.#started.push(node);
-    await until(
-      `n${index + 1} is ready`,
-      async () => !(await this.#command(index, ["status"])).error,
-      WAIT_MS_MAX,
-    );
+    const isReady = async () => (node.assertRunning(), !(await this.#command(index, ["status"])).error);
+    await until(`n${index + 1} is ready`, isReady, WAIT_MS_MAX);
     this.#processes[index] = node;
   }
 
@@ -111,13 +103,6 @@ export class Cluster {
     for (const index of NODES)
       await until("the cluster can lose any node", () => isWhole(index), WAIT_MS_MAX);
   }
-}
-
-async function end(node) {
-  if (node.exitCode !== null || node.signalCode !== null) return;
-  const ended = new Promise((done) => node.once("exit", done));
-  node.kill("SIGKILL");
-  await ended;
 }
 
 /** Delivers a message by SMTP. */

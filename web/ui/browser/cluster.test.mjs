@@ -1,10 +1,13 @@
 // A user's day on a cluster of three nodes behind a balancer, and the death of the node that serves the page.
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
-import { balance } from "./balancer.mjs";
+import { balance, HAPROXY } from "./balancer.mjs";
 import { Cluster, deliver } from "./cluster.mjs";
-import { caller, launch, PASSWORD, until } from "./harness.mjs";
+import { caller, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
+import { skipFile } from "./programs.mjs";
 import { code } from "./totp.mjs";
+
+if (!HAPROXY) skipFile("browser/cluster", "haproxy is not installed");
 
 const WAIT_MS_MAX = 60_000;
 const ANN = "ann@example.org";
@@ -38,6 +41,8 @@ beforeEach(async () => {
   page = await context.newPage();
   await page.goto(balancer.url);
   await page.evaluate(() => (window.isFirstDocument = true));
+  // Not later: "Undo" and an upload would be over before the next node can be killed.
+  await restarted;
 });
 afterEach(() => context.close());
 
@@ -54,9 +59,10 @@ function noteErrors() {
 /** Calls a node that runs, as a mail program does; waits while the cluster elects leaders. */
 function call(name, ...calls) {
   const password = name === "ann" ? appPassword : PASSWORD;
-  return until(`${name}'s ${calls[0][0]}`, () => {
+  return until(`${name}'s ${calls[0][0]}`, async () => {
     const port = cluster.ports("https").findLast((each) => each !== null);
-    return caller(`https://127.0.0.1:${port}`, name, password)(...calls).catch(() => null);
+    const results = await caller(`https://127.0.0.1:${port}`, name, password)(...calls).catch(() => null);
+    return results?.every(({ type }) => type !== "serverUnavailable") && results;
   });
 }
 
@@ -94,7 +100,6 @@ const attach = (name, buffer) =>
 
 /** Kills the node that serves the page; `use` waits until the page works again. The node starts again afterwards. */
 async function withoutNode(report, use) {
-  await restarted;
   const index = await balancer.serving();
   const start = Date.now();
   await cluster.kill(index);
@@ -111,6 +116,7 @@ test("a user logs in with a one-time password", async () => {
   await page.getByLabel("Email address").fill(ANN);
   await page.getByLabel("Password").fill(PASSWORD);
   await button("Log in").click();
+  await page.getByLabel("Code").waitFor();
   await page.getByLabel("Code").fill(code(secret));
   await button("Log in").click();
   await button("New message").waitFor();
@@ -131,14 +137,18 @@ test("mail that any node accepts appears in all tabs", async () => {
 test("mail is found, read, and dragged to a folder and back", async () => {
   await receive("Boat", 1, "The harbour opens at nine.");
   await page.getByLabel("Search mail").fill("harbour");
+  // The inbox has that row too, and the search begins after a pause in typing.
+  await page.waitForURL(/harbour/);
+  await row("Through node 0").waitFor({ state: "detached" });
   await row("Boat").getByRole("link").click();
   await page.getByText("The harbour opens at nine.").last().waitFor();
   await folder("Inbox").click();
+  await row("Through node 0").waitFor();
   await row("Boat").dragTo(folder("Archive"));
   await row("Boat").waitFor({ state: "detached" });
   await button("Undo").click();
   await row("Boat").waitFor();
-  assert.equal((await emails("ann", "inbox", "Boat")).length, 1);
+  await untilEqual(async () => (await emails("ann", "inbox", "Boat")).length, 1);
 });
 
 test("a message with an attachment is sent", async () => {
@@ -187,8 +197,6 @@ test("the node dies in the middle of an upload", async (report) => {
 
 test("the node dies while a message is sent", async (report) => {
   await write("Once", "Only once");
-  // So that the node dies right after the click.
-  await restarted;
   await button("Send").click();
   await withoutNode(report, () => page.getByText("Message sent").waitFor());
   assert.equal((await emails("ann", "drafts", "Once")).length, 0);

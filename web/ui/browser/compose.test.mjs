@@ -8,9 +8,8 @@ before(async () => (world = await start()));
 after(() => world?.stop());
 beforeEach(async () => {
   await context?.close();
-  const [{ ids }] = await world.ann(["Email/query", {}]);
-  await world.ann(["Email/set", { destroy: ids }]);
   context = await world.context();
+  await world.clear("Email");
   page = await world.open(context);
 });
 
@@ -81,7 +80,7 @@ async function receive(html, more = {}) {
 async function reply() {
   await page.locator(".list-pane li a", { hasText: "Question" }).click();
   await page.getByRole("button", { name: "Reply", exact: true }).last().click();
-  await page.getByLabel("Message text").waitFor();
+  await page.getByLabel("Message text").and(page.locator(":focus")).waitFor();
 }
 
 /** Lets the next request with `method` reach the node, and loses its response. */
@@ -94,6 +93,17 @@ async function loseResponse(method) {
     await route.abort();
   });
   return () => isLost;
+}
+
+/** Runs in the page: the number of files that `src/compose/files.ts` has stored. */
+function countKeptFiles() {
+  return new Promise((done) => {
+    indexedDB.open("compose").onsuccess = ({ target }) => {
+      const count = target.result.transaction("files").objectStore("files").count();
+      count.onsuccess = () => done(count.result);
+      target.result.close();
+    };
+  });
 }
 
 test("what was typed survives a reload at once", async () => {
@@ -110,6 +120,7 @@ test("a file survives a reload in the middle of its upload", async () => {
   const files = page.locator(".actions input[type=file]");
   await files.setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("plan") });
   await page.getByText("Waiting for the connection").waitFor();
+  await until("the browser has stored the file", () => page.evaluate(countKeptFiles));
   await page.reload();
   await page.getByText("Waiting for the connection").waitFor();
   await context.unroute("**/jmap/upload/**");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, before, beforeEach, test } from "node:test";
-import { start } from "./harness.mjs";
+import { start, untilEqual } from "./harness.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 let world, context, page;
@@ -11,9 +11,8 @@ before(async () => (world = await start()));
 after(() => world?.stop());
 beforeEach(async () => {
   await context?.close();
-  const [{ ids }] = await world.ann(["ContactCard/query", {}]);
-  await world.ann(["ContactCard/set", { destroy: ids }]);
   context = await world.context();
+  await world.clear("ContactCard");
   page = await world.open(context);
 });
 
@@ -56,7 +55,7 @@ test("a contact is written, changed, found, deleted and brought back", async () 
   await row("Ann Lee").waitFor({ state: "detached" });
   await press("Undo");
   await page.getByRole("heading", { name: "Ann Lee" }).waitFor();
-  assert.deepEqual(await cards(), [before]);
+  await untilEqual(cards, [before]);
 });
 
 test("a contact that another program adds appears by itself", async () => {

@@ -1,22 +1,25 @@
 // A node of its own with two accounts, the built page in front of it, and a browser: for tests of the whole page.
 //   npm run build && MAILNODE_BINARY=../../target/release/mailnode npm run test:browser
-import { spawn, spawnSync } from "node:child_process";
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
+import { isDeepStrictEqual } from "node:util";
 import { chromium } from "playwright-core";
 import { preview } from "vite";
+import { BINARY, ENVIRONMENT, NodeProcess } from "./process.mjs";
+import { findProgram } from "./programs.mjs";
 
-export const BINARY = process.env.MAILNODE_BINARY ?? "../../target/release/mailnode";
+/** Whether the long variants of tests run. */
+export const IS_FULL = process.env.MAILNODE_FULL === "1";
 export const PASSWORD = "wind over water";
 const USING = ["core", "mail", "submission", "contacts", "sieve"].map(
   (name) => `urn:ietf:params:jmap:${name}`,
 );
-/** Closed ports on loopback: nothing that a test sends or looks up leaves the machine. */
-export const ISOLATED = ["--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9"];
 const WAIT_MS_MAX = 60_000;
 
 // The node has a self-signed certificate.
@@ -29,27 +32,39 @@ export async function until(what, check, waitMsMax = WAIT_MS_MAX) {
     const value = await check();
     if (value) return value;
     if (Date.now() > end) throw new Error(`timed out: ${what}`);
-    await pause(50);
+    await pause(100);
   }
+}
+
+/** Waits until `read` returns `expected`: for what page and node reach a moment apart. */
+export async function untilEqual(read, expected) {
+  const end = Date.now() + WAIT_MS_MAX;
+  let actual;
+  while (!isDeepStrictEqual((actual = await read()), expected) && Date.now() < end) await pause(100);
+  assert.deepEqual(actual, expected);
 }
 
 /** A node with the accounts of Ann and Bob; `run` calls its command line. */
 export async function startNode() {
   const data = mkdtempSync(join(tmpdir(), "webmail-"));
-  const args = ["--data", data, "--ephemeral-ports", "--bind", "127.0.0.1", "--domain", "example.org"];
-  const node = spawn(BINARY, [...args, ...ISOLATED], { stdio: "ignore" });
-  const run = (...command) =>
-    spawnSync(BINARY, ["--data", data, ...command], { input: `${PASSWORD}\n`, encoding: "utf8" });
-  await until("the node is ready", () => run("status").status === 0);
-  for (const name of ["ann", "bob"]) run("account", "add", `${name}@example.org`, "--password-stdin");
+  const node = new NodeProcess(data);
+  const options = { input: `${PASSWORD}\n`, encoding: "utf8", env: ENVIRONMENT };
+  const attempt = (...command) => spawnSync(BINARY, ["--data", data, ...command], options);
+  const run = (...command) => {
+    const result = attempt(...command);
+    assert.equal(result.status, 0, `${command.join(" ")}: ${result.stderr}`);
+    return result;
+  };
+  const stop = () => node.stop("SIGTERM").finally(() => rmSync(data, { recursive: true }));
+  try {
+    await until("the node is ready", () => (node.assertRunning(), attempt("status").status === 0));
+    for (const name of ["ann", "bob"]) run("account", "add", `${name}@example.org`, "--password-stdin");
+  } catch (error) {
+    await stop();
+    throw error;
+  }
   const { listeners } = JSON.parse(readFileSync(join(data, "listeners.json"), "utf8"));
   const url = `https://${listeners.find(({ name }) => name === "https").address}`;
-  const stop = async () => {
-    const ended = new Promise((done) => node.once("exit", done));
-    node.kill();
-    await ended;
-    rmSync(data, { recursive: true });
-  };
   return { url, run, stop, listeners };
 }
 
@@ -94,7 +109,9 @@ async function imap({ listeners }, commands) {
 }
 
 export function launch(...args) {
-  const executablePath = process.env.CHROMIUM ?? "/usr/bin/chromium";
+  // The shell builds no browser window for each test, which halves the processor time.
+  const executablePath = process.env.CHROMIUM ?? findProgram("chromium-headless-shell", "chromium");
+  assert.ok(executablePath, "install chromium-headless-shell or chromium, or set CHROMIUM");
   return chromium.launch({ executablePath, args: ["--no-sandbox", ...args] });
 }
 
@@ -107,7 +124,8 @@ export async function arrive(route) {
 }
 
 export async function start() {
-  const node = await startNode();
+  const browser = await launch();
+  const node = await startNode().catch((error) => browser.close().then(() => Promise.reject(error)));
   // vite.config.ts passes requests on to it, and sets the page's policy.
   process.env.MAILNODE = node.url;
   const server = await preview({
@@ -115,9 +133,16 @@ export async function start() {
     preview: { port: 0, host: "127.0.0.1" },
   });
   const base = `http://127.0.0.1:${server.httpServer.address().port}`;
-  const browser = await launch();
+  const ann = caller(node.url, "ann");
   return {
-    ann: caller(node.url, "ann"),
+    ann,
+    /** Destroys Ann's objects of a type, including one that a request of the last test's page creates meanwhile. */
+    clear: (type) =>
+      until(`no ${type} is left`, async () => {
+        const [{ ids }] = await ann([`${type}/query`, {}]);
+        if (ids.length > 0) await ann([`${type}/set`, { destroy: ids }]);
+        return ids.length === 0;
+      }),
     imap: (...commands) => imap(node, commands),
     /** A new browser in which Ann is logged in. Its service worker would keep requests from tests that answer them. */
     async context(serviceWorkers = "block") {
@@ -127,7 +152,7 @@ export async function start() {
       const context = await browser.newContext(options);
       context.setDefaultTimeout(WAIT_MS_MAX);
       const data = { name: "ann@example.org", password: PASSWORD };
-      await context.request.post(`${base}/login`, { data });
+      await context.request.post(`${base}/login`, { data, failOnStatusCode: true });
       return context;
     },
     async open(context) {

@@ -32,8 +32,9 @@ test("a reload without a connection shows the last list and what is being writte
   await page.getByText("You are offline").waitFor({ state: "detached" });
   await page.getByText("Draft saved").first().waitFor();
   await page.getByRole("button", { name: "Account" }).click();
+  const loaded = page.waitForEvent("load");
   await page.getByRole("menuitem", { name: "Log out" }).click();
-  await page.waitForEvent("load");
+  await loaded;
   assert.equal(await page.evaluate(() => localStorage.getItem("last-seen")), null);
   await context.close();
 });

@@ -2,16 +2,15 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
 import { message } from "../../../tests/mail/generator.mjs";
-import { start, until } from "./harness.mjs";
+import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
 
 let world, context, page;
 before(async () => (world = await start()));
 after(() => world?.stop());
 beforeEach(async () => {
   await context?.close();
-  const [{ ids }] = await world.ann(["Email/query", {}]);
-  await world.ann(["Email/set", { destroy: ids }]);
   context = await world.context();
+  await world.clear("Email");
   page = await world.open(context);
 });
 
@@ -29,11 +28,13 @@ const letter = (body, from = "bob") =>
 
 const button = (name) => page.getByRole("button", { name, exact: true }).last();
 const row = () => page.locator(".list-pane li a").first();
+const folder = (name) => page.getByRole("navigation").getByRole("link", { name });
 const tiles = () => page.locator("article section li bdi");
 
 async function read(message) {
   await world.imap(["INBOX", message]);
   await row().click();
+  await button("Forward").waitFor();
 }
 
 async function emails(role) {
@@ -63,7 +64,7 @@ test("a photo between texts is shown in its place, offered and forwarded", async
   await row().getByLabel("Has attachments").waitFor();
   const photo = page.locator("article .text p:has-text('Look:') + img:has(+ p:has-text('Bye'))");
   await until("the photo is shown", () => photo.evaluate((image) => image.naturalWidth === 1));
-  assert.deepEqual(await tiles().allTextContents(), ["wall.png", "memo.m4a"]);
+  await untilEqual(() => tiles().allTextContents(), ["wall.png", "memo.m4a"]);
   const all = await page.getByRole("link", { name: "Download all" }).evaluate((link) => link.href);
   assert.match(await page.evaluate(async (url) => (await fetch(url)).text(), all), /wall\.png[^]*memo\.m4a/);
   assert.deepEqual(filesOf(await forward()), ["attachment memo.m4a", "attachment wall.png"]);
@@ -79,8 +80,8 @@ const RELATED = multipart(
 
 test("of parts with a Content-ID only an image that the HTML shows is not offered", async () => {
   await read(letter(RELATED));
-  await tiles().getByText("unused.png").waitFor();
-  assert.deepEqual(await tiles().allTextContents(), ["unused.png", "invoice.pdf"]);
+  // While the frame is slow to report what it shows, all are offered.
+  await untilEqual(() => tiles().allTextContents(), ["unused.png", "invoice.pdf"]);
   const sent = await forward();
   assert.deepEqual(filesOf(sent), ["attachment invoice.pdf", "attachment unused.png", "inline logo.png"]);
   const { cid } = sent.attachments.find(({ name }) => name === "logo.png");
@@ -136,7 +137,7 @@ test("a draft keeps fields and charsets that the composer does not edit", async 
   const list = file("list.csv", "text/csv; charset=iso-8859-1", { disposition: "attachment" });
   const header = "Reply-To: other@example.net\r\nX-Priority: 1\r\n";
   await world.imap(["Drafts (\\Draft)", letter(header + multipart("mixed", text("start"), list), "ann")]);
-  await page.getByRole("link", { name: /Drafts/ }).click();
+  await folder("Drafts").click();
   await row().click();
   await button("Send").click();
   const { id, replyTo, attachments } = await until("it is sent", async () => (await emails("sent"))[0]);
@@ -171,7 +172,7 @@ test("all of 1,100 attachments are listed and forwarded", async () => {
 
 async function openDraft(...parts) {
   await world.imap(["Drafts (\\Draft)", letter(multipart("mixed", ...parts), "ann")]);
-  await page.getByRole("link", { name: /Drafts/ }).click();
+  await folder("Drafts").click();
   await row().click();
   await page.getByLabel("Message text").click();
 }
@@ -228,14 +229,15 @@ test("a message that is sent later is marked as waiting, and as not to be sent i
   await openDraft(text("later"));
   await button("Send later").click();
   await page.getByRole("button", { name: "Tomorrow morning" }).click();
-  await page.getByRole("link", { name: "Sent" }).click();
+  await folder("Sent").click();
   await row().getByLabel("Waiting to be sent").click();
   await page.getByText("Deleting it cancels the sending").waitFor();
   const [{ list }] = await world.ann(["EmailSubmission/get", { ids: null }]);
   const [sent] = await emails("sent");
   assert.equal(sent.sentAt, list.find(({ emailId }) => emailId === sent.id).sendAt);
   await button("Delete").click();
-  await page.getByRole("link", { name: "Trash" }).click();
+  await row().waitFor({ state: "detached" });
+  await folder("Trash").click();
   await row().click();
   await page.getByText("This message will not be sent").waitFor();
 });
@@ -254,7 +256,7 @@ test("a reply to broken fields is sent without them", async () => {
 });
 
 /** With `MAIL_SEEDS=66` or more, every pair of a field and its form is among them. */
-const SEEDS = Number(process.env.MAIL_SEEDS ?? 22);
+const SEEDS = Number(process.env.MAIL_SEEDS ?? (IS_FULL ? 66 : 6));
 
 test("generated messages are answered and forwarded, whatever their fields are", async () => {
   for (let seed = 0; seed < 5 * SEEDS; seed += 5) {

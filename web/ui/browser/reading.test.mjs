@@ -12,9 +12,8 @@ before(async () => {
 after(() => world?.stop());
 beforeEach(async () => {
   await context?.close();
-  const [{ ids }] = await world.ann(["Email/query", {}]);
-  await world.ann(["Email/set", { destroy: ids }]);
   context = await world.context();
+  await world.clear("Email");
 });
 
 /** Puts messages into the inbox, the first one on top. */

@@ -160,6 +160,7 @@ test("the password is changed, app passwords go with it on request, and this bro
   });
   await section("security");
   await page.reload();
+  await page.getByRole("button", { name: "Revoke Tablet" }).waitFor();
   // The event stream ends with the old session, and the page asks why before it has the new cookie.
   const refused = page.waitForResponse((response) => response.status() === 401);
   await page.route("**/account/password", async (route) => {
@@ -183,7 +184,7 @@ test("the password is changed, app passwords go with it on request, and this bro
   await submit("Change");
   await page.getByText("Password changed").waitFor();
   await page.getByRole("button", { name: "New app password" }).waitFor();
-  assert.equal(await page.getByRole("button", { name: "Revoke Tablet" }).count(), 0);
+  await page.getByRole("button", { name: "Revoke Tablet" }).waitFor({ state: "detached" });
   await page.reload();
   await page.getByRole("button", { name: "New message" }).waitFor();
 });
