@@ -17,12 +17,13 @@ FAILOVER_SECONDS_MAX=60
 
 # Everything published on ports that the system chooses, on a network of its own.
 export MAIL_ADDRESS=127.0.0.1 SMTP_PORT='' SUBMISSION_PORT='' SUBMISSIONS_PORT='' IMAP_PORT='' IMAPS_PORT='' HTTP_PORT='' HTTPS_PORT=''
+export POP3_PORT='' POP3S_PORT='' MANAGESIEVE_PORT=''
 export MAIL_NETWORK=${MAIL_NETWORK:-10.217.26}
 
 if [ -z "${COMPOSE:-}" ]; then
   if docker compose version >/dev/null 2>&1; then COMPOSE='docker compose'; else COMPOSE=docker-compose; fi
 fi
-compose() { $COMPOSE --project-name "$project" --file "$root/docker-compose.yml" "$@"; }
+compose() { $COMPOSE --project-name "$project" --file "$root/docker-compose.yml" --file "$here/loopback.yml" "$@"; }
 
 clean_up() {
   local code=$?

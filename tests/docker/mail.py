@@ -3,9 +3,11 @@
     mail.py send (starttls|implicit) HOST PORT USER SUBJECT BODY_BYTES
     mail.py read (starttls|implicit) HOST PORT USER
     mail.py jmap implicit HOST PORT USER
+    mail.py page implicit HOST PORT USER
 
 The password is in MAIL_PASSWORD. `send` prints the digest of the body; `read` prints the UIDVALIDITY of INBOX, then one line per
-message, ordered by UID: UID, subject, digest of the body. `jmap` prints the subject of each Email. Any refusal ends it with a traceback.
+message, ordered by UID: UID, subject, digest of the body. `jmap` prints the subject of each Email. `page` loads the webmail page
+with its scripts and styles. Any refusal ends it with a traceback.
 """
 
 import base64
@@ -13,6 +15,7 @@ import hashlib
 import imaplib
 import json
 import os
+import re
 import smtplib
 import ssl
 import sys
@@ -94,9 +97,22 @@ def jmap(_tls, host, port, user):
         print(email["subject"])
 
 
+def page(_tls, host, port, _user):
+    def load(path):
+        url = f"https://{host}:{port}{path}"
+        with urllib.request.urlopen(url, timeout=PATIENCE_SECONDS, context=trust_anything()) as response:
+            return response.headers.get_content_type(), response.read().decode()
+
+    files = re.findall(r'(?:src|href)="(/a/[^"]+)"', load("/")[1])
+    types = {load(path)[0] for path in files}
+    if types != {"text/javascript", "text/css"}:
+        sys.exit(f"the page has files of the types {types}: {files}")
+    print(*files)
+
+
 def digest_of(body):
     return hashlib.sha256(body).hexdigest()[:16]
 
 
 if __name__ == "__main__":
-    {"send": send, "read": read, "jmap": jmap}[sys.argv[1]](*sys.argv[2:4], int(sys.argv[4]), *sys.argv[5:])
+    {"send": send, "read": read, "jmap": jmap, "page": page}[sys.argv[1]](*sys.argv[2:4], int(sys.argv[4]), *sys.argv[5:])

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The Debian package on a bare Debian 12: apt installs it, systemd runs the node, mail is sent and read, also after an
-# upgrade and after the package was purged and installed again. Says so and exits 77 where no Docker engine can be reached.
+# The Debian package on a bare Debian 12: apt installs it, systemd runs the node, it serves the webmail page, and mail is
+# sent and read, also after an upgrade and after the package was purged and installed again.
+# Says so and exits 77 where no Docker engine can be reached.
 #   package.sh                  builds the package (long the first time)
 #   package.sh --binary FILE    packs a built binary (under a minute)
 # shellcheck source-path=SCRIPTDIR
@@ -38,8 +39,11 @@ start_debian() {
   docker run --detach --name "$name" --hostname mail.example.net --env container=docker --cgroupns private \
     --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
     --tmpfs /run --tmpfs /run/lock --tmpfs /tmp --volume "$folder/packages:/packages:ro" \
-    --publish 127.0.0.1::587 --publish 127.0.0.1::993 mailnode-debian-systemd >/dev/null
+    --publish 127.0.0.1::587 --publish 127.0.0.1::993 --publish 127.0.0.1::443 mailnode-debian-systemd >/dev/null
   wait_until 60 "systemd runs" inside systemctl is-system-running
+  # Not in the settings file, which the purge removes.
+  printf '[Service]\nEnvironment=MAILNODE_DNS=127.0.0.1:9 MAILNODE_RELAY=127.0.0.1:9\n' |
+    inside install -D -m 0644 /dev/stdin /etc/systemd/system/mailnode.service.d/loopback.conf
 }
 
 need_engine
@@ -62,6 +66,7 @@ inside systemctl is-active mailnode && fail "the package has started a node by i
 inside sh -c "echo 'hostname = \"mx.example.net\"' >> $settings"
 inside systemctl enable --now mailnode
 wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
+mail page implicit 443 || fail "the package does not serve the webmail page"
 MAIL_PASSWORD=$(python3 -c 'import secrets; print(secrets.token_hex(16))')
 export MAIL_PASSWORD
 printf '%s\n' "$MAIL_PASSWORD" | inside mailnode account add "$user" --password-stdin

@@ -25,7 +25,8 @@ clean_up() {
 
 start_node() {
   docker run --detach --name "$name" --hostname mail.example.org --volume "$name:/var/lib/mailnode" \
-    --publish 127.0.0.1::587 --publish 127.0.0.1::465 --publish 127.0.0.1::143 --publish 127.0.0.1::993 "$image" >/dev/null
+    --publish 127.0.0.1::587 --publish 127.0.0.1::465 --publish 127.0.0.1::143 --publish 127.0.0.1::993 \
+    --publish 127.0.0.1::443 "$image" --dns 127.0.0.1:9 --relay 127.0.0.1:9 >/dev/null
   wait_until "$START_SECONDS_MAX" "the node is healthy" is_healthy "$name"
 }
 
@@ -45,6 +46,9 @@ MAIL_PASSWORD=$(python3 -c 'import secrets; print(secrets.token_hex(16))')
 export MAIL_PASSWORD
 cli domain add example.net
 printf '%s\n' "$MAIL_PASSWORD" | cli account add "$user" --password-stdin
+
+step "the webmail page"
+mail page implicit 443 || fail "the image does not serve the webmail page"
 
 step "a small message by STARTTLS, a large one by implicit TLS"
 small=$(mail send starttls 587 small 1000)
