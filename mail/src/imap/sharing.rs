@@ -5,7 +5,6 @@
 use super::views;
 use crate::accounts::Account;
 use crate::limits::{ACL_ENTRIES_MAX, PROPOSAL_DEADLINE};
-use crate::mailbox::broken;
 use crate::mailbox::metadata::{id, orphans};
 use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
 use crate::quota::read_directory;
@@ -242,7 +241,7 @@ impl Mailboxes {
 }
 
 fn broken(error: ReadError) -> StoreError {
-    broken(&error)
+    crate::mailbox::broken(&error)
 }
 
 fn shared_by(
