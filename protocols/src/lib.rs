@@ -1,28 +1,21 @@
-//! Duty of this crate: the mail protocols as machines and codecs, bytes in and bytes out.
-//! It must not know sockets, tasks, clocks, randomness, storage or the cluster: time and random bytes are arguments.
+//! The mail protocols as machines and codecs, bytes in and bytes out: re-exports the crates in the folders beside `src`.
+//! None of them knows sockets, tasks, clocks, randomness, storage or the cluster: time and random bytes are arguments.
 #![forbid(unsafe_code)]
 
-pub mod address;
-pub mod authentication;
-mod casemap;
-pub mod dkim;
-mod foreign;
-pub mod imap;
-mod indexed;
-mod input;
-pub mod jmap;
-pub mod limits;
-pub mod managesieve;
-pub mod milter;
-pub mod mime;
-pub mod mta_sts;
-pub mod passkey;
-pub mod pop3;
-pub mod reports;
-pub mod sasl;
-pub mod sieve;
-pub mod smtp;
-pub mod tlsa;
-pub mod vcard;
+pub use protocols_auth::{authentication, dkim, mta_sts, reports, tlsa};
+pub use protocols_base::store::{Indexed, StoreError};
+pub use protocols_base::{address, mime, passkey, sasl};
+pub use protocols_imap::{imap, managesieve, pop3};
+pub use protocols_jmap::{jmap, vcard};
+pub use protocols_sieve::sieve;
+pub use protocols_smtp::{milter, smtp};
 
-pub use indexed::Indexed;
+/// Every bound of the protocol machines, one module per protocol (invariant I9).
+pub mod limits {
+    pub use protocols_auth::limits::*;
+    pub use protocols_base::limits::*;
+    pub use protocols_imap::limits::*;
+    pub use protocols_jmap::limits::*;
+    pub use protocols_sieve::limits::*;
+    pub use protocols_smtp::limits::*;
+}

@@ -9,15 +9,13 @@
 //! starts logged in, one with `! sha1` on a server that offers SCRAM-SHA-1. With
 //! UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
 
-mod imap_store;
-
 use std::cell::RefCell;
 use std::fmt::Write as _;
 use std::path::Path;
 use std::rc::Rc;
 
-use imap_store::account::Account;
-use imap_store::connection::{Connection, config, plain};
+use crate::imap_store::account::Account;
+use crate::imap_store::connection::{Connection, config, plain};
 use protocols::imap::store::StoreError;
 use protocols::imap::{Config, rights};
 

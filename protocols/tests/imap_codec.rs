@@ -1,17 +1,15 @@
 //! Our parser beside `imap-codec`, on IMAP4rev1 commands made by the grammar and then spoilt: what the one takes the
 //! other takes, with the same name and, for message sets, the same numbers.
 
-mod imap_store;
-
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use crate::imap_store::account::Account;
+use crate::imap_store::connection::{Connection, config, plain};
 use imap_codec::decode::Decoder;
 use imap_codec::imap_types::command::CommandBody;
 use imap_codec::imap_types::sequence::{SeqOrUid, Sequence, SequenceSet as TheirSet};
 use imap_codec::{CommandCodec, ResponseCodec};
-use imap_store::account::Account;
-use imap_store::connection::{Connection, config, plain};
 use proptest::prelude::*;
 use protocols::imap::parser::command::{Addressing, Command, command, split_tag};
 use protocols::imap::parser::sequence::{SequenceEnd, SequenceSet};

@@ -1,14 +1,12 @@
 //! Hostile and random input for a whole session: nothing panics, nothing grows past its bound, and the answers do not
 //! depend on how the bytes were cut. The seeds in `fuzz/corpus/imap_session/` are replayed first.
 
-mod imap_store;
-
 use std::cell::RefCell;
 use std::path::Path;
 use std::rc::Rc;
 
-use imap_store::account::Account;
-use imap_store::connection::{Connection, config, plain};
+use crate::imap_store::account::Account;
+use crate::imap_store::connection::{Connection, config, plain};
 use proptest::prelude::*;
 use protocols::imap::Config;
 use protocols::limits::imap::{COMMAND_BYTES_MAX, OUTPUT_BYTES_PAUSE, WRITE_BYTES_MAX};

@@ -1,5 +1,5 @@
 //! A mailbox of 100,000 messages: everything comes in pieces, and nothing is kept when the session idles. The test
-//! that prints timings asserts none: `cargo test --release -p protocols --test imap_scale -- --ignored --nocapture`.
+//! that prints timings asserts none: `cargo test --release -p protocols --test integration -- imap_scale --ignored --nocapture`.
 
 use std::ops::Range;
 use std::sync::Arc;

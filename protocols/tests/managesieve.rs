@@ -5,8 +5,7 @@
 //! takes the store's quorum away, `! script NAME SIZE` puts a script of so many bytes, `! shutdown` and `! timeout` are events. What the
 //! driver does stands in brackets.
 
-mod transcript;
-
+use crate::transcript::{Conversation, check_folder};
 use bytes::BytesMut;
 use proptest::prelude::*;
 use protocols::managesieve::{Config, Event, Refusal, Script, ScriptError, Scripts, Session, carry_out};
@@ -16,7 +15,6 @@ use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Mutex;
 use std::task::{Context, Poll, Waker};
-use transcript::{Conversation, check_folder};
 
 /// Scripts in memory.
 #[derive(Default)]

@@ -5,15 +5,13 @@
 //! store, `! alone` takes the store's quorum away, `! tls` and `! stranger` begin another session on TLS or from afar, `! shutdown`,
 //! `! timeout` and `! eof` are events. What the driver does stands in brackets.
 
-mod transcript;
-
+use crate::transcript::{Conversation, check_folder, unescape};
 use proptest::prelude::*;
 use protocols::pop3::{Config, Event, Maildrop, Message, Refusal, Retrieval, Session};
 use protocols::sasl::exchange::{Answer, Question};
 use protocols::sasl::{Denial, Material, Password, PasswordVerdict, ScramKeys, ScramVerdict};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use transcript::{Conversation, check_folder, unescape};
 
 /// A session and a store of messages.
 struct Driver {

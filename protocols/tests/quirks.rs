@@ -24,7 +24,10 @@ fn quirks_below(folder: &Path, found: &mut BTreeSet<String>) {
 fn every_leniency_is_listed() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut used = BTreeSet::new();
-    quirks_below(&root.join("src"), &mut used);
+    let crates = std::fs::read_dir(root).expect("the folder is there").map(|entry| entry.expect("an entry").path());
+    for sources in crates.map(|folder| folder.join("src")).filter(|sources| sources.is_dir()) {
+        quirks_below(&sources, &mut used);
+    }
     let page = std::fs::read_to_string(root.join("../docs/rfc-status.md")).expect("the page is there");
     let listed: BTreeSet<String> = quirks(&page).collect();
     assert_eq!(listed, used);

@@ -6,6 +6,10 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+/// The protocol machines have no IO, tasks or randomness.
+const NOT_IN_PROTOCOLS: &[&str] =
+    &["tokio", "tokio-util", "futures", "getrandom", "rocksdb", "openraft", "quinn", "ractor", "rustix"];
+
 /// Per crate: the crates of this workspace it may depend on, and libraries it must not.
 const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("base2histogram", &[], &["openraft"]),
@@ -27,10 +31,16 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
             "tracing",
         ],
     ),
+    ("protocols-base", &["model", "words"], NOT_IN_PROTOCOLS),
+    ("protocols-auth", &["protocols-base"], NOT_IN_PROTOCOLS),
+    ("protocols-smtp", &["model", "protocols-base"], NOT_IN_PROTOCOLS),
+    ("protocols-imap", &["model", "words", "protocols-base"], NOT_IN_PROTOCOLS),
+    ("protocols-sieve", &["model", "protocols-base", "protocols-smtp"], NOT_IN_PROTOCOLS),
+    ("protocols-jmap", &["model", "words", "protocols-base", "protocols-sieve", "protocols-smtp"], NOT_IN_PROTOCOLS),
     (
         "protocols",
-        &["model", "words"],
-        &["tokio", "tokio-util", "futures", "getrandom", "rocksdb", "openraft", "quinn", "ractor", "rustix"],
+        &["protocols-auth", "protocols-base", "protocols-imap", "protocols-jmap", "protocols-sieve", "protocols-smtp"],
+        NOT_IN_PROTOCOLS,
     ),
     ("storage", &["faults", "model"], &["openraft", "tokio", "ractor", "quinn", "rustls"]),
     ("cluster", &["faults", "model", "storage"], &["ractor", "rocksdb"]),

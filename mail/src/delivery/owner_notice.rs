@@ -4,7 +4,7 @@ use crate::limits::queue::QUOTA_WARNING_PERCENT;
 use model::directory::domain_of;
 use model::directory::quota::Quota;
 use model::{MessageId, UnixMillis};
-use protocols::smtp::received::date_time;
+use protocols::mime::write::date_time;
 
 /// The mailbox is nearly full. `mail` is the id and the time of the notice.
 pub(super) fn warning(address: &str, quota: Quota, mail: (MessageId, UnixMillis)) -> String {

@@ -1,7 +1,7 @@
 //! The client machine against the server machine, and against hosts that misbehave.
 
-use crate::client_driver::{self, ClientDriver};
-use crate::driver::{self, Driver};
+use super::client_driver::{self, ClientDriver};
+use super::driver::{self, Driver};
 use proptest::prelude::*;
 use protocols::address::Address;
 use protocols::sasl::Password;

@@ -1,6 +1,6 @@
 //! Replays the committed seeds of the fuzz target `smtp_session` and checks on each what the properties demand.
 
-use crate::properties::run;
+use super::properties::run;
 use protocols::smtp::server::Service;
 use std::path::Path;
 

@@ -1,6 +1,6 @@
 //! Properties of the server machine: any bytes, cut in any way, give the same replies, and nothing panics.
 
-use crate::driver::{Driver, config};
+use super::driver::{Driver, config};
 use proptest::prelude::*;
 use protocols::limits::smtp::SKIPPED_LINE_BYTES_MAX;
 use protocols::smtp::server::{Service, Tls};

@@ -5,7 +5,7 @@
 //! `S:` the reply line expected now; `E:` the event expected now (see `driver.rs`); `!` shutdown, timeout or eof;
 //! `C*N:` the line N times; `#` a comment.
 
-use crate::driver::{Driver, config, tls_info};
+use super::driver::{Driver, config, tls_info};
 use protocols::smtp::server::{Config, Service, Tls};
 use std::path::Path;
 

@@ -29,7 +29,7 @@ const NOT_KEPT = [
   /^(?:fcc|status|user-agent|x-(?:mailer|status|keywords|uid|unsent|draft-info|identity-key|account-key))$/,
   /^x-(?:mozilla|apple|uniform-type|universally-unique|evolution|kmail|mutt|k9mail|claws|sylpheed)-/,
 ];
-/** Within what the server takes for a new Email (`protocols/src/limits/jmap.rs`). */
+/** Within what the server takes for a new Email (`protocols/jmap/src/limits/jmap.rs`). */
 const FIELDS_MAX = 100;
 const FIELD_BYTES_MAX = 16_000;
 const LINE_BYTES_MAX = 997;

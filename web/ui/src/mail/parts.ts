@@ -11,7 +11,7 @@ export const isText = (part: BodyPart): boolean => part.type.startsWith("text/")
 export const hasPreview = (part: BodyPart): boolean =>
   IMAGES.includes(part.type) && part.size < PREVIEW_BYTES_MAX;
 
-/** The node puts all parts beyond its limit into this one (`protocols/src/mime/tree.rs`). */
+/** The node puts all parts beyond its limit into this one (`protocols/base/src/mime/tree.rs`). */
 export const isRest = (part: BodyPart): boolean => part.name === "remaining-parts.txt";
 
 /** Every part that is not a text of the body, once, in the order of the message. */

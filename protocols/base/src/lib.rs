@@ -1,0 +1,15 @@
+//! Addresses, MIME, SASL and passkeys, which the protocols share.
+//! No sockets, tasks, clocks, randomness or storage: time and random bytes are arguments.
+#![forbid(unsafe_code)]
+
+pub mod address;
+pub mod casemap;
+pub mod der;
+pub mod http_request;
+pub mod input;
+pub mod limits;
+pub mod mime;
+pub mod passkey;
+pub mod sasl;
+pub mod script_name;
+pub mod store;

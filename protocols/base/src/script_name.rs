@@ -1,0 +1,40 @@
+//! Names of Sieve scripts, in ManageSieve and JMAP (RFC 5804 section 1.6).
+
+use crate::limits::scripts::NAME_CHARACTERS_MAX;
+use unicode_normalization::UnicodeNormalization;
+
+/// The name in the form in which names are compared (RFC 5198 section 3: NFC).
+///
+/// # Errors
+/// Says why a script cannot have this name.
+pub fn script_name(text: String) -> Result<String, &'static str> {
+    // A letter and its accents count as one character in the end; a longer text need not be normalised to be refused.
+    if text.chars().count() > 4 * NAME_CHARACTERS_MAX {
+        return Err("The name is too long");
+    }
+    let name: String = text.nfc().collect();
+    let is_prohibited = |character: char| character.is_control() || matches!(character, '\u{2028}' | '\u{2029}');
+    if name.is_empty() {
+        Err("A script needs a name")
+    } else if name.chars().any(is_prohibited) {
+        Err("The name has control characters")
+    } else if name.chars().count() > NAME_CHARACTERS_MAX {
+        Err("The name is too long")
+    } else {
+        Ok(name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_compared_in_one_form_and_bounded() {
+        assert_eq!(script_name("e\u{301}t\u{e9}".into()), Ok("\u{e9}t\u{e9}".into()));
+        assert_eq!(script_name("\u{1f4e7}".repeat(128)), Ok("\u{1f4e7}".repeat(128)));
+        for bad in ["", "a\tb", "a\u{85}", "a\u{2028}", &"a".repeat(129), &"e\u{301}".repeat(129)] {
+            assert!(script_name(bad.into()).is_err(), "{bad:?}");
+        }
+    }
+}

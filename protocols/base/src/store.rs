@@ -1,0 +1,62 @@
+//! What the mail stores of all protocols have in common: their errors, and the answers of the full-text index.
+
+use model::mailbox::email::EmailId;
+
+/// Whether an Email is as asked; `None` when only its text can say.
+pub type Indexed = Box<dyn Fn(EmailId) -> Option<bool> + Send + Sync>;
+
+/// Why the store refused. Each has its response code in IMAP (RFC 5530).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum StoreError {
+    /// No such mailbox.
+    #[error("mailbox does not exist")]
+    NonExistent,
+    /// The name is taken.
+    #[error("mailbox already exists")]
+    AlreadyExists,
+    /// The account is full.
+    #[error("quota exceeded")]
+    OverQuota,
+    /// A bound on counts (folders, keywords, messages).
+    #[error("limit reached")]
+    Limit,
+    /// The message is greater than the store takes.
+    #[error("message too big")]
+    TooBig,
+    /// Not possible with this mailbox or name (deleting INBOX, a bad name).
+    #[error("operation not possible")]
+    Cannot,
+    /// The account may not.
+    #[error("not permitted")]
+    NotPermitted,
+    /// An administrator has disabled the account.
+    #[error("account disabled")]
+    Disabled,
+    /// The account's own password is not for programs, because it has a second factor.
+    #[error("app password needed")]
+    AppPassword,
+    /// The special use is not supported or already given (RFC 6154 section 3).
+    #[error("special use not possible")]
+    UseAttribute,
+    /// The server's disk is full; nothing was changed.
+    #[error("disk full")]
+    DiskFull,
+    /// A name would be longer than a name can be.
+    #[error("mailbox name too long")]
+    NameTooLong,
+    /// Messages that the request names do not exist any more.
+    #[error("messages are gone")]
+    Gone,
+    /// The account is not in the state that the request names (`ifInState` of JMAP).
+    #[error("the account has changed")]
+    Stale,
+    /// No answer in time, or the outcome is unknown (I8).
+    #[error("temporarily unavailable")]
+    Unavailable,
+    /// The store has no quorum: it shows what it has and takes no changes (I10).
+    #[error("no quorum")]
+    NoQuorum,
+    /// A defect on the server's side.
+    #[error("internal error")]
+    Internal,
+}

@@ -1,0 +1,96 @@
+//! GETMETADATA and SETMETADATA (RFC 5464): what clients note about mailboxes.
+
+use super::filters;
+use super::notify::note_own_entries;
+use super::step::{Finish, Step, call};
+use crate::imap::core::Core;
+use crate::imap::encode;
+use crate::imap::parser::metadata::{Depth, GetMetadata, SetMetadata};
+use crate::imap::store::{Metadata, Reply, Request, StoreError};
+use crate::limits::imap::METADATA_VALUE_BYTES_MAX;
+
+pub(super) fn get(wanted: GetMetadata) -> Step {
+    call(Request::Metadata { mailbox: wanted.mailbox.clone() }, move |core, reply| match reply {
+        Ok(Reply::Metadata(metadata)) => show(core, &wanted, &metadata).into(),
+        Ok(_) => Finish::internal().into(),
+        Err(error) => Finish::refused(error).into(),
+    })
+}
+
+fn show(core: &mut Core, wanted: &GetMetadata, metadata: &Metadata) -> Finish {
+    let mut found: Vec<(&str, Option<&[u8]>)> = Vec::new();
+    for name in &wanted.entries {
+        let value = metadata.get(name).map(Vec::as_slice);
+        // An entry that is asked for by name and has no value is NIL, as Dovecot answers.
+        found.push((name, value));
+        let below = |entry: &str| match entry.strip_prefix(name.as_str()).and_then(|rest| rest.strip_prefix('/')) {
+            Some(rest) => wanted.depth == Depth::All || (wanted.depth == Depth::Children && !rest.contains('/')),
+            None => false,
+        };
+        found
+            .extend(metadata.iter().filter(|(entry, _)| below(entry)).map(|(entry, value)| (&**entry, Some(&**value))));
+    }
+    let is_long = |value: &[u8]| wanted.bytes_max.is_some_and(|max| value.len() as u64 > max);
+    let longest = found.iter().filter_map(|(_, value)| value.filter(|value| is_long(value))).map(<[u8]>::len).max();
+    found.retain(|(_, value)| !value.is_some_and(is_long));
+    if !found.is_empty() {
+        write(core, wanted.mailbox.as_deref().unwrap_or_default(), &found);
+    }
+    let done = Finish::ok("GETMETADATA completed");
+    match longest {
+        Some(longest) => done.with_code(format!("[METADATA LONGENTRIES {longest}]")),
+        None => done,
+    }
+}
+
+/// ```text
+/// metadata-resp = "METADATA" SP mailbox SP "(" entry SP value *(SP entry SP value) ")"
+/// ```
+pub(super) fn write(core: &mut Core, mailbox: &str, entries: &[(&str, Option<&[u8]>)]) {
+    let utf8 = core.utf8();
+    core.write("* METADATA ");
+    encode::mailbox(&mut core.out, mailbox, utf8);
+    for (at, (name, value)) in entries.iter().enumerate() {
+        core.write(if at == 0 { " (" } else { " " });
+        protocols_base::mime::string(name.as_bytes(), false, &mut core.out);
+        core.write(" ");
+        match value {
+            Some(value) => protocols_base::mime::string(value, utf8, &mut core.out),
+            None => core.write("NIL"),
+        }
+    }
+    core.write(")\r\n");
+}
+
+/// ```text
+/// metadata-resp = "METADATA" SP mailbox SP entry *(SP entry)     ; without values, RFC 5464 section 4.4.2
+/// ```
+pub(super) fn write_names(core: &mut Core, mailbox: &str, entries: &[String]) {
+    let utf8 = core.utf8();
+    core.write("* METADATA ");
+    encode::mailbox(&mut core.out, mailbox, utf8);
+    for name in entries {
+        core.write(" ");
+        protocols_base::mime::string(name.as_bytes(), false, &mut core.out);
+    }
+    core.write("\r\n");
+}
+
+pub(super) fn set(SetMetadata { mailbox, entries }: SetMetadata) -> Step {
+    if entries.iter().any(|(_, value)| value.as_ref().is_some_and(|value| value.len() > METADATA_VALUE_BYTES_MAX)) {
+        let code = format!("[METADATA MAXSIZE {METADATA_VALUE_BYTES_MAX}]");
+        return Finish::no("", "A value is too long").with_code(code).into();
+    }
+    if entries.iter().any(|(name, value)| value.as_ref().is_some_and(|value| !filters::is_valid(name, value))) {
+        return Finish::no("[CANNOT]", "The value of a filter must be a search").into();
+    }
+    let (subject, names) = (mailbox.clone(), entries.iter().map(|(name, _)| name.clone()).collect::<Vec<_>>());
+    call(Request::SetMetadata { mailbox, entries }, move |core, reply| match reply {
+        Ok(_) => {
+            note_own_entries(core, subject.as_deref(), names.into_iter());
+            Finish::ok("SETMETADATA completed").into()
+        }
+        Err(StoreError::Limit) => Finish::no("[METADATA TOOMANY]", "There are too many entries").into(),
+        Err(error) => Finish::refused(error).into(),
+    })
+}

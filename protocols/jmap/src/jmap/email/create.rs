@@ -1,0 +1,191 @@
+//! A new Email out of its properties (RFC 8621 section 4.6).
+
+use super::header::HeaderProperty;
+use super::header_write;
+use super::new_body;
+use super::set::{check_keyword, mailbox, members, system};
+use crate::jmap::compose::Composition;
+use crate::jmap::error::SetError;
+use crate::jmap::exchange::Created;
+use crate::jmap::store::Store;
+use crate::limits::jmap::{NEW_FIELD_BYTES_MAX, PROPERTIES_MAX};
+use chrono::DateTime;
+use model::mailbox::NewMessage;
+use model::{BodyRef, Flags, FolderId, hex};
+use protocols_base::mime::write::{date_time, field};
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
+
+/// Where a new Email is to be, and how it is marked.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct NewEmail {
+    /// The mailboxes that have it.
+    pub mailboxes: Vec<FolderId>,
+    flags: Flags,
+    keywords: Vec<String>,
+    received: Option<i64>,
+}
+
+impl NewEmail {
+    /// Takes one of the properties that creation and import share; `None` when it is another one.
+    pub fn take(&mut self, name: &str, value: &Value, created: &Created) -> Option<Result<(), SetError>> {
+        let invalid = |text: &str| Some(Err(SetError::invalid_properties([name], text)));
+        match name {
+            "mailboxIds" => {
+                let all = members(value).map(|all| all.into_iter().map(|id| mailbox(id, created)).collect());
+                let Some(Some(all)) = all else { return invalid("mailboxes are given as { id: true }") };
+                self.mailboxes = all;
+            }
+            "keywords" => {
+                let Some(all) = members(value) else { return invalid("keywords are given as { keyword: true }") };
+                for keyword in all {
+                    match (system(keyword), check_keyword(keyword)) {
+                        (Some(flag), _) => self.flags |= flag,
+                        (None, Some(keyword)) => self.keywords.push(keyword),
+                        (None, None) => return invalid("this is no keyword"),
+                    }
+                }
+            }
+            "receivedAt" => {
+                let date = value.as_str().and_then(|date| DateTime::parse_from_rfc3339(date).ok());
+                let Some(date) = date else { return invalid("this is no date") };
+                self.received = Some(date.timestamp());
+            }
+            _ => return None,
+        }
+        Some(Ok(()))
+    }
+
+    /// Reads the properties of an Email that is imported (RFC 8621 section 4.8), as JSON without `blobId`; `None` when one is wrong.
+    pub fn parse(json: &str) -> Option<NewEmail> {
+        let mut email = NewEmail::default();
+        for (name, value) in serde_json::from_str::<Map<String, Value>>(json).ok()? {
+            email.take(&name, &value, &Created::default())?.ok()?;
+        }
+        (!email.mailboxes.is_empty()).then_some(email)
+    }
+
+    /// The message once its bytes are staged.
+    pub fn message(self, body: BodyRef) -> NewMessage {
+        let NewEmail { flags, keywords, received, .. } = self;
+        NewMessage { body, flags, keywords, internal_date: received, internal_zone: 0 }
+    }
+}
+
+/// Properties that tell what is in the message.
+const OF_BODY: [&str; 5] = ["bodyStructure", "bodyValues", "textBody", "htmlBody", "attachments"];
+
+/// Reads the properties of a new Email.
+pub fn create(
+    store: &dyn Store,
+    properties: Map<String, Value>,
+    created: &Created,
+) -> Result<(NewEmail, Composition), SetError> {
+    if properties.len() > PROPERTIES_MAX {
+        return Err(SetError::new("invalidProperties", "the Email has too many properties"));
+    }
+    let (mut email, mut header, mut body) = (NewEmail::default(), Header::default(), Map::new());
+    for (name, value) in properties {
+        if let Some(taken) = email.take(&name, &value, created) {
+            taken?;
+        } else if OF_BODY.contains(&name.as_str()) {
+            body.insert(name, value);
+        } else {
+            header.add(&name, &value)?;
+        }
+    }
+    if email.mailboxes.is_empty() {
+        return Err(SetError::invalid_properties(["mailboxIds"], "an Email is in one mailbox at least"));
+    }
+    let part = new_body::read(store, body)?;
+    let unique = hex::encode(&store.random());
+    let composition = Composition::message(header.finish(store, &unique), &part, &format!("b{unique}p"));
+    Ok((email, composition))
+}
+
+/// The header section of a new message, or that of a part.
+#[derive(Default)]
+pub struct Header {
+    /// Names in lower case.
+    names: BTreeSet<String>,
+    /// Fields with their places.
+    fields: Vec<(usize, String)>,
+}
+
+/// The usual order of fields; others follow.
+const ORDER: [&str; 11] =
+    ["Date", "From", "Sender", "Reply-To", "To", "Cc", "Bcc", "Subject", "Message-ID", "In-Reply-To", "References"];
+
+impl Header {
+    /// Adds what a property stands for.
+    fn add(&mut self, name: &str, value: &Value) -> Result<(), SetError> {
+        let invalid = |text: &str| SetError::invalid_properties([name], text);
+        let property = HeaderProperty::parse(name).ok_or_else(|| invalid("this cannot be set"))?;
+        let property = property.map_err(|_| invalid("this names no header field, or a form it cannot have"))?;
+        if property.field.get(..8).is_some_and(|start| start.eq_ignore_ascii_case("Content-"))
+            || property.field.eq_ignore_ascii_case("MIME-Version")
+        {
+            return Err(invalid("the parts of the body say this"));
+        }
+        self.add_field(name, &property, value)
+    }
+
+    /// As [`Self::add`], whatever the field.
+    pub fn add_field(&mut self, name: &str, property: &HeaderProperty, value: &Value) -> Result<(), SetError> {
+        let invalid = |text: &str| SetError::invalid_properties([name], text);
+        if !self.names.insert(property.field.to_ascii_lowercase()) {
+            return Err(invalid("this field is given twice"));
+        }
+        let fields =
+            header_write::fields(property, value).ok_or_else(|| invalid("the field cannot have this value"))?;
+        if fields.len() > NEW_FIELD_BYTES_MAX {
+            return Err(invalid("the field is too long"));
+        }
+        let place = ORDER.iter().position(|known| known.eq_ignore_ascii_case(&property.field));
+        self.fields.push((place.unwrap_or(ORDER.len()), fields));
+        Ok(())
+    }
+
+    /// All fields; those that a message must have are added (RFC 8621 section 4.6).
+    fn finish(mut self, store: &dyn Store, unique: &str) -> String {
+        let time = i64::try_from(store.now() / 1000).unwrap_or_default();
+        if !self.names.contains("date") {
+            self.fields.push((0, field("Date", &[date_time(time)])));
+        }
+        if !self.names.contains("message-id") {
+            self.fields.push((8, field("Message-ID", &[format!("<{unique}@{}>", store.owner().hostname)])));
+        }
+        self.text()
+    }
+
+    /// All fields in their order.
+    pub fn text(mut self) -> String {
+        self.fields.sort_by_key(|(place, _)| *place);
+        self.fields.into_iter().map(|(_, fields)| fields).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_import_has_places_and_no_other_properties_than_its_own() {
+        let email = NewEmail::parse(
+            r#"{"mailboxIds":{"F2":true},"keywords":{"$seen":true,"Work":true},"receivedAt":"2026-01-02T03:04:05Z"}"#,
+        );
+        let keywords = vec!["work".to_owned()];
+        let (mailboxes, received) = (vec![FolderId(2)], Some(1_767_323_045));
+        assert_eq!(email, Some(NewEmail { mailboxes, flags: Flags::SEEN, keywords, received }));
+        for wrong in [
+            "",
+            "{}",
+            r#"{"mailboxIds":{}}"#,
+            r#"{"mailboxIds":{"F2":false}}"#,
+            r#"{"mailboxIds":{"F2":true},"subject":"x"}"#,
+            r#"{"mailboxIds":{"F2":true},"receivedAt":"soon"}"#,
+        ] {
+            assert_eq!(NewEmail::parse(wrong), None, "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,283 @@
+//! A request carried out: its calls in order, each with its response. Reads are answered at once. What methods cannot do themselves
+//! is handed out as work, and the exchange goes on with what became of it.
+
+use super::compose::Composition;
+use super::error::MethodError;
+use super::reference::{Response, check_twice, resolve};
+use super::request::{Call, Capability, Request};
+use super::store::Store;
+use super::submission::Outgoing;
+use super::{
+    blob, contacts, email, identity, mailbox, push_subscription, quota, sieve_script, submission, thread, vacation,
+};
+use crate::limits::jmap::REFERENCED_BYTES_MAX;
+use model::mailbox::MailboxCommand;
+use model::queue::NewQueued;
+use model::{BodyRef, Reply};
+use protocols_base::store::StoreError;
+use serde_json::{Map, Value, json};
+use std::collections::{BTreeMap, VecDeque};
+
+/// What became of a change.
+pub type Outcome = Result<Reply, StoreError>;
+
+/// What the exchange needs to go on.
+pub enum Want {
+    /// Nothing: [`Exchange::response`] has everything.
+    Nothing,
+    /// This work, then [`Exchange::done`] with its results, then [`Exchange::advance`] with a state that has them.
+    Work(Work),
+}
+
+/// What a method cannot do itself.
+pub enum Work {
+    /// Bodies to be staged, so that a command can name them.
+    Bodies(Vec<Composition>),
+    /// Changes to be carried out in order.
+    Changes(Vec<MailboxCommand>),
+    /// Messages to be made ready for the queue.
+    Outgoing(Vec<Outgoing>),
+}
+
+/// The results of some work, one for each thing that was asked for.
+pub enum Done {
+    /// Of [`Work::Bodies`].
+    Bodies(Vec<Result<BodyRef, StoreError>>),
+    /// Of [`Work::Changes`].
+    Changes(Vec<Outcome>),
+    /// Of [`Work::Outgoing`]; an error is what the client hears.
+    Outgoing(Vec<Result<Vec<NewQueued>, submission::Refused>>),
+}
+
+impl Done {
+    /// Those of changes.
+    pub fn changes(self) -> Vec<Outcome> {
+        if let Done::Changes(outcomes) = self { outcomes } else { Vec::new() }
+    }
+
+    /// Those of bodies.
+    pub fn bodies(self) -> Vec<Result<BodyRef, StoreError>> {
+        if let Done::Bodies(bodies) = self { bodies } else { Vec::new() }
+    }
+
+    /// Those of messages on their way out.
+    pub fn outgoing(self) -> Vec<Result<Vec<NewQueued>, submission::Refused>> {
+        if let Done::Outgoing(queued) = self { queued } else { Vec::new() }
+    }
+}
+
+/// How a method goes on.
+pub enum Step {
+    /// It has its response.
+    Answer(Value),
+    /// It has its response, and the server adds this call (RFC 8621 section 7.5).
+    AnswerAnd(Value, Call),
+    /// It needs work done first.
+    Do(Work, Next),
+}
+
+/// Goes on with the results, in a state that has them.
+pub type Next = Box<dyn FnOnce(&dyn Store, Done, &mut Created) -> Result<Step, MethodError> + Send>;
+
+/// Ids of objects by the names under which the client created them.
+pub type Created = BTreeMap<String, String>;
+
+/// Changes that a method makes, and how it answers when it knows what became of them.
+pub struct Plan {
+    pub commands: Vec<MailboxCommand>,
+    pub finish: Finish,
+}
+
+/// Answers with a state that has the changes.
+pub type Finish = Box<dyn FnOnce(&dyn Store, Vec<Outcome>, &mut Created) -> Answer + Send>;
+
+type Answer = Result<Value, MethodError>;
+
+impl From<Plan> for Step {
+    fn from(Plan { commands, finish }: Plan) -> Step {
+        let next = |store: &dyn Store, done: Done, created: &mut Created| {
+            finish(store, done.changes(), created).map(Step::Answer)
+        };
+        Step::Do(Work::Changes(commands), Box::new(next))
+    }
+}
+
+/// See the module.
+pub struct Exchange {
+    using: Vec<Capability>,
+    calls: VecDeque<Call>,
+    responses: Vec<Response>,
+    created: Created,
+    wants_created: bool,
+    waiting: Option<(Call, Next)>,
+    results: Option<Done>,
+    /// Bytes that references may still copy.
+    references_left: usize,
+}
+
+impl Exchange {
+    /// Nothing is carried out yet.
+    pub fn new(request: Request) -> Exchange {
+        Exchange {
+            using: request.using,
+            calls: request.calls.into(),
+            responses: Vec::new(),
+            wants_created: request.created.is_some(),
+            created: request.created.unwrap_or_default(),
+            waiting: None,
+            results: None,
+            references_left: REFERENCED_BYTES_MAX,
+        }
+    }
+
+    /// Answers calls until one needs work.
+    pub fn advance(&mut self, store: &dyn Store) -> Want {
+        loop {
+            let (call, step) = match self.waiting.take() {
+                Some((call, next)) => {
+                    let results = self.results.take().unwrap_or(Done::Changes(Vec::new()));
+                    (call, next(store, results, &mut self.created))
+                }
+                None => {
+                    let Some(mut call) = self.calls.pop_front() else { return Want::Nothing };
+                    let step = self.call(store, &mut call);
+                    (call, step)
+                }
+            };
+            match step {
+                Ok(Step::Answer(answer)) => self.respond(call, Ok(answer)),
+                Ok(Step::AnswerAnd(answer, next)) => {
+                    self.calls.push_front(Call { id: call.id.clone(), ..next });
+                    self.respond(call, Ok(answer));
+                }
+                Ok(Step::Do(work, next)) => {
+                    self.waiting = Some((call, next));
+                    if !work.is_empty() {
+                        return Want::Work(work);
+                    }
+                }
+                Err(error) => self.respond(call, Err(error)),
+            }
+        }
+    }
+
+    /// What became of the work.
+    pub fn done(&mut self, results: Done) {
+        self.results = Some(results);
+    }
+
+    /// The response (RFC 8620 section 3.4). `session_state` is that of the session resource.
+    pub fn response(self, session_state: &str) -> Value {
+        let responses =
+            self.responses.into_iter().map(|response| json!([response.name, response.arguments, response.call]));
+        let mut whole = json!({ "methodResponses": responses.collect::<Vec<_>>(), "sessionState": session_state });
+        if let Some(whole) = whole.as_object_mut().filter(|_| self.wants_created) {
+            whole.insert("createdIds".into(), json!(self.created));
+        }
+        whole
+    }
+
+    fn respond(&mut self, call: Call, answer: Answer) {
+        let (name, arguments) = match answer {
+            Ok(arguments) => (call.method, arguments),
+            Err(error) => ("error".to_owned(), error.to_json()),
+        };
+        self.responses.push(Response { name, arguments, call: call.id });
+    }
+
+    fn call(&mut self, store: &dyn Store, call: &mut Call) -> Result<Step, MethodError> {
+        let Some((_, method)) = find(&call.method).filter(|(capability, _)| self.using.contains(capability)) else {
+            return Err(MethodError::new(
+                "unknownMethod",
+                format!("there is no method {} with what is used", call.method),
+            ));
+        };
+        check_twice(&call.arguments)?;
+        let arguments = resolve(std::mem::take(&mut call.arguments), &self.responses, &mut self.references_left)?;
+        match method {
+            Method::Read(method) => method(store, arguments).map(Step::Answer),
+            Method::ReadKnown(method) => method(store, arguments, &self.using).map(Step::Answer),
+            Method::Change(method) => method(store, arguments, &self.created),
+        }
+    }
+}
+
+impl Work {
+    fn is_empty(&self) -> bool {
+        match self {
+            Work::Bodies(bodies) => bodies.is_empty(),
+            Work::Changes(commands) => commands.is_empty(),
+            Work::Outgoing(messages) => messages.is_empty(),
+        }
+    }
+}
+
+type ReadMethod = fn(&dyn Store, Map<String, Value>) -> Answer;
+type ReadKnownMethod = fn(&dyn Store, Map<String, Value>, &[Capability]) -> Answer;
+type ChangeMethod = fn(&dyn Store, Map<String, Value>, &Created) -> Result<Step, MethodError>;
+
+enum Method {
+    Read(ReadMethod),
+    /// What it returns depends on the capabilities that the client uses.
+    ReadKnown(ReadKnownMethod),
+    Change(ChangeMethod),
+}
+
+fn find(name: &str) -> Option<(Capability, Method)> {
+    use Capability::{Contacts, Core, Mail, Quota, Sieve, Submission, Vacation};
+    use Method::{Change, Read, ReadKnown};
+    let no_changes_of_lists: ReadMethod =
+        |_, _| Err(MethodError::new("cannotCalculateChanges", "changes of this list are not calculated"));
+    Some(match name {
+        "Core/echo" => (Core, Read(|_, arguments| Ok(Value::Object(arguments)))),
+        "Blob/copy" => (Core, Read(blob::copy)),
+        "PushSubscription/get" => (Core, Read(push_subscription::get::get)),
+        "PushSubscription/set" => (Core, Change(push_subscription::set::set)),
+        "Mailbox/get" => (Mail, Read(mailbox::get::get)),
+        "Mailbox/changes" => (Mail, Read(mailbox::get::changes)),
+        "Mailbox/query" => (Mail, Read(mailbox::query::query)),
+        "Mailbox/queryChanges" => (Mail, Read(mailbox::query::changes)),
+        "Mailbox/set" => (Mail, Change(mailbox::set::set)),
+        "Thread/get" => (Mail, Read(thread::get)),
+        "Thread/changes" => (Mail, Read(thread::changes)),
+        "Email/get" => (Mail, Read(email::get::get)),
+        "Email/set" => (Mail, Change(email::set::set)),
+        "Email/import" => (Mail, Change(email::import::import)),
+        "Email/parse" => (Mail, Read(email::parse::parse)),
+        "Email/copy" => (Mail, Read(blob::copy)),
+        "Email/changes" => (Mail, Read(email::changes::changes)),
+        "Email/query" => (Mail, Read(email::query::query)),
+        "Email/queryChanges" => (Mail, Read(email::query::changes)),
+        "SearchSnippet/get" => (Mail, Read(email::snippet::get)),
+        "Identity/get" => (Submission, Read(identity::get)),
+        "Identity/changes" => (Submission, Read(identity::changes)),
+        "Identity/set" => (Submission, Change(identity::set)),
+        "EmailSubmission/get" => (Submission, Read(submission::get::get)),
+        "EmailSubmission/changes" => (Submission, Read(submission::get::changes)),
+        "EmailSubmission/query" => (Submission, Read(submission::query::query)),
+        // RFC 8620 section 5.6 allows it; EmailSubmission/query says so in `canCalculateChanges`.
+        "EmailSubmission/queryChanges" => (Submission, Read(no_changes_of_lists)),
+        "EmailSubmission/set" => (Submission, Change(submission::set::set)),
+        "VacationResponse/get" => (Vacation, Read(vacation::get)),
+        "VacationResponse/set" => (Vacation, Change(vacation::set)),
+        "SieveScript/get" => (Sieve, Read(sieve_script::get)),
+        "SieveScript/set" => (Sieve, Change(sieve_script::set::set)),
+        "SieveScript/query" => (Sieve, Read(sieve_script::query::query)),
+        "SieveScript/validate" => (Sieve, Read(sieve_script::validate)),
+        "SieveFailure/get" => (Sieve, Read(sieve_script::failure::get)),
+        "Quota/get" => (Quota, ReadKnown(quota::get)),
+        "Quota/changes" => (Quota, ReadKnown(quota::changes)),
+        "Quota/query" => (Quota, ReadKnown(quota::query::query)),
+        "Quota/queryChanges" => (Quota, ReadKnown(quota::query::changes)),
+        "AddressBook/get" => (Contacts, Read(contacts::address_book::get)),
+        "AddressBook/changes" => (Contacts, Read(contacts::address_book::changes)),
+        "AddressBook/set" => (Contacts, Change(contacts::address_book::set)),
+        "ContactCard/get" => (Contacts, Read(contacts::get::get)),
+        "ContactCard/changes" => (Contacts, Read(contacts::get::changes)),
+        "ContactCard/set" => (Contacts, Change(contacts::set::set)),
+        "ContactCard/copy" => (Contacts, Read(blob::copy)),
+        "ContactCard/query" => (Contacts, Read(contacts::query::query)),
+        "ContactCard/queryChanges" => (Contacts, Read(no_changes_of_lists)),
+        _ => return None,
+    })
+}

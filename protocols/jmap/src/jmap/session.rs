@@ -1,0 +1,105 @@
+//! The session resource: what the server offers, and where (RFC 8620 section 2).
+
+use super::ids;
+use super::request::Capability;
+use crate::limits::jmap::{
+    CALLS_IN_REQUEST_MAX, HOLD_SECONDS_MAX, OBJECTS_IN_GET_MAX, OBJECTS_IN_SET_MAX, REQUEST_BYTES_MAX,
+    REQUESTS_AT_ONCE_MAX, SIEVE_SCRIPTS_MAX, UPLOAD_BYTES_MAX, UPLOADS_AT_ONCE_MAX,
+};
+use model::AccountId;
+use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
+use protocols_base::limits::scripts::{NAME_CHARACTERS_MAX, SCRIPT_BYTES_MAX};
+use protocols_sieve::limits::sieve::REDIRECTS_MAX;
+use protocols_sieve::sieve::extensions;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// The resource for the owner of an account. `server` is where the client reaches this server, `push_key` the public key with which it
+/// signs push messages, in base64url.
+pub fn resource(server: &str, account: AccountId, address: &str, push_key: Option<&str>) -> Value {
+    let id = ids::account(account);
+    let offers = |capability: Capability| Some((capability.uri(), offered(capability, server, push_key)?));
+    let of_server: BTreeMap<_, _> = Capability::ALL.into_iter().filter_map(offers).collect();
+    let of_account: BTreeMap<_, _> =
+        Capability::ALL.into_iter().filter_map(|capability| Some((capability.uri(), permitted(capability)?))).collect();
+    let primary: BTreeMap<_, _> = of_account.keys().map(|name| (*name, id.as_str())).collect();
+    json!({
+        "capabilities": of_server,
+        "accounts": { id.as_str(): {
+            "name": address, "isPersonal": true, "isReadOnly": false, "accountCapabilities": of_account,
+        } },
+        "primaryAccounts": primary,
+        "username": address,
+        "apiUrl": format!("{server}/jmap/api"),
+        "downloadUrl": format!("{server}/jmap/download/{{accountId}}/{{blobId}}/{{name}}?type={{type}}"),
+        "uploadUrl": format!("{server}/jmap/upload/{{accountId}}"),
+        "eventSourceUrl": format!("{server}/jmap/events?types={{types}}&closeafter={{closeafter}}&ping={{ping}}"),
+        "state": state(account, push_key),
+    })
+}
+
+/// What the server says of a capability; `None` when it does not have it.
+fn offered(capability: Capability, server: &str, push_key: Option<&str>) -> Option<Value> {
+    Some(match capability {
+        Capability::Core => json!({
+            "maxSizeUpload": UPLOAD_BYTES_MAX,
+            "maxConcurrentUpload": UPLOADS_AT_ONCE_MAX,
+            "maxSizeRequest": REQUEST_BYTES_MAX,
+            "maxConcurrentRequests": REQUESTS_AT_ONCE_MAX,
+            "maxCallsInRequest": CALLS_IN_REQUEST_MAX,
+            "maxObjectsInGet": OBJECTS_IN_GET_MAX,
+            "maxObjectsInSet": OBJECTS_IN_SET_MAX,
+            "collationAlgorithms": ["i;ascii-casemap", "i;octet", "i;unicode-casemap"],
+        }),
+        Capability::WebSocket => {
+            let authority = server.strip_prefix("https://").unwrap_or(server);
+            json!({ "url": format!("wss://{authority}/jmap/ws"), "supportsPush": true })
+        }
+        Capability::WebPushVapid => json!({ "applicationServerKey": push_key? }),
+        Capability::Sieve => json!({ "implementation": "mailnode" }),
+        Capability::Mail | Capability::Submission | Capability::Vacation | Capability::Quota | Capability::Contacts => {
+            json!({})
+        }
+    })
+}
+
+/// What a capability allows with the account; `None` when it has no methods.
+fn permitted(capability: Capability) -> Option<Value> {
+    Some(match capability {
+        Capability::Mail => json!({
+            "maxMailboxesPerEmail": null,
+            "maxMailboxDepth": null,
+            "maxSizeMailboxName": FOLDER_LEVEL_CHARACTERS_MAX,
+            "maxSizeAttachmentsPerEmail": UPLOAD_BYTES_MAX,
+            "emailQuerySortOptions": [
+                "receivedAt", "size", "from", "to", "subject", "sentAt", "hasKeyword", "allInThreadHaveKeyword",
+                "someInThreadHaveKeyword",
+            ],
+            "mayCreateTopLevelMailbox": true,
+        }),
+        Capability::Submission => json!({
+            "maxDelayedSend": HOLD_SECONDS_MAX,
+            "submissionExtensions": { "FUTURERELEASE": [], "DSN": [], "SIZE": [], "8BITMIME": [], "SMTPUTF8": [] },
+        }),
+        // There is one address book.
+        Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": false }),
+        Capability::Sieve => json!({
+            "maxSizeScriptName": 4 * NAME_CHARACTERS_MAX,
+            "maxSizeScript": SCRIPT_BYTES_MAX,
+            "maxNumberScripts": SIEVE_SCRIPTS_MAX,
+            "maxNumberRedirects": REDIRECTS_MAX,
+            "sieveExtensions": extensions().collect::<Vec<_>>(),
+            "notificationMethods": ["mailto"],
+            "externalLists": ["urn"],
+        }),
+        Capability::Core | Capability::Vacation | Capability::Quota => json!({}),
+        Capability::WebSocket | Capability::WebPushVapid => return None,
+    })
+}
+
+/// The state of the resource. While an account exists, it changes only with the key (RFC 9749 section 5).
+pub fn state(account: AccountId, push_key: Option<&str>) -> String {
+    // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
+    let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
+    format!("{}-6{key}", ids::account(account))
+}

@@ -1,0 +1,86 @@
+//! The contract between JMAP's methods and whatever holds the mail.
+
+use super::email::index::EmailIndex;
+use model::directory::quota::Quota;
+use model::mailbox::lookup::Email;
+use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
+use protocols_base::mime::{Digest, ReadAt, preview};
+use protocols_base::store::Indexed;
+use std::io;
+use std::sync::Arc;
+use words::Condition;
+
+/// One account in one state. Everything it answers within a call belongs to this state.
+pub trait Store {
+    /// Whose.
+    fn account(&self) -> AccountId;
+
+    /// Who owns it, and where it is.
+    fn owner(&self) -> &Owner;
+
+    /// The rows of its shard.
+    fn rows(&self) -> &dyn Read;
+
+    /// Every Email of the account, as far as lists are made of it.
+    ///
+    /// # Errors
+    /// When rows cannot be read.
+    fn emails(&self) -> Result<Arc<EmailIndex>, ReadError>;
+
+    /// What the full-text index answers to a condition; `None` when it cannot help, and messages have to be read.
+    fn search(&self, _condition: &Condition) -> Option<Indexed> {
+        None
+    }
+
+    /// Envelope and structure of a message.
+    ///
+    /// # Errors
+    /// When its bytes are not here and cannot be fetched now.
+    fn digest(&self, email: &Email) -> io::Result<Digest>;
+
+    /// Bytes that rows name.
+    ///
+    /// # Errors
+    /// As [`Self::digest`].
+    fn bytes(&self, hash: BodyHash, size: u64) -> io::Result<Box<dyn ReadAt + '_>>;
+
+    /// The bytes of a message.
+    ///
+    /// # Errors
+    /// As [`Self::digest`].
+    fn body(&self, email: &Email) -> io::Result<Box<dyn ReadAt + '_>> {
+        self.bytes(email.hash, email.size)
+    }
+
+    /// The text that lets a person recognise a message ([`preview`]).
+    ///
+    /// # Errors
+    /// As [`Self::digest`].
+    fn preview(&self, email: &Email) -> io::Result<String> {
+        preview(&self.digest(email)?.structure, &mut *self.body(email)?)
+    }
+
+    /// Whether mail from this address may be sent by the owner.
+    fn may_send_as(&self, address: &str) -> bool;
+
+    /// The time, for what is created.
+    fn now(&self) -> UnixMillis;
+
+    /// Random bytes, for ids.
+    fn random(&self) -> [u8; 10];
+}
+
+/// The owner of an account.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Owner {
+    /// The address of the account.
+    pub address: String,
+    /// The owner's name; empty when it is not known.
+    pub name: String,
+    /// The name of this host, for Message-IDs.
+    pub hostname: String,
+    /// Names the credential with which the client has logged in; `None` when it has no name.
+    pub credential: Option<String>,
+    /// The most that the account may store.
+    pub quota: Quota,
+}

@@ -1,0 +1,105 @@
+//! Messages that are sent later: they leave with the Date of sending, and not at all when their Email is deleted by then.
+//!
+//! The decision is made once, when the first queued message of the submission is due, and stored in the submission by
+//! compare-and-set. So it covers deletions by every protocol, all recipients share it, and restoring the Email before that
+//! time takes the deletion back. This departs from RFC 8621 section 7.5, by which destroying an Email never cancels.
+
+use super::Kept;
+use super::get::messages;
+use crate::jmap::object::encoded;
+use chrono::{DateTime, FixedOffset};
+use memchr::memmem;
+use model::limits::OBJECTS_PER_KIND_MAX;
+use model::mailbox::email::EmailId;
+use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
+use model::mailbox::journal::Kind;
+use model::mailbox::name::is_within;
+use model::mailbox::object::{ObjectAction, ObjectChange, objects};
+use model::mailbox::row::{self, SpecialUse};
+use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
+use model::mailbox::{MailboxCommand, lookup, view};
+use model::{AccountId, Flags, MessageId, Read, ReadError, UnixMillis};
+use protocols_base::mime::{FilterMode, SentDate, fields, filter_fields};
+use serde_json::Value;
+
+/// Property of a stored submission: true until the decision is made.
+pub(super) const IS_SCHEDULED: &str = "isScheduled";
+
+/// What the queue does with a held message that is due.
+#[derive(Debug, PartialEq)]
+pub enum Due {
+    /// Sends it.
+    Send,
+    /// Proposes this command, which stores the decision, and asks again.
+    Decide(MailboxCommand),
+    /// Removes it. The command makes the Email a draft, so that a copy in Trash does not look sent.
+    Cancel(Option<MailboxCommand>),
+}
+
+/// The next step for a queued message; `None` when it belongs to no submission of this account.
+///
+/// # Errors
+/// When rows cannot be read.
+pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Option<Due>, ReadError> {
+    let all = objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)?;
+    let hex = message.to_hex();
+    let found =
+        all.into_iter().filter(|(_, row)| memmem::find(&row.value, hex.as_bytes()).is_some()).find_map(|(id, row)| {
+            let kept: Kept = serde_json::from_slice(&row.value).ok()?;
+            messages(&kept).contains(&message).then_some((id, row.changed, kept))
+        });
+    let Some((id, changed, mut kept)) = found else { return Ok(None) };
+    let email = match kept.get("emailId").and_then(Value::as_str).and_then(EmailId::parse) {
+        Some(email) => lookup::email(rows, account, email)?,
+        None => None,
+    };
+    if kept.get("isCancelled") == Some(&Value::Bool(true)) {
+        return Ok(Some(Due::Cancel(email.map(|email| mark_as_draft(account, email.id)))));
+    }
+    if kept.remove(IS_SCHEDULED) != Some(Value::Bool(true)) {
+        return Ok(Some(Due::Send));
+    }
+    if email.map_or(Ok(true), |email| is_deleted(rows, account, &email))? {
+        kept.insert("isCancelled".into(), true.into());
+    }
+    let action = ObjectAction::Update { value: encoded(&kept), unchanged_since: Some(changed) };
+    let changes = vec![SubmissionChange { object: ObjectChange { id, action }, effect: Effect::Nothing }];
+    let changes = SubmissionChanges { if_in_state: None, changes };
+    Ok(Some(Due::Decide(MailboxCommand::Submissions { account, changes })))
+}
+
+/// Whether each of its copies is in Trash, in a folder below it, or has `\Deleted`.
+fn is_deleted(rows: &dyn Read, account: AccountId, email: &lookup::Email) -> Result<bool, ReadError> {
+    let trash = view::special(rows, account, Some(SpecialUse::Trash))?;
+    for at in &email.locations {
+        let (state, folder) = (row::state(rows, account, at.folder, at.uid)?, row::folder(rows, account, at.folder)?);
+        if state.is_some_and(|state| !state.flags.contains(Flags::DELETED))
+            && folder
+                .is_some_and(|folder| !trash.as_ref().is_some_and(|trash| is_within(&folder.name, &trash.row.name)))
+        {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+fn mark_as_draft(account: AccountId, id: EmailId) -> MailboxCommand {
+    let flags = FlagPatch { set: Flags::DRAFT, clear: Flags::NONE };
+    let change = EmailChange::Update { id, mailboxes: Patch::default(), flags, keywords: Patch::default() };
+    MailboxCommand::Emails { account, changes: EmailChanges { if_in_state: None, changes: vec![change] } }
+}
+
+/// A header section whose Date is `send_at`, in the zone that it had (RFC 5322 section 3.6.1). One that the client has signed
+/// stays as it is.
+pub(super) fn with_date(header: Vec<u8>, send_at: UnixMillis) -> Vec<u8> {
+    if fields(&header).any(|field| field.is("DKIM-Signature")) {
+        return header;
+    }
+    let written = fields(&header).find(|field| field.is("Date")).and_then(|field| SentDate::parse(field.value));
+    let zone = FixedOffset::east_opt(written.map_or(0, |date| i32::from(date.zone_minutes) * 60));
+    let time = i64::try_from(send_at).ok().and_then(DateTime::from_timestamp_millis);
+    let Some((time, zone)) = time.zip(zone) else { return header };
+    let date = time.with_timezone(&zone).format("Date: %a, %d %b %Y %H:%M:%S %z\r\n").to_string();
+    let others = filter_fields(&header, &["Date"], FilterMode::Drop);
+    [date.into_bytes(), others].concat()
+}

@@ -1,0 +1,4 @@
+//! Every bound of this crate, each with the reason for its value (invariant I9). Constants only.
+
+pub mod contacts;
+pub mod jmap;

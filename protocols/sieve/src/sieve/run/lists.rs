@@ -1,0 +1,74 @@
+//! Lists that are kept elsewhere (RFC 6134). There is one: the contacts of the account.
+
+use super::{Halt, Run};
+use crate::sieve::error::quoted;
+use protocols_base::mime::unescape;
+use std::borrow::Cow;
+use std::sync::Arc;
+
+/// RFC 6134 section 2.5: a name that begins with a colon is short for one that begins with this.
+const SHORT_FOR: &str = "urn:ietf:params:sieve:";
+const CONTACTS: &str = "urn:ietf:params:sieve:addrbook:default";
+/// What the addresses of contacts cost: an address book has some thousand cards, and each is read.
+const CONTACTS_WORK: usize = 20_000_000;
+
+/// Whether this server has the list.
+pub(in crate::sieve) fn is_list(name: &str) -> bool {
+    let whole = match name.strip_prefix(':') {
+        Some(rest) => Cow::Owned(format!("{SHORT_FOR}{rest}")),
+        None => Cow::Borrowed(name),
+    };
+    unescape(whole.as_bytes(), b'%').eq_ignore_ascii_case(CONTACTS.as_bytes())
+}
+
+impl Run<'_> {
+    /// The addresses in a list.
+    pub(in crate::sieve) fn list(&mut self, name: &str) -> Result<Arc<[String]>, Halt> {
+        if !is_list(name) {
+            return Err(Halt::error(format!(
+                "there is no list {}; \":addrbook:default\" has the contacts",
+                quoted(name)
+            )));
+        }
+        if let Some(contacts) = &self.contacts {
+            return Ok(Arc::clone(contacts));
+        }
+        self.spend(CONTACTS_WORK)?;
+        let contacts: Arc<[String]> = self.account.contacts()?.into();
+        self.contacts = Some(Arc::clone(&contacts));
+        Ok(contacts)
+    }
+
+    /// Whether any value is in any of the lists. `${0}` is what the list has.
+    pub(super) fn is_in_lists<V: AsRef<str>>(
+        &mut self,
+        values: &[V],
+        lists: &[Cow<'_, str>],
+    ) -> Result<Option<String>, Halt> {
+        for name in lists {
+            let list = self.list(name)?;
+            self.spend(list.len().saturating_mul(values.len()))?;
+            let is_value =
+                |member: &&String| values.iter().any(|value| value.as_ref().trim().eq_ignore_ascii_case(member));
+            if let Some(member) = list.iter().find(is_value) {
+                return Ok(Some(member.clone()));
+            }
+        }
+        Ok(None)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_contacts_have_several_names() {
+        for name in [":addrbook:default", ":AddrBook:%44%65%66ault", "urn:ietf:params:sieve:addrbook:DEFAULT"] {
+            assert!(is_list(name), "{name}");
+        }
+        for name in ["", ":", "addrbook:default", ":addrbook:personal", "tag:example.com,2011-01-01:x"] {
+            assert!(!is_list(name), "{name}");
+        }
+    }
+}
