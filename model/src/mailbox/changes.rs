@@ -37,9 +37,7 @@ impl Since {
     /// Reads what `Display` writes.
     pub fn parse(text: &str) -> Option<Self> {
         let (state, read) = text.split_once('-').unwrap_or((text, ""));
-        let digits = read.as_bytes().chunks(2).map(|pair| std::str::from_utf8(pair).ok());
-        let read = digits.map(|pair| u8::from_str_radix(pair?, 16).ok()).collect::<Option<Vec<u8>>>()?;
-        let since = Since { state: state.parse().ok()?, read };
+        let since = Since { state: state.parse().ok()?, read: hex::decode_vec(read)? };
         (since.to_string() == text).then_some(since)
     }
 

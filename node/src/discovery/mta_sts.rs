@@ -3,8 +3,8 @@
 
 use crate::tls::Tls;
 use mail::directory::Directory;
-use model::ReadError;
 use model::directory::view;
+use model::{ReadError, hex};
 use ring::digest::{SHA256, digest};
 use rustls::RootCertStore;
 use std::sync::Arc;
@@ -58,7 +58,7 @@ fn text(hosts: &[String]) -> String {
 /// The record of `_mta-sts.DOMAIN`; it changes with the hosts.
 pub fn record(hosts: &[String]) -> String {
     let hash = digest(&SHA256, text(hosts).as_bytes());
-    let id: String = hash.as_ref().iter().take(8).map(|octet| format!("{octet:02x}")).collect();
+    let id = hex::encode(&hash.as_ref()[..8]);
     format!("v=STSv1; id={id}")
 }
 

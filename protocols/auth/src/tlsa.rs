@@ -1,6 +1,7 @@
 //! DANE for SMTP (RFC 6698, 7671, 7672): which certificates a host's TLSA records name. The records come from validated answers
 //! of the DNS; chains are verified elsewhere.
 
+use data_encoding::HEXLOWER;
 use protocols_base::der;
 use sha2::{Digest, Sha256, Sha512};
 
@@ -67,8 +68,7 @@ impl TlsaRecords {
 /// As in a zone file (RFC 6698 section 2.2).
 impl std::fmt::Display for Tlsa {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "{} {} {} ", self.usage, self.selector, self.matching)?;
-        self.data.iter().try_for_each(|octet| write!(out, "{octet:02x}"))
+        write!(out, "{} {} {} {}", self.usage, self.selector, self.matching, HEXLOWER.encode(&self.data))
     }
 }
 

@@ -4,7 +4,7 @@
 use super::{Bodies, place, shelf};
 use crate::disk;
 use crate::limits;
-use model::{BodyHash, GroupId};
+use model::{BodyHash, GroupId, hex};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 use std::sync::atomic::Ordering;
@@ -209,12 +209,5 @@ pub(super) fn staged_path(hash: &BodyHash) -> String {
 }
 
 fn hash_of(name: &str) -> Option<BodyHash> {
-    let mut hash = [0; 32];
-    if name.len() != 64 || !name.is_ascii() {
-        return None;
-    }
-    for (byte, at) in hash.iter_mut().zip((0..64).step_by(2)) {
-        *byte = u8::from_str_radix(name.get(at..at + 2)?, 16).ok()?;
-    }
-    Some(BodyHash(hash))
+    hex::decode(name).map(BodyHash)
 }

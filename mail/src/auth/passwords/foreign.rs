@@ -8,6 +8,7 @@ use crate::limits::{
 use base64::Engine as _;
 use base64::alphabet;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use model::hex;
 use model::limits::PASSWORD_HASH_BYTES_MAX;
 
 /// Base64 with or without padding, as other tools write it.
@@ -197,19 +198,10 @@ enum Encoding {
 impl Encoding {
     fn decode(self, text: &str) -> Option<Vec<u8>> {
         match self {
-            Encoding::Hex => hex(text),
+            Encoding::Hex => hex::decode_vec(text),
             Encoding::Base64 => BASE64.decode(text).ok(),
         }
     }
-}
-
-fn hex(text: &str) -> Option<Vec<u8>> {
-    let digit = |byte: &u8| char::from(*byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
-    let pair = |pair: &[u8]| match pair {
-        [high, low] => Some(digit(high)? << 4 | digit(low)?),
-        _ => None,
-    };
-    text.as_bytes().chunks(2).map(pair).collect()
 }
 
 /// Without an encoding Dovecot takes an unsalted value for hexadecimal when it has the length of that, else for Base64.
@@ -268,7 +260,7 @@ fn sha_crypt(value: String, characters: usize) -> Result<Option<Foreign>, Foreig
 fn pbkdf2(value: &str) -> Result<Option<Foreign>, ForeignError> {
     let fields: Vec<&str> = value.split('$').collect();
     let ["", "1", salt, rounds, key] = fields.as_slice() else { return Ok(None) };
-    let (Ok(rounds), Some(key)) = (rounds.parse::<u32>(), hex(key)) else { return Ok(None) };
+    let (Ok(rounds), Some(key)) = (rounds.parse::<u32>(), hex::decode_vec(key)) else { return Ok(None) };
     if rounds == 0 || key.len() != Function::Sha1.bytes() {
         return Ok(None);
     }
