@@ -1,13 +1,12 @@
 //! The server's TLS: one rustls configuration whose certificate can be exchanged while the node runs.
 
-mod expiry;
 mod files;
 mod reload;
 mod self_signed;
 pub mod tlsa;
 
-pub use expiry::not_after;
 pub use files::{CertificateFiles, TlsError};
+pub use protocols::x509::not_after;
 pub use reload::reload_when_changed;
 pub use self_signed::write_self_signed;
 
@@ -76,7 +75,7 @@ impl Tls {
 
     /// When the certificate that is shown now ends; see [`not_after`].
     pub fn not_after(&self) -> Option<i64> {
-        self.certificate.0.read().end_entity_cert().ok().and_then(not_after)
+        self.certificate.0.read().end_entity_cert().ok().and_then(|certificate| not_after(certificate))
     }
 
     /// The TLSA record for the certificate that is shown now.

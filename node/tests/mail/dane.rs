@@ -6,7 +6,7 @@ use crate::sink::{Script, Sink, Tls, acceptor_with};
 use crate::world::{ANN, Plan, World, until};
 use mail::retry::Retry;
 use model::queue::row::Progress;
-use protocols::tlsa::public_key_info;
+use protocols::x509::public_key_info;
 use ring::digest::{SHA256, digest};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};

@@ -2,7 +2,7 @@
 //! of the DNS; chains are verified elsewhere.
 
 use data_encoding::HEXLOWER;
-use protocols_base::der;
+use protocols_base::x509::public_key_info;
 use sha2::{Digest, Sha256, Sha512};
 
 /// A TLSA record (RFC 6698 section 2.1).
@@ -100,23 +100,6 @@ impl Tlsa {
     }
 }
 
-/// The `subjectPublicKeyInfo` of a certificate in DER, with its head (RFC 5280 section 4.1).
-///
-/// ```text
-/// TBSCertificate ::= SEQUENCE { version [0], serialNumber, signature, issuer, validity, subject, subjectPublicKeyInfo, … }
-/// ```
-pub fn public_key_info(certificate: &[u8]) -> Option<&[u8]> {
-    const VERSION: u8 = 0xa0;
-    let (certificate, _) = der::element(certificate, der::SEQUENCE)?;
-    let (signed, _) = der::element(certificate, der::SEQUENCE)?;
-    let mut rest = der::element(signed, VERSION).map_or(signed, |(_, rest)| rest);
-    for kind in [der::INTEGER, der::SEQUENCE, der::SEQUENCE, der::SEQUENCE, der::SEQUENCE] {
-        rest = der::element(rest, kind)?.1;
-    }
-    let (_, behind) = der::element(rest, der::SEQUENCE)?;
-    rest.get(..rest.len() - behind.len())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -134,14 +117,6 @@ mod tests {
 
     fn records(all: &[Tlsa]) -> Option<TlsaRecords> {
         TlsaRecords::new(all.to_vec())
-    }
-
-    #[test]
-    fn the_public_key_is_found_and_damage_is_not_read() {
-        assert_eq!(public_key_info(&CERTIFICATE), Some(&KEY[..]));
-        for length in 0..CERTIFICATE.len() - 4 {
-            assert_eq!(public_key_info(&CERTIFICATE[..length]), None);
-        }
     }
 
     #[test]

@@ -4,7 +4,6 @@
 
 pub mod address;
 pub mod casemap;
-pub mod der;
 pub mod http_request;
 pub mod input;
 pub mod limits;
@@ -13,3 +12,4 @@ pub mod passkey;
 pub mod sasl;
 pub mod script_name;
 pub mod store;
+pub mod x509;

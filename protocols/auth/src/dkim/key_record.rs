@@ -5,7 +5,7 @@ use super::signature::Signature;
 use super::tags::Tags;
 use super::verdict::{Verdict, Word};
 use crate::limits::dkim::{KEY_RECORD_BYTES_MAX, RSA_BITS_MAX, RSA_BITS_MIN};
-use protocols_base::der::rsa_public_key;
+use protocols_base::x509::RsaPublicKey;
 use ring::signature::{
     ED25519, RSA_PKCS1_1024_8192_SHA256_FOR_LEGACY_USE_ONLY, RsaPublicKeyComponents, UnparsedPublicKey,
 };
@@ -70,7 +70,9 @@ impl KeyRecord {
         }
         let verified = match self.algorithm {
             Algorithm::RsaSha256 => {
-                let Some((n, e)) = rsa_public_key(&self.key) else { return wrong("not an RSA key") };
+                let Some(RsaPublicKey { modulus: n, exponent: e }) = RsaPublicKey::parse(&self.key) else {
+                    return wrong("not an RSA key");
+                };
                 let bits = (n.len() * 8).saturating_sub(n.first().map_or(0, |first| first.leading_zeros() as usize));
                 if bits < RSA_BITS_MIN {
                     return Verdict::new(Word::Policy, "RSA key below 1024 bits");

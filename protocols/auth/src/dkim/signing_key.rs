@@ -3,7 +3,7 @@
 use super::Algorithm;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use protocols_base::der::wrap_rsa_public_key;
+use protocols_base::x509::wrap_rsa_public_key;
 use ring::rand::SystemRandom;
 use ring::signature::{Ed25519KeyPair, KeyPair as _, RSA_PKCS1_SHA256, RsaKeyPair};
 use std::fmt;
@@ -54,7 +54,8 @@ impl SigningKey {
     /// The text of the TXT record that publishes the key.
     pub fn record(&self) -> String {
         let key = match &self.pair {
-            Pair::Rsa(pair) => wrap_rsa_public_key(pair.public_key().as_ref()),
+            // ring has bounded the size of the key.
+            Pair::Rsa(pair) => wrap_rsa_public_key(pair.public_key().as_ref()).unwrap_or_default(),
             // RFC 8463 section 4.2: the 32 octets, without a wrapping.
             Pair::Ed25519(pair) => pair.public_key().as_ref().to_vec(),
         };

@@ -1,6 +1,6 @@
 //! Public keys of passkeys and their signatures (WebAuthn section 5.8.5).
 
-use crate::der::rsa_public_key;
+use crate::x509::RsaPublicKey;
 use ring::signature::{
     ECDSA_P256_SHA256_ASN1, ED25519, RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents, UnparsedPublicKey,
 };
@@ -35,7 +35,7 @@ impl PublicKey {
             -7 => info.strip_prefix(&P256).filter(|key| key.len() == 65).map(|key| PublicKey::Es256(key.to_vec())),
             -8 => info.strip_prefix(&EDWARDS).filter(|key| key.len() == 32).map(|key| PublicKey::Ed25519(key.to_vec())),
             -257 => {
-                let (modulus, exponent) = rsa_public_key(info)?;
+                let RsaPublicKey { modulus, exponent } = RsaPublicKey::parse(info)?;
                 // `ring` takes no others.
                 let is_usual = (256..=1024).contains(&modulus.len());
                 is_usual.then(|| PublicKey::Rs256(modulus.to_vec(), exponent.to_vec()))
