@@ -1,6 +1,7 @@
 //! Hostile scripts and messages: each is refused or given up within a bounded time, and no message is lost.
 
 use protocols::address::Address;
+use protocols::limits::sieve::{BODY_BYTES_MAX, WORK_MAX};
 use protocols::sieve::{Account, Action, Library, Occasion, Outcome, compile, run};
 use std::io;
 
@@ -69,6 +70,15 @@ fn given_up(script: &str, message: &[u8]) -> String {
     outcome.error.expect("the run was given up").to_string()
 }
 
+/// Asserts that `commands` exceed a hundredth of the work of a run. Lookups, which are cheap here, spend the rest.
+fn assert_takes_too_long(extensions: &str, commands: &str, message: &[u8]) {
+    const LOOKUP_WORK: u64 = 20_000;
+    let names = vec!["\"a\""; (WORK_MAX / 100 * 99 / LOOKUP_WORK) as usize].join(",");
+    let lookups = format!("require [\"mailbox\", {extensions}]; if mailboxexists [{names}] {{}}");
+    assert_eq!(decide(&lookups, message).error, None);
+    assert!(given_up(&(lookups + commands), message).ends_with("the script takes too long for this message"));
+}
+
 fn refused(script: &str) -> String {
     compile(script.as_bytes()).expect_err("the script is refused")[0].text.clone()
 }
@@ -116,10 +126,9 @@ fn variables_cannot_grow_without_end() {
 fn patterns_that_take_long_are_given_up() {
     let subject = format!("Subject: {}\r\n\r\n", "a".repeat(200_000));
     let glob = format!("if header :matches \"subject\" \"*{}b*\" {{ discard; }}", "a".repeat(100_000));
-    assert!(given_up(&glob, subject.as_bytes()).ends_with("the script takes too long for this message"));
-    let regex = "require \"regex\"; if header :regex \"subject\" \"(a?){50}(a|aa)*b\" { discard; }".to_owned()
-        + &"if header :regex \"subject\" \"(a?){50}(a|aa)*b\" { discard; }".repeat(400);
-    assert!(given_up(&regex, subject.as_bytes()).ends_with("the script takes too long for this message"));
+    assert_takes_too_long("\"regex\"", &glob, subject.as_bytes());
+    let regex = "if header :regex \"subject\" \"(a?){50}(a|aa)*b\" { discard; }";
+    assert_takes_too_long("\"regex\"", regex, subject.as_bytes());
 }
 
 #[test]
@@ -132,15 +141,14 @@ fn loops_over_many_parts_end() {
     let part = "--b\r\nContent-Type: text/plain\r\n\r\ntext\r\n".repeat(2_000);
     let message = format!("Content-Type: multipart/mixed; boundary=b\r\n\r\n{part}--b--\r\n");
     let test = "if header :mime :anychild :contains \"Content-Type\" \"nothing\" { discard; }".repeat(5_000);
-    let script = format!("require [\"mime\", \"foreverypart\"]; foreverypart {{ {test} }}");
-    assert!(given_up(&script, message.as_bytes()).ends_with("the script takes too long for this message"));
+    assert_takes_too_long("\"mime\", \"foreverypart\"", &format!("foreverypart {{ {test} }}"), message.as_bytes());
 }
 
 #[test]
 fn a_large_body_is_searched_in_part() {
-    let message = format!("Subject: a\r\n\r\n{}needle", "text\r\n".repeat(9_000_000));
+    let message = format!("Subject: a\r\n\r\n{}needle", "text\r\n".repeat(BODY_BYTES_MAX / 5 + 1));
     let outcome = decide("require \"body\"; if body :contains [\"needle\", \"a*b\"] { discard; }", message.as_bytes());
-    assert_eq!((outcome.error, outcome.actions.len()), (None, 1));
+    assert!(matches!((outcome.error, outcome.actions.as_slice()), (None, [Action::Store(_)])));
 }
 
 #[test]

@@ -89,9 +89,14 @@ mod tests {
     }
 
     #[test]
-    fn hostile_subjects_take_no_longer_than_their_length_allows() {
-        for piece in ["[a]", "re:", "[fwd:", "[fwd:]", "(fwd)", "[a]re:", "[", "re[a]", "re ["] {
-            BaseSubject::new(&piece.repeat(20_000));
+    fn hostile_subjects_are_reduced_like_short_ones() {
+        let base = |piece: &str| BaseSubject::new(&piece.repeat(20_000));
+        assert_eq!(base("[a]"), BaseSubject { text: "[a]".into(), is_reply: false });
+        for piece in ["re:", "[fwd:]", "(fwd)", "[a]re:"] {
+            assert!(base(piece) == BaseSubject { text: String::new(), is_reply: true }, "{piece}");
+        }
+        for piece in ["[fwd:", "[", "re[a]", "re ["] {
+            assert!(base(piece) == BaseSubject { text: piece.repeat(20_000), is_reply: false }, "{piece}");
         }
     }
 }

@@ -166,9 +166,11 @@ mod tests {
     }
 
     #[test]
-    fn hostile_subjects_take_no_longer_than_their_length_allows() {
-        for piece in ["[a]", "re:", "[fwd:", "[fwd:]", "(fwd)", "[a]re:", "[", "："] {
-            thread_subject(&piece.repeat(20_000));
+    fn hostile_subjects_are_reduced_like_short_ones() {
+        const COUNT: usize = 20_000;
+        let reduced = [("[a]", 1), ("re:", 0), ("[fwd:]", 0), ("(fwd)", 0), ("[a]re:", 0)];
+        for (piece, kept) in reduced.into_iter().chain([("[fwd:", COUNT), ("[", COUNT), ("：", COUNT)]) {
+            assert!(thread_subject(&piece.repeat(COUNT)) == piece.repeat(kept), "{piece}");
         }
     }
 }
