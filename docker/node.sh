@@ -39,7 +39,7 @@ field() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' "$mine.token"; }
 # again and again must not fill the cluster with tokens.
 be_invited() {
   find "$mine.token" -mmin +50 -exec rm -f {} + 2>/dev/null || true
-  echo "waiting for a token from a node that runs"
+  echo "waiting for a join token from a running node"
   until [ -s "$mine.token" ]; do
     : > "$mine.request"
     for _ in 1 2 3 4 5 6 7 8 9 10; do

@@ -150,7 +150,7 @@ impl BodyWriter {
         head: Head,
         push: impl FnOnce() -> F,
     ) -> io::Result<BodyRef> {
-        let Some(bodies) = self.below_head.take() else { return Err(io::Error::other("a body without a head")) };
+        let Some(bodies) = self.below_head.take() else { return Err(io::Error::other("the body has no header block")) };
         if self.size() > INLINE_BODY_BYTES_MAX as u64 {
             let whole = self.end(Some(head.filled)).await?;
             push_file(&bodies, whole.hash, push().await).await?;
@@ -252,7 +252,7 @@ async fn read_piece(read: impl FnOnce(&mut [u8]) -> io::Result<usize> + Send + '
         Ok::<_, io::Error>(Bytes::from(piece))
     });
     let piece = read.await??;
-    if piece.is_empty() { Err(io::Error::other("a staged body is shorter than it was")) } else { Ok(piece) }
+    if piece.is_empty() { Err(io::Error::other("the staged body is truncated")) } else { Ok(piece) }
 }
 
 /// Sends a complete body to the nodes that will hold it: one whose head was known last cannot go there while it arrives.

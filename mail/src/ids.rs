@@ -10,7 +10,7 @@ use std::fmt;
 pub fn random<const COUNT: usize>() -> [u8; COUNT] {
     let mut bytes = [0; COUNT];
     if let Err(error) = cluster::runtime::fill_random(&mut bytes) {
-        tracing::error!(%error, "the system gives no random bytes");
+        tracing::error!(%error, "failed to get random bytes from the system");
         std::process::abort();
     }
     bytes

@@ -264,10 +264,10 @@ impl UserMail {
 
     async fn import_message(&self, account: &str, properties: &str, message: Content) -> Answer {
         if account != ids::account(self.owner.id) {
-            return problem(404, "about:blank", "there is no such account, or it is not yours");
+            return problem(404, "about:blank", "account not found or not accessible");
         }
         let Some(email) = NewEmail::parse(properties) else {
-            return problem(400, "about:blank", "the properties are not those of an import");
+            return problem(400, "about:blank", "invalid import properties");
         };
         let Some(_place) = self.uploads.begin(self.owner.id) else {
             return RequestError::Limit("maxConcurrentUpload").into_answer();
@@ -325,7 +325,7 @@ impl MailAccount for UserMail {
     fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer> {
         async move {
             if account != ids::account(self.owner.id) {
-                return problem(404, "about:blank", "there is no such account, or it is not yours");
+                return problem(404, "about:blank", "account not found or not accessible");
             }
             let Some(_place) = self.uploads.begin(self.owner.id) else {
                 return RequestError::Limit("maxConcurrentUpload").into_answer();
@@ -337,7 +337,7 @@ impl MailAccount for UserMail {
                     Answer { status: 201, media_type: JSON, body: body.to_string().into_bytes() }
                 }
                 Err(StoreError::Limit) => {
-                    problem(413, "about:blank", "the upload, or all of the account, is too large")
+                    problem(413, "about:blank", "the upload exceeds the size limit or the account's upload quota")
                 }
                 Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
                 Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),

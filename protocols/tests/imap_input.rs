@@ -164,7 +164,7 @@ fn a_line_without_end_is_bounded() {
     }
     assert!(connection.closed, "a line that never ends closes the connection");
     let sent = visible(&connection.take_sent());
-    assert!(sent.ends_with("* BYE Cannot follow the input any more\r\n"), "{sent}");
+    assert!(sent.ends_with("* BYE Unrecoverable protocol error\r\n"), "{sent}");
 }
 
 /// With a literal that waits for the server nothing of it comes; with another one the session ends or reads past it.

@@ -76,7 +76,9 @@ fn assert_takes_too_long(extensions: &str, commands: &str, message: &[u8]) {
     let names = vec!["\"a\""; (WORK_MAX / 100 * 99 / LOOKUP_WORK) as usize].join(",");
     let lookups = format!("require [\"mailbox\", {extensions}]; if mailboxexists [{names}] {{}}");
     assert_eq!(decide(&lookups, message).error, None);
-    assert!(given_up(&(lookups + commands), message).ends_with("the script takes too long for this message"));
+    assert!(
+        given_up(&(lookups + commands), message).ends_with("the script exceeded its execution limit for this message")
+    );
 }
 
 fn refused(script: &str) -> String {
@@ -90,15 +92,15 @@ fn ten_thousand_tests_are_run() {
     assert_eq!(decide(&script, b"Subject: a\r\n\r\n").error, None);
     let rules = "if header :matches \"subject\" [\"a*b\", \"*c\"] { discard; }".repeat(6_000);
     assert_eq!(decide(&rules, b"Subject: a\r\n\r\n").actions.len(), 1);
-    assert_eq!(refused(&"keep;".repeat(20_001)), "a script may have 20000 commands and tests at most");
+    assert_eq!(refused(&"keep;".repeat(20_001)), "a script is limited to 20000 commands and tests");
 }
 
 #[test]
 fn nesting_is_bounded() {
     let blocks = |depth: usize| format!("{}keep;{}", "if true {".repeat(depth), "}".repeat(depth));
     assert_eq!(decide(&blocks(32), b"").error, None);
-    assert_eq!(refused(&blocks(64)), "blocks may be nested 32 times at most");
-    assert_eq!(refused(&format!("if {}true", "not ".repeat(64))), "tests may be nested 32 times at most");
+    assert_eq!(refused(&blocks(64)), "blocks are limited to 32 levels of nesting");
+    assert_eq!(refused(&format!("if {}true", "not ".repeat(64))), "tests are limited to 32 levels of nesting");
     assert!(compile("if anyof (".repeat(100_000).as_bytes()).is_err());
 }
 
@@ -106,17 +108,17 @@ fn nesting_is_bounded() {
 fn strings_of_a_megabyte_are_taken_and_larger_scripts_refused() {
     let long = "a".repeat(1_000_000);
     assert_eq!(decide(&format!("if header :matches \"subject\" \"{long}*\" {{ discard; }}"), b"").error, None);
-    assert!(refused(&format!("redirect \"{long}\";")).ends_with("is no mail address"));
-    assert!(refused(&"#".repeat(1024 * 1024 + 1)).starts_with("a script may have"));
+    assert!(refused(&format!("redirect \"{long}\";")).ends_with("is not a valid mail address"));
+    assert!(refused(&"#".repeat(1024 * 1024 + 1)).starts_with("a script is limited to"));
     let list = vec!["\"\""; 100_001].join(",");
-    assert_eq!(refused(&format!("if exists [{list}] {{}}")), "a script may have 100000 strings at most");
+    assert_eq!(refused(&format!("if exists [{list}] {{}}")), "a script is limited to 100000 strings");
 }
 
 #[test]
 fn variables_cannot_grow_without_end() {
     let doubled = "set \"a\" \"${a}${a}\";".repeat(100);
     let script = format!("require [\"variables\", \"fileinto\"]; set \"a\" \"xx\"; {doubled} fileinto \"${{a}}\";");
-    assert!(given_up(&script, b"").contains("cannot be the name of a mailbox"));
+    assert!(given_up(&script, b"").contains("is not a valid mailbox name"));
     let references = "${a}".repeat(1000);
     let script = format!("require [\"variables\"]; set \"a\" \"{0}\"; set \"b\" \"{references}\";", "x".repeat(16_384));
     assert!(given_up(&script, b"").ends_with("a string has more than 1048576 bytes"));

@@ -132,8 +132,8 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
         "GIVEN@example.org: given@example.org already appears on line",
         "alias@example.org: given@example.org already appears on line",
         "none@example.org: there is neither a password nor a hash",
-        "weak@example.org: the password is too short: at least 8 characters are needed",
-        "weak2@example.org: the password is the account's own name",
+        "weak@example.org: the password is too short: at least 8 characters are required",
+        "weak2@example.org: the password is based on the account name",
         "found 2 fields, but the header has 5",
     ];
     assert_eq!(named.lines().count(), expected.len(), "{named}");
@@ -168,7 +168,7 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
     passwords_and_removal_work(&node);
     let (status, log) = node.stop();
     assert!(status.success());
-    assert!(log.contains("imported password hash replaced by our own"), "{log}");
+    assert!(log.contains("imported password hash upgraded"), "{log}");
     assert!(
         !log.contains("secret-word") && !log.contains(SECRET) && !log.contains(PLAIN) && !log.contains("$6$"),
         "{log}"

@@ -188,7 +188,7 @@ fn an_mbox_file_that_was_cut_is_copied_as_far_as_it_goes() {
     assert_eq!(counts(&report(&node, &import).0), [0, 1, 0]);
     fs::write(&file, "no mail").unwrap();
     let failed = node.cli(&import);
-    assert!(failed.status.code() == Some(2) && text(&failed.stderr).contains("is no mbox file"), "{failed:?}");
+    assert!(failed.status.code() == Some(2) && text(&failed.stderr).contains("is not an mbox file"), "{failed:?}");
 }
 
 #[test]

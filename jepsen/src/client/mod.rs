@@ -72,7 +72,7 @@ impl Access {
             // Refused.
             Some(1) => Outcome::Fail(said),
             // Nobody was asked.
-            Some(3) if said.contains("no node runs") => Outcome::Fail(said),
+            Some(3) if said.contains("no node is running") => Outcome::Fail(said),
             // The node cannot now, as a 451, or the answer was lost.
             _ => Outcome::Unknown(said),
         }

@@ -69,7 +69,7 @@ fn outcome(shard: GroupId, operation: OperationId, proposed: Result<Reply, Propo
         Err(ProposeError::TooLarge { .. }) => Err(StoreError::Limit),
         Err(ProposeError::DiskFull) => Err(StoreError::DiskFull),
         Err(error) => {
-            tracing::warn!(%operation, %shard, %error, "a mailbox change was given up");
+            tracing::warn!(%operation, %shard, %error, "mailbox change abandoned");
             Err(StoreError::Unavailable)
         }
     }

@@ -31,7 +31,7 @@ impl Writer for ByProposal {
                 _ => 0,
             };
             if cluster.active_format().await < needed {
-                return Err("a node runs an earlier release, which does not know this; see: mailnode node list".into());
+                return Err("not supported until all nodes are upgraded; see: mailnode node list".into());
             }
             let command = Command::Directory(command);
             let proposed = propose_until(&cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT);

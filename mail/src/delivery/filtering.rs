@@ -142,7 +142,7 @@ impl Filing<'_> {
             match Sent::redirect(self.delivery, self.filters, &arrival, target, redirect).await {
                 Ok(sent) => taker.sent.push(sent),
                 Err(reply) if reply.is_permanent() => {
-                    fail(&mut taker, origin, format!("the message cannot be redirected to {to}: {reply}"));
+                    fail(&mut taker, origin, format!("cannot redirect the message to {to}: {reply}"));
                     if copies.is_empty() {
                         copies.push(Copy::of(INBOX));
                     }
@@ -168,7 +168,7 @@ impl Filing<'_> {
                 Ok(sent) => taker.sent.push(sent),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
                 Err(reply) if mail.purpose == Purpose::Notification => {
-                    fail(&mut taker, mail.origin, format!("the notification cannot be sent: {reply}"));
+                    fail(&mut taker, mail.origin, format!("cannot send the notification: {reply}"));
                     continue;
                 }
                 // Not the script's fault: the sender is an address of a local domain that takes no mail, as those of printers.
@@ -251,7 +251,7 @@ impl Filing<'_> {
             return;
         };
         if let Err(reply) = self.change(MailboxCommand::Objects { account, changes }).await {
-            tracing::warn!(%reply, "the failure of a Sieve script is not recorded");
+            tracing::warn!(%reply, "failed to record a Sieve script error");
         }
     }
 
@@ -299,7 +299,7 @@ impl Filing<'_> {
             if taker.has_vacation_failed
                 && let Err(reply) = self.notify_of_vacation_failure(&taker.target).await
             {
-                tracing::warn!(id = %message, %reply, "notice of a failed vacation response not delivered");
+                tracing::warn!(id = %message, %reply, "failed to notify the owner of a failed vacation response");
             }
             if let Some(failure) = &taker.failure {
                 self.note(taker.target.account, failure).await;
@@ -331,6 +331,6 @@ impl Copy {
 
 /// The reply when a script cannot be run, or what it wrote cannot be kept.
 pub(super) fn unread(error: &dyn Display) -> Reply {
-    tracing::error!(%error, "a message cannot be filtered now");
+    tracing::error!(%error, "failed to filter a message");
     unavailable()
 }

@@ -245,7 +245,7 @@ pub fn listed(addresses: impl Iterator<Item = impl AsRef<str>>) -> String {
 
 /// I10: a minority acknowledges nothing.
 fn no_quorum() -> Reply {
-    let text = "The other mail servers are out of reach: nothing can be stored now, try again later";
+    let text = "Other cluster nodes are unreachable, try again later";
     Reply::new(451, EnhancedCode::new(4, 4, 0), text)
 }
 

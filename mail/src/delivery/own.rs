@@ -50,7 +50,7 @@ impl Delivery {
         // The same shard wherever it is proposed: each remembers its own operations.
         match propose_until(&self.cluster, shard_for(id, |_| false), id, command, ACCEPT_PATIENCE).await {
             Ok(Reply::Done) => Ok(()),
-            Ok(other) => Err(io::Error::other(format!("the queue refused it: {other:?}"))),
+            Ok(other) => Err(io::Error::other(format!("rejected by the queue: {other:?}"))),
             Err(error) => Err(io::Error::other(error)),
         }
     }

@@ -12,11 +12,10 @@ pub(super) fn warning(address: &str, quota: Quota, mail: (MessageId, UnixMillis)
     let limits = limits.into_iter().flatten().collect::<Vec<_>>().join(" and ");
     header(address, "Your mailbox is nearly full", mail)
         + &format!(
-            "More than {QUOTA_WARNING_PERCENT} percent of your mailbox are in use. It can store {limits}.\r\n\
-            \r\n\
-            Once it is full, new mail waits at its senders for some days and is then returned\r\n\
-            to them. To make room, delete messages that you do not need, also those in the\r\n\
-            folders Trash and Junk.\r\n"
+            "Your mailbox is more than {QUOTA_WARNING_PERCENT} percent full. Its limit is {limits}.\r\n\r\n\
+             Once it is full, new mail is delayed for a few days and then returned to its\r\n\
+             senders. To free up space, delete messages you no longer need, including those\r\n\
+             in the Trash and Junk folders.\r\n"
         )
 }
 
@@ -25,9 +24,8 @@ pub(super) fn vacation_failure(address: &str, cause: MessageId, mail: (MessageId
     header(address, "Your vacation reply was not sent", mail)
         + &format!(
             "A message was delivered to your mailbox, but your vacation reply to it failed.\r\n\
-            Your administrator finds the reason in the log, under the id {cause}.\r\n\
-            \r\n\
-            You get this notice once a day at most.\r\n"
+             Your administrator can find the reason in the log under the ID {cause}.\r\n\r\n\
+             This notice is sent at most once a day.\r\n"
         )
 }
 

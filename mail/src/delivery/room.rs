@@ -151,7 +151,7 @@ impl Delivery {
 
 fn room(quota: Quota, used: Usage, more: Usage) -> Room {
     if !quota.has_room(Usage::default(), more) {
-        let text = "The message is larger than the mailbox may be";
+        let text = "The message is larger than the mailbox quota";
         return Room::None(Reply::new(552, EnhancedCode::new(5, 2, 3), text));
     }
     if !quota.has_room(used, more) {

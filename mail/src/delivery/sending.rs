@@ -44,7 +44,7 @@ impl Sent {
     ) -> Result<Sent, Reply> {
         let from = target.address.clone();
         if delivery.has_passed(arrival, &from).await.map_err(|error| unread(&error))? {
-            return Err(Reply::new(554, EnhancedCode::new(5, 4, 6), "The message was redirected from here before"));
+            return Err(Reply::new(554, EnhancedCode::new(5, 4, 6), "Redirect loop detected"));
         }
         let kind = if from.is_ascii() { "rfc822" } else { "utf-8" };
         let original = Some(OriginalRecipient { address_type: kind.to_owned(), address: from.clone() });

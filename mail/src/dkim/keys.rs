@@ -88,8 +88,7 @@ pub fn store(domain: &str, keys: &[DomainKey]) -> Result<DirectoryCommand, serde
 
 pub(super) fn parse(value: Option<&str>) -> Result<Vec<DomainKey>, ReadError> {
     // The value is not repeated in the error: it holds secrets.
-    let parsed =
-        |text| serde_json::from_str(text).map_err(|_| ReadError("the DKIM keys of a domain are damaged".into()));
+    let parsed = |text| serde_json::from_str(text).map_err(|_| ReadError("the domain's DKIM keys are corrupt".into()));
     value.map_or_else(|| Ok(Vec::new()), parsed)
 }
 

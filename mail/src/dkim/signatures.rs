@@ -114,7 +114,7 @@ impl By {
 
     fn find(&self, domain: &str, or_above: bool) -> Option<Signers> {
         self.keys.find(domain, or_above).unwrap_or_else(|error| {
-            tracing::error!(%error, "the DKIM keys of a domain cannot be read: a message goes unsigned");
+            tracing::error!(%error, "failed to read DKIM keys, sending the message unsigned");
             None
         })
     }

@@ -86,7 +86,7 @@ fn usable(domain: &str, key: &DomainKey) -> Option<SigningKey> {
     let algorithm = [Algorithm::RsaSha256, Algorithm::Ed25519Sha256].into_iter().find(|one| one.key_type() == key.kind);
     let pair = algorithm.and_then(|one| SigningKey::new(one, &STANDARD.decode(&key.secret).ok()?).ok());
     if pair.is_none() {
-        tracing::error!(domain, selector = key.selector, "a DKIM key cannot be used");
+        tracing::error!(domain, selector = key.selector, "unusable DKIM key");
     }
     pair
 }
@@ -119,6 +119,6 @@ impl Signers {
 }
 
 fn unsigned(by: &Signatory<'_>, error: KeyError) -> String {
-    tracing::error!(domain = by.domain, selector = by.selector, %error, "cannot sign");
+    tracing::error!(domain = by.domain, selector = by.selector, %error, "DKIM signing failed");
     String::new()
 }

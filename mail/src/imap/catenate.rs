@@ -59,6 +59,6 @@ pub async fn find(mailboxes: &Mailboxes, owner: &Account, source: PartSource) ->
 }
 
 fn absent(error: &io::Error) -> StoreError {
-    tracing::warn!(%error, "a message cannot be copied in part now");
+    tracing::warn!(%error, "failed to copy part of a message");
     StoreError::Unavailable
 }

@@ -68,7 +68,7 @@ pub async fn copy(
         Err(error) => {
             let made = copied.pairs.iter().map(|pair| pair.1).collect();
             if let Err(error) = remove(mailboxes, target, made).await {
-                tracing::warn!(%error, "copies of messages stay behind a COPY that has failed");
+                tracing::warn!(%error, "failed to clean up messages after a failed COPY");
             }
             Err(error)
         }
@@ -129,7 +129,7 @@ async fn append(
         appends.start(flags, Some(internal_date));
         let mut left = mailboxes.body(hash, size_bytes).await?;
         while let Some((piece, rest)) = left.next().await.map_err(|error| {
-            tracing::warn!(%error, "a message cannot be copied now");
+            tracing::warn!(%error, "failed to copy a message");
             StoreError::Unavailable
         })? {
             appends.chunk(&piece).await;

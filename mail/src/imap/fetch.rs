@@ -94,7 +94,7 @@ impl FetchRun {
     /// cannot be had.
     async fn look_again(&mut self, mut work: Box<Work>, uid: Uid) {
         if self.stale || work.looked_again == Some(uid) {
-            tracing::warn!(uid, "the body of a message is not to be found on any node that answers");
+            tracing::warn!(uid, "message body not found on any reachable node");
             self.answer = Err(StoreError::Unavailable);
             return;
         }
@@ -207,7 +207,7 @@ impl Work {
             return Failure::Absent(uid);
         }
         if !self.lookup.cancelled.is_cancelled() {
-            tracing::warn!(uid, %error, "the body of a message cannot be read now");
+            tracing::warn!(uid, %error, "failed to read a message body");
         }
         self.failure(StoreError::Unavailable, error)
     }

@@ -74,7 +74,7 @@ pub async fn confirm_gone(
         absent.into_iter().try_fold(false, |any, uid| Ok(any || row::message(from, account, folder, uid)?.is_some()))
     };
     if stale || mailboxes.read(owner.shard, look).await? {
-        tracing::warn!(uid = first, "the body of a message is not to be found on any node that answers");
+        tracing::warn!(uid = first, "message body not found on any reachable node");
         return Err(StoreError::Unavailable);
     }
     Ok(())
@@ -135,7 +135,7 @@ impl Searching {
             // Nobody hears of it.
             Err(_) if self.lookup.cancelled.is_cancelled() => return Err(StoreError::Unavailable),
             Err(error) => {
-                tracing::warn!(uid = state.uid, %error, "a message cannot be searched now");
+                tracing::warn!(uid = state.uid, %error, "failed to search a message");
                 return Err(StoreError::Unavailable);
             }
         }

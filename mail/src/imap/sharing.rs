@@ -139,7 +139,7 @@ impl Mailboxes {
         let (cluster, operation) = (&self.proposer.cluster, self.proposer.operation());
         let noted = propose_until(cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await;
         noted.map(drop).map_err(|error| {
-            tracing::warn!(%error, "that a mailbox is shared with many cannot be noted");
+            tracing::warn!(%error, "failed to record mailbox sharing");
             StoreError::Unavailable
         })
     }

@@ -114,7 +114,7 @@ impl Ordering {
                         }
                         Err(error) if error.kind() == io::ErrorKind::NotFound => self.absent.push(*uid),
                         Err(error) => {
-                            tracing::warn!(uid, %error, "a message cannot be sorted now");
+                            tracing::warn!(uid, %error, "failed to read a message for sorting");
                             return Err(StoreError::Unavailable);
                         }
                     },

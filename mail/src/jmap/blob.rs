@@ -26,7 +26,7 @@ impl Mailboxes {
             let whole = match source.held {
                 Some(bytes) => Download::shared(bytes),
                 None => Download::whole(store.bodies.open_whole(&source.hash, source.size).map_err(|error| {
-                    tracing::warn!(%error, hash = source.hash.to_hex(), "a blob cannot be read now");
+                    tracing::warn!(%error, hash = source.hash.to_hex(), "failed to read a blob");
                     StoreError::Unavailable
                 })?),
             };

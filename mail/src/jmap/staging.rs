@@ -37,7 +37,7 @@ impl<'a> Staging<'a> {
             io::ErrorKind::FileTooLarge => StoreError::Limit,
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => StoreError::DiskFull,
             _ => {
-                tracing::warn!(%error, "a message of a client could not be staged");
+                tracing::warn!(%error, "failed to stage a client's message");
                 StoreError::Unavailable
             }
         })

@@ -114,7 +114,7 @@ impl AccountStore {
     /// Caches a record of a message. Safe to lose: it is made again when next needed.
     fn keep(&self, at: &Location, kind: u8, bytes: Vec<u8>) {
         if let Err(error) = self.state.cache_put(self.account, at.folder, vec![(at.uid, kind, bytes)]) {
-            tracing::warn!(%error, "a digest or preview could not be cached");
+            tracing::warn!(%error, "failed to cache a digest or preview");
         }
     }
 }

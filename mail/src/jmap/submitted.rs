@@ -33,7 +33,7 @@ impl Submitted {
             let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());
             let to = listed(row.recipients.iter().map(|to| &to.address));
             let waits_seconds = row.next_attempt_at.saturating_sub(row.accepted_at) / 1000;
-            tracing::info!(%id, account, from, to, recipients, bytes = row.size, waits_seconds, "message accepted by JMAP");
+            tracing::info!(%id, account, from, to, recipients, bytes = row.size, waits_seconds, "message accepted via JMAP");
         }
     }
 }

@@ -90,6 +90,6 @@ impl Uploading {
 }
 
 fn not_kept(error: &std::io::Error) -> StoreError {
-    tracing::warn!(%error, "an upload could not be staged");
+    tracing::warn!(%error, "failed to stage an upload");
     StoreError::Unavailable
 }

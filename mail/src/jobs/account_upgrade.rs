@@ -31,8 +31,8 @@ pub async fn run(proposer: Proposer) {
             } else if *looks.entry(shard).or_default() < INDEX_LOOKS {
                 match index_shard(&proposer, shard).await {
                     Ok(0) => *looks.entry(shard).or_default() += 1,
-                    Ok(accounts) => tracing::info!(%shard, accounts, "accounts of an earlier release are indexed"),
-                    Err(error) => tracing::info!(%shard, %error, "indexing accounts stopped, will retry"),
+                    Ok(accounts) => tracing::info!(%shard, accounts, "indexed accounts from an earlier release"),
+                    Err(error) => tracing::info!(%shard, %error, "account indexing interrupted, will retry"),
                 }
             }
         }

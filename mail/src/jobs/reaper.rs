@@ -28,8 +28,8 @@ async fn resume_in(proposer: &Proposer, shard: GroupId) {
                 reap(proposer, shard, account).await;
             }
         }
-        Ok(Err(error)) => tracing::error!(%shard, %error, "what waits to be reaped cannot be read"),
-        Err(error) => tracing::error!(%shard, %error, "what waits to be reaped was not read"),
+        Ok(Err(error)) => tracing::error!(%shard, %error, "failed to read pending deletions"),
+        Err(error) => tracing::error!(%shard, %error, "task reading pending deletions failed"),
     }
 }
 
@@ -55,12 +55,12 @@ async fn undo_in(proposer: &Proposer, shard: GroupId) {
                 repeat(proposer, shard, MailboxCommand::ForgetUploads).await;
             }
             for (account, copy) in copies {
-                tracing::info!(%shard, ?account, %copy, "a COPY or MULTIAPPEND lost its session and is undone");
+                tracing::info!(%shard, ?account, %copy, "rolling back a COPY or MULTIAPPEND whose session was lost");
                 repeat(proposer, shard, MailboxCommand::UndoCopy { account, copy }).await;
             }
         }
-        Ok(Err(error)) => tracing::error!(%shard, %error, "unfinished COPYs cannot be read"),
-        Err(error) => tracing::error!(%shard, %error, "unfinished COPYs were not read"),
+        Ok(Err(error)) => tracing::error!(%shard, %error, "failed to read unfinished COPY commands"),
+        Err(error) => tracing::error!(%shard, %error, "task reading unfinished COPY commands failed"),
     }
 }
 

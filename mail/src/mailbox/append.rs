@@ -129,7 +129,7 @@ impl Appends {
 
     /// The rest of the message is passed over; the commit tells the client.
     fn fail(&mut self, error: &io::Error) {
-        tracing::error!(%error, "an appended message could not be staged");
+        tracing::error!(%error, "failed to stage an appended message");
         self.current = None;
         self.failed = Some(StoreError::Unavailable);
     }

@@ -47,7 +47,7 @@ impl Mailboxes {
         let bodies = self.proposer.cluster.bodies();
         on_blocking_thread(move || {
             bodies.open_whole(&hash, size_bytes).map(Download::whole).map_err(|error| {
-                tracing::warn!(%error, hash = hash.to_hex(), "a message cannot be read");
+                tracing::warn!(%error, hash = hash.to_hex(), "failed to read a message");
                 StoreError::Unavailable
             })
         })

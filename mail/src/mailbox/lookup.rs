@@ -215,7 +215,7 @@ impl Lookup {
     /// Digests are safe to lose: they are made again when next needed.
     fn keep(&self, fresh: Vec<(Uid, u8, Vec<u8>)>) {
         if let Err(error) = self.state.cache_put(self.account, self.folder, fresh) {
-            tracing::warn!(%error, "digests could not be kept");
+            tracing::warn!(%error, "failed to cache digests");
         }
     }
 }

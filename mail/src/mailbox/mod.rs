@@ -277,13 +277,13 @@ pub(crate) async fn blocking_io<T: Send + 'static>(
 /// Rows of another node are lost with it; asked again, a third may have them.
 pub(crate) fn unread(view: &ReadView, error: &ReadError) -> StoreError {
     if view.is_elsewhere() {
-        tracing::info!(%error, "a mailbox was being read on a node that is gone");
+        tracing::info!(%error, "remote mailbox read failed: node unreachable");
         return StoreError::Unavailable;
     }
     broken(error)
 }
 
 pub(crate) fn broken(error: &dyn std::fmt::Display) -> StoreError {
-    tracing::error!(%error, "a mailbox cannot be read");
+    tracing::error!(%error, "failed to read a mailbox");
     StoreError::Internal
 }

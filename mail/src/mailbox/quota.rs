@@ -74,7 +74,7 @@ impl Mailboxes {
     pub(crate) fn quota(&self, owner: &Account) -> Result<Quota, StoreError> {
         let directory = read_directory(&self.proposer().cluster);
         directory.and_then(|directory| Quota::of(&directory, owner.id, &owner.address)).map_err(|error| {
-            tracing::error!(%error, "a quota cannot be read");
+            tracing::error!(%error, "failed to read a quota");
             StoreError::Unavailable
         })
     }

@@ -72,8 +72,7 @@ impl<'a> MessageSource<'a> {
     }
 
     fn read_in(&self) -> io::Result<Open> {
-        let (bodies, hash, size) =
-            self.body.ok_or_else(|| io::Error::other("a body was read that was not looked up"))?;
+        let (bodies, hash, size) = self.body.ok_or_else(|| io::Error::other("body read without a prior lookup"))?;
         let reader = bodies.open_whole(&hash, size)?;
         if size > BODY_KEPT_BYTES_MAX {
             return Ok(Open::File(Arc::new(reader)));

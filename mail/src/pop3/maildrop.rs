@@ -132,7 +132,7 @@ impl Inbox {
             }
             Found::NoRow => Err(StoreError::Gone),
             Found::NoBody => {
-                tracing::warn!("the body of a message is not to be found on any node that answers");
+                tracing::warn!("message body not found on any reachable node");
                 Err(StoreError::Unavailable)
             }
         }
@@ -229,7 +229,7 @@ impl Inbox {
             Ok::<(), StoreError>(())
         };
         if let Err(error) = marked.await {
-            tracing::info!(account = self.owner.address, %error, "retrieved messages could not be marked as seen");
+            tracing::info!(account = self.owner.address, %error, "failed to mark retrieved messages as seen");
         }
     }
 
@@ -276,7 +276,7 @@ fn find(
             Ok(octets) => found.push((*index, octets)),
             Err(error) if found.is_empty() && error.kind() == io::ErrorKind::NotFound => return Ok(Found::NoBody),
             Err(error) if found.is_empty() => {
-                tracing::warn!(uid = message.uid, %error, "the body of a message cannot be read now");
+                tracing::warn!(uid = message.uid, %error, "failed to read a message body");
                 return Err(StoreError::Unavailable);
             }
             // The client is told when it asks for this one.

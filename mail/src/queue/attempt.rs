@@ -140,7 +140,7 @@ impl Worker {
         let ending = tokio::select! {
             biased;
             () = self.lose_claim(job) => {
-                tracing::warn!(id = %job.message, shard = job.shard.0, "the claim on a queue message was lost");
+                tracing::warn!(id = %job.message, shard = job.shard.0, "lost the claim on a queued message");
                 Ending::Cut
             }
             () = cut.now.cancelled() => Ending::Cut,
@@ -154,7 +154,7 @@ impl Worker {
             biased;
             () = finish => {}
             () = cut.after(CUT_REPORT_PATIENCE) => {
-                tracing::warn!(id = %job.message, "the report of an attempt could not be made before the node stops");
+                tracing::warn!(id = %job.message, "could not record a delivery result before shutdown");
             }
         }
     }
@@ -229,7 +229,7 @@ impl Worker {
         self.learn(job, known, results);
         if turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL) {
             // These led to mailboxes here when the message was claimed, and the claim is too short for another server (I7).
-            let moved = Obstacle::soon(3, 0, "the address leads elsewhere now");
+            let moved = Obstacle::soon(3, 0, "the address now resolves to a different destination");
             let places = outside.drain(..).flat_map(|group| group.places);
             self.learn(job, known, places.map(|place| moved.result(place)).collect());
         }
@@ -237,8 +237,8 @@ impl Worker {
         let body = match self.open(job).await.and_then(|body| body.check_len(job.row.size).map(|()| body)) {
             Ok(body) => body,
             Err(error) => {
-                tracing::error!(id = %job.message, %error, "the body of a queue message cannot be read");
-                let obstacle = Obstacle::later(3, 0, "the message cannot be read here now");
+                tracing::error!(id = %job.message, %error, "failed to read the body of a queued message");
+                let obstacle = Obstacle::later(3, 0, "the message is temporarily unreadable on this node");
                 let places = local.iter().map(|(place, _)| *place);
                 let places = places.chain(outside.iter().flat_map(|group| group.places.iter().copied()));
                 self.learn(job, known, places.map(|place| obstacle.result(place)).collect());
@@ -295,16 +295,16 @@ impl Worker {
             match self.keep(job.shard, operation, command.clone()).await {
                 Ok(Applied::Done) => return true,
                 Ok(other) => {
-                    tracing::warn!(id = %job.message, ?other, "a note of results was not taken");
+                    tracing::warn!(id = %job.message, ?other, "interim delivery results were not recorded");
                     return false;
                 }
                 Err(ProposeError::Unknown | ProposeError::Unavailable | ProposeError::NotLeader { .. }) => {
-                    tracing::warn!(id = %job.message, "results could not be kept yet, will retry");
+                    tracing::warn!(id = %job.message, "failed to store delivery results, will retry");
                     // A node that is shutting down says so at once.
                     sleep(QUEUE_TROUBLE_WAIT).await;
                 }
                 Err(error) => {
-                    tracing::error!(id = %job.message, %error, "results cannot be kept");
+                    tracing::error!(id = %job.message, %error, "failed to store delivery results");
                     return false;
                 }
             }
@@ -341,7 +341,7 @@ impl Worker {
         match self.keep(job.shard, operation, Command::Queue(command)).await {
             // An operator may have removed it meanwhile.
             Ok(Applied::Done | Applied::Refused(Refusal::NotFound)) => {}
-            other => tracing::warn!(id = %job.message, ?other, "the report of an attempt was not taken"),
+            other => tracing::warn!(id = %job.message, ?other, "delivery attempt result was not recorded"),
         }
     }
 }

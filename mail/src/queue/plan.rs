@@ -98,7 +98,7 @@ pub fn attempt(result: &RecipientResult) -> Attempt {
     let tls = result.protection.filter(|protection| *protection != Protection::None);
     let tls = tls.map(|protection| format!(" ({})", protection.name())).unwrap_or_default();
     let by = result.host.as_ref().map(|host| format!("{host}{tls}: ")).unwrap_or_default();
-    let text = format!("{}{by}{said}", if result.expired { "gave up after too long; last: " } else { "" });
+    let text = format!("{}{by}{said}", if result.expired { "retry time exceeded; last error: " } else { "" });
     Attempt { recipient: result.recipient, progress, text }
 }
 
@@ -231,7 +231,7 @@ mod tests {
         assert_eq!(given_up.status(), EnhancedCode::new(5, 4, 7));
         // RFC 3464 section 2.3.6: the host said no more than this.
         assert_eq!(given_up.reply, Reply::plain(450, "said"));
-        assert_eq!(plan.attempts[0].text, "gave up after too long; last: mx.example.net: 450 said");
+        assert_eq!(plan.attempts[0].text, "retry time exceeded; last error: mx.example.net: 450 said");
     }
 
     #[test]

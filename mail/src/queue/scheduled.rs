@@ -25,7 +25,7 @@ impl Worker {
     /// Whether the message may be sent now. When that cannot be decided, it is tried again at the end of the claim.
     pub(super) async fn release(&self, job: &Job) -> bool {
         let is_wanted = self.decide(job).await.unwrap_or_else(|error| {
-            tracing::warn!(id = %job.message, %error, "a held message cannot be released now, will retry");
+            tracing::warn!(id = %job.message, %error, "failed to release a held message, will retry");
             false
         });
         // The claim was not renewed meanwhile (I7).
@@ -46,7 +46,7 @@ impl Worker {
                     self.change_account(job, command).await?;
                 }
                 self.propose_in_shard(job, Command::Queue(QueueCommand::Remove { message: job.message })).await?;
-                tracing::info!(id = %job.message, "scheduled message cancelled: its sender has deleted it");
+                tracing::info!(id = %job.message, "scheduled message cancelled: deleted by its sender");
                 Ok(false)
             }
         }

@@ -334,7 +334,7 @@ impl ShardQueue {
             match worker.cluster.propose(self.start.shard, ids::operation(now), command).await {
                 Ok(Applied::Claimed(claimed)) => claimed,
                 other => {
-                    tracing::warn!(shard = self.start.shard.0, ?other, "queue messages could not be claimed");
+                    tracing::warn!(shard = self.start.shard.0, ?other, "failed to claim queued messages");
                     return false;
                 }
             }

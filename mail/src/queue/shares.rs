@@ -78,7 +78,7 @@ impl Shares {
         (known.read_at, known.state, known.others) = (Some(now), state, u32::try_from(others).unwrap_or(u32::MAX));
         match limits {
             Ok(limits) => known.limits = limits,
-            Err(error) => tracing::warn!(%error, "limits of outgoing mail could not be read"),
+            Err(error) => tracing::warn!(%error, "failed to read outgoing mail limits"),
         }
     }
 

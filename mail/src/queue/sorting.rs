@@ -98,7 +98,7 @@ impl Sorted {
 
 fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
     let Some(recipient) = envelope_recipient(kept) else {
-        return Way::Decided(Obstacle::refused(1, 3, "not an address"));
+        return Way::Decided(Obstacle::refused(1, 3, "invalid address"));
     };
     let address = &recipient.address;
     // The directory keeps local parts without quotes.
@@ -112,8 +112,8 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
         }
         Ok(Resolution::Nowhere(NoTarget::NotLocal)) => Way::Outside(recipient),
         Ok(Resolution::Nowhere(NoTarget::Unknown)) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
-        Ok(Resolution::Nowhere(NoTarget::Loop)) => Way::Decided(Obstacle::refused(4, 6, "the alias leads in a circle")),
-        Err(_) => Way::Decided(Obstacle::later(3, 0, "the directory cannot be read now")),
+        Ok(Resolution::Nowhere(NoTarget::Loop)) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
+        Err(_) => Way::Decided(Obstacle::later(3, 0, "the directory is temporarily unavailable")),
     }
 }
 

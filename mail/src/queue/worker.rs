@@ -107,7 +107,7 @@ impl Worker {
         let body = match body_ref(body, &job.row).await {
             Ok(body) => body,
             Err(_) => {
-                let obstacle = Obstacle::soon(3, 0, "the message cannot be read here now");
+                let obstacle = Obstacle::soon(3, 0, "the message is temporarily unreadable on this node");
                 return local.iter().map(|(place, _)| obstacle.result(*place)).collect();
             }
         };
@@ -146,7 +146,7 @@ impl Worker {
         let mail = match self.mail(&errand, &group) {
             Ok(mail) => mail,
             Err(_) => {
-                let obstacle = Obstacle::soon(3, 0, "the directory cannot be read now");
+                let obstacle = Obstacle::soon(3, 0, "the directory is temporarily unavailable");
                 return group.places.iter().map(|place| obstacle.result(*place)).collect();
             }
         };
@@ -163,8 +163,8 @@ impl Worker {
             match parcel.header_facts().boxed().await {
                 Ok(facts) => parcel.mail.requires_tls = facts.requires_tls,
                 Err(error) => {
-                    tracing::error!(id = %parcel.message, %error, "the body of a queue message cannot be read");
-                    let obstacle = Obstacle::later(3, 0, "the message cannot be read here now");
+                    tracing::error!(id = %parcel.message, %error, "failed to read the body of a queued message");
+                    let obstacle = Obstacle::later(3, 0, "the message is temporarily unreadable on this node");
                     return group.places.iter().map(|place| obstacle.result(*place)).collect();
                 }
             }
@@ -225,7 +225,7 @@ impl Worker {
                     queued.extend(new);
                 }
                 Err(error) => {
-                    tracing::error!(%error, kind = ?notice.kind, "a report to a sender cannot be made");
+                    tracing::error!(%error, kind = ?notice.kind, "failed to generate a delivery status notification");
                     give_back(plan, &notice);
                 }
             }

@@ -78,7 +78,7 @@ impl Policy<'_> {
         match foreign() {
             Ok(Some(_)) if self.directory.catch_up().await => foreign(),
             Ok(Some(_)) => {
-                Err(Reply::new(451, EnhancedCode::new(4, 4, 0), "Senders cannot be checked now, try again later"))
+                Err(Reply::new(451, EnhancedCode::new(4, 4, 0), "Temporary sender lookup failure, try again later"))
             }
             known => known,
         }
@@ -98,7 +98,7 @@ impl Policy<'_> {
                     Err(Reply::new(
                         451,
                         EnhancedCode::new(4, 4, 0),
-                        "Recipients cannot be checked now, try again later",
+                        "Temporary recipient lookup failure, try again later",
                     ))
                 }
             }
@@ -132,7 +132,7 @@ impl Policy<'_> {
                 return Err(Reply::new(550, EnhancedCode::new(5, 1, 1), "No such user here"));
             }
             Resolution::Nowhere(NoTarget::Loop) => {
-                return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), "The alias leads in a circle"));
+                return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), "Alias loop detected"));
             }
         };
         Ok(Resolved { recipient: recipient.clone(), targets })
@@ -155,13 +155,13 @@ impl Policy<'_> {
         let admin = self.directory.with_rows(model::directory::view::first_admin);
         let admin = admin.map_err(|error| unreadable(&error))?;
         let target = admin.map(|(account, row)| Target::Account { account, address: row.address, folder: None });
-        target
-            .map(|target| vec![target])
-            .ok_or_else(|| Reply::new(450, EnhancedCode::new(4, 1, 1), "There is no postmaster yet, try again later"))
+        target.map(|target| vec![target]).ok_or_else(|| {
+            Reply::new(450, EnhancedCode::new(4, 1, 1), "No postmaster is configured yet, try again later")
+        })
     }
 }
 
 fn unreadable(error: &model::ReadError) -> Reply {
     tracing::error!(%error, "the directory cannot be read");
-    Reply::try_later("The directory cannot be read, try again later")
+    Reply::try_later("Temporary directory failure, try again later")
 }

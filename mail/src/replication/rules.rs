@@ -32,7 +32,7 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
     match format {
         FORMAT_OF_INDEX.. => {
             let keys = threads::keys_of(&cluster.bodies(), &command).await.map_err(|error| {
-                tracing::warn!(%error, "the header of a new message cannot be read");
+                tracing::warn!(%error, "failed to read the header of a new message");
                 ProposeError::Unavailable
             })?;
             let rules = if format >= FORMAT_OF_KEYWORDS { Rules::Format9 } else { Rules::Format5 };

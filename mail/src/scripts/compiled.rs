@@ -55,7 +55,7 @@ impl Compiled {
                     account = account.0,
                     script = name,
                     error,
-                    "a Sieve script does not compile: mail is kept"
+                    "Sieve script does not compile, keeping the message"
                 );
             }
             Arc::new(Active { id, text_id: text_id(&stored.text), script })

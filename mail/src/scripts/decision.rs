@@ -260,7 +260,7 @@ fn missing_folder(owner: &Owner<'_>, outcome: &Outcome) -> Result<Option<RunErro
             && owner.folder(&Mailbox::named(INBOX))?.is_some()
         {
             return Ok(Some(
-                origin.error(format!("there is no folder {:?}; the message is in the inbox", mailbox.name)),
+                origin.error(format!("folder {:?} does not exist; the message was stored in the inbox", mailbox.name)),
             ));
         }
     }
@@ -320,6 +320,6 @@ fn refusal(rejection: &Rejection) -> Reply {
     let mut text: String =
         words.chars().map(|one| if one.is_ascii() && !one.is_control() { one } else { '?' }).collect();
     text.truncate(REASON_BYTES_MAX);
-    let text = if text.is_empty() { "The recipient refuses this message".to_owned() } else { text };
+    let text = if text.is_empty() { "Message rejected by the recipient".to_owned() } else { text };
     Reply::new(550, EnhancedCode::new(5, 7, 1), text)
 }

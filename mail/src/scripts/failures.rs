@@ -47,7 +47,7 @@ impl OwnScript {
 /// Logs and counts an error of a script. Most are their authors' mistakes, so it is no warning.
 pub fn report(message: MessageId, account: AccountId, error: &RunError) {
     Step::Script.count_failure();
-    tracing::info!(id = %message, account = account.0, %error, "a Sieve script failed: the message is kept");
+    tracing::info!(id = %message, account = account.0, %error, "Sieve script failed, keeping the message");
 }
 
 /// The changes that remember a failure; those of scripts that are gone are forgotten. `None` when the same one was noted a short time

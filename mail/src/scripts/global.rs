@@ -83,7 +83,7 @@ impl Globals {
         let script = compile(text.as_bytes()).map(Arc::new);
         if let Err(errors) = &script {
             let error = errors.first().map(ToString::to_string).unwrap_or_default();
-            tracing::warn!(name, error, "a global Sieve script does not compile: it is passed over");
+            tracing::warn!(name, error, "global Sieve script does not compile, skipping it");
         }
         let script = script.ok();
         *kept = Some((text, script.clone()));

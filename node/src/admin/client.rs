@@ -22,13 +22,13 @@ pub struct Client {
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
     /// Nobody serves the socket.
-    #[error("no node runs with the data directory {data} (start it with: {start})", data = .0.display(), start = start_command(.0))]
+    #[error("no node is running with data directory {data} (start it with: {start})", data = .0.display(), start = start_command(.0))]
     NotRunning(PathBuf),
     /// The socket exists, but this user may not use it.
-    #[error("the node with the data directory {data} belongs to another user", data = .0.display())]
+    #[error("the node with data directory {data} belongs to another user", data = .0.display())]
     Forbidden(PathBuf),
     /// The node is there and does not answer in time.
-    #[error("no answer to {asked} within {seconds} s: {cause}")]
+    #[error("no response to {asked} within {seconds} s: {cause}")]
     Silent {
         /// The command.
         asked: String,
@@ -38,7 +38,7 @@ pub enum ClientError {
         cause: String,
     },
     /// The node went away or says something strange.
-    #[error("the node does not answer: {0}")]
+    #[error("the node is not responding: {0}")]
     Broken(#[from] io::Error),
     /// The node says no.
     #[error(transparent)]
@@ -58,7 +58,7 @@ impl Client {
                 _ if is_absent(&error) => ClientError::NotRunning(data.to_owned()),
                 io::ErrorKind::PermissionDenied => ClientError::Forbidden(data.to_owned()),
                 io::ErrorKind::WouldBlock => {
-                    let cause = "its queue of commands is full; the process is stopped or hangs: restart it".to_owned();
+                    let cause = "the command queue is full; the process is stopped or hung, restart it".to_owned();
                     ClientError::Silent { asked: "the connection".to_owned(), seconds: 0, cause }
                 }
                 _ => ClientError::Broken(error),
@@ -100,14 +100,16 @@ impl Client {
 
     /// What /proc says of the process that serves the socket (proc(5)).
     fn why_silent(&self) -> String {
-        let Ok(peer) = rustix::net::sockopt::socket_peercred(&self.stream) else { return "the node hangs".to_owned() };
+        let Ok(peer) = rustix::net::sockopt::socket_peercred(&self.stream) else {
+            return "the node appears to be hung".to_owned();
+        };
         let pid = peer.pid.as_raw_nonzero();
         let status = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
         let state = status.lines().find_map(|line| line.strip_prefix("State:")).map(str::trim_start);
         if state.is_some_and(|state| state.starts_with(['T', 't'])) {
-            format!("process {pid} is stopped; to let it go on: kill -CONT {pid}")
+            format!("process {pid} is stopped; resume it with: kill -CONT {pid}")
         } else {
-            format!("process {pid} runs, but it or its disk is overloaded or hangs; its log may say why")
+            format!("process {pid} is running, but it or its disk is overloaded or hung; check its log")
         }
     }
 
@@ -125,7 +127,8 @@ impl Client {
         let mut all: Vec<T> = Vec::new();
         loop {
             let page = Page { after: all.last().map(name) };
-            let items = take(self.call(ask(page))?).ok_or_else(|| io::Error::other("an unexpected reply"))?;
+            let items =
+                take(self.call(ask(page))?).ok_or_else(|| io::Error::other("unexpected reply from the node"))?;
             if items.is_empty() {
                 return Ok(all);
             }

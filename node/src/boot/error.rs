@@ -32,21 +32,23 @@ pub enum BootError {
     #[error("first start: {0}")]
     FirstStart(String),
     /// The data directory was copied and the other copy runs.
-    #[error("this node stops: {0}. Remove this copy; to add a node, start a blank one with --join")]
+    #[error("stopping: {0}. Remove this copy; to add a node, start one with an empty data directory and --join")]
     Displaced(String),
     /// The node was removed from the cluster.
     #[error(
-        "this node was removed from the cluster and stops; its data directory {data} is not needed any more. To use this \
-         machine as a new node, empty that directory and start with a new token; on another node: mailnode token create",
+        "this node was removed from the cluster and is stopping; its data directory {data} is no longer needed. To \
+         reuse this machine, empty that directory and join with a new token; on another node: mailnode token create",
         data = .0.display()
     )]
     Removed(PathBuf),
     /// An empty data directory where there was a node.
     #[error(
-        "{data} is empty, but this machine belongs to a cluster already ({marker} says so); no new cluster is made.\n\
-         If a disk is not mounted: mount it and start again.\n\
-         If the data is lost and other nodes are left, type on one of them: mailnode node remove {name} --wait; mailnode token create\n\
-         To begin a new, empty cluster: mailnode --new-cluster",
+        "{data} is empty, but this machine already belongs to a cluster (according to {marker}); refusing to create \
+         a new one.\n\
+         If a disk is not mounted, mount it and start again.\n\
+         If the data is lost and other nodes remain, run on one of them: mailnode node remove {name} --wait; \
+         mailnode token create\n\
+         To create a new, empty cluster: mailnode --new-cluster",
         data = .data.display(), marker = .marker.display()
     )]
     DataMissing {

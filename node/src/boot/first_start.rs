@@ -58,7 +58,7 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
     let name = domain.to_owned();
     match change(services, DirectoryCommand::AddDomain { name }).await? {
         Reply::Done | Reply::Refused(Refusal::Exists) => {}
-        reply => return Err(format!("the domain {domain} cannot be made: {reply:?}")),
+        reply => return Err(format!("cannot create domain {domain}: {reply:?}")),
     }
     let address = format!("admin@{domain}");
     let password = add_administrator(services, address.clone()).await?;
@@ -99,7 +99,7 @@ pub async fn fake_salt_key(cluster: &Cluster, clock: &dyn Clock, directory: &Dir
         return Ok(key);
     }
     while !directory.catch_up().await {
-        tracing::info!("waiting for the directory of the cluster");
+        tracing::info!("waiting for the cluster directory");
         tokio::time::sleep(DIRECTORY_WAIT).await;
     }
     if let Some(key) = read() {
@@ -125,9 +125,9 @@ async fn add_administrator(services: &Services, address: String) -> Result<Strin
             let DirectoryCommand::AddAccount { address, credentials, .. } = add else { return Err(String::new()) };
             change(services, DirectoryCommand::SetCredentials { address: address.clone(), credentials }).await?;
             let found = services.directory.account(&address).map_err(|error| error.to_string())?;
-            found.map(|(account, _)| account).ok_or("the administrator's address is taken")?
+            found.map(|(account, _)| account).ok_or("the administrator's address is already in use")?
         }
-        reply => return Err(format!("{address} cannot be made: {reply:?}")),
+        reply => return Err(format!("cannot create {address}: {reply:?}")),
     };
     let (owner, operation) = (Account { id: account, shard, address }, ids::operation(services.clock.now()));
     let made = owner.make(&services.cluster, operation, ADMIN_PROPOSE_TIMEOUT).await;

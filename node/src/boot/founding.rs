@@ -15,9 +15,7 @@ use std::path::Path;
 pub fn check(config: &Config) -> Result<(), BootError> {
     let has_data = has_identity(&config.data)?;
     if has_data && config.new_cluster {
-        tracing::warn!(
-            "the data directory belongs to a cluster already: --new-cluster does nothing and can be left out"
-        );
+        tracing::warn!("data directory already belongs to a cluster, ignoring --new-cluster");
     }
     let Some(marker) = &config.cluster_marker else { return Ok(()) };
     let is_asked = config.join.is_some() || config.new_cluster;
@@ -45,11 +43,11 @@ pub async fn note(config: &Config, cluster: &Cluster) {
             return;
         }
         if let Err(error) = write(&marker, &text) {
-            tracing::error!(marker = %marker.display(), %error, "the cluster marker cannot be written");
+            tracing::error!(marker = %marker.display(), %error, "failed to write the cluster marker");
         }
     });
     if let Err(error) = noted.await {
-        tracing::error!(%error, "the cluster marker cannot be written");
+        tracing::error!(%error, "failed to write the cluster marker");
     }
 }
 

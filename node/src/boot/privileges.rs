@@ -27,7 +27,7 @@ pub enum PrivilegeError {
         reason: String,
     },
     /// Somebody else than root cannot become another user.
-    #[error("only root can run the node as another user; start it as {0}, or leave --user away")]
+    #[error("only root can run the node as another user; start it as {0}, or omit --user")]
     NotRoot(String),
     /// The user could not read its own mail.
     #[error("{path} belongs to another user: chown -R {owner} {path}", path = .path.display())]
@@ -38,7 +38,8 @@ pub enum PrivilegeError {
         owner: String,
     },
     /// A directory above the data is closed to the user.
-    #[error("user {user} cannot reach {path}: {error}; choose another --data, open the directories above it, or --user root", path = .path.display())]
+    #[error("user {user} cannot access {path}: {error}; choose another --data, fix the permissions of its parent \
+         directories, or use --user root", path = .path.display())]
     Unreachable {
         /// Who.
         user: String,
@@ -48,7 +49,7 @@ pub enum PrivilegeError {
         error: io::Error,
     },
     /// The system refused.
-    #[error("giving up root: {0}")]
+    #[error("cannot drop root privileges: {0}")]
     System(#[from] io::Error),
 }
 
@@ -97,19 +98,22 @@ pub fn give_up_root(wanted: Option<&str>, data: &Path) -> Result<RunsAs, Privile
         (Some(name), _) => find(name)?,
         (None, Ok(user)) => user,
         (None, Err(_)) => {
-            let advice = format!("make a user for it: useradd --system --user-group {DEFAULT_USER}");
+            let advice = format!("create a service user: useradd --system --user-group {DEFAULT_USER}");
             return Ok(RunsAs::Root(advice));
         }
     };
     if user.uid == 0 {
-        return Ok(RunsAs::Root("that is what --user asks for".to_owned()));
+        return Ok(RunsAs::Root("requested with --user".to_owned()));
     }
     if !hand_over(data, &user)? {
         let owner = format!("{}:{}", user.name, user.gid);
         if wanted.is_some() {
             return Err(PrivilegeError::Foreign { path: data.to_owned(), owner });
         }
-        return Ok(RunsAs::Root(format!("its data belongs to root: stop it and chown -R {owner} {}", data.display())));
+        return Ok(RunsAs::Root(format!(
+            "the data directory is owned by root: stop the node and run chown -R {owner} {}",
+            data.display()
+        )));
     }
     become_user(&user)?;
     match std::fs::read_dir(data) {
@@ -147,7 +151,7 @@ fn hand_over(data: &Path, user: &User) -> io::Result<bool> {
 fn become_user(user: &User) -> Result<(), PrivilegeError> {
     // Only the thread that calls changes: another one would stay root.
     if std::fs::read_dir("/proc/self/task")?.count() != 1 {
-        return Err(io::Error::other("other threads run already").into());
+        return Err(io::Error::other("other threads are already running").into());
     }
     let groups: Vec<Gid> = user.groups.iter().map(|gid| Gid::from_raw(*gid)).collect();
     let failed = |error: rustix::io::Errno| PrivilegeError::System(error.into());
@@ -157,7 +161,7 @@ fn become_user(user: &User) -> Result<(), PrivilegeError> {
     rustix::thread::set_thread_uid(Uid::from_raw(user.uid)).map_err(failed)?;
     rustix::thread::set_no_new_privs(true).map_err(failed)?;
     if user.uid != 0 && rustix::thread::set_thread_uid(Uid::ROOT).is_ok() {
-        return Err(io::Error::other("root can be had back").into());
+        return Err(io::Error::other("root privileges could be regained").into());
     }
     Ok(())
 }
@@ -177,7 +181,7 @@ fn parse(wanted: &str, users: &str, groups: &str) -> Result<User, impl Display> 
         Some(line) => (line[0].clone(), line[2].parse(), line[3].parse().ok()),
         None => (name.to_owned(), name.parse(), None),
     };
-    let uid: u32 = uid.map_err(|_| format!("not in {USERS}; give its numbers, such as 999:999"))?;
+    let uid: u32 = uid.map_err(|_| format!("not in {USERS}; use numeric IDs, such as 999:999"))?;
     let groups: Vec<_> = groups.lines().map(fields).filter(|line| line.len() >= 4).collect();
     let gid: Option<u32> = match group {
         Some(group) => {
@@ -186,7 +190,7 @@ fn parse(wanted: &str, users: &str, groups: &str) -> Result<User, impl Display> 
         }
         None => own,
     };
-    let gid = gid.ok_or_else(|| format!("not in {USERS}; name its group too, such as {name}:999"))?;
+    let gid = gid.ok_or_else(|| format!("not in {USERS}; specify a group too, such as {name}:999"))?;
     let is_in = |line: &&Vec<String>| line[3].split(',').any(|member| member == name);
     let groups = groups.iter().filter(is_in).filter_map(|line| line[2].parse().ok()).collect();
     Ok::<_, String>(User { name, uid, gid, groups })

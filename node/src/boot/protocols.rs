@@ -236,7 +236,7 @@ pub(crate) fn resolver(config: &Config) -> Result<Dns, BootError> {
     let chosen = config.dns.map_or_else(Dns::system, Dns::at);
     chosen
         .or_else(|error| {
-            tracing::warn!(%error, "the system's DNS settings cannot be used; asking a resolver on this machine");
+            tracing::warn!(%error, "system DNS configuration is unusable, falling back to a resolver on localhost");
             Dns::at(SocketAddr::from((Ipv4Addr::LOCALHOST, 53)))
         })
         .map_err(not_started)

@@ -45,7 +45,7 @@ async fn keep(services: Services) {
 async fn on_disk(counts: &Counts, path: &Path, act: fn(&Counts, PathBuf) -> io::Result<()>) {
     let (counts, path) = (counts.clone(), path.to_owned());
     if let Ok(Err(error)) = tokio::task::spawn_blocking(move || act(&counts, path)).await {
-        tracing::warn!(%error, "the counts for reports cannot be read or saved: some may be missing in the next reports");
+        tracing::warn!(%error, "failed to read or save report counters; the next reports may be incomplete");
     }
 }
 

@@ -27,7 +27,7 @@ impl Signals {
     pub fn end_at_once_when_told_again(mut self) {
         tokio::spawn(async move {
             let again = self.next().await;
-            tracing::warn!(signal = again, "told again to stop: ending at once");
+            tracing::warn!(signal = again, "second signal, exiting now");
             crate::terminal::Exit::NotStarted.end_process()
         });
     }

@@ -66,13 +66,13 @@ mod tests {
         let node = |name: &str| NodeItem { name: name.into(), reachable: true, ..NodeItem::default() };
         let mut report = StatusReport {
             name: "a".into(),
-            outlook: vec!["can lose any 1 node".into(), "c unreachable".into()],
+            outlook: vec!["can lose any 1 node".into(), "c is unreachable".into()],
             nodes: vec![node("a")],
             shards: vec![ShardItem::default()],
             ..StatusReport::default()
         };
         let alone = text(&report);
-        assert!(alone.starts_with("cluster   can lose any 1 node\n          c unreachable\nnode      a"), "{alone}");
+        assert!(alone.starts_with("cluster   can lose any 1 node\n          c is unreachable\nnode      a"), "{alone}");
         assert!(!alone.contains("LEADER"));
         report.nodes.push(node("b"));
         assert!(text(&report).contains("LEADER"));

@@ -69,16 +69,16 @@ impl Validator {
         // The root has name servers and no address: one answer proves that records exist, the other that they do not.
         let root = Name::root();
         let asked = async { futures::join!(self.lookup(&root, RecordType::NS), self.lookup(&root, RecordType::A)) };
-        let silence = |_| (Err(DnsError::Trouble("it does not answer".into())), Err(DnsError::NoRecord));
+        let silence = |_| (Err(DnsError::Trouble("no response from the resolver".into())), Err(DnsError::NoRecord));
         let (wait, reason) = match timeout(DNS_TIMEOUT, asked).await.unwrap_or_else(silence) {
             (Ok(found), Err(DnsError::NoRecord)) if found.is_signed() => {
                 *state = State::Works;
                 return true;
             }
             (Err(DnsError::Trouble(reason)), _) | (_, Err(DnsError::Trouble(reason))) => (DNSSEC_TROUBLE_WAIT, reason),
-            _ => (DNSSEC_RETRY_WAIT, "it sends no signatures".to_owned()),
+            _ => (DNSSEC_RETRY_WAIT, "the resolver returns no signatures".to_owned()),
         };
-        tracing::info!(reason, "the name server's answers cannot be validated (DNSSEC): mail is sent without DANE");
+        tracing::info!(reason, "DNSSEC validation is unavailable, sending mail without DANE");
         *state = State::Off { until: Instant::now() + wait };
         false
     }

@@ -49,16 +49,16 @@ pub enum DnsError {
     #[error("no address record")]
     NoRecord,
     /// The domain takes no mail (RFC 7505).
-    #[error("the domain accepts no mail")]
+    #[error("the domain does not accept mail")]
     NullMx,
     /// Something the DNS cannot hold as a name.
     #[error("not a domain name")]
     BadName,
     /// The domain's signatures do not fit its answer.
-    #[error("DNSSEC validation failed: the answer is forged, or the domain's signatures are wrong")]
+    #[error("DNSSEC validation failed: the response is forged, or the domain's signatures are invalid")]
     Bogus,
     /// No server answered, one failed, or its reply could not be parsed.
-    #[error("name server trouble: {0}")]
+    #[error("DNS lookup failed: {0}")]
     Trouble(String),
 }
 

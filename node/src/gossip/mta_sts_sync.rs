@@ -17,10 +17,10 @@ pub async fn load(services: &Services, policies: &Policies) {
     let (path, heard) = (services.config.data.join(FILE), policies.clone());
     let load = move || match std::fs::read(&path) {
         Ok(bytes) => heard.hear(&bytes).unwrap_or_else(|error| {
-            tracing::warn!(?path, %error, "the known MTA-STS policies are damaged and will be fetched again");
+            tracing::warn!(?path, %error, "MTA-STS policy cache is corrupt; policies will be fetched again");
         }),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-        Err(error) => tracing::warn!(?path, %error, "the known MTA-STS policies cannot be read"),
+        Err(error) => tracing::warn!(?path, %error, "failed to read the MTA-STS policy cache"),
     };
     // A panic there was logged by the runtime; the policies are fetched again.
     let _ = tokio::task::spawn_blocking(load).await;
@@ -51,6 +51,6 @@ async fn save(policies: &Policies, path: &Path) {
     let path = path.to_owned();
     let written = tokio::task::spawn_blocking(move || state_file::replace(path, &bytes)).await;
     if let Ok(Err(error)) = written {
-        tracing::warn!(%error, "the known MTA-STS policies cannot be saved");
+        tracing::warn!(%error, "failed to save the MTA-STS policy cache");
     }
 }

@@ -64,7 +64,7 @@ pub struct Destinations {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoAddress {
     /// All of the host's addresses are forbidden.
-    #[error("no address of the host may be sent to (see --push-networks)")]
+    #[error("the host has no permitted address (see --push-networks)")]
     Forbidden,
     /// They are not known.
     #[error(transparent)]

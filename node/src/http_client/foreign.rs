@@ -39,31 +39,31 @@ pub struct Foreign {
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
     /// Not an address of the web.
-    #[error("this is no http or https URL")]
+    #[error("not an http or https URL")]
     Url,
     /// A port or an address that is not for the public.
-    #[error("the server is not a public one")]
+    #[error("the server has no public address")]
     Forbidden,
     /// Its addresses are not known.
     #[error(transparent)]
     Address(NoAddress),
     /// It was not reached, or it did not speak HTTP.
-    #[error("the server was not reached: {0}")]
+    #[error("cannot reach the server: {0}")]
     Io(#[from] io::Error),
     /// It answers something else.
-    #[error("the server answers {0}")]
+    #[error("the server returned {0}")]
     Status(StatusCode),
     /// One redirect leads to another.
-    #[error("there are too many redirects")]
+    #[error("too many redirects")]
     Redirects,
     /// Longer than an image or a text may be.
-    #[error("the answer is too large")]
+    #[error("the response is too large")]
     Large,
     /// No plain text.
-    #[error("the answer is not of type text/plain")]
+    #[error("the response is not text/plain")]
     Type,
     /// It took too long.
-    #[error("the server does not answer in time")]
+    #[error("the request timed out")]
     Late,
 }
 

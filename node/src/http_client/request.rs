@@ -42,7 +42,7 @@ pub fn authorities() -> RootCertStore {
     let (mut roots, found) = (RootCertStore::empty(), rustls_native_certs::load_native_certs());
     let (trusted, _) = roots.add_parsable_certificates(found.certs);
     if trusted == 0 {
-        tracing::warn!(errors = ?found.errors, "the system trusts no certificate authority: no server can be asked by HTTPS");
+        tracing::warn!(errors = ?found.errors, "no trusted CA certificates found on this system; outgoing HTTPS requests will fail");
     }
     roots
 }
@@ -68,7 +68,9 @@ pub async fn connect(addresses: &[IpAddr], port: u16, may_be_here: impl Fn(IpAdd
     for address in addresses {
         match timeout(CONNECT_TIMEOUT, TcpStream::connect(SocketAddr::new(*address, port))).await {
             Ok(Ok(stream)) if stream.local_addr()?.ip() != *address || may_be_here(*address) => return Ok(stream),
-            Ok(Ok(_)) => failed = io::Error::new(io::ErrorKind::PermissionDenied, "this is an address of this machine"),
+            Ok(Ok(_)) => {
+                failed = io::Error::new(io::ErrorKind::PermissionDenied, "the address belongs to this machine")
+            }
             Ok(Err(error)) => failed = error,
             Err(_) => failed = io::ErrorKind::TimedOut.into(),
         }

@@ -24,13 +24,13 @@ pub fn write(out: &mut Exposition, started: f64) {
     // One of them is the directory that is read.
     let open = fs::read_dir("/proc/self/fd").map_or(0, |files| files.count().saturating_sub(1));
     let most = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
-    out.counter("process_cpu_seconds_total", "Processor time of the process, user and system.", figures.cpu_seconds);
-    out.gauge("process_resident_memory_bytes", "Physical memory of the process.", figures.resident_bytes);
-    out.gauge("process_virtual_memory_bytes", "Address space of the process.", figures.virtual_bytes);
-    out.gauge("process_threads", "Threads of the process.", figures.threads);
+    out.counter("process_cpu_seconds_total", "Total user and system CPU time in seconds.", figures.cpu_seconds);
+    out.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", figures.resident_bytes);
+    out.gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", figures.virtual_bytes);
+    out.gauge("process_threads", "Number of OS threads.", figures.threads);
     out.gauge("process_open_fds", "Open file descriptors.", open);
-    out.gauge("process_max_fds", "The most file descriptors the process may open.", most);
-    out.gauge("process_start_time_seconds", "When the process started, in seconds since 1970.", started);
+    out.gauge("process_max_fds", "Maximum number of open file descriptors.", most);
+    out.gauge("process_start_time_seconds", "Process start time as a Unix timestamp.", started);
 }
 
 fn figures(stat: &str, status: &str) -> Figures {

@@ -14,7 +14,7 @@ use std::io::{self, Read};
 
 /// What is said of a message that cannot be here.
 pub fn too_large() -> String {
-    format!("it is larger than {MESSAGE_BYTES_MAX} bytes")
+    format!("the message is larger than {MESSAGE_BYTES_MAX} bytes")
 }
 
 /// A folder as `--dry-run` shows it.
@@ -154,7 +154,8 @@ impl Intake {
             None => {
                 let (name, special_use) = (target.name.clone(), target.special_use);
                 self.node.call(&TransferRequest::Create { name, special_use })?;
-                find(&mut self.node)?.ok_or_else(|| Stop::Source(format!("{} was removed meanwhile", target.name)))?
+                find(&mut self.node)?
+                    .ok_or_else(|| Stop::Source(format!("{} was removed during the import", target.name)))?
             }
         };
         if folder.subscribed && !here.subscribed {
@@ -201,7 +202,7 @@ impl Intake {
         let is_there = is_fit && pass.known.claim(&hash, &item.labels);
         self.node.end(is_fit && !is_there)?;
         if !is_fit {
-            self.report.problem(offer.place, if size == 0 { "it is empty".to_owned() } else { too_large() });
+            self.report.problem(offer.place, if size == 0 { "the message is empty".to_owned() } else { too_large() });
         } else if is_there {
             self.report.already_there += 1;
         } else {

@@ -27,14 +27,14 @@ impl Intake {
             return Ok(items);
         }
         let Some(earlier) = self.count_earlier(here, &items)? else {
-            self.say(here, "it has other mail");
+            self.say(here, "the folder already contains other mail");
             return Ok(items);
         };
         // UIDs below were copied by an earlier run, or cannot be given any more.
         let (wanted, mut left): (Vec<Item>, Vec<Item>) =
             items.into_iter().partition(|item| item.uid.is_some_and(|uid| uid >= here.uidnext));
         let Some(copied) = self.copy_at(source, at, here, &wanted)? else {
-            self.say(here, "new mail has arrived meanwhile");
+            self.say(here, "new mail arrived during the import");
             left.extend(wanted);
             return Ok(left);
         };
@@ -48,14 +48,14 @@ impl Intake {
         }
         let adopt = Adopt { folder: here.id, messages: earlier + copied, uidnext, uidvalidity, uidnext_there };
         match self.node.call(&TransferRequest::Adopt(adopt)) {
-            Err(ClientError::Node(AdminError::Refused(_))) => self.say(here, "its UIDVALIDITY cannot be taken over"),
+            Err(ClientError::Node(AdminError::Refused(_))) => self.say(here, "its UIDVALIDITY cannot be preserved"),
             done => drop(done?),
         }
         Ok(left)
     }
 
     fn say(&self, folder: &FolderItem, reason: &str) {
-        self.progress.line(&format!("{}: {reason}, so mail programs will download this folder again", folder.name));
+        self.progress.line(&format!("{}: {reason}, so mail clients will download this folder again", folder.name));
     }
 
     /// Messages that an earlier run has copied under their UIDs; `None` when the folder has any other.

@@ -95,7 +95,7 @@ impl Filter {
             Ok(Answer::Skip) => self.skips_body |= is_body,
             Ok(Answer::Accept) => (self.decision, self.accepts_client) = (Decision::Accepted, is_about_client),
             Ok(Answer::Discard) if is_about_client => {
-                tracing::warn!(milter = %self.address, "milter discards at connect or HELO, which is not allowed; ignored");
+                tracing::warn!(milter = %self.address, "milter requested discard at connect or HELO, which is not allowed; ignored");
             }
             Ok(Answer::Discard) => self.decision = Decision::Discarded,
             Ok(Answer::Refuse(reply)) if matches!(step, Step::Recipient(_)) => return Err(reply),

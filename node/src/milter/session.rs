@@ -169,7 +169,7 @@ impl Findings {
                 self.quarantine = Some(reason);
             }
             Change::Other(change) => {
-                tracing::warn!(%milter, %change, "milter asks for a change that is not supported");
+                tracing::warn!(%milter, %change, "milter requested an unsupported modification");
             }
         }
     }

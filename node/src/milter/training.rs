@@ -30,7 +30,7 @@ impl TrainingFolder {
         let write = move || {
             for mark in receiver.into_iter().flatten() {
                 if let Err(error) = keep(&folders, mark, &open) {
-                    tracing::warn!(%error, "a message is missing from the training folder");
+                    tracing::warn!(%error, "failed to copy a message to the training folder");
                 }
             }
         };
@@ -42,7 +42,7 @@ impl TrainingFolder {
 impl Trainer for TrainingFolder {
     fn learn(&self, marks: Vec<Mark>) {
         if let Err(TrySendError::Full(marks)) = self.0.try_send(marks) {
-            tracing::warn!(messages = marks.len(), "the training folder is too slow: messages are missing from it");
+            tracing::warn!(messages = marks.len(), "training folder writes are too slow, dropping messages");
         }
     }
 }
@@ -60,7 +60,7 @@ fn keep([ham, junk]: &[PathBuf; 2], mark: Mark, open: &OpenBody) -> io::Result<(
         return Ok(());
     }
     if fs::read_dir(into)?.count() >= TRAINING_FILES_MAX {
-        return Err(io::Error::other(format!("{} is full: nobody reads it", into.display())));
+        return Err(io::Error::other(format!("{} is full: its messages are not being consumed", into.display())));
     }
     // Readers pass over names with a dot in front.
     let unfinished = into.join(format!(".{name}"));

@@ -144,7 +144,7 @@ impl Connection {
     /// When the handshake fails, takes longer than the bound, or TLS already runs.
     pub async fn start_tls(self, tls: &Tls) -> io::Result<Connection> {
         let Stream::Plain(stream) = self.stream else {
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, "TLS already runs on this connection"));
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, "TLS is already active on this connection"));
         };
         let handshake = tokio::time::timeout(TLS_HANDSHAKE_TIMEOUT, tls.acceptor().accept(stream));
         let stream = handshake.await.map_err(|_| io::ErrorKind::TimedOut)??;

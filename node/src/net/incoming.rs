@@ -34,7 +34,7 @@ impl web::Incoming for Incoming {
             tokio::select! {
                 Some((balancer, opened)) = self.awaited.next() => match opened {
                     Ok(opened) => return Ok(opened),
-                    Err(error) => tracing::info!(%balancer, %error, "http: connection of a balancer refused"),
+                    Err(error) => tracing::info!(%balancer, %error, "http: load balancer connection rejected"),
                 },
                 accepted = self.bound.socket.accept() => {
                     let (stream, peer) = accepted?;

@@ -42,7 +42,7 @@ impl Transport {
                 return Ok(unpacked);
             }
             if self.deflate.as_ref().is_some_and(|deflate| deflate.has_ended()) {
-                return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "deflate ended"));
+                return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "DEFLATE stream ended"));
             }
             let (connection, deflate) = (&mut self.connection, &mut self.deflate);
             let count = poll_fn(|context| {

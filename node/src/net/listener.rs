@@ -136,7 +136,7 @@ impl Actor for ListenerActor {
                 while state.hibernating.try_join_next().is_some() {}
             }
             ListenerMessage::AcceptFailed => {
-                tracing::error!(listener = state.start.spec.name, "the accept task failed and is started again");
+                tracing::error!(listener = state.start.spec.name, "accept task failed, restarting");
                 // The timer lives no longer than this actor: a message to a stopped one goes nowhere.
                 drop(myself.send_after(ACCEPT_FAILURE_PAUSE, || ListenerMessage::AcceptAgain));
             }
@@ -153,7 +153,7 @@ impl Actor for ListenerActor {
         state: &mut ListenerState,
     ) -> Result<(), ActorProcessingErr> {
         if let SupervisionEvent::ActorFailed(_, error) = event {
-            tracing::error!(listener = state.start.spec.name, %error, "a session actor failed");
+            tracing::error!(listener = state.start.spec.name, %error, "session actor failed");
         }
         Ok(())
     }
@@ -179,7 +179,7 @@ fn new_session(start: &ListenerStart, stream: TcpStream, peer: SocketAddr, admis
 async fn start_actor(listener: &ActorRef<ListenerMessage>, start: &ListenerStart, session: Session) {
     let actor = SessionActor { listener: listener.clone() };
     if let Err(error) = SessionActor::spawn_linked(None, actor, session, listener.get_cell()).await {
-        tracing::error!(listener = start.spec.name, %error, "a session could not be started");
+        tracing::error!(listener = start.spec.name, %error, "failed to start a session");
     }
 }
 
@@ -239,7 +239,7 @@ impl Refusals {
     fn log(&mut self, listener: &'static str, peer: SocketAddr, reason: Refused) {
         self.count += 1;
         if self.logged.is_none_or(|at| at.elapsed() >= REFUSALS_LOG_INTERVAL) {
-            tracing::warn!(listener, %peer, ?reason, connections = self.count, "connections refused, the last from this peer");
+            tracing::warn!(listener, %peer, ?reason, connections = self.count, "connections rejected, most recently from this peer");
             (self.count, self.logged) = (0, Some(Instant::now()));
         }
     }

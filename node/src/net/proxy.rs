@@ -53,8 +53,9 @@ pub enum Origin {
 /// `InvalidData` with the reason when there is no right header, `TimedOut`, `UnexpectedEof`, or as the system says.
 pub async fn read_header(stream: &TcpStream) -> io::Result<Origin> {
     let reading = tokio::time::timeout(PROXY_HEADER_TIMEOUT, read_whole(stream));
-    let header =
-        reading.await.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "no PROXY header came in time"))??;
+    let header = reading
+        .await
+        .map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "timed out waiting for the PROXY header"))??;
     parse(&header).map_err(wrong)
 }
 
@@ -65,7 +66,7 @@ async fn read_whole(stream: &TcpStream) -> io::Result<Vec<u8>> {
         // Looked at before it is taken, so that what follows the header stays in the socket.
         let seen = stream.peek(&mut buffer).await?;
         if seen == 0 {
-            return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "closed before its PROXY header"));
+            return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "connection closed before the PROXY header"));
         }
         let before = taken.len();
         taken.extend_from_slice(buffer.get(..seen).unwrap_or_default());
@@ -116,7 +117,7 @@ fn extent(seen: &[u8]) -> Result<Extent, &'static str> {
             _ => Err("the PROXY header is too long"),
         };
     }
-    Err("a balancer must send a PROXY header first")
+    Err("expected a PROXY header from the load balancer")
 }
 
 /// Whether `seen` starts with `prefix` or may still become so.
@@ -126,10 +127,10 @@ fn begins(seen: &[u8], prefix: &[u8]) -> bool {
 
 fn parse(header: &[u8]) -> Result<Origin, &'static str> {
     if header.starts_with(v2::PROTOCOL_PREFIX) {
-        let header = v2::Header::try_from(header).map_err(|_| "the PROXY header (version 2) is not valid")?;
+        let header = v2::Header::try_from(header).map_err(|_| "invalid PROXY header (version 2)")?;
         return match (header.command, header.protocol, header.addresses) {
             (v2::Command::Local, ..) => Ok(Origin::Balancer),
-            (_, v2::Protocol::Datagram, _) => Err("the PROXY header is not about a stream"),
+            (_, v2::Protocol::Datagram, _) => Err("the PROXY header does not describe a stream connection"),
             (_, _, v2::Addresses::IPv4(at)) => Ok(client(
                 (at.source_address.into(), at.source_port),
                 (at.destination_address.into(), at.destination_port),
@@ -145,7 +146,7 @@ fn parse(header: &[u8]) -> Result<Origin, &'static str> {
     if header.starts_with(b"PROXY UNKNOWN\r\n") || header.starts_with(b"PROXY UNKNOWN ") && header.ends_with(b"\r\n") {
         return Ok(Origin::Balancer);
     }
-    let header = v1::Header::try_from(header).map_err(|_| "the PROXY header (version 1) is not valid")?;
+    let header = v1::Header::try_from(header).map_err(|_| "invalid PROXY header (version 1)")?;
     match header.addresses {
         v1::Addresses::Tcp4(at) => {
             Ok(client((at.source_address.into(), at.source_port), (at.destination_address.into(), at.destination_port)))

@@ -108,10 +108,10 @@ impl fmt::Display for SessionEnd {
             SessionEnd::Quit => out.write_str("quit"),
             SessionEnd::Closed => out.write_str("closed"),
             SessionEnd::TimedOut => out.write_str("timed out"),
-            SessionEnd::Stopped => out.write_str("node stops"),
+            SessionEnd::Stopped => out.write_str("node shutting down"),
             SessionEnd::Revoked(reason) => write!(out, "revoked: {}", reason.text()),
             SessionEnd::Refused(reason) => write!(out, "refused: {reason}"),
-            SessionEnd::Broken(reason) => write!(out, "broken: {reason}"),
+            SessionEnd::Broken(reason) => write!(out, "connection error: {reason}"),
             SessionEnd::Panicked(reason) => write!(out, "panicked: {reason}"),
         }
     }

@@ -107,7 +107,7 @@ impl SessionStart {
                 None => summary,
             },
             end = revoked(context) => SessionSummary { end, user: context.permit.account(), ..SessionSummary::default() },
-            () = context.permit.displaced() => refused("its place was needed for another network"),
+            () = context.permit.displaced() => refused("evicted to make room for a client from another network"),
             () = overdue(context) => SessionSummary { end: SessionEnd::TimedOut, ..SessionSummary::default() },
         }
     }
@@ -123,7 +123,7 @@ impl SessionStart {
                 if let Err(reason) = context.permit.count(source.ip()) {
                     ended.is_quiet = true;
                     turn_away(&stream, security, &*protocol, reason);
-                    return Err(SessionEnd::Refused("too many sessions of this address"));
+                    return Err(SessionEnd::Refused("too many sessions from this address"));
                 }
             }
             Connection::accept_relayed(stream, origin)

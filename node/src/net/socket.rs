@@ -80,7 +80,7 @@ mod tests {
     async fn a_bound_socket_holds_its_address_and_refuses_connections_until_it_listens() {
         let first = bind("one", "127.0.0.1:0".parse().unwrap()).unwrap();
         let error = bind("two", first.address).err().unwrap().to_string();
-        assert!(error.contains("another program listens there"), "{error}");
+        assert!(error.contains("another program is using the port"), "{error}");
         assert!(std::net::TcpListener::bind(first.address).is_err(), "not even one that shares");
         assert_eq!(TcpStream::connect(first.address).unwrap_err().kind(), io::ErrorKind::ConnectionRefused);
         let listening = first.listen().unwrap();

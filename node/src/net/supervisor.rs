@@ -65,8 +65,10 @@ pub enum NetworkError {
 
 fn advice(error: &io::Error) -> &'static str {
     match error.kind() {
-        io::ErrorKind::PermissionDenied => " (ports below 1024 need privileges; --port-offset 10000 avoids them)",
-        io::ErrorKind::AddrInUse => " (another program listens there; --port-offset chooses other ports)",
+        io::ErrorKind::PermissionDenied => {
+            " (ports below 1024 require privileges; use --port-offset 10000 to avoid them)"
+        }
+        io::ErrorKind::AddrInUse => " (another program is using the port; use --port-offset to choose other ports)",
         _ => "",
     }
 }
@@ -109,7 +111,7 @@ impl Network {
     pub async fn stop(self) {
         self.gate.stop().cancel();
         if !self.permits.all_returned(STOP_TIMEOUT).await {
-            tracing::warn!(sessions = self.permits.in_use(), "sessions did not end in time and are cut");
+            tracing::warn!(sessions = self.permits.in_use(), "sessions did not close in time, terminating them");
         }
         self.supervisor.stop(None);
         // The handle fails only when the supervisor panicked, which its runtime has reported.
@@ -154,7 +156,7 @@ impl Actor for SupervisorActor {
     ) -> Result<(), ActorProcessingErr> {
         let name = start.spec.name;
         if let Err(error) = spawn_listener(&myself, (*start).clone(), wait, children).await {
-            tracing::error!(listener = name, %error, "a listener could not be started again");
+            tracing::error!(listener = name, %error, "failed to restart a listener");
             restart_later(&myself, *start, wait);
         }
         Ok(())
@@ -169,7 +171,7 @@ impl Actor for SupervisorActor {
         if let Some((child, reason)) = children.ended(event)
             && !child.start.gate.stop().is_cancelled()
         {
-            tracing::error!(listener = child.start.spec.name, reason, "a listener failed and is started again");
+            tracing::error!(listener = child.start.spec.name, reason, "listener failed, restarting");
             restart_later(&myself, child.start, child.wait);
         }
         Ok(())

@@ -76,7 +76,7 @@ impl Received {
     /// Reads the report in a mail that was accepted, in the background. `from` is who answers for it.
     pub fn take(&self, bodies: Arc<Bodies>, id: MessageId, at: UnixMillis, from: String, mail: BodyRef) {
         let Ok(place) = self.waiting.clone().try_acquire_owned() else {
-            return tracing::warn!(%id, "too many reports arrive at a time: one is not listed");
+            return tracing::warn!(%id, "too many incoming reports, skipping one");
         };
         let received = self.clone();
         tokio::spawn(async move {
@@ -99,7 +99,7 @@ impl Received {
                 }
                 Err(error) => {
                     Step::Report.count_failure();
-                    tracing::info!(%id, %error, "a mail for the report address is not listed");
+                    tracing::info!(%id, %error, "message to the report address is not a usable report");
                 }
             }
         });

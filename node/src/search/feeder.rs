@@ -155,7 +155,7 @@ impl Feeder {
     fn catch_up_account(&mut self, account: AccountId, shard: GroupId) -> Result<(), Trouble> {
         match self.index_account(account, shard) {
             Err(Trouble::Account(reason)) => {
-                tracing::info!(account = account.0, reason, "an account cannot be indexed now, will retry");
+                tracing::info!(account = account.0, reason, "failed to index an account, will retry");
                 self.failed.insert(account, shard);
                 Ok(())
             }

@@ -89,7 +89,7 @@ impl FullText for SearchIndex {
                 Some(Matches { covered: found.progress.covered, emails: found.emails, unread: found.unread })
             }
             Err(error) => {
-                tracing::warn!(%error, "a search reads messages instead");
+                tracing::warn!(%error, "full-text index unavailable, scanning messages instead");
                 self.shared.news.report_damage();
                 None
             }
@@ -110,9 +110,9 @@ fn run(shared: &Arc<Shared>, cluster: &Cluster, folder: PathBuf) {
         match followed {
             Ok(()) => return,
             Err(error) if error.is_damage() => {
-                tracing::warn!(%error, "the full-text index is damaged and is built again");
+                tracing::warn!(%error, "full-text index is corrupt, rebuilding");
                 if let Err(error) = std::fs::remove_dir_all(&folder) {
-                    tracing::warn!(%error, "the full-text index cannot be deleted, will retry");
+                    tracing::warn!(%error, "failed to delete the full-text index, will retry");
                 }
             }
             Err(error) => tracing::warn!(%error, "full-text indexing paused, will retry"),

@@ -41,7 +41,7 @@ pub enum TlsError {
     #[error("TLS: {0}")]
     Rustls(rustls::Error),
     /// A certificate could not be made.
-    #[error("making a certificate: {0}")]
+    #[error("cannot generate a certificate: {0}")]
     Made(rcgen::Error),
 }
 
@@ -58,9 +58,10 @@ impl CertificateFiles {
         let key = PrivateKeyDer::from_pem_slice(&read_bounded(&self.private_key)?)
             .map_err(|error| content(&self.private_key, error.to_string()))?;
         CertifiedKey::from_der(chain, key, &ring::default_provider()).map_err(|error| match error {
-            rustls::Error::InconsistentKeys(_) => {
-                content(&self.private_key, format!("not the key of the certificate in {}", self.certificate.display()))
-            }
+            rustls::Error::InconsistentKeys(_) => content(
+                &self.private_key,
+                format!("the key does not match the certificate in {}", self.certificate.display()),
+            ),
             error => content(&self.private_key, error.to_string()),
         })
     }

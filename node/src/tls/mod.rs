@@ -159,6 +159,6 @@ mod tests {
         }
         let mixed = CertificateFiles { certificate: one.certificate, private_key: other.private_key };
         let error = Tls::load(&mixed).err().expect("it is refused").to_string();
-        assert!(error.contains("other.key: not the key of the certificate in"), "{error}");
+        assert!(error.contains("other.key: the key does not match the certificate in"), "{error}");
     }
 }

@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 /// Watches until `stop`.
 pub async fn reload_when_changed(tls: Tls, files: CertificateFiles, stop: CancellationToken) {
     let Ok(mut hangup) = signal(SignalKind::hangup()) else {
-        return tracing::warn!("SIGHUP cannot be listened for: certificates are read at start only");
+        return tracing::warn!("cannot handle SIGHUP; certificates are only loaded at startup");
     };
     let mut seen = files.modified();
     loop {
@@ -24,10 +24,10 @@ pub async fn reload_when_changed(tls: Tls, files: CertificateFiles, stop: Cancel
         }
         match tls.reload(&files) {
             Ok(()) => {
-                tracing::info!(certificate = %files.certificate.display(), "the certificate was read again");
+                tracing::info!(certificate = %files.certificate.display(), "certificate reloaded");
                 seen = now;
             }
-            Err(error) => tracing::warn!(%error, "the certificate cannot be used; the old one stays"),
+            Err(error) => tracing::warn!(%error, "failed to reload the certificate, keeping the old one"),
         }
     }
 }

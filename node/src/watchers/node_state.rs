@@ -28,7 +28,7 @@ pub async fn watch_quorums(services: Services) {
         known = services.cluster.lost_quorums();
         match lost_quorum(&services.cluster, &services.directory) {
             Some(loss) => tracing::error!("{loss}"),
-            None => tracing::info!("every group has a quorum again"),
+            None => tracing::info!("quorum restored on all groups"),
         }
     }
 }
@@ -43,12 +43,12 @@ fn obey(directory: &Directory, node: NodeId, gate: &Gate) {
     let Some(row) = row else { return };
     let name = row.facts.name;
     match row.state {
-        NodeState::Active if gate.open() => tracing::info!("sessions are taken again"),
+        NodeState::Active if gate.open() => tracing::info!("accepting sessions again"),
         NodeState::Active => {}
         NodeState::Draining if gate.close() => {
-            tracing::warn!("draining: no sessions are taken until: mailnode node undrain {name}");
+            tracing::warn!("draining: not accepting sessions; to resume: mailnode node undrain {name}");
         }
-        NodeState::Leaving if gate.close() => tracing::warn!("leaving the cluster: no sessions are taken"),
+        NodeState::Leaving if gate.close() => tracing::warn!("leaving the cluster: not accepting sessions"),
         NodeState::Removed if gate.close() => tracing::error!("removed from the cluster: this node can be stopped"),
         NodeState::Draining | NodeState::Leaving | NodeState::Removed => {}
     }

@@ -19,11 +19,11 @@ pub async fn tell(services: Services) {
         let rows = services.directory.with_rows(view::groups).unwrap_or_default();
         let (here, of) = count(&rows, services.cluster.node(), &services.cluster.status());
         if here < of && told != Some(here) {
-            tracing::info!("receiving mail: {} {here} of {of} groups", bar(here, of));
+            tracing::info!("replicating: {} {here} of {of} groups", bar(here, of));
             told = Some(here);
         }
         if here >= of && told.take().is_some() {
-            tracing::info!("everything is here: {} {of} groups", bar(here, of));
+            tracing::info!("all replicas in sync: {} {of} groups", bar(here, of));
         }
         tokio::time::sleep(ARRIVAL_LOOK_INTERVAL).await;
     }

@@ -19,7 +19,7 @@ pub async fn watch(services: Services) {
             let _ = timeout(DISMISSAL_LOOK_INTERVAL, changed.notified()).await;
             let (passwords, began) = (services.passwords.clone(), Instant::now());
             if let Err(error) = tokio::task::spawn_blocking(move || passwords.signal_revoked()).await {
-                tracing::error!(%error, "the check for revoked logins failed");
+                tracing::error!(%error, "failed to check for revoked logins");
             }
             sleep((began.elapsed() * PAUSE_FACTOR).min(DISMISSAL_GATHER)).await;
         }

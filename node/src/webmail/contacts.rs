@@ -22,7 +22,7 @@ impl UserMail {
                 .read(mail.owner.shard, move |rows| export::part(rows, account, after.as_deref(), is_version_4));
             let Some(part) = read.await.map_err(io::Error::other)? else { return Ok(None) };
             if part.missing > 0 {
-                tracing::warn!(account = account.0, cards = part.missing, "contacts could not be written as vCard");
+                tracing::warn!(account = account.0, cards = part.missing, "failed to export contacts as vCard");
             }
             Ok::<_, io::Error>(Some((part.text.into_bytes(), (mail, Some(part.last)))))
         };
@@ -45,13 +45,13 @@ impl UserMail {
                 Ok(Some(report)) => {
                     Answer { status: 200, media_type: JSON, body: json!(report).to_string().into_bytes() }
                 }
-                Ok(None) => problem(413, "about:blank", "the file has more cards than an account can have"),
+                Ok(None) => problem(413, "about:blank", "the file exceeds the account's contact limit"),
                 Err(error) => unavailable(error),
             },
             Err(error) if error.kind() == io::ErrorKind::FileTooLarge => {
-                problem(413, "about:blank", &format!("a file has {CONTACTS_FILE_BYTES_MAX} bytes at most"))
+                problem(413, "about:blank", &format!("the file is larger than {CONTACTS_FILE_BYTES_MAX} bytes"))
             }
-            Err(error) => problem(400, "about:blank", &format!("the file did not arrive: {error}")),
+            Err(error) => problem(400, "about:blank", &format!("upload failed: {error}")),
         }
     }
 

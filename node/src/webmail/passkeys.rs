@@ -49,7 +49,7 @@ impl UserMail {
     pub(super) async fn add_passkey(&self, owner: &Owner, new: NewPasskey) -> Result<(), AccountError> {
         let site = Site::new(&new.server).filter(|site| self.is_own_name(site.id()));
         let site =
-            site.ok_or_else(|| AccountError::Passkey("this server does not know the name in its address".into()))?;
+            site.ok_or_else(|| AccountError::Passkey("the host name in the URL is not known to this server".into()))?;
         let NewPasskey { name, client_data, authenticator_data, algorithm, public_key, .. } = new;
         let created = Created { name, client_data, authenticator_data, algorithm, public_key };
         self.passkeys.add(owner, &site, created).await.map_err(refused)

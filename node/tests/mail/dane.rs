@@ -70,13 +70,10 @@ async fn signed_tlsa_records_decide_which_hosts_get_mail() {
         // Its certificate is valid for the domain, not for the host.
         ("x@next-hop.test", "mx.next-hop.test (dane): 250 taken"),
         ("x@name.test", "451 4.7.5 mx.name.test: The TLS handshake failed: invalid peer certificate"),
-        ("x@wrong.test", "451 4.7.5 mx.wrong.test: The TLS handshake failed: no TLSA record fits the certificate"),
-        ("x@stripped.test", "451 4.7.4 mx.stripped.test: The host does not offer the TLS it must"),
+        ("x@wrong.test", "451 4.7.5 mx.wrong.test: The TLS handshake failed: no TLSA record matches the certificate"),
+        ("x@stripped.test", "451 4.7.4 mx.stripped.test: TLS is required, but the remote server does not offer it"),
         ("x@unusable.test", "mx.unusable.test (opportunistic): 250 taken"),
-        (
-            "x@forged.test",
-            "451 4.4.3 the TLSA records of mx.forged.test cannot be known (DANE): DNSSEC validation failed",
-        ),
+        ("x@forged.test", "451 4.4.3 TLSA lookup for mx.forged.test failed (DANE): DNSSEC validation failed"),
         ("x@forged-mx.test", "451 4.4.3 forged-mx.test: DNSSEC validation failed"),
         ("x@without.test", "mx.without.test: 250 taken"),
         ("x@unsigned.test", "mx.unsigned.test (opportunistic): 250 taken"),

@@ -57,7 +57,7 @@ async fn without_ipv6_a_host_that_has_nothing_else_waits_unless_it_is_a_relay() 
     let world = world(&four, &["0.0.0.0"], &[format!("routed.test={}", six.address)]).await;
     world.send(Some(ANN.0), &["x@routed.test"]).await;
     world.drained().await;
-    let expected = "451 4.4.4 six.test has no IPv4 address, and --source-address allows no other";
+    let expected = "451 4.4.4 six.test has no IPv4 address, and --source-address excludes the other address family";
     assert_eq!(deferred(&world, "x@six.test").await, expected);
     assert_eq!(recipients(&six), ["RCPT TO:<x@routed.test>"]);
     world.stop().await;

@@ -88,13 +88,13 @@ async fn mail_that_a_script_cannot_send_refuses_nothing() {
     assert_eq!(failure(&node), "");
     filter(&node, "require \"enotify\";\nnotify \"mailto:left@example.org\";").await;
     deliver(&node, "bob@sender.example", "notified", "250").await;
-    assert_eq!(failure(&node), "rules, line 2: the notification cannot be sent: 550 5.1.1 No such user here");
+    assert_eq!(failure(&node), "rules, line 2: cannot send the notification: 550 5.1.1 No such user here");
     filter(&node, "\n\nredirect \"left@example.org\";").await;
     deliver(&node, "bob@sender.example", "redirected", "250").await;
-    assert!(failure(&node).starts_with("rules, line 3: the message cannot be redirected to left@example.org: 550"));
+    assert!(failure(&node).starts_with("rules, line 3: cannot redirect the message to left@example.org: 550"));
     filter(&node, "require \"fileinto\";\nfileinto \"Bills\";").await;
     deliver(&node, "bob@sender.example", "filed", "250").await;
-    assert_eq!(failure(&node), "rules, line 2: there is no folder \"Bills\"; the message is in the inbox");
+    assert_eq!(failure(&node), "rules, line 2: folder \"Bills\" does not exist; the message was stored in the inbox");
     assert_eq!(node.world.inbox(0).len(), 4);
     node.stop().await;
 }

@@ -135,8 +135,11 @@ async fn an_enforced_policy_decides_which_hosts_get_mail() {
                 "(TLS is required by the MTA-STS policy of forged.test)",
             ],
         ),
-        ("x@plain.test", ["451 4.7.4 mx.plain.test: The host does not offer", "the MTA-STS policy of plain.test"]),
-        ("x@other.test", ["451 4.7.5 mx.other.test is no MX host of the policy", "the MTA-STS policy of other.test"]),
+        ("x@plain.test", ["451 4.7.4 mx.plain.test: TLS is required, but", "the MTA-STS policy of plain.test"]),
+        (
+            "x@other.test",
+            ["451 4.7.5 mx.other.test is not an MX host allowed by the policy", "the MTA-STS policy of other.test"],
+        ),
     ] {
         assert!(reasons.iter().all(|reason| text(address).contains(reason)), "{}", text(address));
     }

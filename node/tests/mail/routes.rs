@@ -176,7 +176,7 @@ async fn connections_come_from_the_address_that_is_configured() {
     let connector = Connector::new(&[], RootCertStore::empty()).unwrap().coming_from(&[[192, 0, 2, 1].into()]);
     let said =
         connector.connect(([198, 51, 100, 1], 25).into(), "mx.test", "x.test").await.unwrap_err().reply.to_string();
-    assert!(said.contains("the source address 192.0.2.1: "), "{said}");
+    assert!(said.contains("source address 192.0.2.1: "), "{said}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

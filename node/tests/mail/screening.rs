@@ -123,7 +123,7 @@ async fn hosts_wait_for_the_greeting_have_their_own_name_and_report_to_one_recip
     let mut stream = node.open_from("8.8.8.8", "EHLO impatient.example\r\n").await;
     let mut said = String::new();
     stream.read_to_string(&mut said).await.unwrap();
-    assert_eq!(said, "554 5.5.1 You spoke before the greeting\r\n");
+    assert_eq!(said, "554 5.5.1 Protocol error: command sent before the greeting\r\n");
     node.stop().await;
 
     let node = Node::start(Plan::relay(nowhere)).await;

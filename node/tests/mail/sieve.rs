@@ -143,7 +143,7 @@ async fn a_script_that_fails_keeps_the_message() {
     let node = Node::start(Plan::relay(sink.address)).await;
     filter(&node, "require [\"include\"]; include \"missing\"; discard;").await;
     deliver(&node, "bob@sender.example", "kept", "250").await;
-    assert_eq!(failure(&node), "rules, line 1: there is no script \"missing\"");
+    assert_eq!(failure(&node), "rules, line 1: no such script \"missing\"");
     filter(&node, "keep;\nthis is no script").await;
     assert_eq!(failure(&node), "", "the script was changed");
     deliver(&node, "bob@sender.example", "kept as well", "250").await;

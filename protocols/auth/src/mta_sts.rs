@@ -32,7 +32,7 @@ pub enum Mode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PolicyError {
     /// A line is no pair of a key and a value, or not UTF-8.
-    #[error("a line is no pair of key and value")]
+    #[error("a line is not a key-value pair")]
     Syntax,
     /// Not `STSv1`.
     #[error("the version is not STSv1")]
@@ -41,10 +41,10 @@ pub enum PolicyError {
     #[error("the mode is not enforce, testing or none")]
     Mode,
     /// No number.
-    #[error("max_age is missing or no number")]
+    #[error("max_age is missing or not a number")]
     MaxAge,
     /// Nothing could be sent to the domain.
-    #[error("the policy names no MX host")]
+    #[error("the policy lists no MX host")]
     NoHost,
 }
 

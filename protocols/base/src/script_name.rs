@@ -15,9 +15,9 @@ pub fn script_name(text: String) -> Result<String, &'static str> {
     let name: String = text.nfc().collect();
     let is_prohibited = |character: char| character.is_control() || matches!(character, '\u{2028}' | '\u{2029}');
     if name.is_empty() {
-        Err("A script needs a name")
+        Err("A script name is required")
     } else if name.chars().any(is_prohibited) {
-        Err("The name has control characters")
+        Err("The name contains control characters")
     } else if name.chars().count() > NAME_CHARACTERS_MAX {
         Err("The name is too long")
     } else {

@@ -45,7 +45,7 @@ pub enum StoreError {
     #[error("mailbox name too long")]
     NameTooLong,
     /// Messages that the request names do not exist any more.
-    #[error("messages are gone")]
+    #[error("messages no longer exist")]
     Gone,
     /// The account is not in the state that the request names (`ifInState` of JMAP).
     #[error("the account has changed")]

@@ -129,7 +129,7 @@ fn a_message_with_an_attachment_is_written_and_sent() {
     });
     wait_until("it is traced from its acceptance on", PATIENCE, || {
         let way = world.cli(&["trace", USER]);
-        way.contains("message accepted by JMAP") && way.contains("in the mailbox")
+        way.contains("message accepted via JMAP") && way.contains("in the mailbox")
     });
     let shown = world.ask(&["SELECT INBOX", "FETCH 1 (BODYSTRUCTURE BODY.PEEK[2])"]);
     assert!(shown.contains("\"png\"") && shown.contains("bm90IHF1aXRlIGEgcGljdHVyZQ=="), "{shown}");

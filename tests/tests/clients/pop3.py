@@ -48,7 +48,7 @@ assert session.stat()[0] == 3
 session.retr(2)
 session.dele(1)
 session.noop()
-assert "no message" in refused(session.retr, 4)
+assert "No such message" in refused(session.retr, 4)
 session.quit()
 
 # The first session still has its snapshot, without the message that is gone.

@@ -264,6 +264,6 @@ fn a_subscription_ends_with_the_session_that_made_it() {
 
     anonymous(&world, "/logout").args(["-X", "POST", "-H", &bearer]).run().ok();
     deliver(&world);
-    wait_until("the subscription is over", PATIENCE, || world.log().contains("a push subscription is over"));
+    wait_until("the subscription is over", PATIENCE, || world.log().contains("push subscription ended"));
     assert!(service.requests.try_recv().is_err(), "nothing is sent after the end of the session");
 }

@@ -14,8 +14,8 @@ EXPECTED = [
     "missing body could not be fetched, will retry",
     "proposal rejected: a referenced body is missing on this node",
     "proposal rejected: its bodies could not be fetched",
-    "queue messages could not be claimed",
-    "results could not be kept yet, will retry",
+    "failed to claim queued messages",
+    "failed to store delivery results, will retry",
 ]
 joined, killing, whole = (Path(name).stat().st_mtime for name in ("joined", "killing", "whole"))
 

@@ -257,7 +257,7 @@ def the_operator_revokes_one_credential_after_the_other():
     earlier, cookie = token(own), page(own)
     by_password, by_token = connect(own), connect(earlier)
     cli("second-factor", "on", own.user)
-    expect_end(by_password, "A second factor was switched on")
+    expect_end(by_password, "Two-factor authentication was enabled")
     expect_end(by_token, "The session was revoked")
     expect_refusal(earlier.headers)
     expect_refusal(cookie)

@@ -276,8 +276,8 @@ impl Logins {
         match std::fs::read(path) {
             Ok(bytes) if self.shared.state.lock().known.load(&bytes) => {}
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Ok(_) => tracing::warn!(path = %path.display(), "not a list of known networks; a new one is begun"),
-            Err(error) => tracing::warn!(path = %path.display(), %error, "the list of known networks cannot be read"),
+            Ok(_) => tracing::warn!(path = %path.display(), "invalid known networks file, starting a new one"),
+            Err(error) => tracing::warn!(path = %path.display(), %error, "failed to read the known networks file"),
         }
     }
 
@@ -287,7 +287,7 @@ impl Logins {
         if let Some(bytes) = bytes
             && let Err(error) = known::write(path, &bytes)
         {
-            tracing::warn!(path = %path.display(), %error, "the list of known networks cannot be written");
+            tracing::warn!(path = %path.display(), %error, "failed to write the known networks file");
         }
     }
 

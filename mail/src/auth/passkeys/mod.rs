@@ -181,7 +181,7 @@ impl Passkeys {
             ObjectResult::Done => {}
             _ => return Err(OwnerError::Limit),
         }
-        tracing::info!(account = owner.account.address, "the owner has added a passkey");
+        tracing::info!(account = owner.account.address, "passkey added by the account owner");
         Ok(())
     }
 

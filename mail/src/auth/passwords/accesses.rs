@@ -195,7 +195,7 @@ impl Passwords {
     pub(super) async fn change_access(&self, account: AccountId, command: AccessCommand) -> Result<Reply, AuthError> {
         let written = self.shared.writer.write(DirectoryCommand::Access { account, command }).await;
         written.map_err(|error| {
-            tracing::warn!(account = account.0, error, "a login could not be written to the directory");
+            tracing::warn!(account = account.0, error, "failed to record a login in the directory");
             AuthError::Unavailable
         })
     }

@@ -81,13 +81,13 @@ pub enum Given {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ForeignError {
     /// There is no `{SCHEME}`.
-    #[error("the hash has no scheme; Dovecot's notation is expected, such as {{SSHA512}}...")]
+    #[error("the hash has no scheme prefix; expected Dovecot's notation, such as {{SSHA512}}...")]
     NoScheme,
     /// The scheme is not one that can be checked here.
     #[error("the scheme {{{0}}} is not supported")]
     Scheme(String),
     /// The value does not have the form of its scheme.
-    #[error("the value is not one of the scheme {{{0}}}")]
+    #[error("not a valid {{{0}}} hash")]
     Value(String),
     /// Checking it would take too long.
     #[error("{0}")]
@@ -270,5 +270,9 @@ fn pbkdf2(value: &str) -> Result<Option<Foreign>, ForeignError> {
 
 /// A login must not hold a processor for long, however the hash was made.
 fn bound(what: &str, value: u32, most: u32) -> Result<(), ForeignError> {
-    if value <= most { Ok(()) } else { Err(ForeignError::Cost(format!("{what}: {value}, at most {most} is taken"))) }
+    if value <= most {
+        Ok(())
+    } else {
+        Err(ForeignError::Cost(format!("{what}: {value} exceeds the maximum of {most}")))
+    }
 }

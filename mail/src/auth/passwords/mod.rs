@@ -106,10 +106,10 @@ pub enum AuthError {
     #[error("the account is disabled")]
     Disabled,
     /// The password is right, but the account has a second factor: programs need an app password.
-    #[error("the account needs an app password here")]
+    #[error("the account requires an app password for this protocol")]
     AppPassword,
     /// Too many failures or checks that wait, or the directory cannot be read: come back later.
-    #[error("passwords cannot be checked now")]
+    #[error("cannot verify passwords right now")]
     Unavailable,
 }
 
@@ -129,7 +129,7 @@ pub struct ScramStart {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DeriveError {
     /// Empty, too long, or characters that RFC 4013 prohibits.
-    #[error("the password is empty, too long or has characters that cannot be used")]
+    #[error("the password is empty, too long or contains invalid characters")]
     Unusable,
     /// The hash could not be made.
     #[error("the password could not be hashed")]
@@ -490,7 +490,7 @@ fn disabled(row: &AccountRow) -> AuthError {
 }
 
 fn unreadable(error: model::ReadError) -> AuthError {
-    tracing::error!(%error, "login: the directory cannot be read");
+    tracing::error!(%error, "login: failed to read the directory");
     AuthError::Unavailable
 }
 

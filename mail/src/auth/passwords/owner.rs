@@ -59,7 +59,7 @@ pub enum OwnerError {
     #[error("passkey: {0}")]
     Passkey(#[from] protocols::passkey::Refusal),
     /// There is no such access.
-    #[error("there is no such session or app password")]
+    #[error("no such session or app password")]
     NotFound,
     /// The account has as many accesses as it can have, or the name is too long.
     #[error("the account has too many app passwords, or the name is too long")]
@@ -109,15 +109,15 @@ impl Passwords {
             Ok(Reply::Done) => {}
             Ok(_) => return Err(AuthError::BadCredentials.into()),
             Err(error) => {
-                tracing::warn!(account = owner.account.address, error, "a new password could not be written");
+                tracing::warn!(account = owner.account.address, error, "failed to store a new password");
                 return Err(AuthError::Unavailable.into());
             }
         }
         if revokes_app_passwords && let Err(error) = self.remove_accesses(owner.account.id, is_app_password).await {
-            tracing::warn!(account = owner.account.address, %error, "app passwords added meanwhile may remain");
+            tracing::warn!(account = owner.account.address, %error, "concurrently added app passwords may not have been removed");
         }
         self.keep_sha1_keys(&owner.account.address, &new).await;
-        tracing::info!(account = owner.account.address, address = %client.peer, "the owner has changed the password");
+        tracing::info!(account = owner.account.address, address = %client.peer, "password changed by the account owner");
         Ok(self.open_session(owner.account.id, name, Origin::Page).await?.write())
     }
 
@@ -199,7 +199,7 @@ impl Passwords {
         attempt.not_checked();
         let (factor, codes) = factor_with(secret, step);
         self.set_second_factor(owner.account.id, factor, Some(owner.session)).await?;
-        tracing::info!(account = owner.account.address, address = %client.peer, "the owner has set a second factor");
+        tracing::info!(account = owner.account.address, address = %client.peer, "second factor enabled by the account owner");
         Ok(codes)
     }
 
@@ -217,7 +217,7 @@ impl Passwords {
         if !matches!(self.change_access(owner.account.id, AccessCommand::SetFactor(None)).await?, Reply::Done) {
             return Err(AuthError::Unavailable.into());
         }
-        tracing::info!(account = owner.account.address, address = %client.peer, "the owner has removed the second factor");
+        tracing::info!(account = owner.account.address, address = %client.peer, "second factor disabled by the account owner");
         Ok(())
     }
 

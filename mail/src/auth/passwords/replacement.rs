@@ -29,10 +29,15 @@ impl Passwords {
         cluster::runtime::spawn(async move {
             let scheme = expected.split_inclusive('}').next().unwrap_or_default().to_owned();
             match passwords.replace_now(address.clone(), expected, password).await {
-                Ok(true) => tracing::info!(account = address, scheme, "imported password hash replaced by our own"),
+                Ok(true) => tracing::info!(account = address, scheme, "imported password hash upgraded"),
                 Ok(false) => tracing::debug!(account = address, scheme, "imported password hash changed meanwhile"),
                 Err(error) => {
-                    tracing::warn!(account = address, scheme, error, "imported password hash not replaced, will retry");
+                    tracing::warn!(
+                        account = address,
+                        scheme,
+                        error,
+                        "failed to upgrade an imported password hash, will retry"
+                    );
                 }
             }
             passwords.shared.replacements.under_way.lock().remove(&address);
@@ -55,7 +60,7 @@ impl Passwords {
                 Ok(true)
             }
             Reply::Refused(Refusal::Stale | Refusal::NotFound) => Ok(false),
-            reply => Err(format!("an unexpected reply: {reply:?}")),
+            reply => Err(format!("unexpected reply: {reply:?}")),
         }
     }
 }

@@ -26,10 +26,10 @@ pub enum LogInError {
     #[error(transparent)]
     Auth(#[from] AuthError),
     /// The password is right, and a one-time password is needed beside it.
-    #[error("a one-time password is needed")]
+    #[error("a one-time password is required")]
     CodeNeeded,
     /// The one-time password is wrong, or was used before.
-    #[error("the one-time password is wrong or was used before")]
+    #[error("the one-time password is wrong or was already used")]
     WrongCode,
 }
 
@@ -107,7 +107,7 @@ impl Passwords {
         }
         // No error from here on: the owner needs the recovery codes.
         if let Err(error) = self.remove_accesses(account, is_other_session).await {
-            tracing::warn!(account = account.0, %error, "sessions opened while a second factor was set may remain");
+            tracing::warn!(account = account.0, %error, "sessions opened while enabling the second factor may not have been revoked");
         }
         Ok(())
     }

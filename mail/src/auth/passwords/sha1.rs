@@ -25,7 +25,7 @@ impl Passwords {
         if self.offers_sha1
             && let Err(error) = self.write_sha1_keys(address, password.clone()).await
         {
-            tracing::warn!(account = address, error, "keys for SCRAM-SHA-1 not stored, will retry at the next login");
+            tracing::warn!(account = address, error, "failed to store SCRAM-SHA-1 keys, will retry at the next login");
         }
     }
 
@@ -51,7 +51,7 @@ impl Passwords {
     async fn write_sha1_keys(&self, address: &str, password: Password) -> Result<(), String> {
         let known = self.shared.directory.account(address).map_err(|error| error.to_string())?;
         let Some((account, row)) = known else { return Ok(()) };
-        let turn = self.shared.logins.turns().take(Queue::Own).await.ok_or("too many passwords wait")?;
+        let turn = self.shared.logins.turns().take(Queue::Own).await.ok_or("too many pending password operations")?;
         let keys = blocking(move || derive(&password, row.credentials.scram)).await;
         drop(turn);
         let Some(keys) = keys.map_err(|error| error.to_string())? else { return Ok(()) };

@@ -72,16 +72,16 @@ const COMMON: [&str; 60] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Weak {
     /// Shorter than [`CHARACTERS_MIN`].
-    #[error("the password is too short: at least {CHARACTERS_MIN} characters are needed")]
+    #[error("the password is too short: at least {CHARACTERS_MIN} characters are required")]
     Short,
     /// One of those that are tried first.
-    #[error("the password is one of the most common ones, which are guessed first")]
+    #[error("the password is too common")]
     Common,
     /// Made of the account's own name.
-    #[error("the password is the account's own name, with or without digits")]
+    #[error("the password is based on the account name")]
     Name,
     /// One or two different characters, or a row such as 12345678.
-    #[error("the password is a repetition or a row of characters")]
+    #[error("the password is a repetition or a simple sequence of characters")]
     Row,
 }
 

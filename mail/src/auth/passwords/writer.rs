@@ -16,6 +16,6 @@ pub struct ReadOnly;
 
 impl Writer for ReadOnly {
     fn write(&self, _: DirectoryCommand) -> BoxFuture<'static, Result<Reply, String>> {
-        std::future::ready(Err("the directory is not written here".to_owned())).boxed()
+        std::future::ready(Err("the directory is read-only here".to_owned())).boxed()
     }
 }

@@ -79,7 +79,7 @@ impl MailboxSession {
         }
         loop {
             let next = part.next().await.map_err(|error| {
-                tracing::warn!(%error, "a part of a message cannot be read");
+                tracing::warn!(%error, "failed to read a message part");
                 StoreError::Unavailable
             })?;
             let Some((piece, rest)) = next else { return Ok(Reply::PartAppended { size_bytes }) };

@@ -67,7 +67,7 @@ impl MailboxSession {
             && !uids.is_empty()
             && let Err(error) = self.mark_for_guest(Guest(user.id), mailbox, (uids, true)).await
         {
-            tracing::warn!(%error, "new messages in a mailbox of another user stay unread");
+            tracing::warn!(%error, "failed to mark new messages as seen in another user's mailbox");
         }
     }
 }

@@ -94,10 +94,7 @@ impl Shard {
                 continue;
             }
             let Ok(place) = self.pusher.places.clone().try_acquire_owned() else {
-                tracing::warn!(
-                    account = owner.address,
-                    "no push messages for this subscription: the node has too many"
-                );
+                tracing::warn!(account = owner.address, "push subscription ignored: this node has too many");
                 continue;
             };
             let (latest, receiver) = watch::channel(kept);

@@ -71,7 +71,7 @@ impl Subscriber {
             over = self.expired() => over,
             over = self.serve(has_missed) => over,
         };
-        tracing::info!(account = self.owner.address, id = self.id, "a push subscription is over and is destroyed");
+        tracing::info!(account = self.owner.address, id = self.id, "push subscription ended, deleting it");
         while self.change(ObjectAction::Destroy).await.is_none() {
             sleep(PUSH_LOOK_AGAIN_WAIT).await;
         }

@@ -65,7 +65,7 @@ impl Shard {
                 true
             }
             error => {
-                tracing::error!(shard = %self.shard, ?error, "accounts with snoozed messages cannot be read");
+                tracing::error!(shard = %self.shard, ?error, "failed to read accounts with snoozed messages");
                 false
             }
         }

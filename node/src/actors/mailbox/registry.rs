@@ -109,7 +109,7 @@ impl Actor for Supervisor {
     ) -> Result<(), ActorProcessingErr> {
         match event {
             SupervisionEvent::ActorFailed(actor, error) => {
-                tracing::error!(%error, "a mailbox actor failed; the next change starts a new one");
+                tracing::error!(%error, "mailbox actor failed, will restart on the next change");
                 registry.forget(&actor);
             }
             SupervisionEvent::ActorTerminated(actor, ..) => registry.forget(&actor),

@@ -147,7 +147,7 @@ fn labels(flags: u128, names: &[String]) -> Labels {
 }
 
 fn unexpected() -> ClientError {
-    ClientError::Broken(io::Error::other("an unexpected reply"))
+    ClientError::Broken(io::Error::other("unexpected reply from the node"))
 }
 
 #[cfg(test)]

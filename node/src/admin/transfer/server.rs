@@ -38,7 +38,7 @@ impl Transfers {
         let result = opened.as_ref().map(|_| AdminReply::Done).map_err(Clone::clone);
         stream.write_all(&frame::encode(&Response { version: VERSION, result })?).await?;
         let Ok(owner) = opened else { return Ok(()) };
-        tracing::info!(account = owner.address, "an operator copies mail of this mailbox");
+        tracing::info!(account = owner.address, "mailbox import or export started by an operator");
         let (from, to) = stream.into_split();
         let from = BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, from);
         let session =
@@ -178,7 +178,7 @@ impl Session {
                 }
                 (END | GIVEN_UP, None) => return Ok(()),
                 (length, _) if length as usize > TRANSFER_PIECE_BYTES_MAX => {
-                    return Err(io::Error::new(io::ErrorKind::InvalidData, "a piece of a message is over the bound"));
+                    return Err(io::Error::new(io::ErrorKind::InvalidData, "message chunk exceeds the size limit"));
                 }
                 (length, filling) => {
                     piece.resize(length as usize, 0);
@@ -230,10 +230,11 @@ fn names(labels: Labels) -> FlagNames {
 fn in_words(error: StoreError) -> AdminError {
     match error {
         StoreError::Unavailable | StoreError::NoQuorum => AdminError::Unavailable(
-            "the mailbox is not available now; see: mailnode status. The same command continues later".to_owned(),
+            "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume"
+                .to_owned(),
         ),
-        StoreError::DiskFull => AdminError::Unavailable("the disk of a node is nearly full".to_owned()),
-        StoreError::Internal => AdminError::Unavailable("the node failed; its log says why".to_owned()),
+        StoreError::DiskFull => AdminError::Unavailable("a node's disk is nearly full".to_owned()),
+        StoreError::Internal => AdminError::Unavailable("internal error; see the node's log".to_owned()),
         error => AdminError::Refused(error.to_string()),
     }
 }

@@ -115,7 +115,7 @@ impl FolderWriter for Writer {
         fs::write(self.path.join("dovecot-uidlist"), self.uids)?;
         match self.left_out {
             0 => Ok(()),
-            count => Err(io::Error::other(format!("{count} keywords were left out: a Maildir has 26 for a folder"))),
+            count => Err(io::Error::other(format!("{count} keywords were skipped: Maildir supports 26 per folder"))),
         }
     }
 }

@@ -28,7 +28,7 @@ impl Writer {
         let name = folder.name.split(SEPARATOR).map(level).collect::<Vec<_>>().join("/");
         let (path, part) = (root.join(format!("{name}.mbox")), root.join(format!("{name}.mbox.part")));
         if path.exists() {
-            let reason = format!("{} exists already", path.display());
+            let reason = format!("{} already exists", path.display());
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, reason));
         }
         fs::create_dir_all(path.parent().unwrap_or(root))?;

@@ -28,7 +28,7 @@ impl Connection {
             new.command("STARTTLS", |_| {})?;
             // RFC 9051 section 11.1: what came before TLS may be from anybody.
             if !new.stream.buffer().is_empty() {
-                return Err(io::Error::other("the server sent something between STARTTLS and TLS"));
+                return Err(io::Error::other("the server sent unexpected data before the TLS handshake"));
             }
             new = Connection::over(new.stream.into_inner().secure(server)?);
         }
@@ -45,7 +45,7 @@ impl Connection {
     }
 
     fn log_in(&mut self, server: &ImapServer) -> io::Result<()> {
-        let refused = |error: io::Error| io::Error::other(format!("the login of {} failed: {error}", server.user));
+        let refused = |error: io::Error| io::Error::other(format!("login as {} failed: {error}", server.user));
         if !self.can("AUTH=PLAIN") {
             let command = format!("LOGIN {} {}", quoted(&server.user)?, quoted(&server.password)?);
             return self.command(&command, |_| {}).map_err(refused);
@@ -130,7 +130,7 @@ impl Connection {
         match line.last() {
             Some(b'\n') => Ok(line),
             Some(_) if line.len() == IMPORT_RESPONSE_BYTES_MAX => Err(too_long()),
-            _ => Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the server ended the connection")),
+            _ => Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the server closed the connection")),
         }
     }
 }
@@ -152,13 +152,13 @@ fn refused(response: &[u8]) -> io::Error {
 }
 
 fn too_long() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, "the server sent a response over the bound")
+    io::Error::new(io::ErrorKind::InvalidData, "the server's response exceeds the size limit")
 }
 
 /// A quoted string (RFC 9051 section 4.3).
 pub fn quoted(text: &str) -> io::Result<String> {
     if text.contains(['\r', '\n', '\0']) {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "a name or password has a line end"));
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, "a name or password contains a line break"));
     }
     Ok(format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"")))
 }

@@ -51,9 +51,9 @@ impl Connection {
                 Err(error) => return Ok(Err(error)),
             };
             let reason = match ending(&line, tag) {
-                Some(_) if line.starts_with(b"* BYE") => return Ok(Err(io::Error::other("the server said BYE"))),
+                Some(_) if line.starts_with(b"* BYE") => return Ok(Err(io::Error::other("the server sent BYE"))),
                 Some(_) if is_done => return Ok(Ok(())),
-                Some(Ok(())) => "the server did not send it; perhaps it was removed meanwhile".to_owned(),
+                Some(Ok(())) => "the server did not return the message; it may have been deleted".to_owned(),
                 Some(Err(error)) => error.to_string(),
                 None => {
                     match self.untagged(line, item, &place, is_done, take)? {

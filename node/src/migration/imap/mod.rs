@@ -68,7 +68,7 @@ impl ImapSource {
                     return Ok(());
                 }
                 Ok(_) => {
-                    return Err(Stop::Source("the server has changed its UIDs; the same command continues".into()));
+                    return Err(Stop::Source("the server's UIDs have changed; run the command again to resume".into()));
                 }
                 Err(error) => last = error.to_string(),
             }

@@ -53,7 +53,7 @@ pub enum Stream {
 impl Stream {
     /// Connects to the first address of the server that answers. TLS begins here only if it is [`Tls::Implicit`].
     pub fn connect(server: &ImapServer) -> io::Result<Stream> {
-        let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
+        let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name has no address");
         for address in (server.host.as_str(), server.port).to_socket_addrs()? {
             match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
                 Ok(stream) => {
@@ -137,7 +137,7 @@ impl ServerCertVerifier for Pinned {
     ) -> Result<ServerCertVerified, Error> {
         match &self.allowed {
             Some(allowed) if !allowed.contains(end_entity) => {
-                Err(Error::General("the server has another certificate than the one that was named".into()))
+                Err(Error::General("the server's certificate does not match --trust-certificate".into()))
             }
             _ => Ok(ServerCertVerified::assertion()),
         }

@@ -101,5 +101,5 @@ fn a_refused_login_is_named() {
     let mut server = source().server;
     server.password = "wrong".to_owned();
     let error = ImapSource::open(server).err().unwrap().to_string();
-    assert!(error.contains("the login of ann failed: NO cannot read it"), "{error}");
+    assert!(error.contains("login as ann failed: NO cannot read it"), "{error}");
 }

@@ -37,7 +37,7 @@ impl Beneath {
         // Without O_NONBLOCK a named pipe would be waited for.
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
         let file = File::from(openat(&directory, name, flags, Mode::empty()).map_err(explained)?);
-        if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("it is no regular file")) }
+        if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("not a regular file")) }
     }
 
     /// The names in a directory, without `.` and `..`.
@@ -55,8 +55,8 @@ impl Beneath {
 
 fn explained(error: rustix::io::Errno) -> io::Error {
     match error {
-        rustix::io::Errno::LOOP => io::Error::other("it is a symbolic link"),
-        rustix::io::Errno::NOTDIR => io::Error::other("it is a symbolic link or no directory"),
+        rustix::io::Errno::LOOP => io::Error::other("is a symbolic link"),
+        rustix::io::Errno::NOTDIR => io::Error::other("is a symbolic link or not a directory"),
         error => error.into(),
     }
 }

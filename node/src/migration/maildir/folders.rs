@@ -65,7 +65,7 @@ impl Search<'_> {
         match FileType::from_raw_mode(stat.st_mode) {
             FileType::Directory => {}
             FileType::Symlink if leads_to_folder(directory, name) => {
-                let reason = "it is a symbolic link; to copy its mail, import the directory that it leads to";
+                let reason = "is a symbolic link; import its target directory separately";
                 return self.report.problem(self.root.join(path).display().to_string(), reason);
             }
             _ => return,

@@ -50,7 +50,9 @@ fn body(mut file: File) -> io::Result<Body> {
     let mut first = Vec::new();
     file.by_ref().take(16).read_to_end(&mut first)?;
     if let Some((_, name)) = UNKNOWN.iter().find(|(magic, _)| first.starts_with(magic)) {
-        return Err(io::Error::other(format!("it is compressed or encrypted by {name}; copy this mailbox by IMAP")));
+        return Err(io::Error::other(format!(
+            "compressed or encrypted with {name}; import this mailbox over IMAP instead"
+        )));
     }
     let is_compressed = first.starts_with(b"\x1f\x8b");
     let whole = Cursor::new(first).chain(file);

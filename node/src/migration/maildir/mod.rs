@@ -105,8 +105,7 @@ impl Source for MaildirSource {
         self.folders = find(&self.top, &self.root, report);
         if self.folders.is_empty() {
             let root = self.root.display();
-            let text =
-                format!("{root} is no Maildir: neither it nor a directory in it has the directories cur and new");
+            let text = format!("{root} is not a Maildir: no cur and new directories in it or its subdirectories");
             return Err(Stop::Source(text));
         }
         let subscribed = side_files::subscriptions(&self.top);

@@ -36,7 +36,7 @@ impl MboxSource {
         let failed = |error: io::Error| Stop::Source(format!("{}: {error}", path.display()));
         let file = File::open(path).map_err(failed)?;
         if !file.metadata().map_err(failed)?.is_file() {
-            return Err(Stop::Source(format!("{} is no file", path.display())));
+            return Err(Stop::Source(format!("{} is not a file", path.display())));
         }
         let folder = folder.unwrap_or(INBOX).to_owned();
         Ok(MboxSource { path: path.to_owned(), file, folder, places: Vec::new() })
@@ -54,11 +54,10 @@ impl MboxSource {
         scan.end(scan.empty.unwrap_or(lines.offset()));
         let path = self.path.display();
         if scan.strange > 0 {
-            report.problem(path.to_string(), format!("{} bytes before the first message are no mail", scan.strange));
+            report.problem(path.to_string(), format!("skipped {} bytes before the first message", scan.strange));
         }
         if !is_whole {
-            let reason =
-                "the file ends in the middle of a line: its last message, which is copied, may not be complete";
+            let reason = "the file ends in the middle of a line: its last message was imported but may be truncated";
             report.problem(path.to_string(), reason);
         }
         let (items, places) = scan.found.into_iter().unzip();
@@ -115,7 +114,7 @@ impl Source for MboxSource {
     fn items(&mut self, _: usize, report: &mut Report) -> Result<Vec<Item>, Stop> {
         let items = self.scan(report).map_err(|error| Stop::Source(format!("{}: {error}", self.path.display())))?;
         if items.is_empty() && report.problem_count > 0 {
-            return Err(Stop::Source(format!("{} is no mbox file: no line begins with From", self.path.display())));
+            return Err(Stop::Source(format!("{} is not an mbox file: no line starts with From", self.path.display())));
         }
         Ok(items)
     }

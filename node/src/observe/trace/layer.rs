@@ -47,7 +47,7 @@ fn write(mut journal: Journal, lines: &Receiver<String>) {
         let written = waiting.try_for_each(|line| journal.write(&line)).and_then(|()| journal.flush());
         match written {
             Err(error) if !is_failing => {
-                tracing::warn!(%error, "what happens to messages cannot be recorded");
+                tracing::warn!(%error, "failed to write the message trace");
                 is_failing = true;
             }
             Err(_) => {}

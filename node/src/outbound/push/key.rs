@@ -82,7 +82,7 @@ impl PushKey {
     pub async fn make(self, cluster: Cluster, writer: Arc<dyn Writer>) {
         while self.pair().is_none() {
             if cluster.leads(GroupId::DIRECTORY) && self.directory.catch_up().await && self.pair().is_none() {
-                let Ok(value) = generate() else { return tracing::error!("a key for push messages cannot be made") };
+                let Ok(value) = generate() else { return tracing::error!("failed to generate the push (VAPID) key") };
                 let command = DirectoryCommand::SetSetting { name: SETTING.to_owned(), value: Some(value.into()) };
                 match writer.write(command).await {
                     Ok(_) => return,

@@ -62,14 +62,14 @@ impl HttpPush {
     async fn push(&self, url: &PushUrl, keys: Option<&Keys>, message: &PushMessage) -> Pushed {
         let origin = url.origin();
         let Ok(request) = self.request(url, keys, message) else {
-            tracing::info!(origin, "a push message cannot be encrypted with the keys of the subscription");
+            tracing::info!(origin, "cannot encrypt a push message with the subscription's keys");
             return Pushed::Gone;
         };
         // Only the number of requests to a host is shared. Each subscription backs off by itself, so that no failure
         // delays the messages of others.
         let host = NextHost { name: url.host.clone(), port: url.port, is_signed: false };
         let Ok(_place) = self.hosts.enter(&host).await else {
-            self.log_failure(&origin, &"too many requests are waiting");
+            self.log_failure(&origin, &"too many pending requests");
             return Pushed::Later(None);
         };
         // It is never closed.
@@ -140,7 +140,7 @@ impl HttpPush {
             request = request.header(AUTHORIZATION, field);
         }
         let Some(keys) = keys else { return Ok(request.body(Full::new(Bytes::copy_from_slice(text)))?) };
-        let body = encrypt(keys, text).map_err(|_| "the keys do not fit")?;
+        let body = encrypt(keys, text).map_err(|_| "invalid subscription keys")?;
         Ok(request.header(CONTENT_ENCODING, "aes128gcm").body(Full::new(body.into()))?)
     }
 }

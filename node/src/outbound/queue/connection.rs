@@ -96,7 +96,7 @@ impl Connector {
         let Some(source) = self.sources.iter().find(fits) else { return TcpStream::connect(address).await };
         let socket = if source.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
         let bound = socket.bind(SocketAddr::new(*source, 0));
-        bound.map_err(|error| io::Error::new(error.kind(), format!("the source address {source}: {error}")))?;
+        bound.map_err(|error| io::Error::new(error.kind(), format!("source address {source}: {error}")))?;
         socket.connect(address).await
     }
 

@@ -6,7 +6,7 @@ use protocols::smtp::client::{Outcome, Report, Stage};
 use protocols::smtp::{EnhancedCode, Reply};
 
 /// Ends the reason when the TLS of a relay with a login is not good enough.
-pub(super) const TLS_REQUIRED: &str = " (TLS is required for the relay's password)";
+pub(super) const TLS_REQUIRED: &str = " (TLS is required for relay authentication)";
 
 /// Defers a recipient when the relay refused the login or demands one (RFC 4954 section 6).
 pub(super) fn defer_failed_login(relay: &str, outcome: &mut Outcome) {

@@ -131,12 +131,12 @@ impl Router {
     async fn other_family(&self, host: &str, families: Families) -> Obstacle {
         let text = format!("{host} has no {} address", if families == Families::Ipv6 { "IPv6" } else { "IPv4" });
         if families == self.families {
-            return Obstacle::later(4, 4, format!("{text}, and --source-address allows no other"));
+            return Obstacle::later(4, 4, format!("{text}, and --source-address excludes the other address family"));
         }
         // The retry after a refusal over IPv6.
         let is_name = host.parse::<IpAddr>().is_err();
         if is_name && matches!(self.dns.answer(&Question::Addresses4(host.to_owned())).await, Answer::Trouble) {
-            return Obstacle::later(4, 3, format!("{host}: name server trouble"));
+            return Obstacle::later(4, 3, format!("{host}: DNS lookup failed"));
         }
         Obstacle::refused(4, 4, text)
     }
@@ -176,7 +176,7 @@ pub fn loops(domain: &str) -> Obstacle {
 fn no_exchange(domain: &str, error: &DnsError) -> Obstacle {
     match error {
         // RFC 7505 section 4.2: 556 with 5.1.10.
-        DnsError::NullMx => Obstacle::refused(1, 10, format!("{domain} accepts no mail (null MX)")),
+        DnsError::NullMx => Obstacle::refused(1, 10, format!("{domain} does not accept mail (null MX)")),
         DnsError::NoSuchName | DnsError::BadName => Obstacle::refused(1, 2, format!("{domain}: {error}")),
         DnsError::NoRecord | DnsError::Bogus | DnsError::Trouble(_) => {
             Obstacle::later(4, 3, format!("{domain}: {error}"))
@@ -186,13 +186,13 @@ fn no_exchange(domain: &str, error: &DnsError) -> Obstacle {
 
 /// What stands in the way to a host whose TLSA records cannot be known.
 pub fn no_records(host: &str, error: &DnsError) -> Obstacle {
-    Obstacle::later(4, 3, format!("the TLSA records of {host} cannot be known (DANE): {error}"))
+    Obstacle::later(4, 3, format!("TLSA lookup for {host} failed (DANE): {error}"))
 }
 
 /// A relay without an address is a wrong setting here (RFC 3463 X.3.5), no fault of the recipient.
 fn no_address(host: &str, error: &DnsError, is_relay: bool) -> Obstacle {
     match error {
-        _ if is_relay => Obstacle::later(3, 5, format!("the relay {host}: {error}")),
+        _ if is_relay => Obstacle::later(3, 5, format!("relay {host}: {error}")),
         DnsError::Bogus | DnsError::Trouble(_) => Obstacle::later(4, 3, format!("{host}: {error}")),
         _ => Obstacle::refused(1, 2, format!("{host}: {error}")),
     }

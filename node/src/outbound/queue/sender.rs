@@ -82,7 +82,8 @@ impl Errand<'_> {
         if host.is_signed || self.relay.is_some() || host.name.eq_ignore_ascii_case(self.domain) {
             return Ok(Demand::Message);
         }
-        let text = format!("neither DNSSEC nor an MTA-STS policy confirms {} as a host of {}", host.name, self.domain);
+        let text =
+            format!("neither DNSSEC nor an MTA-STS policy confirms {} as an MX host of {}", host.name, self.domain);
         Err(Obstacle::refused(7, 30, format!("REQUIRETLS: {text}")))
     }
 
@@ -162,7 +163,7 @@ impl Sender {
             }
         }
         if hosts.len() > MX_HOSTS_MAX {
-            tally.obstruct(Obstacle::later(4, 4, format!("{domain} has more hosts, to be tried another time")));
+            tally.obstruct(Obstacle::later(4, 4, format!("the remaining MX hosts of {domain} will be tried later")));
         }
         tally.results(domain)
     }
@@ -211,7 +212,7 @@ impl Sender {
             return Ok(demand);
         }
         errand.sessions.iter().for_each(|all| all.host_not_named(&host.name));
-        Err(demand.unmet(None, &format!("{} is no MX host of the policy", host.name)))
+        Err(demand.unmet(None, &format!("{} is not an MX host allowed by the policy", host.name)))
     }
 
     /// Sends in an open session with a host, or tries its addresses. `Err` when no session came as far as deciding about a recipient.
@@ -250,7 +251,7 @@ impl Sender {
                 break;
             }
         }
-        let obstacle = worst.unwrap_or_else(|| Obstacle::later(4, 4, format!("no address of {}", host.name)));
+        let obstacle = worst.unwrap_or_else(|| Obstacle::later(4, 4, format!("no address for {}", host.name)));
         if began.elapsed() >= SLOW_AFTER && obstacle.verdict == Verdict::Later {
             place.is_silent(obstacle.clone());
         } else {
@@ -264,7 +265,7 @@ impl Sender {
         let is_unknown = |outcome: &Outcome| matches!(outcome, Outcome::Unknown(_));
         if began.elapsed() >= SLOW_AFTER && session.conversation.outcomes.iter().all(is_unknown) {
             // Each message it takes without a word may be a second copy later.
-            let text = format!("{} took a message and said nothing", host.name);
+            let text = format!("{} did not reply after the end of the message", host.name);
             place.is_silent(Obstacle::later(4, 2, text));
             return session;
         }
@@ -364,7 +365,7 @@ async fn waives_tls(parcel: &Parcel) -> bool {
         return parcel.mail.sender.is_none();
     }
     parcel.header_facts().boxed().await.map(|facts| facts.waives_tls).unwrap_or_else(|error| {
-        tracing::error!(%error, "a body cannot be read");
+        tracing::error!(%error, "failed to read a message body");
         false
     })
 }

@@ -34,7 +34,7 @@ impl<'a> Sessions<'a> {
 
     /// The policy does not name a host.
     pub fn host_not_named(&self, host: &str) {
-        let fault = TlsFault::new(Fault::ValidationFailure, "the policy does not name this MX host");
+        let fault = TlsFault::new(Fault::ValidationFailure, "the policy does not list this MX host");
         self.add(&self.policy(PolicyKind::Sts, &self.domain), Some(failure(&fault, host, None)));
     }
 
@@ -68,7 +68,7 @@ impl<'a> Sessions<'a> {
             // The login or the message demands it, and no policy of the domain.
             Demand::Relay | Demand::Message => return,
         };
-        let unusable = TlsFault::new(Fault::TlsaInvalid, "no TLSA record can be used");
+        let unusable = TlsFault::new(Fault::TlsaInvalid, "no usable TLSA record");
         let plain = TlsFault::new(Fault::StartTlsNotSupported, "");
         let fault = match &session.tls_fault {
             Some(fault) => Some(fault),

@@ -321,7 +321,7 @@ impl<'a> Talk<'a> {
             Ok(Some(prepared)) => prepared,
             Ok(None) => return self.refuse_conversion(),
             Err(error) => {
-                tracing::error!(%error, "a body cannot be read");
+                tracing::error!(%error, "failed to read a message body");
                 return Err(error);
             }
         };
@@ -338,7 +338,7 @@ impl<'a> Talk<'a> {
     fn refuse_conversion(&mut self) -> io::Result<()> {
         // RFC 3463 X.6.3: conversion required but not supported.
         let enhanced = EnhancedCode::new(5, 6, 3);
-        let text = "The host takes no 8-bit content, and signed or encrypted parts must not be converted";
+        let text = "The remote server does not accept 8-bit content, and signed or encrypted parts cannot be converted";
         let report = Report { stage: Stage::Mail, reply: Reply::new(554, enhanced, text), from_remote: false };
         let outcomes = vec![Outcome::Refused(report); self.asked.len()];
         self.note(outcomes);
@@ -354,7 +354,7 @@ impl<'a> Talk<'a> {
                 self.client.data(&piece)
             }
             Err(error) => {
-                tracing::error!(%error, "a body cannot be read");
+                tracing::error!(%error, "failed to read a message body");
                 self.client.data_failed()
             }
         };

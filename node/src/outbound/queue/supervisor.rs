@@ -61,7 +61,7 @@ impl Queue {
         self.cut.stop.cancel();
         self.attempts.close();
         if timeout(QUEUE_STOP_TIMEOUT, self.attempts.wait()).await.is_err() {
-            tracing::info!(attempts = self.attempts.len(), "deliveries under way are cut and tried again later");
+            tracing::info!(attempts = self.attempts.len(), "aborting deliveries in progress; they will be retried");
             self.cut.now.cancel();
             self.attempts.wait().await;
         }
@@ -121,7 +121,7 @@ impl Actor for Supervisor {
         };
         let shard = start.shard.0;
         if let Err(error) = spawn(&myself, (*start).clone(), children).await {
-            tracing::error!(shard, %error, "the queue of a shard could not be started again");
+            tracing::error!(shard, %error, "failed to restart a shard's queue");
             restart_later(&myself, *start);
         }
         Ok(())
@@ -137,7 +137,7 @@ impl Actor for Supervisor {
         if let Some((Child { start, .. }, reason)) = children.ended(event)
             && !start.cut.stop.is_cancelled()
         {
-            tracing::error!(shard = start.shard.0, reason, "the queue of a shard failed and is started again");
+            tracing::error!(shard = start.shard.0, reason, "shard queue failed, restarting");
             restart_later(&myself, start);
         }
         Ok(())

@@ -68,8 +68,9 @@ impl Tally {
     }
 
     pub fn results(self, domain: &str) -> Vec<RecipientResult> {
-        let obstacle =
-            self.obstacle.unwrap_or_else(|| Obstacle::later(4, 4, format!("no host for {domain} was reached")));
+        let obstacle = self
+            .obstacle
+            .unwrap_or_else(|| Obstacle::later(4, 4, format!("no mail server for {domain} was reachable")));
         let pairs = self.places.into_iter().zip(self.results);
         pairs.map(|(place, (result, _))| result.unwrap_or_else(|| obstacle.result(place))).collect()
     }

@@ -51,7 +51,7 @@ impl Verifier {
             sent.map(|certificate| certificate.clone().into_owned()).chain(published.map(CertificateDer::into_owned)),
         );
         if anchors.is_empty() {
-            return Err(Error::General("no TLSA record fits the certificate".into()));
+            return Err(Error::General("no TLSA record matches the certificate".into()));
         }
         let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(anchors), self.provider.clone()).build();
         let verifier = verifier.map_err(|error| Error::General(error.to_string()))?;

@@ -21,11 +21,12 @@ use tokio::time::{Instant, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
 /// RFC 9051 section 7.1: human-readable text, with the code of RFC 5530 for what is temporary.
-const STALE: &[u8] = b"* OK [UNAVAILABLE] The other nodes are out of reach: this may be out of date\r\n";
+const STALE: &[u8] = b"* OK [UNAVAILABLE] Other cluster nodes are unreachable: data may be out of date\r\n";
 
 /// The same at login, for the person (RFC 9051 section 7.1, ALERT).
-const ALONE: &[u8] = b"* OK [ALERT] The other mail servers are out of reach: \
-    your mail can be read but not changed, and the newest messages may be missing\r\n";
+const ALONE: &[u8] =
+    b"* OK [ALERT] Other mail servers are unreachable: your mail is read-only, and the newest messages may be \
+     missing\r\n";
 
 /// For a command that takes long (RFC 9051 section 7.1.1 allows it at any time, RFC 9585 has the code); as Dovecot does while it searches.
 const WORKING: &[u8] = b"* OK [INPROGRESS] Still working\r\n";
@@ -359,7 +360,7 @@ impl Driver {
             tracing::info!(session = %self.context.id, address = %self.context.peer.ip(), account, client, "login with CLIENTID");
         }
         self.context.permit.logged_in(&account).map_err(|reason| {
-            tracing::info!(session = %self.context.id, account, ?reason, "a session of an account was refused");
+            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
             StoreError::Limit
         })
     }

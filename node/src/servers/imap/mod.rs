@@ -74,7 +74,7 @@ impl Protocol for Imap {
     }
 
     fn closed_line(&self) -> &'static str {
-        "* BYE [UNAVAILABLE] This server is going out of service, connect again\r\n"
+        "* BYE [UNAVAILABLE] Server is going out of service, please reconnect\r\n"
     }
 
     fn busy_line(&self) -> &'static str {

@@ -175,7 +175,7 @@ impl Driver {
             return Err(Refusal::AnotherAccount);
         }
         self.context.permit.logged_in(&account).map_err(|reason| {
-            tracing::info!(session = %self.context.id, account, ?reason, "a session of an account was refused");
+            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
             Refusal::Unavailable
         })?;
         self.account = Some(account);
@@ -197,7 +197,7 @@ impl Driver {
         let reply = carry_out(scripts, request).await;
         if let Some(change) = change.filter(|_| reply.is_ok()) {
             let (session, account) = (self.context.id, self.account.as_deref().unwrap_or_default());
-            tracing::info!(%session, account, change, "Sieve scripts changed by ManageSieve");
+            tracing::info!(%session, account, change, "Sieve scripts changed via ManageSieve");
         }
         reply
     }

@@ -44,7 +44,7 @@ impl Protocol for ManageSieve {
     }
 
     fn closed_line(&self) -> &'static str {
-        "BYE (TRYLATER) \"This server is going out of service, connect again\"\r\n"
+        "BYE (TRYLATER) \"Server is going out of service, please reconnect\"\r\n"
     }
 
     fn busy_line(&self) -> &'static str {

@@ -205,7 +205,7 @@ impl Driver {
         let inbox = self.mailboxes.open_inbox(owner).await.map_err(refusal)?;
         let account = login_name(username);
         self.context.permit.logged_in(&account).map_err(|reason| {
-            tracing::info!(session = %self.context.id, account, ?reason, "a session of an account was refused");
+            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
             Refusal::TooManySessions
         })?;
         self.summary.user = Some(username.to_owned());
@@ -250,9 +250,9 @@ impl Driver {
         if count > 0 {
             let (session, account) = (self.context.id, self.summary.user.as_deref().unwrap_or_default());
             match &updated {
-                Ok(()) => tracing::info!(%session, account, messages = count, "messages deleted by POP3"),
+                Ok(()) => tracing::info!(%session, account, messages = count, "messages deleted via POP3"),
                 Err(error) => {
-                    tracing::warn!(%session, account, messages = count, %error, "messages could not be deleted by POP3");
+                    tracing::warn!(%session, account, messages = count, %error, "failed to delete messages via POP3");
                 }
             }
         }

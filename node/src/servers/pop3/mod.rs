@@ -43,7 +43,7 @@ impl Protocol for Pop3 {
     }
 
     fn closed_line(&self) -> &'static str {
-        "-ERR [SYS/TEMP] This server is going out of service, connect again\r\n"
+        "-ERR [SYS/TEMP] Server is going out of service, please reconnect\r\n"
     }
 
     fn busy_line(&self) -> &'static str {

@@ -113,7 +113,7 @@ impl Protocol for Smtp {
     }
 
     fn closed_line(&self) -> &'static str {
-        "421 4.3.2 This server is going out of service, connect again\r\n"
+        "421 4.3.2 Server is going out of service, please reconnect\r\n"
     }
 
     fn busy_line(&self) -> &'static str {

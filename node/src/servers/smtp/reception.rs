@@ -157,7 +157,7 @@ impl Reception {
     pub fn deliver_to_junk(&mut self) {
         for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
             if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
-                tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to outside members");
+                tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to external recipients");
                 to.targets.retain(is_local);
             }
             for target in &mut to.targets {
@@ -301,7 +301,7 @@ fn head(top: &str, hostname: &str, results: Option<&Results>) -> io::Result<Head
     let filled = filled.and_then(|filled: Vec<u8>| filled.try_into().ok());
     match (fields, filled) {
         (Some(fields), Some(filled)) => Ok(Head { fields: fields.into_bytes(), filled }),
-        _ => Err(io::Error::other("the trace fields of a message are too long")),
+        _ => Err(io::Error::other("the message's trace headers are too long")),
     }
 }
 

@@ -135,7 +135,7 @@ impl Session {
             if taken < filled {
                 let count = session.machine.handle_input(buffer.get(taken..filled).unwrap_or_default());
                 if count == 0 {
-                    return session.summary(SessionEnd::Refused("input that cannot be taken"));
+                    return session.summary(SessionEnd::Refused("invalid input"));
                 }
                 taken += count;
                 continue;
@@ -218,7 +218,7 @@ impl Session {
                 self.end_data();
                 if let Some(reception) = self.reception.take() {
                     let (message, session) = (reception.id(), self.context.id);
-                    tracing::info!(id = %message, %session, ?reason, "message given up");
+                    tracing::info!(id = %message, %session, ?reason, "message aborted");
                 }
                 self.recipients.clear();
                 Ok(())
@@ -235,7 +235,7 @@ impl Session {
                 // A proof by SCRAM, which was right; of a password the password service has told.
                 if let Some(attempt) = self.attempt.take() {
                     attempt.not_checked();
-                    tracing::info!(account = username, reason = ?denial, "login refused although the proof is right");
+                    tracing::info!(account = username, reason = ?denial, "login rejected despite a valid SCRAM proof");
                 }
                 Ok(())
             }
@@ -247,7 +247,7 @@ impl Session {
         };
         match answered {
             Ok(()) => Next::Go(self),
-            Err(NotAwaited) => Next::End(self.summary(SessionEnd::Refused("an answer nobody waits for"))),
+            Err(NotAwaited) => Next::End(self.summary(SessionEnd::Refused("unexpected result for the session state"))),
         }
     }
 
@@ -277,7 +277,7 @@ impl Session {
                 session.recipients.clear();
                 match negotiated.map(|info| session.machine.tls_started(told(info), binding)) {
                     Some(Ok(())) => Next::Go(Box::new(session)),
-                    _ => Next::End(session.summary(SessionEnd::Refused("TLS at the wrong time"))),
+                    _ => Next::End(session.summary(SessionEnd::Refused("unexpected TLS handshake"))),
                 }
             }
             Err(error) => Next::End(SessionSummary {
@@ -361,7 +361,10 @@ impl Session {
     async fn take_message(&mut self, bytes: u64) -> Result<(), NotAwaited> {
         let answers = if self.service == Service::Lmtp { Answers::Each } else { Answers::One };
         let Some(mut reception) = self.reception.take() else {
-            let reply = self.failure.take().unwrap_or_else(|| Reply::try_later("The message is lost, send it again"));
+            let reply = self
+                .failure
+                .take()
+                .unwrap_or_else(|| Reply::try_later("The message was not stored, please send it again"));
             return self.machine.answer_data_end(vec![Verdict::Refuse(reply); RECIPIENTS_MAX]);
         };
         let id = reception.id();
@@ -412,7 +415,7 @@ impl Session {
             // Each has a step of its own.
             Fact::Authenticated { .. } | Fact::AuthenticationFailed { .. } | Fact::Denied { .. } => {}
             Fact::PlaintextDiscarded { bytes } => {
-                tracing::warn!(%session, peer = %self.context.peer, bytes, "plaintext behind STARTTLS thrown away");
+                tracing::warn!(%session, peer = %self.context.peer, bytes, "discarded plaintext sent after STARTTLS");
             }
             Fact::RecipientRefused { reply } => tracing::debug!(%session, %reply, "recipient refused"),
         }
@@ -428,7 +431,7 @@ impl Session {
             CloseReason::Shutdown => SessionEnd::Stopped,
             CloseReason::Timeout => SessionEnd::TimedOut,
             CloseReason::TooManyErrors => SessionEnd::Refused("too many errors"),
-            CloseReason::OutOfStep => SessionEnd::Refused("out of step"),
+            CloseReason::OutOfStep => SessionEnd::Refused("protocol state error"),
             CloseReason::Http => SessionEnd::Refused("HTTP on a mail port"),
             CloseReason::Refused => SessionEnd::Refused("421"),
             CloseReason::TlsFailed => SessionEnd::Broken("TLS handshake".into()),
@@ -463,7 +466,7 @@ fn told(info: Negotiated) -> TlsInfo {
 }
 
 fn not_stored(error: &io::Error) -> Reply {
-    tracing::error!(%error, "a message could not be staged");
+    tracing::error!(%error, "failed to stage a message");
     if error.kind() == io::ErrorKind::StorageFull {
         return Reply::new(452, EnhancedCode::new(4, 3, 1), "Insufficient storage, try again later");
     }

@@ -153,7 +153,9 @@ impl Authentication {
         let no_key = Verdict::new(Word::PermError, "no key record");
         let texts = match self.answers.get(key_question(signature)) {
             Ok(Answer::Texts(texts)) => texts,
-            Ok(Answer::Trouble) | Err(_) => return Err(Verdict::new(Word::TempError, "key record not available now")),
+            Ok(Answer::Trouble) | Err(_) => {
+                return Err(Verdict::new(Word::TempError, "key record temporarily unavailable"));
+            }
             Ok(_) => return Err(no_key),
         };
         // RFC 6376 section 3.6.2.2: of several records any may be taken.
@@ -400,13 +402,13 @@ mod tests {
         let reason = |message: &str| vouched(message).map(|arc| (arc.outcome, arc.voucher, arc.reason));
         let fail = |reason| Some((Outcome::Fail, None, reason));
         assert_eq!(reason(&once.replace("list footer", "evil footer")), fail("body hash did not verify"));
-        assert_eq!(reason(&twice.replace("i=2", "i=3")), fail("the sets are not in sequence"));
-        assert_eq!(reason(&once.replace("cv=none", "cv=pass")), fail("a host before found the chain broken"));
+        assert_eq!(reason(&twice.replace("i=2", "i=3")), fail("ARC sets out of sequence"));
+        assert_eq!(reason(&once.replace("cv=none", "cv=pass")), fail("chain marked as failed by an earlier hop"));
         assert_eq!(reason(&once.replace("dmarc=pass", "dmarc=none")), fail("signature did not verify"));
-        assert_eq!(reason(&once.replace("ARC-Seal", "X-Seal")), fail("the sets are not complete"));
+        assert_eq!(reason(&once.replace("ARC-Seal", "X-Seal")), fail("incomplete ARC sets"));
         assert_eq!(reason(&sealed(&changed, "y.example", GOOD)), fail("no key record"));
         let many = (0..51).fold(changed, |message, _| format!("ARC-Seal: i=1\r\n{message}"));
-        assert_eq!(reason(&many), fail("the sets are not complete"));
+        assert_eq!(reason(&many), fail("incomplete ARC sets"));
     }
 
     #[test]

@@ -38,12 +38,12 @@ impl Chain {
         let kinds = ["ARC-Authentication-Results", "ARC-Message-Signature", "ARC-Seal"].map(named);
         let count = kinds.iter().map(Vec::len).max().filter(|count| *count > 0)?;
         if count > SETS_MAX || kinds.iter().any(|kind| kind.len() != count) {
-            return Some(Err("the sets are not complete"));
+            return Some(Err("incomplete ARC sets"));
         }
         let [results, messages, seals] = kinds.map(in_order);
-        Some(results.zip(messages).zip(seals).ok_or("the sets are not in sequence").and_then(
+        Some(results.zip(messages).zip(seals).ok_or("ARC sets out of sequence").and_then(
             |((results, messages), seals)| {
-                let newest = messages.last().ok_or("the sets are not in sequence")?;
+                let newest = messages.last().ok_or("ARC sets out of sequence")?;
                 let newest = Signature::parse_arc(newest, true).map_err(|verdict| verdict.reason)?;
                 let sets = results.iter().zip(&messages).zip(&seals).enumerate();
                 let sets = sets.map(|(place, ((results, message), seal))| ArcSet::parse(place, results, message, seal));
@@ -87,7 +87,7 @@ impl ArcSet {
         // RFC 8617 section 5.2, steps 2 and 3 C.
         let wanted: &[u8] = if place == 0 { b"none" } else { b"pass" };
         if tag(seal.value, b"cv").is_none_or(|status| !status.eq_ignore_ascii_case(wanted)) {
-            return Err("a host before found the chain broken");
+            return Err("chain marked as failed by an earlier hop");
         }
         let mut others = Vec::new();
         append(results, Canonicalization::Relaxed, &mut others);

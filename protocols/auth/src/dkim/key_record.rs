@@ -36,12 +36,12 @@ impl KeyRecord {
         let tags = Tags::parse(text).ok_or(wrong("key record has no valid tags"))?;
         // RFC 6376 section 3.6.1: the version may be absent; if not, it comes first.
         if tags.get("v").is_some_and(|version| version != "DKIM1" || tags.first() != Some("v")) {
-            return Err(wrong("unknown version of key record"));
+            return Err(wrong("unknown key record version"));
         }
         let algorithm = match tags.get("k").unwrap_or("rsa").to_ascii_lowercase().as_str() {
             "rsa" => Algorithm::RsaSha256,
             "ed25519" => Algorithm::Ed25519Sha256,
-            _ => return Err(wrong("unknown kind of key")),
+            _ => return Err(wrong("unknown key type")),
         };
         let has = |name: &str, wanted: &[&str]| {
             let found = |value: &str| value.split(':').any(|one| wanted.contains(&one.trim_ascii()));
@@ -63,7 +63,7 @@ impl KeyRecord {
     /// Whether the value of a signature is one by this key of `octets`.
     pub(super) fn check(&self, signature: &Signature, octets: &[u8]) -> Verdict {
         if self.algorithm != signature.algorithm {
-            return wrong("key is of another kind than a=");
+            return wrong("key type does not match a=");
         }
         if self.is_strict && signature.identity_domain != signature.domain {
             return wrong("key is not for subdomains");
@@ -102,12 +102,12 @@ mod tests {
         let cases = [
             ("v=DKIM1; p=", "key revoked"),
             ("v=DKIM1; k=rsa", "key record without a valid key"),
-            ("v=DKIM2; p=AAAA", "unknown version of key record"),
-            ("p=AAAA; v=DKIM1", "unknown version of key record"),
-            ("k=dsa; p=AAAA", "unknown kind of key"),
+            ("v=DKIM2; p=AAAA", "unknown key record version"),
+            ("p=AAAA; v=DKIM1", "unknown key record version"),
+            ("k=dsa; p=AAAA", "unknown key type"),
             ("h=sha1; p=AAAA", "key is not for sha256"),
             ("s=other; p=AAAA", "key is not for mail"),
-            ("v=spf1 -all", "unknown version of key record"),
+            ("v=spf1 -all", "unknown key record version"),
             ("not a key", "key record has no valid tags"),
         ];
         for (text, reason) in cases {

@@ -87,7 +87,7 @@ fn the_example_of_rfc_8463_verifies() {
     assert_eq!(verdicts(EXAMPLE.as_bytes(), record), [Verdict::PASS, Verdict::PASS]);
     let swapped =
         verdicts(EXAMPLE.as_bytes(), |selector| if selector == "test" { ED25519_RECORD } else { RSA_RECORD }.into());
-    assert!(swapped.iter().all(|verdict| verdict.reason == "key is of another kind than a="));
+    assert!(swapped.iter().all(|verdict| verdict.reason == "key type does not match a="));
     let changed = EXAMPLE.replace("hungry", "angry");
     assert!(verdicts(changed.as_bytes(), record).iter().all(|verdict| verdict.reason == "body hash did not verify"));
     let changed = EXAMPLE.replace("dinner", "supper");

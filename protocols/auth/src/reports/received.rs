@@ -14,10 +14,10 @@ use std::io::{self, BufRead as _, BufReader, Read};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unreadable {
     /// Nothing is attached.
-    #[error("nothing is attached")]
+    #[error("the message has no attachment")]
     Nothing,
     /// No attachment is a report, or it is too large.
-    #[error("no attachment is a report that can be read")]
+    #[error("no attachment is a valid report")]
     Wrong,
 }
 

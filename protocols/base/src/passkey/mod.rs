@@ -39,7 +39,7 @@ pub enum Refusal {
     #[error("user not verified")]
     NotVerified,
     /// The key is of a kind that was not offered.
-    #[error("unknown kind of key")]
+    #[error("unknown key type")]
     Key,
     /// The signature is not one by this passkey.
     #[error("wrong signature")]

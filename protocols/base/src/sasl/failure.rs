@@ -7,7 +7,7 @@ pub enum Failure {
     #[error("malformed message")]
     Malformed,
     /// A message, name, password or nonce is over its bound.
-    #[error("message over its bound")]
+    #[error("message too long")]
     TooLong,
     /// The password or proof is wrong, or the account is unknown.
     #[error("wrong credentials")]

@@ -26,7 +26,7 @@ impl Revocation {
             Revocation::AccountDisabled => "This account is disabled",
             Revocation::AccountRemoved => "This account was removed",
             Revocation::PasswordChanged => "The password was changed",
-            Revocation::SecondFactor => "A second factor was switched on; mail programs need an app password",
+            Revocation::SecondFactor => "Two-factor authentication was enabled; mail clients need an app password",
             Revocation::AppPasswordRemoved => "The app password was removed",
             Revocation::SessionEnded => "The session was revoked or has expired",
             Revocation::TemporaryPasswordEnded => "The temporary password has expired or was replaced",

@@ -13,10 +13,10 @@ pub struct Script {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ScriptError {
     /// There is no script of this name.
-    #[error("there is no script of this name")]
+    #[error("no such script")]
     NonExistent,
     /// Another script has this name.
-    #[error("a script of this name exists")]
+    #[error("a script with this name already exists")]
     AlreadyExists,
     /// The active script cannot be deleted.
     #[error("the script is active")]

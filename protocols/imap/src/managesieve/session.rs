@@ -88,7 +88,7 @@ impl Session {
 
     /// Ends the session.
     pub fn shutdown(&mut self) {
-        self.bye("TRYLATER", "This server is going out of service, connect again", CloseReason::Shutdown);
+        self.bye("TRYLATER", "Server is going out of service, please reconnect", CloseReason::Shutdown);
     }
 
     /// The login has ended: ends the session.
@@ -228,13 +228,13 @@ impl Session {
     }
 
     fn too_large(&mut self) {
-        self.bye("QUOTA/MAXSIZE", "This is larger than a script may be", CloseReason::TooLarge);
+        self.bye("QUOTA/MAXSIZE", "Literal exceeds the script size limit", CloseReason::TooLarge);
     }
 
     fn run(&mut self, line: &[u8]) {
         // A browser that was led here (the ALPACA attack, USENIX Security 2021).
         if self.owner.is_none() && http_request::is_http_request(line) {
-            return self.bye("", "HTTP is not spoken here", CloseReason::Http);
+            return self.bye("", "This is not an HTTP server", CloseReason::Http);
         }
         match command::parse(line) {
             Ok(Command::Logout) => {
@@ -276,7 +276,7 @@ impl Session {
 
     fn starttls(&mut self) {
         if self.owner.is_some() || !self.config.offers_starttls() {
-            return self.fault("TLS is active or not offered");
+            return self.fault("TLS is already active or not available");
         }
         self.ok("Begin TLS negotiation");
         self.ask(Mode::StartTls, Event::StartTls);
@@ -337,10 +337,10 @@ impl Session {
     fn login_refused(&mut self, refusal: Refusal) {
         let (code, text) = match refusal {
             Refusal::Credentials => ("", "Authentication failed"),
-            Refusal::Denied(Denial::Disabled) => ("", "This account is disabled, ask your administrator"),
-            Refusal::Denied(Denial::AppPassword) => ("", "This account needs an app password for mail programs"),
-            Refusal::AnotherAccount => ("", "Open another connection for another account"),
-            Refusal::Unavailable => ("TRYLATER", "Scripts cannot be opened now, try again later"),
+            Refusal::Denied(Denial::Disabled) => ("", "This account is disabled, contact your administrator"),
+            Refusal::Denied(Denial::AppPassword) => ("", "This account requires an app password for mail clients"),
+            Refusal::AnotherAccount => ("", "Open a new connection to use another account"),
+            Refusal::Unavailable => ("TRYLATER", "Scripts are temporarily unavailable, try again later"),
         };
         self.login_failures += 1;
         if self.login_failures >= LOGIN_FAILURES_MAX {
@@ -351,13 +351,13 @@ impl Session {
 
     fn refuse(&mut self, error: &ScriptError) {
         let (code, text) = match error {
-            ScriptError::NonExistent => ("NONEXISTENT", "There is no script of this name"),
-            ScriptError::AlreadyExists => ("ALREADYEXISTS", "A script of this name exists"),
+            ScriptError::NonExistent => ("NONEXISTENT", "No such script"),
+            ScriptError::AlreadyExists => ("ALREADYEXISTS", "A script with this name already exists"),
             ScriptError::Active => ("ACTIVE", "The active script cannot be deleted"),
-            ScriptError::TooMany => ("QUOTA/MAXSCRIPTS", "There are too many scripts"),
-            ScriptError::TooLarge => ("QUOTA/MAXSIZE", "The script is larger than one may be"),
+            ScriptError::TooMany => ("QUOTA/MAXSCRIPTS", "Too many scripts"),
+            ScriptError::TooLarge => ("QUOTA/MAXSIZE", "The script exceeds the size limit"),
             ScriptError::Invalid(reason) => ("", reason.as_str()),
-            ScriptError::Unavailable => ("TRYLATER", "Scripts cannot be read or changed now, try again later"),
+            ScriptError::Unavailable => ("TRYLATER", "Cannot read or change scripts right now, try again later"),
         };
         finish("NO", code, text, &mut self.output);
     }

@@ -37,7 +37,7 @@ pub(super) enum Command<'l> {
 /// Says what is wrong, for the client.
 pub(super) fn parse(line: &[u8]) -> Result<Command<'_>, &'static str> {
     // RFC 6856 section 2.2: what is not UTF-8 must be rejected.
-    let line = std::str::from_utf8(line).map_err(|_| "Commands are UTF-8")?;
+    let line = std::str::from_utf8(line).map_err(|_| "Commands must be valid UTF-8")?;
     let (keyword, rest) = line.split_once(' ').unwrap_or((line, ""));
     let mut arguments = rest.split(' ').filter(|argument| !argument.is_empty());
     let mut next = || arguments.next();
@@ -45,7 +45,7 @@ pub(super) fn parse(line: &[u8]) -> Result<Command<'_>, &'static str> {
         "CAPA" => Command::Capa,
         // RFC 1939 section 7: PASS has one argument, so spaces belong to the password.
         "PASS" => return Ok(Command::Pass(rest)),
-        "USER" if rest.is_empty() => return Err("A name is missing"),
+        "USER" if rest.is_empty() => return Err("Missing name"),
         "USER" => return Ok(Command::User(rest)),
         "AUTH" => match next() {
             Some(mechanism) => Command::Auth { mechanism, initial: next() },
@@ -69,7 +69,7 @@ pub(super) fn parse(line: &[u8]) -> Result<Command<'_>, &'static str> {
 }
 
 fn needed<N: std::str::FromStr>(argument: Option<&str>) -> Result<N, &'static str> {
-    number(argument.ok_or("A number is missing")?)
+    number(argument.ok_or("Missing number")?)
 }
 
 fn number<N: std::str::FromStr>(argument: &str) -> Result<N, &'static str> {
@@ -91,17 +91,17 @@ mod tests {
             ("pass  two spaces ", Ok(Command::Pass(" two spaces "))),
             ("AUTH PLAIN =", Ok(Command::Auth { mechanism: "PLAIN", initial: Some("=") })),
             ("AUTH", Ok(Command::AuthList)),
-            ("RETR", Err("A number is missing")),
+            ("RETR", Err("Missing number")),
             ("RETR +1", Err("Invalid number")),
             ("RETR 4294967296", Err("Invalid number")),
             ("DELE 1 2", Err("Too many arguments")),
             ("NOOP x", Err("Too many arguments")),
-            ("USER", Err("A name is missing")),
+            ("USER", Err("Missing name")),
             ("APOP ann c4c9334bac560ecc979e58001b3e22fb", Err("Unknown command")),
             ("", Err("Unknown command")),
         ] {
             assert_eq!(parse(line.as_bytes()), command, "{line}");
         }
-        assert_eq!(parse(b"USER \xff"), Err("Commands are UTF-8"));
+        assert_eq!(parse(b"USER \xff"), Err("Commands must be valid UTF-8"));
     }
 }

@@ -52,7 +52,7 @@ impl Maildrop {
             // RFC 1939 section 5: a deleted message cannot be named any more.
             Some((index, _)) if self.deleted.has(index) => Err(format!("Message {number} is deleted")),
             Some(found) => Ok(found),
-            None => Err(format!("There is no message {number}")),
+            None => Err(format!("No such message: {number}")),
         }
     }
 

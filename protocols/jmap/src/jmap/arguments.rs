@@ -18,7 +18,7 @@ pub fn check_account(store: &dyn Store, account_id: &str) -> Result<(), MethodEr
     if account_id == ids::account(store.account()) {
         return Ok(());
     }
-    Err(MethodError::new("accountNotFound", "there is no such account, or it is not yours"))
+    Err(MethodError::new("accountNotFound", "account not found or not accessible"))
 }
 
 /// A member that may be absent, and then says something else than when it is null.
@@ -36,7 +36,8 @@ pub struct Moment(pub i64);
 impl<'de> Deserialize<'de> for Moment {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Moment, D::Error> {
         let text = String::deserialize(deserializer)?;
-        let date = DateTime::parse_from_rfc3339(&text).map_err(|_| D::Error::custom(format!("{text} is no date")))?;
+        let date =
+            DateTime::parse_from_rfc3339(&text).map_err(|_| D::Error::custom(format!("{text} is not a valid date")))?;
         Ok(Moment(date.timestamp_millis()))
     }
 }

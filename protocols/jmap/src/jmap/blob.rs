@@ -158,5 +158,5 @@ pub fn copy(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, M
     if arguments.from_account_id == ids::account(store.account()) {
         return Err(MethodError::invalid_arguments("the two accounts must differ"));
     }
-    Err(MethodError::new("fromAccountNotFound", "there is no such account, or it is not yours"))
+    Err(MethodError::new("fromAccountNotFound", "account not found or not accessible"))
 }

@@ -7,16 +7,16 @@ use serde_json::{Map, Value, json};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
     /// The bytes are no JSON.
-    #[error("the request is no JSON: {0}")]
+    #[error("the request is not valid JSON: {0}")]
     NotJson(String),
     /// They are JSON, but no request.
-    #[error("the request has another form than RFC 8620 section 3.3 gives it: {0}")]
+    #[error("the request does not conform to RFC 8620 section 3.3: {0}")]
     NotRequest(String),
     /// The client wants something that is not offered.
-    #[error("the capability {0} is not offered")]
+    #[error("unsupported capability {0}")]
     UnknownCapability(String),
     /// It is beyond a bound of the core capability, which is named.
-    #[error("the request is beyond {0}")]
+    #[error("the request exceeds {0}")]
     Limit(&'static str),
 }
 
@@ -63,13 +63,13 @@ impl MethodError {
 /// Rows or bytes that cannot be read now may be readable later.
 impl From<ReadError> for MethodError {
     fn from(error: ReadError) -> MethodError {
-        MethodError::new("serverUnavailable", format!("the account cannot be read now: {error}"))
+        MethodError::new("serverUnavailable", format!("cannot read the account right now: {error}"))
     }
 }
 
 impl From<std::io::Error> for MethodError {
     fn from(error: std::io::Error) -> MethodError {
-        MethodError::new("serverUnavailable", format!("a message cannot be read now: {error}"))
+        MethodError::new("serverUnavailable", format!("cannot read a message right now: {error}"))
     }
 }
 
@@ -103,7 +103,7 @@ impl SetError {
 
     /// The account has no such blob.
     pub(super) fn blob_not_found(id: &str) -> SetError {
-        SetError::new("blobNotFound", "there is no such blob").with("notFound", json!([id]))
+        SetError::new("blobNotFound", "no such blob").with("notFound", json!([id]))
     }
 
     pub(super) fn to_json(&self) -> Value {

@@ -189,7 +189,7 @@ impl Exchange {
         let Some((_, method)) = find(&call.method).filter(|(capability, _)| self.using.contains(capability)) else {
             return Err(MethodError::new(
                 "unknownMethod",
-                format!("there is no method {} with what is used", call.method),
+                format!("unknown method {} for the capabilities in using", call.method),
             ));
         };
         check_twice(&call.arguments)?;
@@ -227,7 +227,7 @@ fn find(name: &str) -> Option<(Capability, Method)> {
     use Capability::{Contacts, Core, Mail, Quota, Sieve, Submission, Vacation};
     use Method::{Change, Read, ReadKnown};
     let no_changes_of_lists: ReadMethod =
-        |_, _| Err(MethodError::new("cannotCalculateChanges", "changes of this list are not calculated"));
+        |_, _| Err(MethodError::new("cannotCalculateChanges", "cannot calculate changes for this query"));
     Some(match name {
         "Core/echo" => (Core, Read(|_, arguments| Ok(Value::Object(arguments)))),
         "Blob/copy" => (Core, Read(blob::copy)),

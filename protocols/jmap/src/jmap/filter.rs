@@ -75,18 +75,18 @@ pub enum Term {
 impl Term {
     pub fn read(term: Value) -> Result<Term, MethodError> {
         let Value::Object(mut members) = term else {
-            return Err(MethodError::invalid_arguments("a filter is an object"));
+            return Err(MethodError::invalid_arguments("a filter must be an object"));
         };
         let Some(operator) = members.remove("operator") else { return Ok(Term::Condition(members)) };
         let operator = match operator.as_str() {
             Some("AND") => Operator::And,
             Some("OR") => Operator::Or,
             Some("NOT") => Operator::Not,
-            _ => return Err(MethodError::invalid_arguments("operators are AND, OR and NOT")),
+            _ => return Err(MethodError::invalid_arguments("the operator must be AND, OR or NOT")),
         };
         match members.remove("conditions") {
             Some(Value::Array(conditions)) => Ok(Term::Operator(operator, conditions)),
-            _ => Err(MethodError::invalid_arguments("an operator has conditions")),
+            _ => Err(MethodError::invalid_arguments("an operator requires conditions")),
         }
     }
 }

@@ -37,12 +37,12 @@ impl ObjectType for Identity {
             let value = object.get(name).unwrap_or(&Value::Null);
             let property = HeaderProperty::parse(field).and_then(Result::ok);
             if property.and_then(|property| header_write::fields(&property, value)).is_none() {
-                return Err(SetError::invalid_properties([name], "this is a list of people"));
+                return Err(SetError::invalid_properties([name], "must be a list of addresses"));
             }
         }
         let email = object.get("email").and_then(Value::as_str).unwrap_or_default();
         if !store.may_send_as(email) {
-            return Err(SetError::new("forbiddenFrom", "mail to this address does not reach you"));
+            return Err(SetError::new("forbiddenFrom", "this address does not belong to your account"));
         }
         Ok(())
     }

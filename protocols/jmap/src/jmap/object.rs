@@ -124,7 +124,7 @@ impl SetArguments {
         check_account(store, &self.account_id)?;
         let count = |map: &Option<BTreeMap<String, Members>>| map.as_ref().map_or(0, BTreeMap::len);
         if count(&self.create) + count(&self.update) + self.destroy.as_ref().map_or(0, Vec::len) > OBJECTS_IN_SET_MAX {
-            let text = format!("no more than {OBJECTS_IN_SET_MAX} changes at a time");
+            let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} changes");
             return Err(MethodError::new("requestTooLarge", text));
         }
         match &self.if_in_state {
@@ -138,7 +138,7 @@ impl SetArguments {
         match self.if_in_state {
             Some(_) => Err(changed()),
             None if tries < TRIES_MAX => Ok(()),
-            None => Err(MethodError::new("serverUnavailable", "others change the objects all the time: try again")),
+            None => Err(MethodError::new("serverUnavailable", "too many concurrent changes, try again")),
         }
     }
 }
@@ -214,18 +214,18 @@ pub fn refused(result: ObjectResult) -> Option<SetError> {
     Some(match result {
         ObjectResult::Done => return None,
         ObjectResult::NotFound => not_found(),
-        ObjectResult::Exists => SetError::new("alreadyExists", "there is such an object"),
-        ObjectResult::Stale => SetError::new("serverUnavailable", "the object changed meanwhile, try again"),
-        ObjectResult::Invalid => SetError::new("invalidProperties", "the id cannot be"),
-        ObjectResult::TooLarge => SetError::new("tooLarge", "the object is larger than any can be"),
-        ObjectResult::OverQuota => SetError::new("overQuota", "the account has as many objects as it can have"),
-        ObjectResult::RateLimited => SetError::new("rateLimit", "too many were created within the hour"),
-        ObjectResult::TooLate => SetError::new("cannotUnsend", "the message is on its way, or it cannot be sent"),
+        ObjectResult::Exists => SetError::new("alreadyExists", "the object already exists"),
+        ObjectResult::Stale => SetError::new("serverUnavailable", "the object was modified concurrently, try again"),
+        ObjectResult::Invalid => SetError::new("invalidProperties", "invalid id"),
+        ObjectResult::TooLarge => SetError::new("tooLarge", "the object exceeds the size limit"),
+        ObjectResult::OverQuota => SetError::new("overQuota", "the account has reached its object limit"),
+        ObjectResult::RateLimited => SetError::new("rateLimit", "too many objects created in the last hour"),
+        ObjectResult::TooLate => SetError::new("cannotUnsend", "the message is already being sent, or cannot be sent"),
     })
 }
 
 pub fn not_found() -> SetError {
-    SetError::new("notFound", "there is no such object")
+    SetError::new("notFound", "no such object")
 }
 
 /// Changes that a /set makes in one replicated entry, and its response as far as it is known.
@@ -326,7 +326,7 @@ fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32
     for id in arguments.destroy.clone().unwrap_or_default() {
         if T::ONLY_ONE.is_some() || id == T::given(store).0 {
             let kind = T::ONLY_ONE.unwrap_or("forbidden");
-            planned.answer.refuse(Of::Destroy(id), &SetError::new(kind, "this one stays"));
+            planned.answer.refuse(Of::Destroy(id), &SetError::new(kind, "this object cannot be destroyed"));
         } else {
             planned.add(Of::Destroy(id), ObjectAction::Destroy);
         }
@@ -336,12 +336,12 @@ fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32
 
 /// I8: the outcome of an entry is not known.
 pub fn unknown() -> MethodError {
-    let text = "it is not known whether the changes were made: look at the objects before another try";
+    let text = "the outcome is unknown: check the objects before retrying";
     MethodError::new("serverUnavailable", text)
 }
 
 fn creatable<T: ObjectType>() -> Result<(), SetError> {
-    T::ONLY_ONE.map_or(Ok(()), |kind| Err(SetError::new(kind, "there is one such object")))
+    T::ONLY_ONE.map_or(Ok(()), |kind| Err(SetError::new(kind, "only one object of this type can exist")))
 }
 
 /// An object's value.
@@ -352,7 +352,7 @@ pub fn encoded(object: &Members) -> bytes::Bytes {
 /// An object with other members.
 fn merged<T: ObjectType>(store: &dyn Store, old: Members, new: Members) -> Result<Members, SetError> {
     if let Some(name) = new.keys().find(|name| !T::PROPERTIES.contains(&name.as_str())) {
-        return Err(SetError::invalid_properties([name.as_str()], "this cannot be set"));
+        return Err(SetError::invalid_properties([name.as_str()], "this property cannot be set"));
     }
     let object = old.into_iter().chain(new).collect();
     T::check(store, &object)?;
@@ -364,6 +364,6 @@ pub fn check_text(object: &Members, name: &str, may_be_null: bool) -> Result<(),
     match object.get(name) {
         Some(Value::String(_)) => Ok(()),
         None | Some(Value::Null) if may_be_null => Ok(()),
-        _ => Err(SetError::invalid_properties([name], "this is a text")),
+        _ => Err(SetError::invalid_properties([name], "must be a string")),
     }
 }

@@ -8,14 +8,14 @@ use serde_json::Value;
 pub fn apply(mut object: Members, patch: Members) -> Result<Members, SetError> {
     let is_covered = |path: &&String| path.match_indices('/').any(|(at, _)| patch.contains_key(&path[..at]));
     if let Some(path) = patch.keys().find(is_covered) {
-        return Err(invalid(path, "is a part of another patch"));
+        return Err(invalid(path, "overlaps another patch"));
     }
     for (path, value) in patch {
         let (parents, name) = path.rsplit_once('/').map_or((None, path.as_str()), |(above, name)| (Some(above), name));
         let mut names = parents.into_iter().flat_map(|parents| parents.split('/'));
         // Arrays are replaced as a whole, and all that is above the last name exists already.
         let parent = names.try_fold(&mut object, |at, name| at.get_mut(&unescape(name))?.as_object_mut());
-        let parent = parent.ok_or_else(|| invalid(&path, "leads to nothing"))?;
+        let parent = parent.ok_or_else(|| invalid(&path, "refers to a path that does not exist"))?;
         match value {
             Value::Null => drop(parent.remove(&unescape(name))),
             value => drop(parent.insert(unescape(name), value)),

@@ -36,10 +36,12 @@ pub fn resolve(
             resolved.insert(name, value);
             continue;
         };
-        let reference: ResultReference = serde_json::from_value(value)
-            .map_err(|error| MethodError::invalid_arguments(format!("{name} is no reference: {error}")))?;
-        let found = look_up(&reference, before, left)
-            .ok_or_else(|| MethodError::new("invalidResultReference", format!("{name} leads to no result")))?;
+        let reference: ResultReference = serde_json::from_value(value).map_err(|error| {
+            MethodError::invalid_arguments(format!("{name} is not a valid result reference: {error}"))
+        })?;
+        let found = look_up(&reference, before, left).ok_or_else(|| {
+            MethodError::new("invalidResultReference", format!("{name} does not resolve to a result"))
+        })?;
         resolved.insert(plain.to_owned(), found);
     }
     Ok(resolved)
@@ -49,7 +51,9 @@ pub fn resolve(
 pub fn check_twice(arguments: &Map<String, Value>) -> Result<(), MethodError> {
     let is_twice = |name: &&String| name.strip_prefix('#').is_some_and(|plain| arguments.contains_key(plain));
     match arguments.keys().find(is_twice) {
-        Some(name) => Err(MethodError::invalid_arguments(format!("{name} is given as a value as well"))),
+        Some(name) => {
+            Err(MethodError::invalid_arguments(format!("{name} is given both as a reference and as a value")))
+        }
         None => Ok(()),
     }
 }

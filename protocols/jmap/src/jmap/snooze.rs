@@ -114,7 +114,7 @@ fn until(value: &Value) -> Result<Option<UnixMillis>, SetError> {
     let members = value.as_object().filter(|members| members.len() == 1);
     let date = members.and_then(|members| DateTime::parse_from_rfc3339(members.get("until")?.as_str()?).ok());
     let time = date.and_then(|date| UnixMillis::try_from(date.timestamp_millis()).ok());
-    let invalid = || SetError::invalid_properties(["snoozed"], "this is null or { until: date }");
+    let invalid = || SetError::invalid_properties(["snoozed"], "must be null or { until: date }");
     time.map(Some).ok_or_else(invalid)
 }
 

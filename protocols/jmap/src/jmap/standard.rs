@@ -23,7 +23,7 @@ pub struct Get {
 /// The ids that a /get names, each once.
 pub fn ids(ids: Vec<String>) -> Result<Vec<String>, MethodError> {
     if ids.len() > OBJECTS_IN_GET_MAX {
-        let text = format!("no more than {OBJECTS_IN_GET_MAX} objects can be had at a time");
+        let text = format!("a request is limited to {OBJECTS_IN_GET_MAX} objects");
         return Err(MethodError::new("requestTooLarge", text));
     }
     let mut seen = BTreeSet::new();
@@ -37,7 +37,7 @@ impl Wanted {
     /// Refuses properties that do not exist.
     pub fn new(properties: Option<Vec<String>>, known: &[&str]) -> Result<Wanted, MethodError> {
         if let Some(unknown) = properties.iter().flatten().find(|name| !known.contains(&name.as_str())) {
-            return Err(MethodError::invalid_arguments(format!("there is no property {unknown}")));
+            return Err(MethodError::invalid_arguments(format!("unknown property {unknown}")));
         }
         Ok(Wanted::any(properties))
     }
@@ -83,7 +83,7 @@ impl GetChanges {
     pub fn check(&self, store: &dyn Store) -> Result<(Since, usize), MethodError> {
         check_account(store, &self.account_id)?;
         if self.max_changes == Some(0) {
-            return Err(MethodError::invalid_arguments("maxChanges must be more than 0"));
+            return Err(MethodError::invalid_arguments("maxChanges must be greater than 0"));
         }
         let most = self.max_changes.and_then(|most| usize::try_from(most).ok()).unwrap_or(usize::MAX);
         let since = Since::parse(&self.since_state).ok_or_else(|| unknown_state(&self.since_state))?;
@@ -111,7 +111,7 @@ impl GetChanges {
 }
 
 fn unknown_state(state: &str) -> MethodError {
-    MethodError::new("cannotCalculateChanges", format!("changes since the state {state} are not known any more"))
+    MethodError::new("cannotCalculateChanges", format!("changes since state {state} are no longer available"))
 }
 
 /// By which property a list is sorted (RFC 8620 section 5.5).

@@ -13,7 +13,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
     check_account(store, &arguments.account_id)?;
     let wanted = Wanted::new(arguments.properties, &["id", "emailIds"])?;
     let Some(ids) = arguments.ids else {
-        return Err(MethodError::new("requestTooLarge", "threads are had by their ids only"));
+        return Err(MethodError::new("requestTooLarge", "ids is required for threads"));
     };
     let (mut list, mut not_found) = (Vec::new(), Vec::new());
     for id in standard::ids(ids)? {

@@ -30,12 +30,12 @@ impl ObjectType for Vacation {
         for name in ["fromDate", "toDate"] {
             let date = object.get(name).unwrap_or(&Value::Null);
             if !date.is_null() && date.as_str().is_none_or(|date| DateTime::parse_from_rfc3339(date).is_err()) {
-                return Err(SetError::invalid_properties([name], "this is no date"));
+                return Err(SetError::invalid_properties([name], "invalid date"));
             }
         }
         match object.get("isEnabled") {
             Some(Value::Bool(_)) => Ok(()),
-            _ => Err(SetError::invalid_properties(["isEnabled"], "this is true or false")),
+            _ => Err(SetError::invalid_properties(["isEnabled"], "must be true or false")),
         }
     }
 

@@ -54,7 +54,7 @@ impl Message {
                 Err(error) => rejected(id, RequestError::NotRequest(error.to_string())),
             },
             Some("WebSocketPushDisable") => Message::PushDisable,
-            _ => rejected(id, RequestError::NotRequest("@type is not the one of a client's message".to_owned())),
+            _ => rejected(id, RequestError::NotRequest("invalid @type for a client message".to_owned())),
         }
     }
 }

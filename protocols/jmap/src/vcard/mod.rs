@@ -16,7 +16,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unreadable {
     /// It has no `END:VCARD`.
-    #[error("the card has no end")]
+    #[error("the card has no END line")]
     NoEnd,
     /// It is beyond a bound.
     #[error("the card is too large")]

@@ -63,7 +63,7 @@ impl<'s> Lexer<'s> {
                 Token::Symbol(first)
             }
             other => {
-                let text = format!("{other:?} has no meaning here; text must be in double quotes");
+                let text = format!("unexpected {other:?}; strings must be in double quotes");
                 return Err(ScriptError::new(at, text));
             }
         };
@@ -99,7 +99,7 @@ impl<'s> Lexer<'s> {
                 self.advance(memchr(b'\n', rest.as_bytes()).unwrap_or(rest.len()));
             } else if rest.starts_with("/*") {
                 let Some(end) = memmem::find(&rest.as_bytes()[2..], b"*/") else {
-                    return Err(ScriptError::new(self.position(), "this comment has no end: */ is missing"));
+                    return Err(ScriptError::new(self.position(), "unterminated comment: missing */"));
                 };
                 self.advance(end + 4);
             } else {
@@ -131,10 +131,15 @@ impl<'s> Lexer<'s> {
             "K" => 10,
             "M" => 20,
             "G" => 30,
-            _ => return Err(ScriptError::new(at, format!("{word} is no number: K, M or G may follow the digits"))),
+            _ => {
+                return Err(ScriptError::new(
+                    at,
+                    format!("{word} is not a number: only K, M or G may follow the digits"),
+                ));
+            }
         };
         let number = digits.parse::<u64>().ok().and_then(|number| number.checked_mul(1 << shift));
-        number.ok_or_else(|| ScriptError::new(at, format!("{word} is no number, or too large")))
+        number.ok_or_else(|| ScriptError::new(at, format!("{word} is not a number, or is too large")))
     }
 
     /// `quoted-string = DQUOTE quoted-text DQUOTE`
@@ -154,7 +159,7 @@ impl<'s> Lexer<'s> {
             text.extend(characters.next());
             rest = characters.as_str();
         }
-        Err(ScriptError::new(at, "this string has no end: a double quote is missing"))
+        Err(ScriptError::new(at, "unterminated string: missing double quote"))
     }
 
     /// ```abnf
@@ -165,7 +170,7 @@ impl<'s> Lexer<'s> {
         let rest = self.rest().trim_start_matches([' ', '\t']);
         let first = &rest[..memchr(b'\n', rest.as_bytes()).unwrap_or(rest.len())];
         if !first.trim_end_matches('\r').is_empty() && !first.starts_with('#') {
-            return Err(ScriptError::new(at, "the text begins on the line after text:"));
+            return Err(ScriptError::new(at, "the text must start on the line after text:"));
         }
         let mut text = String::new();
         let mut rest = rest.get(first.len() + 1..).unwrap_or_default();
@@ -180,7 +185,7 @@ impl<'s> Lexer<'s> {
             text.push_str(if line.starts_with("..") { &line[1..] } else { line });
             text.push_str("\r\n");
         }
-        Err(ScriptError::new(at, "this text has no end: a line with a single dot is missing"))
+        Err(ScriptError::new(at, "unterminated text: missing a line with a single dot"))
     }
 }
 
@@ -230,14 +235,14 @@ mod tests {
     #[test]
     fn errors_name_their_place() {
         for (source, error) in [
-            ("a\n  \"b", "line 2, column 3: this string has no end: a double quote is missing"),
-            ("/* a", "line 1, column 1: this comment has no end: */ is missing"),
-            ("text:\na", "line 1, column 1: this text has no end: a line with a single dot is missing"),
-            ("text: a\n.\n", "line 1, column 1: the text begins on the line after text:"),
-            ("10kb", "line 1, column 1: 10kb is no number: K, M or G may follow the digits"),
-            ("99999999999G", "line 1, column 1: 99999999999G is no number, or too large"),
+            ("a\n  \"b", "line 2, column 3: unterminated string: missing double quote"),
+            ("/* a", "line 1, column 1: unterminated comment: missing */"),
+            ("text:\na", "line 1, column 1: unterminated text: missing a line with a single dot"),
+            ("text: a\n.\n", "line 1, column 1: the text must start on the line after text:"),
+            ("10kb", "line 1, column 1: 10kb is not a number: only K, M or G may follow the digits"),
+            ("99999999999G", "line 1, column 1: 99999999999G is not a number, or is too large"),
             (": is", "line 1, column 1: a name must follow the colon, as in :contains"),
-            ("'a'", "line 1, column 1: '\\'' has no meaning here; text must be in double quotes"),
+            ("'a'", "line 1, column 1: unexpected '\\''; strings must be in double quotes"),
         ] {
             assert_eq!(tokens(source), Err(error.to_owned()), "{source:?}");
         }

@@ -155,7 +155,7 @@ pub(super) fn address_field(name: &str, display_name: Option<&str>, address: &Ad
 
 /// An address in a string of a script, for use in an envelope: `addr-spec` or `phrase "<" addr-spec ">"` (RFC 5228 section 2.4.2.3).
 pub(super) fn outbound_address(text: &str) -> Result<Address, String> {
-    let wrong = || format!("{} is no mail address", quoted(text));
+    let wrong = || format!("{} is not a valid mail address", quoted(text));
     match mime::addresses(text.as_bytes()).as_slice() {
         // A line end would be lost in the address, and what is behind it would join the domain.
         [address] if address.route.is_none() && !text.contains(char::is_control) => {

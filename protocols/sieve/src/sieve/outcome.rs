@@ -186,7 +186,7 @@ impl fmt::Display for Mailbox {
         if let Some(id) = &self.id {
             write!(formatter, "the mailbox with the id {id:?}, else ")?;
         }
-        write!(formatter, "{:?}{}", self.name, if self.create { ", made if it is not there" } else { "" })
+        write!(formatter, "{:?}{}", self.name, if self.create { ", created if missing" } else { "" })
     }
 }
 
@@ -203,8 +203,8 @@ impl fmt::Display for Action {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let edited = |edited: &Option<Arc<Edited>>| match edited {
             None => "",
-            Some(edited) if edited.body.iter().any(|piece| matches!(piece, Piece::New(_))) => " with a changed text",
-            Some(_) => " with a changed header",
+            Some(edited) if edited.body.iter().any(|piece| matches!(piece, Piece::New(_))) => " with a modified body",
+            Some(_) => " with a modified header",
         };
         match self {
             Action::Store(store) => {

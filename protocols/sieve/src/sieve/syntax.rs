@@ -41,7 +41,7 @@ pub(super) fn parse(source: &str) -> Result<Vec<Node>, ScriptError> {
     let commands = parser.commands(0)?;
     match parser.token {
         Token::End => Ok(commands),
-        _ => Err(ScriptError::new(parser.at, "this } closes no block")),
+        _ => Err(ScriptError::new(parser.at, "unmatched }")),
     }
 }
 
@@ -85,14 +85,17 @@ impl Parser<'_> {
         let opening = self.at;
         if self.skip('{')? {
             if depth >= NESTING_MAX {
-                return Err(ScriptError::new(opening, format!("blocks may be nested {NESTING_MAX} times at most")));
+                return Err(ScriptError::new(
+                    opening,
+                    format!("blocks are limited to {NESTING_MAX} levels of nesting"),
+                ));
             }
             node.block = Some(self.commands(depth + 1)?);
             if !self.skip('}')? {
-                return Err(ScriptError::new(opening, "this block has no end: } is missing"));
+                return Err(ScriptError::new(opening, "unterminated block: missing }"));
             }
         } else if !self.skip(';')? {
-            return Err(ScriptError::new(self.at, format!("a semicolon is missing here, after {}", node.name)));
+            return Err(ScriptError::new(self.at, format!("missing semicolon after {}", node.name)));
         }
         Ok(node)
     }
@@ -101,14 +104,14 @@ impl Parser<'_> {
     fn node(&mut self, expected: &str, depth: usize) -> Result<Node, ScriptError> {
         let at = self.at;
         if depth > NESTING_MAX {
-            return Err(ScriptError::new(at, format!("tests may be nested {NESTING_MAX} times at most")));
+            return Err(ScriptError::new(at, format!("tests are limited to {NESTING_MAX} levels of nesting")));
         }
         self.nodes += 1;
         if self.nodes > NODES_MAX {
-            return Err(ScriptError::new(at, format!("a script may have {NODES_MAX} commands and tests at most")));
+            return Err(ScriptError::new(at, format!("a script is limited to {NODES_MAX} commands and tests")));
         }
         let Token::Identifier(name) = self.take()? else {
-            return Err(ScriptError::new(at, format!("{expected} was expected here")));
+            return Err(ScriptError::new(at, format!("expected {expected}")));
         };
         let mut node = Node { at, name, arguments: Vec::new(), tests: Vec::new(), block: None };
         while let Some(argument) = self.argument()? {
@@ -121,7 +124,7 @@ impl Parser<'_> {
                     break;
                 }
                 if !self.skip(',')? {
-                    return Err(ScriptError::new(self.at, "a comma or ) was expected here, after a test"));
+                    return Err(ScriptError::new(self.at, "expected a comma or ) after a test"));
                 }
             }
         } else if matches!(self.token, Token::Identifier(_)) {
@@ -154,7 +157,7 @@ impl Parser<'_> {
         loop {
             let at = self.at;
             let Token::Text(text) = self.take()? else {
-                return Err(ScriptError::new(at, "a string was expected here, in a list in brackets"));
+                return Err(ScriptError::new(at, "expected a string in the list"));
             };
             self.count_string(at)?;
             strings.push(text);
@@ -162,7 +165,7 @@ impl Parser<'_> {
                 return Ok(strings);
             }
             if !self.skip(',')? {
-                return Err(ScriptError::new(self.at, "a comma or ] was expected here, after a string"));
+                return Err(ScriptError::new(self.at, "expected a comma or ] after a string"));
             }
         }
     }
@@ -170,7 +173,7 @@ impl Parser<'_> {
     fn count_string(&mut self, at: Position) -> Result<(), ScriptError> {
         self.strings += 1;
         if self.strings > STRINGS_MAX {
-            return Err(ScriptError::new(at, format!("a script may have {STRINGS_MAX} strings at most")));
+            return Err(ScriptError::new(at, format!("a script is limited to {STRINGS_MAX} strings")));
         }
         Ok(())
     }

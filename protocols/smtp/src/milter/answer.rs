@@ -65,11 +65,11 @@ pub(super) fn parse(letter: u8, data: &[u8]) -> Result<Said, Broken> {
         b'r' => Answer::Refuse(rejected()),
         b't' => Answer::Refuse(later()),
         b'y' => Answer::Refuse(reply(data)),
-        b'4' => Answer::Refuse(Reply::new(421, EnhancedCode::new(4, 7, 0), "A content filter closes the connection")),
+        b'4' => Answer::Refuse(Reply::new(421, EnhancedCode::new(4, 7, 0), "Connection closed by a content filter")),
         b'p' => Answer::Progress,
         b'h' => return field(data).map(|(name, value)| Said::Change(Change::AddField { name, value })),
         b'i' | b'm' => {
-            let (place, data) = data.split_first_chunk().ok_or(Broken("a field without a place"))?;
+            let (place, data) = data.split_first_chunk().ok_or(Broken("header field without an index"))?;
             let ((name, value), place) = (field(data)?, u32::from_be_bytes(*place));
             // Where a new field goes does not matter: all go to the top.
             return Ok(Said::Change(match letter {
@@ -79,7 +79,7 @@ pub(super) fn parse(letter: u8, data: &[u8]) -> Result<Said, Broken> {
         }
         b'q' => return Ok(Said::Change(Change::Quarantine(text(data)))),
         b'b' | b'+' | b'2' | b'-' | b'e' => return Ok(Said::Change(Change::Other(letter.into()))),
-        _ => return Err(Broken("an answer that does not exist")),
+        _ => return Err(Broken("unknown response code")),
     };
     Ok(Said::Answer(answer))
 }
@@ -89,7 +89,7 @@ fn rejected() -> Reply {
 }
 
 fn later() -> Reply {
-    Reply::new(451, EnhancedCode::new(4, 7, 1), "A content filter asks to try again later")
+    Reply::new(451, EnhancedCode::new(4, 7, 1), "Temporarily rejected by a content filter, try again later")
 }
 
 /// A reply of the filter's own; one that is neither 4xx nor 5xx refuses all the same.
@@ -119,11 +119,11 @@ fn reply(data: &[u8]) -> Reply {
 
 fn field(data: &[u8]) -> Result<(String, String), Broken> {
     let mut parts = data.split(|byte| *byte == 0);
-    let (Some(name), Some(value)) = (parts.next(), parts.next()) else { return Err(Broken("half a header field")) };
+    let (Some(name), Some(value)) = (parts.next(), parts.next()) else { return Err(Broken("incomplete header field")) };
     let (name, value) = (text(name), text(value));
     let is_name = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b':');
     if !is_name || name.len() + value.len() > VALUE_BYTES_MAX {
-        return Err(Broken("no header field"));
+        return Err(Broken("invalid header field"));
     }
     Ok((name, folded(&value)))
 }

@@ -95,10 +95,10 @@ impl Filter {
         {
             let number = |at: usize| data.get(at..)?.first_chunk().map(|number| u32::from_be_bytes(*number));
             let (Some(version), Some(_), Some(protocol), b'O') = (number(0), number(4), number(8), letter) else {
-                return Err(Broken("no answer to the offer"));
+                return Err(Broken("no response to option negotiation"));
             };
             if !(2..=VERSION).contains(&version) {
-                return Err(Broken("a version that is not spoken"));
+                return Err(Broken("unsupported protocol version"));
             }
             self.chosen = Some((protocol & PROTOCOL) | if version < DATA_VERSION { NO_DATA } else { 0 });
         }
@@ -163,7 +163,7 @@ impl Filter {
         while let Some((letter, data)) = self.packets.next()? {
             match parse(letter, &data)? {
                 Said::Answer(answer) => return Ok(Some(answer)),
-                Said::Change(_) if self.changes.len() >= CHANGES_MAX => return Err(Broken("changes without end")),
+                Said::Change(_) if self.changes.len() >= CHANGES_MAX => return Err(Broken("too many modifications")),
                 Said::Change(change) => self.changes.push(change),
             }
         }

@@ -27,7 +27,7 @@ impl Packets {
         let Some((length, rest)) = self.input.split_first_chunk() else { return Ok(None) };
         let length = usize::try_from(u32::from_be_bytes(*length)).unwrap_or(usize::MAX);
         if length == 0 || length > PACKET_BYTES_MAX {
-            return Err(Broken("a packet of an impossible length"));
+            return Err(Broken("invalid packet length"));
         }
         let Some((letter, data)) = rest.get(..length).and_then(<[u8]>::split_first) else { return Ok(None) };
         let packet = (*letter, data.to_vec());

@@ -89,7 +89,7 @@ pub(super) fn parse(line: &[u8]) -> Result<Command, CommandError> {
         "NOOP" => Ok(Command::Noop),
         "HELP" => Ok(Command::Help),
         "VRFY" if !arguments.is_empty() => Ok(Command::Verify),
-        "VRFY" => Err(argument("VRFY needs an address").into()),
+        "VRFY" => Err(argument("VRFY requires an address").into()),
         "EXPN" => Ok(Command::Expand),
         "AUTH" => auth(arguments).map_err(CommandError::Reply),
         _ => Err(Reply::new(500, EnhancedCode::new(5, 5, 2), "Command not recognised").into()),
@@ -113,7 +113,7 @@ fn without_arguments(arguments: &str, command: Command) -> Result<Command, Comma
 fn hello(kind: Hello, name: &str) -> Result<Command, CommandError> {
     let name = name.trim();
     if name.is_empty() || name.len() > HELO_BYTES_MAX || name.contains(char::is_whitespace) {
-        return Err(argument("A domain or address literal is needed").into());
+        return Err(argument("A domain or address literal is required").into());
     }
     Ok(Command::Hello(kind, name.to_owned()))
 }
@@ -151,7 +151,7 @@ fn recipient(arguments: &str) -> Result<Command, Reply> {
 
 /// The refusal of a UTF-8 address in a message without SMTPUTF8 (RFC 6531 section 3.5).
 pub(super) fn needs_smtputf8() -> Reply {
-    Reply::new(553, EnhancedCode::new(5, 6, 7), "UTF-8 addresses need SMTPUTF8")
+    Reply::new(553, EnhancedCode::new(5, 6, 7), "UTF-8 addresses require SMTPUTF8")
 }
 
 fn path_after<'line>(keyword: &str, arguments: &'line str) -> Result<(Path, &'line str), Reply> {
@@ -167,7 +167,7 @@ fn path_after<'line>(keyword: &str, arguments: &'line str) -> Result<(Path, &'li
     if rest.is_empty() || rest.starts_with(' ') {
         Ok((path, rest))
     } else {
-        Err(argument("Parameters follow the address after a space"))
+        Err(argument("Expected a space between the address and its parameters"))
     }
 }
 

@@ -163,7 +163,7 @@ impl Policies {
         let is_none = self.known(domain).is_some_and(|known| known.policy.mode == Mode::None);
         let fault = result.err();
         if let Some(error) = fault.as_ref().filter(|_| !is_none) {
-            tracing::warn!(domain, id, %error, "the MTA-STS policy of a domain cannot be fetched");
+            tracing::warn!(domain, id, %error, "failed to fetch the MTA-STS policy");
         }
         *last = Some(Request { id: id.to_owned(), at: Instant::now(), fault });
     }

@@ -130,7 +130,7 @@ impl DnsList {
                 list = self.name(),
                 ?always,
                 ?never,
-                "DNS list ignored: it does not answer as RFC 5782 section 5 demands"
+                "DNS list ignored: it fails the test queries of RFC 5782 section 5"
             );
         }
         works

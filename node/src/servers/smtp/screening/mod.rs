@@ -101,7 +101,7 @@ impl Screening {
             return Standing::Refused(self.refusal(list, address).await);
         }
         if !is_named && self.requires_name {
-            let text = format!("{address} has no name in the DNS that leads back to it");
+            let text = format!("{address} has no forward-confirmed reverse DNS");
             // RFC 7372 section 3.3.
             return Standing::Refused(Reply::new(550, EnhancedCode::new(5, 7, 25), text));
         }
@@ -154,7 +154,7 @@ impl Host {
         self.score.add_helo(helo);
         self.client = Some(Client { address: self.address, helo: helo.to_owned(), sender: mail.sender.clone() });
         if helo.trim_end_matches('.').eq_ignore_ascii_case(hostname) {
-            let text = format!("You are not {hostname}, say EHLO with your own name");
+            let text = format!("You are not {hostname}, use your own name in EHLO");
             return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
         }
         Ok(())
@@ -169,10 +169,14 @@ impl Host {
         // RFC 5321 section 4.5.5: the null sender is for reports about one message to its one sender. A host of good
         // will sends the others by themselves.
         if is_report && accepted > 0 {
-            return Err(Reply::new(452, EnhancedCode::new(4, 5, 3), "A message without a sender has one recipient"));
+            return Err(Reply::new(
+                452,
+                EnhancedCode::new(4, 5, 3),
+                "A message with a null sender must have exactly one recipient",
+            ));
         }
         if !is_report && is_rewritten(recipient.address.local_part()) {
-            let text = "This address takes reports about forwarded mail only";
+            let text = "This address only accepts bounces of forwarded mail";
             return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
         }
         match self.standing().await {
@@ -203,7 +207,7 @@ impl Host {
         if is_familiar {
             return Ok(());
         }
-        Err(Reply::new(451, EnhancedCode::new(4, 7, 1), "Greylisted: your host is new here, try again in some minutes"))
+        Err(Reply::new(451, EnhancedCode::new(4, 7, 1), "Greylisted, try again in a few minutes"))
     }
 
     /// The header section of its message has ended.
@@ -228,7 +232,7 @@ impl Host {
             // A panic there was logged by the runtime.
             let standing = asking.await.unwrap_or_else(|_| NOTHING_KNOWN.clone());
             if let Standing::Refused(reply) = &standing {
-                tracing::info!(address = %self.address, %reply, "mail of a host refused");
+                tracing::info!(address = %self.address, %reply, "client host rejected");
             }
             self.standing = Asked::Known(standing);
         }

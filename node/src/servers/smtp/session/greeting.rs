@@ -29,12 +29,12 @@ impl Session {
     /// Says 554 in place of the greeting.
     pub(super) async fn refuse_interruption(mut self: Box<Self>) -> SessionSummary {
         self.shared.metrics.refused_by(Refusal::Greeting).into_iter().for_each(Counter::increment);
-        let reply = Reply::new(554, EnhancedCode::new(5, 5, 1), "You spoke before the greeting");
+        let reply = Reply::new(554, EnhancedCode::new(5, 5, 1), "Protocol error: command sent before the greeting");
         let mut line = Vec::new();
         reply.encode(&mut line);
         // The session ends whether or not the client hears why.
         let _ = self.write(&line).await;
         let _ = timeout(CLOSE_TIMEOUT, self.connection.shutdown()).await;
-        self.summary(SessionEnd::Refused("spoke before the greeting"))
+        self.summary(SessionEnd::Refused("sent data before the greeting"))
     }
 }

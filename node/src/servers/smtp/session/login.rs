@@ -62,10 +62,10 @@ impl Session {
         }
         let account = login_name(username);
         if let Err(reason) = self.context.permit.logged_in(&account) {
-            tracing::info!(session = %self.context.id, account, ?reason, "a session of an account was refused");
+            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
             // The session ends whether or not the client hears why.
-            let _ = self.write(b"421 4.7.0 Too many sessions of this account, try again later\r\n").await;
-            return Err(SessionEnd::Refused("too many sessions of this account"));
+            let _ = self.write(b"421 4.7.0 Too many sessions for this account, try again later\r\n").await;
+            return Err(SessionEnd::Refused("too many sessions for this account"));
         }
         if let Some(grant) = self.candidate.take() {
             self.context.permit.end_with(self.shared.passwords.watch(&grant));

@@ -25,7 +25,7 @@ pub(super) fn start(mailbox: String, action: AclAction) -> Step {
             (AclAction::Set { .. }, Ok(Reply::Done)) => "Access control list changed",
             (_, Ok(_)) => return Finish::internal().into(),
             (_, Err(StoreError::Cannot)) => {
-                return Finish::no("[CANNOT]", "There is no such user, or its rights cannot be changed so").into();
+                return Finish::no("[CANNOT]", "No such user, or these rights cannot be changed").into();
             }
             (_, Err(error)) => return Finish::refused(error).into(),
         };

@@ -168,7 +168,7 @@ impl Append {
         // The size of a message in parts is not known yet.
         let size_bytes = self.literal.filter(|_| !message.catenate).map_or(0, |head| head.size_bytes);
         let refusal = match size_bytes {
-            _ if self.messages > 1 && self.replacing.is_some() => Some(Finish::bad("REPLACE takes one message")),
+            _ if self.messages > 1 && self.replacing.is_some() => Some(Finish::bad("REPLACE accepts only one message")),
             _ if size_bytes > core.config.append_bytes_max => Some(Finish::refused(StoreError::TooBig)),
             _ if self.messages > APPEND_MESSAGES_MAX => Some(Finish::refused(StoreError::Limit)),
             0 if !message.catenate => Some(empty_message()),
@@ -335,5 +335,5 @@ fn empty_message() -> Finish {
 /// RFC 4469 section 4.1. What cannot stand in a response code is left out of the URL.
 fn bad_url(url: &str) -> Finish {
     let url: String = url.chars().filter(|character| character.is_ascii_graphic() && *character != ']').collect();
-    Finish::no("", "A part of the message cannot be read").with_code(format!("[BADURL {url}]"))
+    Finish::no("", "Cannot read a part of the message").with_code(format!("[BADURL {url}]"))
 }

@@ -5,8 +5,8 @@ use crate::imap::core::Core;
 
 pub(super) fn start(core: &mut Core, id: String) -> Step {
     match (core.tls, &core.client_id) {
-        (false, _) => Finish::bad("CLIENTID needs TLS").into(),
-        (true, Some(_)) => Finish::bad("CLIENTID was given already").into(),
+        (false, _) => Finish::bad("CLIENTID requires TLS").into(),
+        (true, Some(_)) => Finish::bad("CLIENTID was already sent").into(),
         (true, None) => {
             core.client_id = Some(id.into());
             Finish::ok("CLIENTID completed").into()

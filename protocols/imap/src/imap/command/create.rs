@@ -16,7 +16,7 @@ pub(super) fn start(mut name: String, special_use: &[SpecialUse]) -> Step {
         [] => None,
         [only] => Some(*only),
         // RFC 6154 section 3: a server may refuse combinations.
-        _ => return Finish::no("[USEATTR]", "A mailbox has one special use at most").into(),
+        _ => return Finish::no("[USEATTR]", "A mailbox can have only one special use").into(),
     };
     call(Request::Create { name, special_use }, |_, reply| match reply {
         Ok(Reply::Created { folder }) => {

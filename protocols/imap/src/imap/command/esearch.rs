@@ -25,7 +25,7 @@ pub(super) fn start(core: &mut Core, tag: &str, sources: Vec<MailboxFilter>, arg
     }
     if (returning.save || returning.update) && sources != [MailboxFilter::Selected] {
         // RFC 7377 section 2.2.
-        return Finish::bad("SAVE and UPDATE are for the selected mailbox").into();
+        return Finish::bad("SAVE and UPDATE apply only to the selected mailbox").into();
     }
     if returning.update && core.selected.as_ref().is_some_and(|snapshot| snapshot.contexts.has(tag)) {
         return updates::tag_reused().into();

@@ -17,10 +17,10 @@ use crate::limits::imap::{FETCH_BATCH_MESSAGES, OUTPUT_BYTES_PAUSE};
 pub(super) fn start(core: &mut Core, arguments: FetchArguments, addressing: Addressing) -> Step {
     if arguments.vanished && (!core.features.qresync || addressing != Addressing::Uid) {
         // RFC 7162 section 3.2.6.
-        return Finish::bad("VANISHED needs UID FETCH and QRESYNC").into();
+        return Finish::bad("VANISHED requires UID FETCH and QRESYNC").into();
     }
     if arguments.partial.is_some() && addressing != Addressing::Uid {
-        return Finish::bad("PARTIAL needs UID FETCH").into();
+        return Finish::bad("PARTIAL requires UID FETCH").into();
     }
     let by_modseq = arguments.changed_since.is_some();
     // RFC 7162 section 3.1: both enable CONDSTORE.

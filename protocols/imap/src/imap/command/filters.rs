@@ -38,7 +38,7 @@ fn key_has(key: &SearchKey) -> bool {
 pub(super) fn resolve(mut command: Command, then: impl FnOnce(&mut Core, Command) -> Step + Send + 'static) -> Step {
     if arguments(&command).is_some_and(|arguments| arguments.charset == Some(Charset::Unknown)) {
         // RFC 5466 section 3.1: filters are in UTF-8.
-        return Finish::bad("Filters need UTF-8").with_code("[BADCHARSET (US-ASCII UTF-8)]").into();
+        return Finish::bad("Filters require UTF-8").with_code("[BADCHARSET (US-ASCII UTF-8)]").into();
     }
     call(Request::Metadata { mailbox: None }, move |core, reply| {
         let metadata = match reply {
@@ -54,7 +54,7 @@ pub(super) fn resolve(mut command: Command, then: impl FnOnce(&mut Core, Command
                 Ok(key) => arguments.key = key,
                 Err(name) => {
                     let code = format!("[UNDEFINED-FILTER {name}]");
-                    return Finish::no("", "There is no such filter").with_code(code).into();
+                    return Finish::no("", "No such filter").with_code(code).into();
                 }
             }
         }

@@ -4,7 +4,7 @@ use super::step::{Finish, Step};
 use crate::imap::core::Core;
 
 pub(super) fn start(core: &mut Core) -> Step {
-    let Some(url) = &core.config.jmap_session else { return Finish::bad("JMAP is not served here").into() };
+    let Some(url) = &core.config.jmap_session else { return Finish::bad("JMAP is not available").into() };
     let line = format!("JMAPACCESS \"{url}\"");
     core.line(&line);
     Finish::ok("GETJMAPACCESS completed").into()

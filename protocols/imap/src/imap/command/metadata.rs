@@ -82,7 +82,7 @@ pub(super) fn set(SetMetadata { mailbox, entries }: SetMetadata) -> Step {
         return Finish::no("", "A value is too long").with_code(code).into();
     }
     if entries.iter().any(|(name, value)| value.as_ref().is_some_and(|value| !filters::is_valid(name, value))) {
-        return Finish::no("[CANNOT]", "The value of a filter must be a search").into();
+        return Finish::no("[CANNOT]", "A filter value must be valid search criteria").into();
     }
     let (subject, names) = (mailbox.clone(), entries.iter().map(|(name, _)| name.clone()).collect::<Vec<_>>());
     call(Request::SetMetadata { mailbox, entries }, move |core, reply| match reply {
@@ -90,7 +90,7 @@ pub(super) fn set(SetMetadata { mailbox, entries }: SetMetadata) -> Step {
             note_own_entries(core, subject.as_deref(), names.into_iter());
             Finish::ok("SETMETADATA completed").into()
         }
-        Err(StoreError::Limit) => Finish::no("[METADATA TOOMANY]", "There are too many entries").into(),
+        Err(StoreError::Limit) => Finish::no("[METADATA TOOMANY]", "Too many entries").into(),
         Err(error) => Finish::refused(error).into(),
     })
 }

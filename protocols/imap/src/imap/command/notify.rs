@@ -46,7 +46,7 @@ fn replace(core: &mut Core, watch: Watch, finish: Finish) -> Step {
 fn begin(core: &mut Core, mut watch: Watch, changes: AccountChanges, with_status: bool, done: Finish) -> Step {
     let mailboxes = changes.mailboxes.unwrap_or_default();
     if mailboxes.len() > NOTIFY_MAILBOXES_MAX || changes.has_too_much_metadata {
-        let finish = Finish::no("[NOTIFICATIONOVERFLOW]", "There are too many mailboxes for notifications");
+        let finish = Finish::no("[NOTIFICATIONOVERFLOW]", "Too many mailboxes for notifications");
         return replace(core, Watch::default(), finish);
     }
     watch.list(&mailboxes);
@@ -113,7 +113,7 @@ fn news(core: &mut Core, changes: AccountChanges) -> VecDeque<Event> {
     let count = changes.mailboxes.as_ref().map_or(0, Vec::len);
     if count > NOTIFY_MAILBOXES_MAX || changes.has_too_much_metadata {
         // RFC 5465 section 5.8.
-        core.line("OK [NOTIFICATIONOVERFLOW] There are too many mailboxes for notifications");
+        core.line("OK [NOTIFICATIONOVERFLOW] Too many mailboxes for notifications");
         core.watch = Some(Box::default());
         return told;
     }

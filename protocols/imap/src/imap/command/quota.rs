@@ -13,7 +13,7 @@ const ROOT: &str = "User quota";
 
 pub(super) fn start(root: &str) -> Step {
     if root != ROOT {
-        return Finish::no("[NONEXISTENT]", "There is no such quota root").into();
+        return Finish::no("[NONEXISTENT]", "No such quota root").into();
     }
     ask("GETQUOTA completed")
 }
@@ -35,7 +35,7 @@ pub(super) fn root(core: &mut Core, mailbox: &str) -> Step {
 /// Resources that the client does not name lose their limit (RFC 9208 section 4.1.3).
 pub(super) fn set(SetQuota { root, limits }: SetQuota) -> Step {
     if root != ROOT {
-        return Finish::no("[NONEXISTENT]", "There is no such quota root").into();
+        return Finish::no("[NONEXISTENT]", "No such quota root").into();
     }
     let (mut bytes, mut messages) = (None, None);
     for (resource, limit) in limits {

@@ -101,23 +101,22 @@ impl Finish {
             StoreError::NonExistent => Self::no("[NONEXISTENT]", "Mailbox does not exist"),
             StoreError::AlreadyExists => Self::no("[ALREADYEXISTS]", "Mailbox already exists"),
             StoreError::OverQuota => Self::no("[OVERQUOTA]", "Quota exceeded"),
-            StoreError::Limit => Self::no("[LIMIT]", "A limit of the server is reached"),
+            StoreError::Limit => Self::no("[LIMIT]", "Server limit reached"),
             StoreError::NameTooLong => Self::bad_name(BadName::TooLong),
             StoreError::Gone => Self::no("[EXPUNGEISSUED]", "Some of the messages no longer exist"),
             StoreError::TooBig => Self::no("[TOOBIG]", "Message is too large"),
-            StoreError::Cannot => Self::no("[CANNOT]", "This is not possible here"),
+            StoreError::Cannot => Self::no("[CANNOT]", "Operation not possible"),
             StoreError::NotPermitted => Self::no("[NOPERM]", "Permission denied"),
-            StoreError::Disabled => Self::no("[CONTACTADMIN]", "This account is disabled, ask your administrator"),
+            StoreError::Disabled => Self::no("[CONTACTADMIN]", "This account is disabled, contact your administrator"),
             // An ALERT is shown to people (RFC 9051 section 7.1).
-            StoreError::AppPassword => Self::no("[ALERT]", "This account needs an app password for mail programs"),
-            StoreError::UseAttribute => Self::no("[USEATTR]", "Special use is not possible here"),
-            StoreError::DiskFull => Self::no("[UNAVAILABLE]", "The disk of the server is full, try again later"),
+            StoreError::AppPassword => Self::no("[ALERT]", "This account requires an app password for mail clients"),
+            StoreError::UseAttribute => Self::no("[USEATTR]", "Special use not allowed for this mailbox"),
+            StoreError::DiskFull => Self::no("[UNAVAILABLE]", "Server disk is full, try again later"),
             // I8: the outcome may be unknown; the client looks again and finds out.
             StoreError::Unavailable => Self::no("[UNAVAILABLE]", "Temporarily unavailable, try again"),
-            StoreError::NoQuorum => Self::no(
-                "[UNAVAILABLE]",
-                "The other mail servers are out of reach: nothing can be changed, try again later",
-            ),
+            StoreError::NoQuorum => {
+                Self::no("[UNAVAILABLE]", "Other mail servers are unreachable: mail is read-only, try again later")
+            }
             StoreError::Internal | StoreError::Stale => Self::no("[SERVERBUG]", "Internal error"),
         }
     }

@@ -74,7 +74,7 @@ fn end(core: &mut Core, mut finish: Finish) -> Step {
 pub(super) fn tell(core: &mut Core, mut applied: Applied, then: Then) -> Step {
     if applied.writable && core.selected.as_ref().is_some_and(|snapshot| !snapshot.is_announced_read_only()) {
         // RFC 9051 section 7.1: the code also tells that access has changed while the mailbox is selected.
-        core.line("OK [READ-WRITE] The other mail servers are back: changes are possible again");
+        core.line("OK [READ-WRITE] Other mail servers are reachable again: mail is writable");
     }
     if applied.keywords || applied.writable {
         core.write_flag_tables();

@@ -5,7 +5,7 @@ use crate::imap::core::Core;
 
 pub(super) fn start_tls(core: &mut Core) -> Step {
     if core.tls || !core.config.starttls {
-        return Finish::bad("TLS is not available here").into();
+        return Finish::bad("TLS is not available").into();
     }
     Step::StartTls(Finish::ok("Begin TLS negotiation now").news(News::Hold))
 }
@@ -13,7 +13,7 @@ pub(super) fn start_tls(core: &mut Core) -> Step {
 pub(super) fn compress(core: &mut Core) -> Step {
     if core.compressed {
         // RFC 4978 section 3: "NO [COMPRESSIONACTIVE]".
-        return Finish::no("[COMPRESSIONACTIVE]", "DEFLATE is active already").into();
+        return Finish::no("[COMPRESSIONACTIVE]", "DEFLATE is already active").into();
     }
     if !core.config.compress {
         return Finish::no("[CANNOT]", "Compression is not available").into();

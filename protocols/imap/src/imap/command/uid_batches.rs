@@ -10,7 +10,7 @@ use crate::limits::imap::UID_BATCH_MESSAGES_MIN;
 pub(super) fn start(core: &mut Core, tag: &str, size: u32, wanted: Option<(u32, u32)>) -> Step {
     let (first, last) = wanted.unwrap_or((1, u32::MAX));
     if first > last {
-        return Finish::bad("The first batch comes first").with_code("[CLIENTBUG]").into();
+        return Finish::bad("Invalid batch range: start is after end").with_code("[CLIENTBUG]").into();
     }
     if size < UID_BATCH_MESSAGES_MIN {
         return Finish::no("[TOOFEW]", "Batches must have 500 messages or more").into();

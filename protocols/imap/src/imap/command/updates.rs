@@ -62,14 +62,14 @@ pub(super) fn begin(core: &mut Core, update: Update, tag: &str, addressing: Addr
     };
     let size = found.size() + size(snapshot);
     if is_complex || size > CONTEXT_RESULTS_MAX || snapshot.contexts.list().len() >= CONTEXTS_MAX {
-        return core.line(&format!("NO [NOUPDATE \"{tag}\"] Too much to keep up to date"));
+        return core.line(&format!("NO [NOUPDATE \"{tag}\"] Update limit exceeded"));
     }
     snapshot.contexts.add(Context { tag: tag.to_owned(), addressing, key, found, items });
 }
 
 /// RFC 5267 section 4.3.
 pub(super) fn tag_reused() -> Finish {
-    Finish::bad("The tag is that of another search with UPDATE")
+    Finish::bad("Tag is already in use by another search with UPDATE")
 }
 
 fn size(snapshot: &Snapshot) -> usize {
@@ -81,7 +81,7 @@ pub(super) fn cancel(core: &mut Core, tags: &[String]) -> Step {
     let Some(snapshot) = &mut core.selected else { return Finish::internal().into() };
     let known = tags.iter().filter(|tag| snapshot.contexts.cancel(tag)).count();
     if known < tags.len() {
-        return Finish::no("[CANNOT]", "Some of the tags are of no search with UPDATE").into();
+        return Finish::no("[CANNOT]", "Some tags do not refer to a search with UPDATE").into();
     }
     Finish::ok("CANCELUPDATE completed").into()
 }

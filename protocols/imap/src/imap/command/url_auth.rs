@@ -19,11 +19,11 @@ pub(super) fn generate(core: &mut Core, urls: Vec<(String, String)>) -> Step {
     let mut wanted = Vec::new();
     for (url, mechanism) in urls {
         if !mechanism.eq_ignore_ascii_case(INTERNAL) {
-            return Finish::bad("The only mechanism is INTERNAL").into();
+            return Finish::bad("Only the INTERNAL mechanism is supported").into();
         }
         match authorized_url(&url).filter(|url| url.token.is_none()) {
             Some(url) => wanted.push(url),
-            None => return Finish::bad("The URL must name a user, a message and an access identifier").into(),
+            None => return Finish::bad("The URL must include a user, a message and an access identifier").into(),
         }
     }
     wanted.reverse();
@@ -69,7 +69,7 @@ impl Running for Generating {
             }
             Ok(_) => Finish::internal().into(),
             Err(StoreError::NonExistent | StoreError::NotPermitted) => {
-                Finish::bad("The URL must name a mailbox of yours").into()
+                Finish::bad("The URL must refer to one of your mailboxes").into()
             }
             Err(error) => Finish::refused(error).into(),
         }

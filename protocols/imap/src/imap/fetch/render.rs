@@ -18,7 +18,7 @@ pub enum RenderError {
     #[error("unknown content transfer encoding")]
     UnknownEncoding,
     /// A fact that [`super::FetchNeeds`] names was not given; nothing sensible can follow on this connection.
-    #[error("a needed fact is missing")]
+    #[error("required message data is missing")]
     MissingFact,
     /// Of the reader or the sink; a part of the response may have been written: close the connection.
     #[error(transparent)]

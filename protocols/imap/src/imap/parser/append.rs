@@ -172,7 +172,7 @@ fn parts(cursor: &mut Cursor<'_>, pieces: &mut Vec<AppendPiece>, before_literal:
             return Ok(Some(if is_text { AppendTail::Content } else { AppendTail::Argument }));
         }
         if is_text {
-            return syntax("TEXT needs a literal");
+            return syntax("TEXT requires a literal");
         }
         pieces.push(AppendPiece::Url(cursor.astring_text()?));
         if cursor.skip(b')') {

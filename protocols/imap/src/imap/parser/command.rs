@@ -295,7 +295,7 @@ fn mailbox_command(cursor: &mut Cursor<'_>, name: &str, utf8: bool) -> Parsed<Co
             let (mailbox, action) = acl(cursor, name, utf8)?;
             Command::Acl { mailbox, action }
         }
-        _ => return syntax("APPEND needs a literal"),
+        _ => return syntax("APPEND requires a literal"),
     })
 }
 

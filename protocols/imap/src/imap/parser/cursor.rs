@@ -250,7 +250,7 @@ impl<'a> Cursor<'a> {
                 self.at += length;
                 Ok(octets)
             }
-            None => syntax("Literal is cut short"),
+            None => syntax("Truncated literal"),
         }
     }
 }

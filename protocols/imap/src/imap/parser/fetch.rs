@@ -35,7 +35,7 @@ pub fn fetch(cursor: &mut Cursor<'_>) -> Parsed<FetchArguments> {
         modifiers(cursor, &mut arguments)?;
     }
     if arguments.vanished && arguments.changed_since.is_none() {
-        return syntax("VANISHED needs CHANGEDSINCE");
+        return syntax("VANISHED requires CHANGEDSINCE");
     }
     Ok(arguments)
 }

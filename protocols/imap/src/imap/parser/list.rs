@@ -93,7 +93,7 @@ pub fn list(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<ListArguments> {
     let select = arguments.select;
     if select.recursive_match && !(select.subscribed || select.special_use) {
         // RFC 5258 section 3: RECURSIVEMATCH needs another selection option.
-        return syntax("RECURSIVEMATCH needs another option");
+        return syntax("RECURSIVEMATCH requires another option");
     }
     arguments.reference = reference(cursor, utf8)?;
     cursor.space()?;

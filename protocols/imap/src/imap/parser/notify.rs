@@ -73,13 +73,13 @@ pub fn notify(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<NotifyArguments> {
         let filter = mailbox_filter(cursor, utf8)?;
         cursor.space()?;
         let (events, items) = events(cursor, &mut arguments.has_unknown)?;
-        cursor.expect(b')', "Expected the end of the events")?;
+        cursor.expect(b')', "Expected end of event list")?;
         let is_selected = matches!(filter, MailboxFilter::Selected | MailboxFilter::SelectedDelayed);
         match (filter, items) {
             (MailboxFilter::SubtreeOne(_), _) => return syntax("Unknown mailbox specifier"),
             // RFC 5465 section 6.1.
             _ if is_selected && (has_selected || events.has_others()) => {
-                return syntax("Invalid events of the selected mailbox");
+                return syntax("Invalid events for the selected mailbox");
             }
             (filter, items) if is_selected => {
                 has_selected = true;
@@ -87,7 +87,7 @@ pub fn notify(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<NotifyArguments> {
                 let selected = SelectedEvents { delayed, flags: events.flags, items };
                 arguments.selected = events.messages.then_some(selected);
             }
-            (_, Some(_)) => return syntax("Attributes are for the selected mailbox"),
+            (_, Some(_)) => return syntax("Fetch attributes apply only to the selected mailbox"),
             (filter, None) => arguments.others.push((filter, events)),
         }
         groups += 1;
@@ -135,7 +135,7 @@ fn events(cursor: &mut Cursor<'_>, has_unknown: &mut bool) -> Parsed<(Events, Op
     }
     // RFC 5465 section 5.
     if events.messages != expunges || events.flags && !expunges {
-        return syntax("MessageNew and MessageExpunge go together, and with FlagChange");
+        return syntax("MessageNew and MessageExpunge must be used together, and FlagChange requires both");
     }
     Ok((events, items))
 }

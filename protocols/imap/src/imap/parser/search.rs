@@ -186,7 +186,7 @@ pub(super) fn keys(
     let key = keys.program()?;
     if (by_relevancy || returning.is_some_and(|returning| returning.relevancy)) && !keys.has_fuzzy {
         // RFC 6203 sections 4 and 6.
-        return syntax("RELEVANCY is for FUZZY searches");
+        return syntax("RELEVANCY requires a FUZZY search");
     }
     Ok(SearchArguments { returning, charset, key, update_items })
 }
@@ -228,7 +228,7 @@ fn return_options(cursor: &mut Cursor<'_>) -> Parsed<Returning> {
         }
         if options.all && options.partial.is_some() {
             // RFC 9394 section 3.1.
-            return syntax("PARTIAL and ALL exclude each other");
+            return syntax("PARTIAL and ALL are mutually exclusive");
         }
         if cursor.skip(b')') {
             return Ok((options, update_items));

@@ -60,7 +60,7 @@ impl Session {
         if is_http {
             self.framer.clear();
             self.spoke_http = true;
-            self.say_goodbye("BYE HTTP is not spoken here");
+            self.say_goodbye("BYE This is not an HTTP server");
         }
         is_http
     }
@@ -260,6 +260,6 @@ fn refused(error: ParseError) -> Finish {
     match error {
         ParseError::Syntax(text) => Finish::bad(text),
         ParseError::BadMailboxName => Finish::undecodable_name(),
-        ParseError::BadSpecialUse => Finish::no("[USEATTR]", "Special use is not possible here"),
+        ParseError::BadSpecialUse => Finish::no("[USEATTR]", "Special use not allowed for this mailbox"),
     }
 }

@@ -431,7 +431,7 @@ impl Session {
     /// It is not known where the client's next command begins.
     fn lose(&mut self, finish: Finish) {
         self.write_tagged(&finish);
-        self.say_goodbye("BYE Cannot follow the input any more");
+        self.say_goodbye("BYE Unrecoverable protocol error");
     }
 
     fn honour_goodbye(&mut self) {

@@ -23,7 +23,7 @@ impl Session {
     pub(super) fn pass(&mut self, password: &str) {
         let State::Authorization(name) = &mut self.state else { return };
         let Some(name) = name.take() else {
-            return self.fault("USER first");
+            return self.fault("Send USER first");
         };
         let (exchange, turn) = Exchange::with_password(&name, password);
         self.turn(Box::new(exchange), turn);
@@ -55,7 +55,7 @@ impl Session {
 
     pub(super) fn stls(&mut self) {
         if !self.offers_stls() {
-            return self.fault("TLS is active or not offered");
+            return self.fault("TLS is already active or not available");
         }
         self.ok("Begin TLS negotiation");
         // What came behind the command was not protected by TLS.
@@ -129,9 +129,9 @@ impl Session {
 
     fn login_refused(&mut self, refusal: Refusal) {
         self.error(match refusal {
-            Refusal::Denied(Denial::Disabled) => "[AUTH] This account is disabled, ask your administrator",
-            Refusal::Denied(Denial::AppPassword) => "[AUTH] This account needs an app password for mail programs",
-            Refusal::TooManySessions => "[SYS/TEMP] Too many sessions of this account, try again later",
+            Refusal::Denied(Denial::Disabled) => "[AUTH] This account is disabled, contact your administrator",
+            Refusal::Denied(Denial::AppPassword) => "[AUTH] This account requires an app password for mail clients",
+            Refusal::TooManySessions => "[SYS/TEMP] Too many sessions for this account, try again later",
             Refusal::Gone | Refusal::NoAccount => "[AUTH] Authentication failed",
             Refusal::Unavailable => "[SYS/TEMP] The mailbox cannot be opened now, try again later",
         });

@@ -169,7 +169,7 @@ impl Session {
                 match self.revoked {
                     // RFC 3206 section 5.
                     Some(reason) => self.error(&format!("[AUTH] {}", reason.text())),
-                    None => self.error("[SYS/TEMP] This server is going out of service, connect again"),
+                    None => self.error("[SYS/TEMP] Server is going out of service, please reconnect"),
                 }
                 self.close(CloseReason::Shutdown);
                 Step::Again
@@ -196,7 +196,7 @@ impl Session {
         // A browser that was led here posts lines of an attacker's choice behind its request: none is read (the ALPACA
         // attack, USENIX Security 2021).
         if http_request::begins_with_http_method(&line) {
-            self.error("HTTP is not spoken here");
+            self.error("This is not an HTTP server");
             self.close(CloseReason::Http);
             return Step::Again;
         }
@@ -291,7 +291,7 @@ impl Session {
             Command::Dele(number) => self.dele(number),
             Command::Rset => {
                 maildrop.reset();
-                self.ok("No message is deleted");
+                self.ok("Deletion marks cleared");
             }
             _ => self.ok(""),
         }

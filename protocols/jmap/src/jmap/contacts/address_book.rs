@@ -29,14 +29,14 @@ impl ObjectType for AddressBook {
         check_text(object, "description", true)?;
         let name = object.get("name").and_then(Value::as_str).unwrap_or_default();
         if name.is_empty() || name.len() > ADDRESS_BOOK_NAME_BYTES_MAX {
-            return Err(SetError::invalid_properties(["name"], "a name has 1 to 255 octets"));
+            return Err(SetError::invalid_properties(["name"], "the name must be 1 to 255 octets long"));
         }
         if object.get("sortOrder").and_then(Value::as_u64).is_none_or(|order| order >= 1 << 31) {
-            return Err(SetError::invalid_properties(["sortOrder"], "this is a number below 2^31"));
+            return Err(SetError::invalid_properties(["sortOrder"], "must be a number below 2^31"));
         }
         match object.get("isSubscribed") {
             Some(Value::Bool(_)) => Ok(()),
-            _ => Err(SetError::invalid_properties(["isSubscribed"], "this is true or false")),
+            _ => Err(SetError::invalid_properties(["isSubscribed"], "must be true or false")),
         }
     }
 

@@ -37,18 +37,21 @@ const LISTS: [(&str, Option<&str>); 17] = [
 pub fn card(card: &Members) -> Result<(), SetError> {
     let wrong: Vec<&String> = card.iter().filter(|(name, value)| !fits(name, value)).map(|(name, _)| name).collect();
     if !wrong.is_empty() {
-        return Err(SetError::invalid_properties(wrong, "RFC 9553 gives this another form"));
+        return Err(SetError::invalid_properties(wrong, "does not have the form required by RFC 9553"));
     }
     if card.get("@type").is_none_or(|kind| kind != "Card") {
-        return Err(SetError::invalid_properties(["@type"], "this is a Card"));
+        return Err(SetError::invalid_properties(["@type"], "must be Card"));
     }
     let uid = card.get("uid").and_then(Value::as_str).unwrap_or_default();
     if uid.is_empty() || uid.len() > UID_BYTES_MAX {
-        return Err(SetError::invalid_properties(["uid"], "a uid has 1 to 1024 octets"));
+        return Err(SetError::invalid_properties(["uid"], "the uid must be 1 to 1024 octets long"));
     }
     let books = card.get("addressBookIds").and_then(Value::as_object);
     if !books.is_some_and(|books| books.len() == 1 && books.contains_key(ADDRESS_BOOK)) {
-        return Err(SetError::invalid_properties(["addressBookIds"], "cards are in the one address book"));
+        return Err(SetError::invalid_properties(
+            ["addressBookIds"],
+            "cards must be in the account's only address book",
+        ));
     }
     Ok(())
 }

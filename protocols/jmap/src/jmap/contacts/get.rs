@@ -23,7 +23,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
     let ids = match arguments.ids {
         Some(ids) => standard::ids(ids)?,
         None if kind.count > OBJECTS_IN_GET_MAX as u64 => {
-            return Err(too_large("there are more cards than can be had at a time"));
+            return Err(too_large("too many cards for one request"));
         }
         None => {
             let mut ids = Vec::new();

@@ -51,7 +51,7 @@ impl<'de> Deserialize<'de> for Words {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Words, D::Error> {
         let phrases = Phrase::parse(&String::deserialize(deserializer)?);
         if phrases.len() > QUERY_WORDS_MAX {
-            return Err(D::Error::custom(format!("no more than {QUERY_WORDS_MAX} words can be looked for")));
+            return Err(D::Error::custom(format!("a search is limited to {QUERY_WORDS_MAX} words")));
         }
         Ok(Words(phrases))
     }
@@ -157,7 +157,7 @@ fn key(card: &Members, property: &str) -> Result<String, MethodError> {
             Ok(card.get(property).and_then(Value::as_str).unwrap_or_default().to_owned())
         }
         _ => {
-            let text = "cards are sorted by created, updated, name/given, name/surname or name/surname2";
+            let text = "cards can only be sorted by created, updated, name/given, name/surname or name/surname2";
             Err(MethodError::new("unsupportedSort", text))
         }
     }
@@ -169,7 +169,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     let filter = Filter::<Condition>::read(arguments.filter.take())?;
     let sort = arguments.sort.take().unwrap_or_default();
     if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", "the list is ordered by too many properties"));
+        return Err(MethodError::new("unsupportedSort", "too many sort properties"));
     }
     let keys = |card: &Members| sort.iter().map(|by| key(card, &by.property)).collect::<Result<Vec<_>, _>>();
     // An order that does not exist is an error of an empty address book too.

@@ -43,7 +43,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
         planned.add(Of::Destroy(id), ObjectAction::Destroy);
     }
     if planned.bytes() > OBJECT_BYTES_PER_ENTRY_MAX {
-        let text = format!("no more than {OBJECT_BYTES_PER_ENTRY_MAX} octets of cards at a time");
+        let text = format!("a request is limited to {OBJECT_BYTES_PER_ENTRY_MAX} octets of cards");
         return Err(MethodError::new("requestTooLarge", text));
     }
     Ok(planned.carry_out(store, Kind::CONTACT_CARD, (arguments, tries), attempt))
@@ -52,7 +52,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
 /// The id of a new card, the card, and what the server has added to it.
 fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Members), SetError> {
     if card.contains_key("id") {
-        return Err(SetError::invalid_properties(["id"], "the server chooses the id"));
+        return Err(SetError::invalid_properties(["id"], "the id is set by the server"));
     }
     let now = utc_date((store.now() / 1000).cast_signed());
     let usual = [
@@ -73,7 +73,7 @@ fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Memb
     check::card(&card)?;
     let id = id_of(card.get("uid").and_then(Value::as_str).unwrap_or_default());
     if object(store.rows(), store.account(), Kind::CONTACT_CARD, id.as_bytes()).map_err(MethodError::from)?.is_some() {
-        return Err(SetError::new("alreadyExists", "there is a card with this uid").with("existingId", json!(id)));
+        return Err(SetError::new("alreadyExists", "a card with this uid already exists").with("existingId", json!(id)));
     }
     shown.insert("id".into(), json!(id));
     Ok((id, card, shown))
@@ -87,10 +87,10 @@ fn update(store: &dyn Store, id: &str, changes: Members) -> Result<(Members, Val
     let mut card = patch::apply(old.clone(), changes)?;
     // Clients may repeat what cannot be changed (RFC 8620 section 5.3).
     if card.remove("id").is_some_and(|given| given != id) {
-        return Err(SetError::invalid_properties(["id"], "the id stays"));
+        return Err(SetError::invalid_properties(["id"], "the id cannot be changed"));
     }
     if card.get("uid") != old.get("uid") {
-        return Err(SetError::invalid_properties(["uid"], "the uid stays: it names the same person everywhere"));
+        return Err(SetError::invalid_properties(["uid"], "the uid cannot be changed"));
     }
     let mut shown = Value::Null;
     if !is_dated {

@@ -145,13 +145,13 @@ impl PartProperties {
             return Ok(PartProperties(KNOWN.into_iter().take(USUAL).map(PartProperty::Plain).collect()));
         };
         if names.len() > PROPERTIES_MAX {
-            return Err(MethodError::invalid_arguments("too many properties are named"));
+            return Err(MethodError::invalid_arguments("too many properties requested"));
         }
         let read = |name: String| match KNOWN.into_iter().find(|known| *known == name) {
             Some(known) => Ok(PartProperty::Plain(known)),
             None => match HeaderProperty::parse(&name).filter(|_| name.starts_with("header:")) {
                 Some(property) => property.map(PartProperty::Header),
-                None => Err(MethodError::invalid_arguments(format!("a body part has no property {name}"))),
+                None => Err(MethodError::invalid_arguments(format!("unknown body part property {name}"))),
             },
         };
         names.into_iter().map(read).collect::<Result<_, _>>().map(PartProperties)

@@ -33,22 +33,22 @@ impl NewEmail {
         match name {
             "mailboxIds" => {
                 let all = members(value).map(|all| all.into_iter().map(|id| mailbox(id, created)).collect());
-                let Some(Some(all)) = all else { return invalid("mailboxes are given as { id: true }") };
+                let Some(Some(all)) = all else { return invalid("mailboxes must have the form { id: true }") };
                 self.mailboxes = all;
             }
             "keywords" => {
-                let Some(all) = members(value) else { return invalid("keywords are given as { keyword: true }") };
+                let Some(all) = members(value) else { return invalid("keywords must have the form { keyword: true }") };
                 for keyword in all {
                     match (system(keyword), check_keyword(keyword)) {
                         (Some(flag), _) => self.flags |= flag,
                         (None, Some(keyword)) => self.keywords.push(keyword),
-                        (None, None) => return invalid("this is no keyword"),
+                        (None, None) => return invalid("invalid keyword"),
                     }
                 }
             }
             "receivedAt" => {
                 let date = value.as_str().and_then(|date| DateTime::parse_from_rfc3339(date).ok());
-                let Some(date) = date else { return invalid("this is no date") };
+                let Some(date) = date else { return invalid("invalid date") };
                 self.received = Some(date.timestamp());
             }
             _ => return None,
@@ -95,7 +95,7 @@ pub fn create(
         }
     }
     if email.mailboxes.is_empty() {
-        return Err(SetError::invalid_properties(["mailboxIds"], "an Email is in one mailbox at least"));
+        return Err(SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox"));
     }
     let part = new_body::read(store, body)?;
     let unique = hex::encode(&store.random());
@@ -120,12 +120,12 @@ impl Header {
     /// Adds what a property stands for.
     fn add(&mut self, name: &str, value: &Value) -> Result<(), SetError> {
         let invalid = |text: &str| SetError::invalid_properties([name], text);
-        let property = HeaderProperty::parse(name).ok_or_else(|| invalid("this cannot be set"))?;
-        let property = property.map_err(|_| invalid("this names no header field, or a form it cannot have"))?;
+        let property = HeaderProperty::parse(name).ok_or_else(|| invalid("this property cannot be set"))?;
+        let property = property.map_err(|_| invalid("invalid header field name or form"))?;
         if property.field.get(..8).is_some_and(|start| start.eq_ignore_ascii_case("Content-"))
             || property.field.eq_ignore_ascii_case("MIME-Version")
         {
-            return Err(invalid("the parts of the body say this"));
+            return Err(invalid("this field is derived from the body parts"));
         }
         self.add_field(name, &property, value)
     }
@@ -134,10 +134,10 @@ impl Header {
     pub fn add_field(&mut self, name: &str, property: &HeaderProperty, value: &Value) -> Result<(), SetError> {
         let invalid = |text: &str| SetError::invalid_properties([name], text);
         if !self.names.insert(property.field.to_ascii_lowercase()) {
-            return Err(invalid("this field is given twice"));
+            return Err(invalid("duplicate header field"));
         }
         let fields =
-            header_write::fields(property, value).ok_or_else(|| invalid("the field cannot have this value"))?;
+            header_write::fields(property, value).ok_or_else(|| invalid("invalid value for this header field"))?;
         if fields.len() > NEW_FIELD_BYTES_MAX {
             return Err(invalid("the field is too long"));
         }

@@ -139,7 +139,7 @@ impl<'a> Reading<'a> {
 
     fn mailboxes(&mut self, condition: &Condition, terms: &mut Vec<Filter>) -> Result<(), MethodError> {
         let folder = |id: &String| {
-            parse_mailbox(id).ok_or_else(|| MethodError::invalid_arguments(format!("{id} is no id of a mailbox")))
+            parse_mailbox(id).ok_or_else(|| MethodError::invalid_arguments(format!("{id} is not a valid mailbox id")))
         };
         if let Some(mailbox) = condition.in_mailbox.as_ref().map(folder).transpose()? {
             terms.push(self.judge(|facts| facts.mailboxes.contains(&mailbox)));
@@ -186,8 +186,8 @@ pub fn threads(index: &EmailIndex, keyword: &str, join: fn(bool, bool) -> bool) 
 }
 
 fn moment(date: &str) -> Result<i64, MethodError> {
-    let date =
-        DateTime::parse_from_rfc3339(date).map_err(|_| MethodError::invalid_arguments(format!("{date} is no date")))?;
+    let date = DateTime::parse_from_rfc3339(date)
+        .map_err(|_| MethodError::invalid_arguments(format!("{date} is not a valid date")))?;
     Ok(date.timestamp())
 }
 
@@ -211,7 +211,7 @@ fn contents(condition: Condition, terms: &mut Vec<Filter>) -> Result<(), MethodE
         None => {}
         Some([name]) => add(Content::Header(name.clone(), Box::new(Needle::new("")))),
         Some([name, text]) => add(Content::Header(name.clone(), Box::new(Needle::new(text)))),
-        Some(_) => return Err(MethodError::invalid_arguments("header has a name and perhaps a text")),
+        Some(_) => return Err(MethodError::invalid_arguments("header must have a name and an optional value")),
     }
     Ok(())
 }
@@ -235,7 +235,7 @@ impl<'a> Looked<'a> {
         if self.email.is_none() {
             self.email = lookup::email(self.store.rows(), self.store.account(), self.item.id)?;
         }
-        self.email.clone().ok_or_else(|| MethodError::new("serverUnavailable", "the account changed meanwhile"))
+        self.email.clone().ok_or_else(|| MethodError::new("serverUnavailable", "the account was modified concurrently"))
     }
 
     /// Envelope and structure.

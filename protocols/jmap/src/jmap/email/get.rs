@@ -98,7 +98,7 @@ impl Wanted {
         let names = asked.properties;
         let names = names.unwrap_or_else(|| OF_ROWS.into_iter().chain(OF_MESSAGE).map(str::to_owned).collect());
         if names.len() > PROPERTIES_MAX {
-            return Err(MethodError::invalid_arguments("too many properties are named"));
+            return Err(MethodError::invalid_arguments("too many properties requested"));
         }
         let mut properties = vec![Property::Row("id")];
         for name in names {
@@ -112,7 +112,7 @@ impl Wanted {
             } else if let Some(known) = known(&OF_BODY) {
                 Property::Body(known)
             } else {
-                let unknown = || Err(MethodError::invalid_arguments(format!("an Email has no property {name}")));
+                let unknown = || Err(MethodError::invalid_arguments(format!("unknown Email property {name}")));
                 Property::Header(HeaderProperty::parse(&name).unwrap_or_else(unknown)?)
             });
         }
@@ -135,7 +135,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
     check_account(store, &arguments.account_id)?;
     let wanted = Wanted::new(arguments.asked)?;
     let Some(ids) = arguments.ids else {
-        return Err(MethodError::new("requestTooLarge", "Emails are had by their ids only; Email/query has these"));
+        return Err(MethodError::new("requestTooLarge", "ids is required; use Email/query to find them"));
     };
     let state = index_of(store)?.emails.to_string();
     let (mut list, mut not_found, mut text_left) = (Vec::new(), Vec::new(), BODY_VALUES_BYTES_MAX);

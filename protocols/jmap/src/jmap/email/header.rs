@@ -89,7 +89,7 @@ impl HeaderProperty {
         if let Some((_, field, form)) = SHORT.iter().find(|(short, ..)| *short == name) {
             return Some(Ok(HeaderProperty { name: name.into(), field: (*field).into(), form: *form, all: false }));
         }
-        let bad = || MethodError::invalid_arguments(format!("{name} names no header field, or a form it cannot have"));
+        let bad = || MethodError::invalid_arguments(format!("{name}: invalid header field name or form"));
         name.strip_prefix("header:").map(|rest| HeaderProperty::of(name, rest).ok_or_else(bad))
     }
 

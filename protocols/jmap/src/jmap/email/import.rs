@@ -28,7 +28,7 @@ pub fn import(store: &dyn Store, arguments: Map<String, Value>, created: &Create
     let arguments: Arguments = read(arguments)?;
     check_account(store, &arguments.account_id)?;
     if arguments.emails.len() > OBJECTS_IN_SET_MAX {
-        let text = format!("no more than {OBJECTS_IN_SET_MAX} Emails at a time");
+        let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} Emails");
         return Err(MethodError::new("requestTooLarge", text));
     }
     let state = index_of(store)?.emails;
@@ -58,14 +58,14 @@ fn one(
         if name == "blobId" {
             blob = value.as_str().map(str::to_owned);
         } else {
-            let unknown = || Err(SetError::invalid_properties([name.as_str()], "an import has no such property"));
+            let unknown = || Err(SetError::invalid_properties([name.as_str()], "unknown import property"));
             email.take(&name, &value, created).unwrap_or_else(unknown)?;
         }
     }
     if email.mailboxes.is_empty() {
-        return Err(SetError::invalid_properties(["mailboxIds"], "an Email is in one mailbox at least"));
+        return Err(SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox"));
     }
-    let id = blob.ok_or_else(|| SetError::invalid_properties(["blobId"], "the bytes are missing"))?;
+    let id = blob.ok_or_else(|| SetError::invalid_properties(["blobId"], "blobId is required"))?;
     let source = match BlobId::parse(&id) {
         Some(blob) => blob::find(store, &blob).map_err(SetError::from)?,
         None => None,
@@ -76,7 +76,7 @@ fn one(
         root.header.end > root.header.start
     });
     if !is_message {
-        return Err(SetError::new("invalidEmail", "the blob is no message"));
+        return Err(SetError::new("invalidEmail", "the blob is not a valid message"));
     }
     Ok((email, Composition::of(source)))
 }

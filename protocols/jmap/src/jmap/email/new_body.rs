@@ -27,19 +27,19 @@ pub fn read(store: &dyn Store, mut body: Map<String, Value>) -> Result<NewPart, 
     let values = match body.remove("bodyValues") {
         None | Some(Value::Null) => Map::new(),
         Some(Value::Object(values)) => values,
-        Some(_) => return Err(invalid("bodyValues", "values are given by the ids of parts")),
+        Some(_) => return Err(invalid("bodyValues", "body values must be keyed by part id")),
     };
     let mut reading = Reading { store, values, parts: 0 };
     if let Some(structure) = body.remove("bodyStructure").filter(|structure| !structure.is_null()) {
         if let Some((other, _)) = body.into_iter().next() {
-            return Err(SetError::invalid_properties(["bodyStructure", &other], "the body is given twice"));
+            return Err(SetError::invalid_properties(["bodyStructure", &other], "the body is specified twice"));
         }
         return reading.part(structure, "bodyStructure", 0);
     }
     let mut list = |name: &str| match body.remove(name) {
         None | Some(Value::Null) => Ok(Vec::new()),
         Some(Value::Array(parts)) => parts.into_iter().map(|part| reading.part(part, name, 0)).collect(),
-        Some(_) => Err(invalid(name, "this is a list of parts")),
+        Some(_) => Err(invalid(name, "must be a list of parts")),
     };
     let text = only(list("textBody")?, "textBody", "text/plain")?;
     let html = only(list("htmlBody")?, "htmlBody", "text/html")?;
@@ -49,7 +49,7 @@ pub fn read(store: &dyn Store, mut body: Map<String, Value>) -> Result<NewPart, 
 /// RFC 8621 section 4.6: exactly one part of this type.
 fn only(parts: Vec<NewPart>, name: &str, media_type: &str) -> Result<Option<NewPart>, SetError> {
     if parts.len() > 1 || parts.iter().any(|part| part.media_type != media_type) {
-        return Err(invalid(name, "this is one part, which has the type of the list"));
+        return Err(invalid(name, "must be a single part of the matching type"));
     }
     Ok(parts.into_iter().next())
 }
@@ -89,11 +89,11 @@ impl Reading<'_> {
         if self.parts > NEW_PARTS_MAX || depth > NEW_PARTS_DEPTH_MAX {
             return Err(invalid(of, "the message has too many parts"));
         }
-        let Value::Object(mut part) = part else { return Err(invalid(of, "a part is an object")) };
+        let Value::Object(mut part) = part else { return Err(invalid(of, "a part must be an object")) };
         let mut string = |name: &str| match part.remove(name) {
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(text)) => Ok(Some(text)),
-            Some(_) => Err(invalid(of, "a property of a part is no string")),
+            Some(_) => Err(invalid(of, "a part property must be a string")),
         };
         let (part_id, blob_id, charset) = (string("partId")?, string("blobId")?, string("charset")?);
         let (name, disposition, cid) = (string("name")?, string("disposition")?, string("cid")?);
@@ -105,11 +105,11 @@ impl Reading<'_> {
                 Content::Parts(parts.collect::<Result<_, _>>()?)
             }
             (None, Some(_), None) if charset.is_some() => {
-                return Err(invalid(of, "the text of a part is Unicode: it has no charset"));
+                return Err(invalid(of, "a part with a partId must not have a charset"));
             }
             (None, Some(id), None) => Content::Text(self.value(&id)?),
             (None, None, Some(id)) => Content::Blob(self.blob(&id)?),
-            _ => return Err(invalid(of, "a part has a partId, a blobId or subParts, and one of them only")),
+            _ => return Err(invalid(of, "a part must have exactly one of partId, blobId and subParts")),
         };
         let usual = match content {
             Content::Parts(_) => "multipart/mixed",
@@ -119,7 +119,7 @@ impl Reading<'_> {
         let media_type = media_type.unwrap_or_else(|| usual.to_owned());
         let is_multipart = matches!(content, Content::Parts(_));
         if !is_media_type(&media_type) || media_type.starts_with("multipart/") != is_multipart {
-            return Err(invalid(of, "the type of a part does not fit what is in it"));
+            return Err(invalid(of, "the part's type does not match its content"));
         }
         let mut parameters = Vec::new();
         parameters.extend(charset.map(|charset| ("charset", charset)));
@@ -133,12 +133,12 @@ impl Reading<'_> {
                 let name = name.map(|name| parameter("filename", &name));
                 fields = field("Content-Disposition", &with_parameters(kind, name));
             }
-            Some(_) => return Err(invalid(of, "this is no disposition")),
+            Some(_) => return Err(invalid(of, "invalid disposition")),
         }
         if let Some(cid) = cid {
             let is_odd = |character: char| !character.is_ascii_graphic() || "<>".contains(character);
             if cid.is_empty() || cid.len() > 900 || cid.contains(is_odd) {
-                return Err(invalid(of, "this is no Content-ID"));
+                return Err(invalid(of, "invalid Content-ID"));
             }
             fields.push_str(&format!("Content-ID: <{cid}>\r\n"));
         }
@@ -161,10 +161,10 @@ impl Reading<'_> {
                 continue;
             }
             let property = HeaderProperty::parse(&name).filter(|_| name.starts_with("header:"));
-            let Some(Ok(property)) = property else { return Err(invalid(of, "a part has no such property")) };
+            let Some(Ok(property)) = property else { return Err(invalid(of, "unknown part property")) };
             let own = ["content-type", "content-transfer-encoding", "content-disposition", "content-id"];
             if own.contains(&property.field.to_ascii_lowercase().as_str()) {
-                return Err(invalid(of, "this field is given by other properties"));
+                return Err(invalid(of, "this field is already set by other properties"));
             }
             header.add_field(of, &property, &value)?;
         }
@@ -172,13 +172,13 @@ impl Reading<'_> {
     }
 
     fn value(&self, id: &str) -> Result<String, SetError> {
-        let value = self.values.get(id).ok_or_else(|| invalid("bodyValues", "a part has no value"))?;
+        let value = self.values.get(id).ok_or_else(|| invalid("bodyValues", "a part has no body value"))?;
         let has = |flag: &str| value.get(flag).is_some_and(|flag| *flag != Value::Bool(false));
         if has("isEncodingProblem") || has("isTruncated") {
-            return Err(invalid("bodyValues", "the text is not whole"));
+            return Err(invalid("bodyValues", "the text is truncated or has encoding problems"));
         }
         let text = value.get("value").and_then(Value::as_str);
-        text.map(str::to_owned).ok_or_else(|| invalid("bodyValues", "a value is a text"))
+        text.map(str::to_owned).ok_or_else(|| invalid("bodyValues", "a body value must be a string"))
     }
 
     fn blob(&self, id: &str) -> Result<blob::Source, SetError> {

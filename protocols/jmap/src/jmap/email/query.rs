@@ -145,7 +145,7 @@ struct ChangesArguments {
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let arguments: ChangesArguments = read(arguments)?;
     check_account(store, &arguments.account_id)?;
-    let unknown = || MethodError::new("cannotCalculateChanges", "changes of this list since that state are not known");
+    let unknown = || MethodError::new("cannotCalculateChanges", "cannot calculate query changes since that state");
     let since = Since::parse(&arguments.since_query_state).ok_or_else(unknown)?;
     let changed = changes::emails(store.rows(), store.account(), &since, RESULTS_MAX)?.ok_or_else(unknown)?;
     let sort = arguments.sort.unwrap_or_default();

@@ -52,7 +52,7 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     if new.len() + update.len() + destroy.len() > OBJECTS_IN_SET_MAX {
         return Err(MethodError::new(
             "requestTooLarge",
-            format!("no more than {OBJECTS_IN_SET_MAX} changes at a time"),
+            format!("a request is limited to {OBJECTS_IN_SET_MAX} changes"),
         ));
     }
     let state = index_of(store)?.emails;
@@ -113,7 +113,7 @@ pub fn changed() -> MethodError {
 }
 
 fn not_found() -> SetError {
-    SetError::new("notFound", "there is no such Email")
+    SetError::new("notFound", "no such Email")
 }
 
 /// System flags that are keywords here.
@@ -132,22 +132,22 @@ fn update_of(id: &str, patch: Map<String, Value>, created: &Created) -> Result<(
             name.split_once('/').map_or((name.as_str(), None), |(name, member)| (name, Some(member)));
         match (property, member) {
             ("mailboxIds", None) => {
-                let all = members(&value).ok_or_else(|| invalid("mailboxes are given as { id: true }"))?;
+                let all = members(&value).ok_or_else(|| invalid("mailboxes must have the form { id: true }"))?;
                 let all = all.into_iter().map(|id| mailbox(id, created)).collect::<Option<_>>();
-                mailboxes = Patch::Replace(all.ok_or_else(|| invalid("there is no such mailbox"))?);
+                mailboxes = Patch::Replace(all.ok_or_else(|| invalid("no such mailbox"))?);
             }
             ("mailboxIds", Some(member)) => {
-                let id = mailbox(&unescape(member), created).ok_or_else(|| invalid("there is no such mailbox"))?;
-                change(&mut mailboxes, id, &value).ok_or_else(|| invalid("a member is set to true or null"))?;
+                let id = mailbox(&unescape(member), created).ok_or_else(|| invalid("no such mailbox"))?;
+                change(&mut mailboxes, id, &value).ok_or_else(|| invalid("a member must be set to true or null"))?;
             }
             ("keywords", None) => {
-                let all = members(&value).ok_or_else(|| invalid("keywords are given as { keyword: true }"))?;
+                let all = members(&value).ok_or_else(|| invalid("keywords must have the form { keyword: true }"))?;
                 flags.clear = SYSTEM.iter().map(|(_, flag)| *flag).collect();
                 let mut others = Vec::new();
                 for keyword in all {
                     match system(keyword) {
                         Some(flag) => flags.set |= flag,
-                        None => others.push(check_keyword(keyword).ok_or_else(|| invalid("this is no keyword"))?),
+                        None => others.push(check_keyword(keyword).ok_or_else(|| invalid("invalid keyword"))?),
                     }
                 }
                 keywords = Patch::Replace(others);
@@ -158,13 +158,13 @@ fn update_of(id: &str, patch: Map<String, Value>, created: &Created) -> Result<(
                     (Some(flag), Value::Bool(true)) => flags.set |= flag,
                     (Some(flag), Value::Null | Value::Bool(false)) => flags.clear |= flag,
                     _ => {
-                        let keyword = check_keyword(&keyword).ok_or_else(|| invalid("this is no keyword"))?;
+                        let keyword = check_keyword(&keyword).ok_or_else(|| invalid("invalid keyword"))?;
                         change(&mut keywords, keyword, &value)
-                            .ok_or_else(|| invalid("a member is set to true or null"))?;
+                            .ok_or_else(|| invalid("a member must be set to true or null"))?;
                     }
                 }
             }
-            _ => return Err(invalid("this cannot be changed")),
+            _ => return Err(invalid("this property cannot be changed")),
         }
     }
     Ok((id, EmailChange::Update { id, mailboxes, flags, keywords }))
@@ -174,7 +174,7 @@ fn update_of(id: &str, patch: Map<String, Value>, created: &Created) -> Result<(
 fn check_patch(patch: &Map<String, Value>) -> Result<(), SetError> {
     let is_covered = |name: &&String| name.split_once('/').is_some_and(|(property, _)| patch.contains_key(property));
     match patch.keys().find(is_covered) {
-        Some(name) => Err(SetError::new("invalidPatch", format!("{name} is a part of another patch"))),
+        Some(name) => Err(SetError::new("invalidPatch", format!("{name} overlaps another patch"))),
         None => Ok(()),
     }
 }
@@ -275,7 +275,7 @@ impl Answer {
             Some(Err(StoreError::Stale)) => return Err(changed()),
             Some(Err(StoreError::DiskFull)) => return Err(MethodError::new("serverFail", "the server's disk is full")),
             Some(_) => {
-                let text = "it is not known whether the changes were made: look at the Emails before another try";
+                let text = "the outcome is unknown: check the Emails before retrying";
                 return Err(MethodError::new("serverUnavailable", text));
             }
         };
@@ -331,14 +331,14 @@ fn show_created(store: &dyn Store, body: &BodyRef) -> Result<Value, MethodError>
 fn not_staged(error: StoreError) -> SetError {
     match error {
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
-        StoreError::Limit => SetError::new("tooLarge", "the message is larger than any can be"),
+        StoreError::Limit => SetError::new("tooLarge", "the message exceeds the size limit"),
         _ => SetError::new("serverUnavailable", "the message cannot be stored now, try again later"),
     }
 }
 
 /// RFC 8621 section 4.8.
 fn exists(id: EmailId) -> SetError {
-    SetError::new("alreadyExists", "there is this Email already").with("existingId", json!(id.to_string()))
+    SetError::new("alreadyExists", "this Email already exists").with("existingId", json!(id.to_string()))
 }
 
 /// What became of one new Email, as clients read it: its id, or a SetError.
@@ -354,12 +354,14 @@ fn refused(result: EmailResult) -> Option<SetError> {
     Some(match result {
         EmailResult::Done => return None,
         EmailResult::NotFound => not_found(),
-        EmailResult::NoMailbox => SetError::invalid_properties(["mailboxIds"], "there is no such mailbox"),
-        EmailResult::Nowhere => SetError::invalid_properties(["mailboxIds"], "an Email is in one mailbox at least"),
-        EmailResult::Exists => SetError::new("alreadyExists", "there is this Email already"),
-        EmailResult::Keywords => {
-            SetError::new("tooManyKeywords", "a mailbox of this Email has no room for the keywords")
+        EmailResult::NoMailbox => SetError::invalid_properties(["mailboxIds"], "no such mailbox"),
+        EmailResult::Nowhere => {
+            SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox")
         }
-        EmailResult::Full => SetError::new("overQuota", "the mailbox can take no more messages"),
+        EmailResult::Exists => SetError::new("alreadyExists", "this Email already exists"),
+        EmailResult::Keywords => {
+            SetError::new("tooManyKeywords", "a mailbox of this Email has reached its keyword limit")
+        }
+        EmailResult::Full => SetError::new("overQuota", "the mailbox has reached its message limit"),
     })
 }

@@ -78,17 +78,17 @@ impl Sort {
     ) -> Result<Sort, MethodError> {
         let unsupported = |text: &str| MethodError::new("unsupportedSort", text);
         if comparators.len() > COMPARATORS_MAX {
-            return Err(unsupported("the list is ordered by too many properties"));
+            return Err(unsupported("too many sort properties"));
         }
         let mut sort = Vec::new();
         for comparator in comparators {
             let known = ["i;ascii-casemap", "i;unicode-casemap", "i;octet"];
             if comparator.collation.as_ref().is_some_and(|name| !known.contains(&name.as_str())) {
-                return Err(unsupported("the collation is not known"));
+                return Err(unsupported("unknown collation"));
             }
             let keyword = || {
                 let keyword = comparator.keyword.as_ref().map(|keyword| keyword.to_ascii_lowercase());
-                keyword.ok_or_else(|| MethodError::invalid_arguments("the comparator needs a keyword"))
+                keyword.ok_or_else(|| MethodError::invalid_arguments("the comparator requires a keyword"))
             };
             let by = match comparator.property.as_str() {
                 "receivedAt" => By::Received,
@@ -110,7 +110,7 @@ impl Sort {
                     let text = |item: &Item| Ok((item.id, text(store, item, property)?));
                     By::Text(items.iter().map(text).collect::<Result<_, MethodError>>()?)
                 }
-                other => return Err(unsupported(&format!("Emails are not ordered by {other}"))),
+                other => return Err(unsupported(&format!("Emails cannot be sorted by {other}"))),
             };
             sort.push((by, comparator.is_ascending));
         }

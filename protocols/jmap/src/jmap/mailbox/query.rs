@@ -88,7 +88,7 @@ fn list(store: &dyn Store, question: Question) -> Result<Vec<String>, MethodErro
     let sort = sort.unwrap_or_default();
     let is_known = |comparator: &Comparator| ["sortOrder", "name", "parentId"].contains(&comparator.property.as_str());
     if sort.len() > COMPARATORS_MAX || !sort.iter().all(is_known) {
-        return Err(MethodError::new("unsupportedSort", "mailboxes are ordered by sortOrder, name or parentId"));
+        return Err(MethodError::new("unsupportedSort", "mailboxes can only be sorted by sortOrder, name or parentId"));
     }
     let mailboxes = all(store)?;
     let filter = Filter::<Condition>::read(filter)?;
@@ -132,7 +132,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let ChangesArguments { sort_as_tree, filter_as_tree, mut query } = read(arguments)?;
     check_account(store, &query.account_id)?;
-    let unknown = || MethodError::new("cannotCalculateChanges", "changes of this list since that state are not known");
+    let unknown = || MethodError::new("cannotCalculateChanges", "cannot calculate query changes since that state");
     let since = Since::parse(&query.since_query_state).filter(|_| !sort_as_tree && !filter_as_tree);
     let since = since.ok_or_else(unknown)?;
     let changed = changed(store, &since, RESULTS_MAX)?;

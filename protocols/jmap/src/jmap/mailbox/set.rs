@@ -76,7 +76,7 @@ pub fn set(
     if create.len() + update.len() + destroy.len() > OBJECTS_IN_SET_MAX {
         return Err(MethodError::new(
             "requestTooLarge",
-            format!("no more than {OBJECTS_IN_SET_MAX} changes at a time"),
+            format!("a request is limited to {OBJECTS_IN_SET_MAX} changes"),
         ));
     }
     let old_state = index_of(store)?.mailboxes.to_string();
@@ -142,13 +142,13 @@ impl Tree {
         let existing =
             || self.find(id, created).and_then(|at| self.mailboxes.get(at)).map(|found| found.row.name.clone());
         let path = coming.or_else(existing);
-        path.map(Some).ok_or_else(|| SetError::invalid_properties(["parentId"], "there is no such mailbox"))
+        path.map(Some).ok_or_else(|| SetError::invalid_properties(["parentId"], "no such mailbox"))
     }
 
     fn check_path(&self, path: &str, name: &str) -> Result<(), SetError> {
         let invalid = |text: &str| Err(SetError::invalid_properties(["name"], text));
         if name.contains(SEPARATOR) || canonical(path).is_none() {
-            return invalid("the name has a slash or a control character, or is empty");
+            return invalid("the name is empty or contains a slash or a control character");
         }
         if name.chars().count() > FOLDER_LEVEL_CHARACTERS_MAX {
             return invalid("the name is too long");
@@ -157,7 +157,7 @@ impl Tree {
         if self.mailboxes.iter().any(|mailbox| is_same(&mailbox.row.name))
             || self.coming.values().any(|other| is_same(other))
         {
-            return Err(SetError::new("alreadyExists", "its parent has a mailbox of this name"));
+            return Err(SetError::new("alreadyExists", "a mailbox with this name already exists in the parent"));
         }
         Ok(())
     }
@@ -169,7 +169,7 @@ impl Tree {
         created: &BTreeMap<String, String>,
     ) -> Result<Vec<MailboxCommand>, SetError> {
         let given: Given = parse(given)?;
-        let name = given.name.ok_or_else(|| SetError::invalid_properties(["name"], "a mailbox has a name"))?;
+        let name = given.name.ok_or_else(|| SetError::invalid_properties(["name"], "a mailbox name is required"))?;
         let path = path(self.parent(given.parent_id.flatten().as_ref(), created)?.as_deref(), &name);
         self.check_path(&path, &name)?;
         let role = match given.role.flatten() {
@@ -179,8 +179,7 @@ impl Tree {
             Some(role) => {
                 let known = ROLES.iter().find(|(known, ..)| *known == role);
                 let is_free = !self.mailboxes.iter().any(|mailbox| mailbox.role() == Some(role.as_str()));
-                let refused =
-                    || SetError::invalid_properties(["role"], "another mailbox has this role, or none can have it");
+                let refused = || SetError::invalid_properties(["role"], "the role is unsupported or already in use");
                 Some(known.filter(|_| is_free).map(|(_, kind, _)| *kind).ok_or_else(refused)?)
             }
         };
@@ -210,7 +209,7 @@ impl Tree {
         let changed: Vec<&str> =
             fixed.into_iter().filter(|(_, is_changed)| *is_changed).map(|(name, _)| name).collect();
         if !changed.is_empty() {
-            return Err(SetError::invalid_properties(changed, "this cannot be changed"));
+            return Err(SetError::invalid_properties(changed, "this property cannot be changed"));
         }
         let name = given.name.unwrap_or_else(|| mailbox.name.clone());
         let parent = match &given.parent_id {
@@ -226,10 +225,10 @@ impl Tree {
         let mut commands = Vec::new();
         if new != old {
             if is_inbox {
-                return Err(SetError::new("forbidden", "the inbox keeps its name and place"));
+                return Err(SetError::new("forbidden", "the inbox cannot be renamed or moved"));
             }
             if parent.is_some_and(|parent| is_within(&parent, &old)) {
-                return Err(SetError::invalid_properties(["parentId"], "a mailbox cannot lie within itself"));
+                return Err(SetError::invalid_properties(["parentId"], "a mailbox cannot be moved into itself"));
             }
             if canonical(&new) != canonical(&old) {
                 self.check_path(&new, &name)?;
@@ -254,16 +253,16 @@ impl Tree {
         let at = self.find(id, created).ok_or_else(not_found)?;
         let Some(mailbox) = self.mailboxes.get(at) else { return Err(not_found()) };
         if mailbox.is_inbox() {
-            return Err(SetError::new("forbidden", "the inbox stays"));
+            return Err(SetError::new("forbidden", "the inbox cannot be deleted"));
         }
         let name = mailbox.row.name.clone();
         let is_below = |other: &&str| **other != name && is_within(other, &name);
         let others = self.mailboxes.iter().map(|other| other.row.name.as_str());
         if others.chain(self.coming.values().map(String::as_str)).any(|other| is_below(&other)) {
-            return Err(SetError::new("mailboxHasChild", "there are mailboxes in it"));
+            return Err(SetError::new("mailboxHasChild", "the mailbox has child mailboxes"));
         }
         if mailbox.row.messages > mailbox.row.deleted && !remove_emails {
-            return Err(SetError::new("mailboxHasEmail", "there are Emails in it"));
+            return Err(SetError::new("mailboxHasEmail", "the mailbox is not empty"));
         }
         self.mailboxes.remove(at);
         Ok(vec![MailboxCommand::DeleteFolder { account: self.account, name }])
@@ -275,21 +274,21 @@ fn parse(given: Value) -> Result<Given, SetError> {
 }
 
 fn not_found() -> SetError {
-    SetError::new("notFound", "there is no such mailbox")
+    SetError::new("notFound", "no such mailbox")
 }
 
 fn refused(error: StoreError) -> Result<SetError, MethodError> {
     Ok(match error {
-        StoreError::AlreadyExists => SetError::new("alreadyExists", "there is a mailbox of this name now"),
+        StoreError::AlreadyExists => SetError::new("alreadyExists", "a mailbox with this name already exists"),
         StoreError::NonExistent => not_found(),
-        StoreError::Limit => SetError::new("overQuota", "the account has as many mailboxes as it can have"),
-        StoreError::NameTooLong => SetError::invalid_properties(["name"], "the whole path is too long"),
+        StoreError::Limit => SetError::new("overQuota", "the account has reached its mailbox limit"),
+        StoreError::NameTooLong => SetError::invalid_properties(["name"], "the full path is too long"),
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
         StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal => {
-            let text = "it is not known which of the changes were made: look at the mailboxes before another try";
+            let text = "the outcome is unknown: check the mailboxes before retrying";
             return Err(MethodError::new("serverPartialFail", text));
         }
-        _ => SetError::new("forbidden", "this is not possible with this mailbox"),
+        _ => SetError::new("forbidden", "operation not possible on this mailbox"),
     })
 }
 

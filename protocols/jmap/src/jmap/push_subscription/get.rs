@@ -25,7 +25,7 @@ struct Arguments {
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let Arguments { ids, properties } = read(arguments)?;
     if properties.iter().flatten().any(|name| PRIVATE.contains(&name.as_str())) {
-        return Err(MethodError::new("forbidden", "the URL and keys of a subscription are not shown"));
+        return Err(MethodError::new("forbidden", "a subscription's URL and keys cannot be retrieved"));
     }
     let wanted = Wanted::new(properties, &PROPERTIES)?;
     let living = subscriptions(store.rows(), store.account())?.into_iter();

@@ -72,7 +72,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
     for (name, members) in arguments.create.clone().unwrap_or_default() {
         let id = hex::encode(&store.random());
         let is_full = count >= PUSH_SUBSCRIPTIONS_MAX;
-        let full = || SetError::new("overQuota", "the account has as many push subscriptions as it can have");
+        let full = || SetError::new("overQuota", "the account has reached its push subscription limit");
         match if is_full { Err(full()) } else { create(store, &members) } {
             Ok(new) => {
                 count += 1;
@@ -124,18 +124,18 @@ fn invalid(name: &str, description: &str) -> SetError {
 fn create(store: &dyn Store, members: &Members) -> Result<PushSubscription, SetError> {
     let known = ["deviceClientId", "url", "keys", "verificationCode", "expires", "types"];
     if let Some(name) = members.keys().find(|name| !known.contains(&name.as_str())) {
-        return Err(invalid(name, "this cannot be set"));
+        return Err(invalid(name, "this property cannot be set"));
     }
     let text = |name: &str| members.get(name).and_then(Value::as_str).unwrap_or_default();
     let (device, url) = (text("deviceClientId"), text("url"));
     if device.is_empty() || device.len() > DEVICE_CLIENT_ID_BYTES_MAX {
-        return Err(invalid("deviceClientId", "this is a text that is not empty, and not long"));
+        return Err(invalid("deviceClientId", "must be a short, non-empty string"));
     }
     if PushUrl::parse(url).is_none() {
-        return Err(invalid("url", "this is an absolute URL that begins with https://"));
+        return Err(invalid("url", "must be an absolute https:// URL"));
     }
     if members.get("verificationCode").is_some_and(|code| !code.is_null()) {
-        return Err(invalid("verificationCode", "this is null until the server has sent a code"));
+        return Err(invalid("verificationCode", "must be null until the server has sent a code"));
     }
     let null = &Value::Null;
     Ok(PushSubscription {
@@ -161,11 +161,11 @@ fn update(store: &dyn Store, old: PushSubscription, members: &Members) -> Result
             "verificationCode" => match value.as_str() {
                 Some(code) if bool::from(code.as_bytes().ct_eq(new.code.as_bytes())) => new.is_verified = true,
                 None if value.is_null() && !new.is_verified => {}
-                _ => return Err(invalid(name, "this is not the code that was sent")),
+                _ => return Err(invalid(name, "wrong verification code")),
             },
             // RFC 8620 section 5.3: what cannot be changed may be repeated.
             "deviceClientId" if *value == new.device_client_id => {}
-            _ => return Err(invalid(name, "this cannot be changed")),
+            _ => return Err(invalid(name, "this property cannot be changed")),
         }
     }
     Ok(new)
@@ -179,7 +179,7 @@ fn keys(value: &Value) -> Result<Option<Keys>, SetError> {
     let keys = Keys { p256dh: member("p256dh"), auth: member("auth") };
     match keys.decode() {
         Some(_) => Ok(Some(keys)),
-        None => Err(invalid("keys", "these are p256dh and auth of RFC 8291 in base64url")),
+        None => Err(invalid("keys", "must be p256dh and auth in base64url (RFC 8291)")),
     }
 }
 
@@ -190,19 +190,19 @@ fn expiry(now: UnixMillis, value: &Value) -> Result<UnixMillis, SetError> {
         Value::Null => latest,
         value => {
             let date = value.as_str().and_then(|date| DateTime::parse_from_rfc3339(date).ok());
-            let date = date.ok_or_else(|| invalid("expires", "this is no date"))?;
+            let date = date.ok_or_else(|| invalid("expires", "invalid date"))?;
             u64::try_from(date.timestamp_millis()).unwrap_or_default()
         }
     };
     if wanted <= now {
-        return Err(invalid("expires", "this time is over"));
+        return Err(invalid("expires", "must be in the future"));
     }
     // Clients see whole seconds.
     Ok(wanted.min(latest) / 1000 * 1000)
 }
 
 fn types(value: &Value) -> Result<Option<Vec<String>>, SetError> {
-    let refused = || invalid("types", "this is a list of types, or null");
+    let refused = || invalid("types", "must be a list of types, or null");
     if value.is_null() {
         return Ok(None);
     }

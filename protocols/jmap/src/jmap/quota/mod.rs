@@ -138,7 +138,7 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>, using: &[Capabi
     let arguments: GetChanges = read(arguments)?;
     check_account(store, &arguments.account_id)?;
     if arguments.max_changes == Some(0) {
-        return Err(MethodError::invalid_arguments("maxChanges must be more than 0"));
+        return Err(MethodError::invalid_arguments("maxChanges must be greater than 0"));
     }
     let since = parts_of(&arguments.since_state).ok_or_else(unknown_state)?;
     let usage = Usage::read(store.rows(), store.account())?;
@@ -160,7 +160,7 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>, using: &[Capabi
 }
 
 fn unknown_state() -> MethodError {
-    MethodError::new("cannotCalculateChanges", "there was no such state")
+    MethodError::new("cannotCalculateChanges", "unknown state")
 }
 
 /// Ids of the quotas of which more or less is used than in an earlier state.

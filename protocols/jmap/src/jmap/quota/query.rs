@@ -38,7 +38,7 @@ fn list(
 ) -> Result<Vec<&'static str>, MethodError> {
     let sort = sort.unwrap_or_default();
     if sort.len() > COMPARATORS_MAX || !sort.iter().all(|by| ["name", "used"].contains(&by.property.as_str())) {
-        return Err(MethodError::new("unsupportedSort", "quotas are sorted by name or used"));
+        return Err(MethodError::new("unsupportedSort", "quotas can only be sorted by name or used"));
     }
     let filter = Filter::<Condition>::read(filter)?;
     let is_listed = |quota: &Quota| filter.matches(&|condition: &Condition| condition.matches(quota));

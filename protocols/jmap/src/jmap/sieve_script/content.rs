@@ -36,7 +36,7 @@ pub(super) fn checked(store: &dyn Store, id: &str) -> Result<String, SetError> {
     let mut content = source.open(store).map_err(MethodError::from)?;
     let length = content.length();
     if length > SCRIPT_BYTES_MAX as u64 {
-        return Err(SetError::new("tooLarge", format!("a script has {SCRIPT_BYTES_MAX} octets at most")));
+        return Err(SetError::new("tooLarge", format!("a script is limited to {SCRIPT_BYTES_MAX} octets")));
     }
     let (mut script, mut reader) = (Vec::new(), RangeReader::new(&mut content, 0..length));
     while let Some(chunk) = reader.next_chunk().map_err(MethodError::from)? {

@@ -32,7 +32,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     let filter = Filter::<Condition>::read(arguments.filter.take())?;
     let sort = arguments.sort.take().unwrap_or_default();
     if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", "the list is ordered by too many properties"));
+        return Err(MethodError::new("unsupportedSort", "too many sort properties"));
     }
     let mut list: Vec<(String, Members)> = all(store)?.into_iter().collect();
     list.retain(|(_, script)| filter.matches(&|condition: &Condition| condition.matches(script)));
@@ -40,7 +40,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
         let compare = match property.as_str() {
             "name" => |one: &Members, two: &Members| text(one, "name").cmp(text(two, "name")),
             "isActive" => |one: &Members, two: &Members| is_active(one).cmp(&is_active(two)),
-            _ => return Err(MethodError::new("unsupportedSort", "scripts are ordered by name or isActive")),
+            _ => return Err(MethodError::new("unsupportedSort", "scripts can only be sorted by name or isActive")),
         };
         list.sort_by(|(_, one), (_, two)| {
             let order = compare(one, two);

@@ -79,7 +79,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
         }
     }
     if planned.bytes() > OBJECT_BYTES_PER_ENTRY_MAX {
-        let text = format!("no more than {OBJECT_BYTES_PER_ENTRY_MAX} octets of scripts at a time");
+        let text = format!("a request is limited to {OBJECT_BYTES_PER_ENTRY_MAX} octets of scripts");
         return Err(MethodError::new("requestTooLarge", text));
     }
     Ok(planned.carry_out(store, Kind::SIEVE_SCRIPT, (arguments, tries), attempt))
@@ -103,7 +103,7 @@ impl Edits {
 
     fn create(&mut self, store: &dyn Store, id: &str, members: &Members) -> Result<(), SetError> {
         if self.scripts.len() >= SIEVE_SCRIPTS_MAX {
-            return Err(SetError::new("overQuota", format!("an account has {SIEVE_SCRIPTS_MAX} scripts at most")));
+            return Err(SetError::new("overQuota", format!("an account is limited to {SIEVE_SCRIPTS_MAX} scripts")));
         }
         if !members.contains_key("blobId") {
             return Err(SetError::invalid_properties(["blobId"], "the script is missing"));
@@ -142,7 +142,7 @@ impl Edits {
                         script_name(name.clone()).map_err(|reason| SetError::invalid_properties(["name"], reason))?;
                     let is_other = |(other, script): &(&String, &Members)| *other != id && text(script, "name") == name;
                     if let Some((other, _)) = self.scripts.iter().find(is_other) {
-                        let error = SetError::new("alreadyExists", "a script of this name exists");
+                        let error = SetError::new("alreadyExists", "a script with this name already exists");
                         return Err(error.with("existingId", json!(other)));
                     }
                     script.insert("name".into(), json!(name));
@@ -158,7 +158,7 @@ impl Edits {
                 // Clients may repeat what the server has set (RFC 8620 section 5.3).
                 ("id", Value::String(same)) if same == id => {}
                 ("isActive", Value::Bool(same)) if *same == is_active(script) => {}
-                _ => return Err(SetError::invalid_properties([property.as_str()], "this cannot be set")),
+                _ => return Err(SetError::invalid_properties([property.as_str()], "this property cannot be set")),
             }
         }
         Ok(())
@@ -166,7 +166,7 @@ impl Edits {
 
     fn keep(&mut self, id: &str, script: Members, shown: Members) -> Result<(), SetError> {
         if encoded(&script).len() > SCRIPT_OBJECT_BYTES_MAX {
-            return Err(SetError::new("tooLarge", "the script is larger than one may be"));
+            return Err(SetError::new("tooLarge", "the script exceeds the size limit"));
         }
         self.scripts.insert(id.to_owned(), script);
         self.changed.insert(id.to_owned(), shown);

@@ -57,7 +57,7 @@ impl Envelope {
     /// Reads addresses and parameters.
     pub fn read(&self, now: UnixMillis) -> Result<Read, SetError> {
         if self.rcpt_to.is_empty() {
-            return Err(SetError::new("noRecipients", "the message is for nobody"));
+            return Err(SetError::new("noRecipients", "the message has no recipients"));
         }
         if self.rcpt_to.len() > RECIPIENTS_MAX {
             let error = SetError::new("tooManyRecipients", "the message has too many recipients");
@@ -72,10 +72,10 @@ impl Envelope {
             }
         }
         if !bad.is_empty() {
-            let error = SetError::new("invalidRecipients", "these are no addresses");
+            let error = SetError::new("invalidRecipients", "invalid recipient addresses");
             return Err(error.with("invalidRecipients", json!(bad)));
         }
-        let sender = Address::parse(&self.mail_from.email).map_err(|_| invalid("the sender is no address"))?;
+        let sender = Address::parse(&self.mail_from.email).map_err(|_| invalid("invalid sender address"))?;
         let mail = Mail { sender: Some(sender), ..Mail::default() };
         let mut read = Read { mail, recipients, send_at: now, is_scheduled: false };
         for (name, value) in self.mail_from.parameters.iter().flatten() {
@@ -91,7 +91,8 @@ impl Read {
             // RFC 4865 section 4.
             ("HOLDFOR", Some(seconds)) => {
                 let seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds <= HOLD_SECONDS_MAX);
-                self.send_at = now + 1_000 * seconds.ok_or_else(|| invalid("HOLDFOR has seconds, a month at most"))?;
+                self.send_at = now
+                    + 1_000 * seconds.ok_or_else(|| invalid("HOLDFOR must be a number of seconds, up to one month"))?;
                 self.is_scheduled = self.send_at > now + 1_000 * UNDO_SECONDS_MAX;
             }
             ("HOLDUNTIL", Some(date)) => {
@@ -99,7 +100,7 @@ impl Read {
                     .ok()
                     .and_then(|date| u64::try_from(date.timestamp_millis()).ok());
                 let date = date.filter(|date| *date <= now + 1_000 * HOLD_SECONDS_MAX);
-                self.send_at = date.ok_or_else(|| invalid("HOLDUNTIL has a date, within a month"))?.max(now);
+                self.send_at = date.ok_or_else(|| invalid("HOLDUNTIL must be a date within one month"))?.max(now);
                 self.is_scheduled = self.send_at > now;
             }
             ("RET", Some("FULL")) => self.mail.ret = Some(Return::Full),
@@ -108,7 +109,7 @@ impl Read {
                 self.mail.envelope_id = Some(id.to_owned());
             }
             ("SIZE" | "BODY" | "SMTPUTF8", _) => {}
-            _ => return Err(invalid("the sender has a parameter that is not known")),
+            _ => return Err(invalid("unknown sender parameter")),
         }
         Ok(())
     }
@@ -120,7 +121,7 @@ fn notify(person: &Person) -> Result<Option<Notify>, SetError> {
     for (name, value) in person.parameters.iter().flatten() {
         let words = value.as_deref().unwrap_or_default().to_ascii_uppercase();
         if !name.eq_ignore_ascii_case("NOTIFY") {
-            return Err(invalid("a recipient has a parameter that is not known"));
+            return Err(invalid("unknown recipient parameter"));
         }
         let mut read = Notify::NEVER;
         for word in words.split(',') {
@@ -129,7 +130,7 @@ fn notify(person: &Person) -> Result<Option<Notify>, SetError> {
                 "SUCCESS" => read.success = true,
                 "FAILURE" => read.failure = true,
                 "DELAY" => read.delay = true,
-                _ => return Err(invalid("NOTIFY has another value")),
+                _ => return Err(invalid("invalid NOTIFY value")),
             }
         }
         notify = Some(read);

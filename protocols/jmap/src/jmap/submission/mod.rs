@@ -42,8 +42,9 @@ pub enum Refused {
 impl Refused {
     fn to_error(&self) -> SetError {
         match self {
-            Refused::Recipients(invalid) => SetError::new("invalidRecipients", "there are no such recipients")
-                .with("invalidRecipients", json!(invalid)),
+            Refused::Recipients(invalid) => {
+                SetError::new("invalidRecipients", "unknown recipients").with("invalidRecipients", json!(invalid))
+            }
             // RFC 8620 section 5.3.
             Refused::TooMany => SetError::new("rateLimit", "too many recipients within an hour, try again later"),
             Refused::Unavailable => {

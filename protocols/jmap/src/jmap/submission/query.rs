@@ -45,13 +45,16 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     let (filter, now) = (Filter::<Condition>::read(arguments.filter.take())?, store.now());
     let sort = arguments.sort.take().unwrap_or_default();
     if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", "the list is ordered by too many properties"));
+        return Err(MethodError::new("unsupportedSort", "too many sort properties"));
     }
     let mut list = all(store)?;
     list.retain(|(_, kept)| filter.matches(&|condition: &Condition| condition.matches(kept, now)));
     for Comparator { property, is_ascending } in sort.into_iter().rev() {
         if !["emailId", "threadId", "sentAt", "sendAt"].contains(&property.as_str()) {
-            return Err(MethodError::new("unsupportedSort", "submissions are ordered by emailId, threadId or sentAt"));
+            return Err(MethodError::new(
+                "unsupportedSort",
+                "submissions can only be sorted by emailId, threadId or sentAt",
+            ));
         }
         let name = if property == "sentAt" { "sendAt".to_owned() } else { property };
         let key = |kept: &Map<String, Value>| match kept.get(&name) {

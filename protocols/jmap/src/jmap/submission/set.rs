@@ -147,33 +147,33 @@ fn create(
     let invalid = |name: &str, text: &str| SetError::invalid_properties([name], text);
     let mut id = |name: &str| match properties.remove(name) {
         Some(Value::String(id)) => Ok(id.strip_prefix('#').map_or(Some(id.clone()), |name| created.get(name).cloned())),
-        _ => Err(invalid(name, "this is missing")),
+        _ => Err(invalid(name, "this property is required")),
     };
     let (email, identity) = (id("emailId")?, id("identityId")?);
     let given = envelope::parse(properties.remove("envelope").unwrap_or_default())?;
     if let Some((name, _)) = properties.into_iter().next() {
-        return Err(invalid(&name, "this cannot be set"));
+        return Err(invalid(&name, "this property cannot be set"));
     }
     let email = match email.as_deref().and_then(EmailId::parse) {
         Some(id) => lookup::email(store.rows(), store.account(), id).map_err(MethodError::from)?,
         None => None,
     };
-    let email = email.ok_or_else(|| invalid("emailId", "there is no such Email"))?;
+    let email = email.ok_or_else(|| invalid("emailId", "no such Email"))?;
     let identity_id = identity.unwrap_or_default();
     let identity = object::find::<Identity>(store, &identity_id)?;
-    let identity = identity.ok_or_else(|| invalid("identityId", "there is no such identity"))?;
+    let identity = identity.ok_or_else(|| invalid("identityId", "no such identity"))?;
     let digest = store.digest(&email).map_err(MethodError::from)?;
     let header = &digest.envelope;
     let from = identity.get("email").and_then(Value::as_str).unwrap_or_default();
     let envelope = given.unwrap_or_else(|| Envelope::of(header, from));
     if !store.may_send_as(&envelope.mail_from.email) {
-        return Err(SetError::new("forbiddenMailFrom", "mail to this sender does not reach you"));
+        return Err(SetError::new("forbiddenMailFrom", "the envelope sender does not belong to your account"));
     }
     // RFC 6409 section 6.1: who sends in the name of others is refused.
     if header.from.is_empty()
         || !header.from.iter().filter_map(|from| from.address()).all(|from| store.may_send_as(&from))
     {
-        return Err(SetError::new("forbiddenFrom", "the message is not from you"));
+        return Err(SetError::new("forbiddenFrom", "the From address does not belong to your account"));
     }
     let envelope::Read { mut mail, recipients, send_at, is_scheduled } = envelope.read(store.now())?;
     let range = digest.structure.root().map_or(0..0, |root| root.header.clone());
@@ -207,7 +207,7 @@ fn cancel(kept: &Kept, properties: &Map<String, Value>, now: u64) -> Result<(Obj
         return Err(SetError::invalid_properties(properties.keys().cloned(), "a submission can only be canceled"));
     }
     if undo_status(kept, now) != "pending" {
-        return Err(SetError::new("cannotUnsend", "the message is on its way"));
+        return Err(SetError::new("cannotUnsend", "the message is already being sent"));
     }
     let mut cancelled = kept.clone();
     cancelled.insert("isCancelled".into(), json!(true));

@@ -9,7 +9,7 @@ pub(super) const STOP: Entry<dyn Command> = Entry { name: "stop", needs: None, c
 pub(super) const ERROR: Entry<dyn Command> = Entry {
     name: "error",
     needs: Some(Extension::Ihave),
-    compile: |call| Ok(Box::new(Error { text: call.text("a text")? })),
+    compile: |call| Ok(Box::new(Error { text: call.text("a text string")? })),
 };
 
 /// Branches of which the first one whose test is true is run.

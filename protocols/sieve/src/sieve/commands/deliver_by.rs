@@ -38,7 +38,7 @@ impl Limit {
             (Some(seconds), None) => Time::Relative(seconds),
             (None, Some(text)) => Time::Absolute(text),
             (None, None) if mode.is_some() || trace => {
-                return wrong(":bymode and :bytrace need :bytimerelative or :bytimeabsolute");
+                return wrong(":bymode and :bytrace require :bytimerelative or :bytimeabsolute");
             }
             (None, None) => return Ok(None),
         };
@@ -50,7 +50,7 @@ impl Limit {
         let mode = match mode.map(|mode| mode.to_ascii_lowercase()).as_deref() {
             None | Some("return") => ByMode::Return,
             Some("notify") => ByMode::Notify,
-            Some(_) => return wrong(":bymode is followed by \"notify\" or \"return\""),
+            Some(_) => return wrong(":bymode must be \"notify\" or \"return\""),
         };
         Ok(Some(Limit { time, mode, trace }))
     }
@@ -78,7 +78,7 @@ fn milliseconds(text: &str) -> Option<u64> {
 }
 
 fn not_a_time(text: &str) -> String {
-    format!("{} is no time: write \"2026-12-31T20:00:00+01:00\"", quoted(text))
+    format!("{} is not a valid time: use the form \"2026-12-31T20:00:00+01:00\"", quoted(text))
 }
 
 #[cfg(test)]

@@ -63,7 +63,7 @@ fn field_name(call: &mut Call<'_>) -> Result<Template, ScriptError> {
 /// `field-name = 1*ftext` (RFC 5322 section 3.6.8)
 pub(super) fn check_name(name: &str) -> Result<(), String> {
     let is_name = !name.is_empty() && name.bytes().all(|octet| octet.is_ascii_graphic() && octet != b':');
-    if is_name { Ok(()) } else { Err(format!("{} cannot be the name of a header field", quoted(name))) }
+    if is_name { Ok(()) } else { Err(format!("{} is not a valid header field name", quoted(name))) }
 }
 
 fn may_change(run: &mut Run<'_>, name: &str) -> bool {
@@ -79,7 +79,7 @@ impl Command for AddHeader {
         let (name, value) = (run.text(&self.name)?, run.text(&self.value)?);
         check_name(&name).map_err(Halt::error)?;
         if value.len() > VARIABLE_BYTES_MAX {
-            return Err(Halt::error(format!("a header field may have {VARIABLE_BYTES_MAX} bytes at most")));
+            return Err(Halt::error(format!("a header field is limited to {VARIABLE_BYTES_MAX} bytes")));
         }
         if !may_change(run, &name) {
             return Ok(Next::Command);

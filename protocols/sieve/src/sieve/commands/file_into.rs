@@ -101,7 +101,7 @@ impl Target {
 }
 
 fn check_name(name: &str) -> Result<(), String> {
-    canonical(name).map(drop).ok_or_else(|| format!("{} cannot be the name of a mailbox", quoted(name)))
+    canonical(name).map(drop).ok_or_else(|| format!("{} is not a valid mailbox name", quoted(name)))
 }
 
 /// The flags of a message: those named, else those of the internal variable (RFC 5232 section 5).

@@ -19,7 +19,7 @@ pub(super) const INCLUDE: Entry<dyn Command> = Entry {
         if name.is_empty()
             || name.chars().any(|character| character.is_control() || "\u{2028}\u{2029}".contains(character))
         {
-            return Err(ScriptError::new(at, format!("{} cannot be the name of a script", quoted(&name))));
+            return Err(ScriptError::new(at, format!("{} is not a valid script name", quoted(&name))));
         }
         Ok(Box::new(Include { library, once, is_optional, name }))
     },

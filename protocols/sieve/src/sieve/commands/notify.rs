@@ -18,7 +18,7 @@ pub(super) const NOTIFY: Entry<dyn Command> = Entry {
         let from = call.tagged_text("from", None)?;
         let importance = call.tagged_text("importance", None)?;
         if importance.as_ref().and_then(Template::as_constant).is_some_and(|text| !["1", "2", "3"].contains(&text)) {
-            return Err(ScriptError::new(call.at, ":importance is \"1\", \"2\" or \"3\""));
+            return Err(ScriptError::new(call.at, ":importance must be \"1\", \"2\" or \"3\""));
         }
         // Mail has no options (RFC 5436 section 2.5).
         call.tagged_list("options", None)?;
@@ -51,8 +51,7 @@ pub(in crate::sieve) struct Method {
 
 /// Reads a URI. Header fields other than recipients, subject and body are passed over: some are unsafe (RFC 5436 section 2.7).
 pub(in crate::sieve) fn mail_to(uri: &str) -> Result<Method, String> {
-    let wrong =
-        || format!("{} cannot be notified: an address such as \"mailto:ann@example.org\" is needed", quoted(uri));
+    let wrong = || format!("cannot notify {}: expected an address such as \"mailto:ann@example.org\"", quoted(uri));
     let (scheme, rest) = uri.split_once(':').ok_or_else(wrong)?;
     if !scheme.eq_ignore_ascii_case("mailto") {
         return Err(wrong());
@@ -90,7 +89,10 @@ impl Notify {
             {
                 return Ok((address, addresses(text.as_bytes()).first().and_then(|address| address.decoded_name())));
             }
-            run.note(format!("{} is no address of this account alone and is not used as sender", quoted(&text)));
+            run.note(format!(
+                "{} does not belong exclusively to this account and is not used as the sender",
+                quoted(&text)
+            ));
         }
         Ok((run.personal_address()?, None))
     }
@@ -102,7 +104,7 @@ impl Command for Notify {
         // RFC 5436 section 2.7: programs could notify each other for ever.
         let submitted = run.mail.field("Auto-Submitted").map(HeaderField::text);
         if submitted.is_some_and(|submitted| !submitted.eq_ignore_ascii_case("no")) {
-            run.note("no notification: the message was written by a program");
+            run.note("no notification: the message is auto-submitted");
             return Ok(Next::Command);
         }
         let subject = match &self.message {

@@ -30,7 +30,7 @@ pub(super) const BREAK: Entry<dyn Command> = Entry {
         let loops = &call.compiler.loops;
         let is_inside = if name.is_some() { loops.contains(&name) } else { !loops.is_empty() };
         if !is_inside {
-            return Err(ScriptError::new(call.at, "break ends a loop, and there is no such loop around it"));
+            return Err(ScriptError::new(call.at, "break is only allowed inside a matching loop"));
         }
         Ok(Box::new(Break { name }))
     },
@@ -47,7 +47,7 @@ pub(super) const EXTRACT_TEXT: Entry<dyn Command> = Entry {
         let name = call.constant("the name of a variable")?;
         // RFC 5703 section 7 wants this to be found early.
         if call.compiler.loops.is_empty() {
-            return Err(ScriptError::new(call.at, "extracttext has a text inside of foreverypart only"));
+            return Err(ScriptError::new(call.at, "extracttext is only allowed inside foreverypart"));
         }
         let variable = call.compiler.variable_to_set(&name, at)?;
         Ok(Box::new(ExtractText { modifiers, first, variable }))

@@ -36,7 +36,7 @@ fn wish<T>(
     expected: &str,
 ) -> Result<Option<T>, ScriptError> {
     let Some(text) = call.tagged_constant(tag, Some(Extension::RedirectReports))? else { return Ok(None) };
-    let wrong = || ScriptError::new(call.at, format!(":{tag} is followed by {expected}"));
+    let wrong = || ScriptError::new(call.at, format!(":{tag} must be followed by {expected}"));
     parse(&text).map(Some).ok_or_else(wrong)
 }
 

@@ -18,12 +18,12 @@ pub(super) const REPLACE: Entry<dyn Command> = Entry {
         let is_mime = call.flag("mime", None)?;
         let (subject, from) = (call.tagged_text("subject", None)?, call.tagged_text("from", None)?);
         if is_mime && (subject.is_some() || from.is_some()) {
-            return Err(ScriptError::new(call.at, "replace has no :subject and no :from beside :mime"));
+            return Err(ScriptError::new(call.at, "replace cannot combine :mime with :subject or :from"));
         }
         if let Some(from) = from.as_ref().and_then(Template::as_constant) {
             mailbox_list(from).map_err(|error| ScriptError::new(call.at, error))?;
         }
-        Ok(Box::new(Replace { is_mime, subject, from, text: call.text("a text")? }))
+        Ok(Box::new(Replace { is_mime, subject, from, text: call.text("a text string")? }))
     },
 };
 
@@ -32,7 +32,7 @@ pub(super) const ENCLOSE: Entry<dyn Command> = Entry {
     needs: Some(Extension::Enclose),
     compile: |call| {
         let (subject, headers) = (call.tagged_text("subject", None)?, call.tagged_list("headers", None)?);
-        Ok(Box::new(Enclose { subject, headers: headers.unwrap_or_default(), text: call.text("a text")? }))
+        Ok(Box::new(Enclose { subject, headers: headers.unwrap_or_default(), text: call.text("a text string")? }))
     },
 };
 
@@ -54,7 +54,7 @@ struct Enclose {
 
 /// `mailbox-list` (RFC 5322 section 3.4), as words of a field.
 fn mailbox_list(text: &str) -> Result<Vec<String>, String> {
-    let wrong = || format!("{} is no list of mail addresses", quoted(text));
+    let wrong = || format!("{} is not a valid address list", quoted(text));
     let (all, mut words) = (addresses(text.as_bytes()), Vec::<String>::new());
     for address in &all {
         let plain = address.address().filter(|_| !address.is_group_marker()).ok_or_else(wrong)?;

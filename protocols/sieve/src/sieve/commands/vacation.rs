@@ -43,7 +43,7 @@ pub(super) const VACATION: Entry<dyn Command> = Entry {
             is_mime: call.flag("mime", None)?,
             handle: call.tagged_text("handle", None)?,
             copy: Target::of_copy(call)?,
-            reason: call.text("a text for the answer")?,
+            reason: call.text("the text of the reply")?,
         };
         if let Some(from) = vacation.from.as_ref().and_then(Template::as_constant) {
             outbound_address(from).map_err(|error| ScriptError::new(call.at, error))?;
@@ -100,9 +100,10 @@ impl Vacation {
                     return Ok(address_field("From", name.as_deref(), &address));
                 }
                 // RFC 5230 section 4.3: the answer is sent all the same.
-                None => {
-                    run.note(format!("{} is no address of this account alone and is not used as sender", quoted(&text)))
-                }
+                None => run.note(format!(
+                    "{} does not belong exclusively to this account and is not used as the sender",
+                    quoted(&text)
+                )),
             }
         }
         // An address of another server would fail DMARC.
@@ -145,12 +146,12 @@ impl Command for Vacation {
         run.begin_vacation()?;
         let ours = run.texts(&self.addresses)?;
         let silent = match &run.occasion.sender {
-            None => "the message has no sender to answer",
-            Some(sender) if is_program(sender) => "the sender is a program",
+            None => "the message has no sender to reply to",
+            Some(sender) if is_program(sender) => "the sender is an automated address",
             Some(sender) if run.account.owns(sender)? => "the sender is the owner of this account",
             Some(sender) => match (reason_for_silence(run), addressed(run, &ours)?) {
                 (Some(reason), _) => reason,
-                (None, None) => "the message does not name the owner as a recipient",
+                (None, None) => "the owner is not listed as a recipient",
                 (None, Some(addressed)) => {
                     self.respond(run, sender, &addressed)?;
                     return Ok(Next::Command);
@@ -179,7 +180,7 @@ fn reason_for_silence(run: &Run<'_>) -> Option<&'static str> {
     let submitted = text("Auto-Submitted").is_some_and(|text| text.split([';', ' ', '(']).next() != Some("no"));
     // MS-OXCMAIL section 2.2.3.2.14.
     let is_automatic = submitted || is("X-Auto-Response-Suppress", &["all", "oof", "autoreply"]);
-    is_automatic.then_some("the message was written by a program")
+    is_automatic.then_some("the message is auto-submitted")
 }
 
 /// The address of the owner that the message names as a recipient (RFC 5230 section 4.5). That of a group is none: the

@@ -56,7 +56,7 @@ impl<'c> Call<'c> {
     ) -> Result<Option<Template>, ScriptError> {
         let Some(place) = self.place_of(tag, needs)? else { return Ok(None) };
         let argument = self.value_of(tag, place, "a string")?;
-        self.as_text(argument, &format!("a string behind :{tag}")).map(Some)
+        self.as_text(argument, &format!("a string after :{tag}")).map(Some)
     }
 
     /// Takes a tag and the string behind it, which must not have variables.
@@ -69,7 +69,7 @@ impl<'c> Call<'c> {
             None => Ok(None),
             Some(Template::Constant(text)) => Ok(Some(text)),
             Some(Template::Pieces(_)) => {
-                Err(ScriptError::new(self.at, format!("the string behind :{tag} cannot have variables")))
+                Err(ScriptError::new(self.at, format!("the string after :{tag} cannot contain variables")))
             }
         }
     }
@@ -82,7 +82,7 @@ impl<'c> Call<'c> {
     ) -> Result<Option<Vec<Template>>, ScriptError> {
         let Some(place) = self.place_of(tag, needs)? else { return Ok(None) };
         let argument = self.value_of(tag, place, "strings")?;
-        self.as_list(argument, &format!("strings behind :{tag}")).map(Some)
+        self.as_list(argument, &format!("strings after :{tag}")).map(Some)
     }
 
     /// Takes a tag and the number behind it.
@@ -94,7 +94,7 @@ impl<'c> Call<'c> {
         let Some(place) = self.place_of(tag, needs)? else { return Ok(None) };
         match self.value_of(tag, place, "a number")? {
             Argument { value: Value::Number(number), .. } => Ok(Some(number)),
-            other => Err(ScriptError::new(other.at, format!("a number was expected behind :{tag}"))),
+            other => Err(ScriptError::new(other.at, format!("expected a number after :{tag}"))),
         }
     }
 
@@ -109,7 +109,7 @@ impl<'c> Call<'c> {
         let at = self.next_position();
         match self.text(what)? {
             Template::Constant(text) => Ok(text),
-            Template::Pieces(_) => Err(ScriptError::new(at, format!("{what} cannot have variables here"))),
+            Template::Pieces(_) => Err(ScriptError::new(at, format!("{what} cannot contain variables here"))),
         }
     }
 
@@ -124,7 +124,7 @@ impl<'c> Call<'c> {
         let at = self.next_position();
         let constant = |text| match text {
             Template::Constant(text) => Ok(text),
-            Template::Pieces(_) => Err(ScriptError::new(at, format!("{what} cannot have variables here"))),
+            Template::Pieces(_) => Err(ScriptError::new(at, format!("{what} cannot contain variables here"))),
         };
         self.list(what)?.into_iter().map(constant).collect()
     }
@@ -169,7 +169,7 @@ impl<'c> Call<'c> {
     pub(in crate::sieve) fn block(&mut self) -> Result<Block, ScriptError> {
         match self.block.take() {
             Some(block) => Ok(self.compiler.block(block)),
-            None => Err(ScriptError::new(self.at, format!("{} needs commands in braces", self.name))),
+            None => Err(ScriptError::new(self.at, format!("{} needs a block in braces", self.name))),
         }
     }
 
@@ -180,11 +180,14 @@ impl<'c> Call<'c> {
             return Err(ScriptError::new(argument.at, format!("{} has too many arguments", self.name)));
         }
         if let Some(test) = self.tests.first() {
-            let text = format!("{} has no test; is a semicolon missing before {}?", self.name, test.name);
+            let text = format!("{} does not take a test; is a semicolon missing before {}?", self.name, test.name);
             return Err(ScriptError::new(test.at, text));
         }
         if self.block.is_some() {
-            return Err(ScriptError::new(self.at, format!("{} has no block: a semicolon must end it", self.name)));
+            return Err(ScriptError::new(
+                self.at,
+                format!("{} does not take a block: end it with a semicolon", self.name),
+            ));
         }
         Ok(())
     }
@@ -207,7 +210,7 @@ impl<'c> Call<'c> {
     fn value_of(&mut self, tag: &str, place: usize, what: &str) -> Result<Argument, ScriptError> {
         match self.arguments.get(place) {
             Some(Argument { value: Value::Tag(_), .. }) | None => {
-                Err(ScriptError::new(self.last_tag.unwrap_or(self.at), format!(":{tag} needs {what} behind it")))
+                Err(ScriptError::new(self.last_tag.unwrap_or(self.at), format!(":{tag} must be followed by {what}")))
             }
             Some(_) => Ok(self.arguments.remove(place)),
         }
@@ -225,12 +228,12 @@ impl<'c> Call<'c> {
     fn expect_no_tag(&self) -> Result<(), ScriptError> {
         for argument in &self.arguments {
             if let Value::Tag(tag) = &argument.value {
-                return Err(ScriptError::missing(argument.at, format!("{} has no argument :{tag}", self.name)));
+                return Err(ScriptError::missing(argument.at, format!("{} does not accept :{tag}", self.name)));
             }
         }
         match (self.last_tag, self.arguments.first()) {
             (Some(tag), Some(argument)) if tag > argument.at => {
-                Err(ScriptError::new(tag, "arguments with a colon must come before all others"))
+                Err(ScriptError::new(tag, "tagged arguments must come before positional arguments"))
             }
             _ => Ok(()),
         }

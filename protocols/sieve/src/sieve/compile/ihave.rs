@@ -58,7 +58,7 @@ impl Compiler {
 fn check(needs: Extensions, run: &Run<'_>) -> Result<(), Halt> {
     match needs.first_without(run.extensions()) {
         None => Ok(()),
-        Some(name) => Err(Halt::error(format!("the extension {name} is used without a test for it"))),
+        Some(name) => Err(Halt::error(format!("the extension {name} is used without an ihave test"))),
     }
 }
 

@@ -71,7 +71,7 @@ pub fn compile(source: &[u8]) -> Result<Script, Vec<ScriptError>> {
 fn readable(source: &[u8]) -> Result<&str, ScriptError> {
     let start = Position { line: 1, column: 1 };
     if source.len() > SCRIPT_BYTES_MAX {
-        return Err(ScriptError::new(start, format!("a script may have {SCRIPT_BYTES_MAX} bytes at most")));
+        return Err(ScriptError::new(start, format!("a script is limited to {SCRIPT_BYTES_MAX} bytes")));
     }
     let source = source.strip_prefix("\u{feff}".as_bytes()).unwrap_or(source);
     let wrong = match std::str::from_utf8(source) {
@@ -85,7 +85,7 @@ fn readable(source: &[u8]) -> Result<&str, ScriptError> {
     let line = memchr::memchr_iter(b'\n', before).count() + 1;
     let column = wrong - memchr::memrchr(b'\n', before).map_or(0, |end| end + 1) + 1;
     let at = Position { line: line as u32, column: column as u32 };
-    Err(ScriptError::new(at, "this octet is no text in UTF-8"))
+    Err(ScriptError::new(at, "invalid UTF-8"))
 }
 
 /// The lexer counts octets.
@@ -208,7 +208,7 @@ impl Compiler {
 
     fn call<T: ?Sized + 'static>(&mut self, node: Node, all: &[Entry<T>], what: &str) -> Result<Box<T>, ScriptError> {
         let Some(entry) = all.iter().find(|entry| entry.name == node.name) else {
-            return Err(ScriptError::missing(node.at, format!("there is no {what} {}", node.name)));
+            return Err(ScriptError::missing(node.at, format!("unknown {what} {}", node.name)));
         };
         if let Some(extension) = entry.needs {
             self.need(extension, node.at, entry.name)?;
@@ -246,7 +246,7 @@ impl Compiler {
                 self.need(Extension::Include, at, "the namespace global")?;
                 Ok(Variable { is_global: true, name: name.to_owned() })
             }
-            Some(_) => Err(ScriptError::missing(at, format!("{name} cannot be the name of a variable"))),
+            Some(_) => Err(ScriptError::missing(at, format!("{name} is not a valid variable name"))),
         }
     }
 
@@ -254,9 +254,8 @@ impl Compiler {
     pub(super) fn variable_to_set(&mut self, name: &str, at: Position) -> Result<Variable, ScriptError> {
         let is_name = name.split('.').all(is_identifier) && name.len() <= VARIABLE_NAME_BYTES_MAX;
         if !is_name {
-            let text = format!(
-                "{name:?} is no name of a variable: letters, digits and _ are allowed, and a letter comes first"
-            );
+            let text =
+                format!("{name:?} is not a valid variable name: use letters, digits and _, starting with a letter");
             return Err(ScriptError::new(at, text));
         }
         let variable = self.variable(name, at)?;
@@ -264,7 +263,7 @@ impl Compiler {
             self.variables.insert(variable.name.clone());
         }
         if self.variables.len() > VARIABLES_MAX {
-            return Err(ScriptError::new(at, format!("a script may have {VARIABLES_MAX} variables at most")));
+            return Err(ScriptError::new(at, format!("a script is limited to {VARIABLES_MAX} variables")));
         }
         Ok(variable)
     }
@@ -273,17 +272,17 @@ impl Compiler {
     pub(super) fn declare_global(&mut self, name: &str, at: Position) -> Result<(), ScriptError> {
         let name = name.to_ascii_lowercase();
         if !is_identifier(&name) || name.len() > VARIABLE_NAME_BYTES_MAX {
-            return Err(ScriptError::new(at, format!("{} is no name of a variable", quoted(&name))));
+            return Err(ScriptError::new(at, format!("{} is not a valid variable name", quoted(&name))));
         }
         if self.variables.contains(&name) {
             return Err(ScriptError::new(
                 at,
-                format!("{name} is a variable of this script already; global must come first"),
+                format!("{name} is already a local variable; declare it global before using it"),
             ));
         }
         self.globals.insert(name);
         if self.globals.len() > VARIABLES_MAX {
-            return Err(ScriptError::new(at, format!("a script may have {VARIABLES_MAX} global variables at most")));
+            return Err(ScriptError::new(at, format!("a script is limited to {VARIABLES_MAX} global variables")));
         }
         Ok(())
     }
@@ -292,7 +291,7 @@ impl Compiler {
     pub(super) fn count_regex(&mut self, at: Position) -> Result<(), ScriptError> {
         self.regexes += 1;
         if self.regexes > REGEXES_MAX {
-            return Err(ScriptError::new(at, format!("a script may have {REGEXES_MAX} regular expressions at most")));
+            return Err(ScriptError::new(at, format!("a script is limited to {REGEXES_MAX} regular expressions")));
         }
         Ok(())
     }
@@ -300,7 +299,7 @@ impl Compiler {
 
 fn unknown_extension(name: &str) -> String {
     match extensions().find(|known| known.eq_ignore_ascii_case(name)) {
-        Some(known) => format!("there is no extension {}: write \"{known}\"", quoted(name)),
-        None => format!("this server does not have the extension {}", quoted(name)),
+        Some(known) => format!("unknown extension {}: did you mean \"{known}\"?", quoted(name)),
+        None => format!("unsupported extension {}", quoted(name)),
     }
 }

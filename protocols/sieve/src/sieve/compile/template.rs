@@ -143,7 +143,7 @@ fn decode(text: &str) -> Result<String, String> {
         }
     }
     octets.extend_from_slice(rest.as_bytes());
-    String::from_utf8(octets).map_err(|_| "the octets of ${hex:...} are no text in UTF-8".to_owned())
+    String::from_utf8(octets).map_err(|_| "${hex:...} is not valid UTF-8".to_owned())
 }
 
 /// ```abnf
@@ -170,7 +170,7 @@ fn encoded(text: &str, into: &mut Vec<u8>) -> Result<Option<usize>, String> {
         match (is_hex, char::from_u32(value)) {
             (true, _) => into.push(value as u8),
             (false, Some(character)) => into.extend_from_slice(character.encode_utf8(&mut [0; 4]).as_bytes()),
-            (false, None) => return Err(format!("{digits} is no character of Unicode")),
+            (false, None) => return Err(format!("{digits} is not a valid Unicode character")),
         }
     }
     Ok(Some(start + length + 1))

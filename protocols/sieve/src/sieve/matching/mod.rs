@@ -92,7 +92,7 @@ impl Comparison {
         let name = call.tagged_constant("comparator", None)?;
         if LISTING.contains(&call.name.as_str()) && call.flag("list", Some(Extension::ExternalLists))? {
             if name.is_some() {
-                return Err(ScriptError::new(call.at, ":list has no comparator"));
+                return Err(ScriptError::new(call.at, ":list cannot be used with a comparator"));
             }
             return Ok(Comparison { kind: Kind::List, comparator: Comparator::default() });
         }
@@ -100,7 +100,7 @@ impl Comparison {
             None => Comparator::default(),
             Some(name) => {
                 let Some((comparator, needs)) = Comparator::named(&name) else {
-                    return Err(ScriptError::missing(call.at, format!("there is no comparator {}", quoted(&name))));
+                    return Err(ScriptError::missing(call.at, format!("unknown comparator {}", quoted(&name))));
                 };
                 if let Some(extension) = needs {
                     call.compiler.need(extension, call.at, &format!("the comparator {name}"))?;
@@ -123,7 +123,7 @@ impl Comparison {
             return Err(ScriptError::new(call.at, format!("{} has more than one match type", call.name)));
         }
         if comparator == Comparator::AsciiNumeric && matches!(kind, Kind::Contains | Kind::Matches | Kind::Regex) {
-            let text = "i;ascii-numeric compares whole numbers: it goes with :is, :value and :count";
+            let text = "i;ascii-numeric can only be used with :is, :value and :count";
             return Err(ScriptError::new(call.at, text));
         }
         Ok(Comparison { kind, comparator })
@@ -275,7 +275,7 @@ fn relation(call: &mut Call<'_>, tag: &str) -> Result<Option<Relation>, ScriptEr
         Some(relation) => Ok(Some(relation)),
         None => Err(ScriptError::new(
             call.at,
-            format!(":{tag} is followed by \"gt\", \"ge\", \"lt\", \"le\", \"eq\" or \"ne\""),
+            format!(":{tag} must be followed by \"gt\", \"ge\", \"lt\", \"le\", \"eq\" or \"ne\""),
         )),
     }
 }

@@ -36,7 +36,7 @@ fn build(pattern: &str, ignores_case: bool) -> Result<Measured, String> {
                 // The last line says what is wrong, those before show where.
                 let text = error.to_string();
                 let reason = text.lines().last().unwrap_or_default().trim_start_matches("error: ");
-                return Err(format!("{} is no regular expression: {reason}", quoted(pattern)));
+                return Err(format!("{} is not a valid regular expression: {reason}", quoted(pattern)));
             }
         }
     }
@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn hostile_expressions_are_refused_or_given_up() {
         assert_eq!(check("((a{0,100}){0,100}){0,100}"), Err("this regular expression is too large".into()));
-        assert_eq!(check("(a"), Err("\"(a\" is no regular expression: unclosed group".into()));
+        assert_eq!(check("(a"), Err("\"(a\" is not a valid regular expression: unclosed group".into()));
         assert!(check(&"(".repeat(100_000)).is_err());
         let (mut regexes, mut work) = (Regexes::default(), Work::default());
         let value = "a".repeat(200_000);

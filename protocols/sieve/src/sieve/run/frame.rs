@@ -108,7 +108,7 @@ impl Run<'_> {
             if is_optional {
                 return Ok(Next::Command);
             }
-            return Err(Halt::error(format!("there is no script {}", quoted(name))));
+            return Err(Halt::error(format!("no such script {}", quoted(name))));
         };
         self.spend(source.len().saturating_mul(10))?;
         let script = match compile(&source) {

@@ -25,10 +25,7 @@ impl Run<'_> {
     /// The addresses in a list.
     pub(in crate::sieve) fn list(&mut self, name: &str) -> Result<Arc<[String]>, Halt> {
         if !is_list(name) {
-            return Err(Halt::error(format!(
-                "there is no list {}; \":addrbook:default\" has the contacts",
-                quoted(name)
-            )));
+            return Err(Halt::error(format!("unknown list {}; use \":addrbook:default\" for contacts", quoted(name))));
         }
         if let Some(contacts) = &self.contacts {
             return Ok(Arc::clone(contacts));

@@ -228,7 +228,7 @@ impl Run<'_> {
     pub(super) fn count_added_field(&mut self) -> Result<(), Halt> {
         self.fields_added += 1;
         if self.fields_added > FIELDS_ADDED_MAX {
-            return Err(Halt::error(format!("a script may add {FIELDS_ADDED_MAX} header fields at most")));
+            return Err(Halt::error(format!("a script may add at most {FIELDS_ADDED_MAX} header fields")));
         }
         Ok(())
     }

@@ -32,7 +32,7 @@ impl Results {
 
     fn add(&mut self, action: Action) -> Result<(), Halt> {
         if self.actions.len() >= ACTIONS_MAX {
-            return Err(Halt::error(format!("a script may do {ACTIONS_MAX} things with a message at most")));
+            return Err(Halt::error(format!("a script is limited to {ACTIONS_MAX} actions per message")));
         }
         // RFC 5429 section 2.4: a message is either refused or taken.
         let is_reject = |action: &Action| matches!(action, Action::Reject(_));
@@ -42,7 +42,7 @@ impl Results {
             false => !is_notice(&action) && self.actions.iter().any(is_reject),
         };
         if conflicts {
-            return Err(Halt::error("a message that is rejected cannot be stored, redirected or answered as well"));
+            return Err(Halt::error("reject cannot be combined with storing, redirecting or replying to the message"));
         }
         self.actions.push(action);
         Ok(())
@@ -90,7 +90,7 @@ impl Run<'_> {
             return Ok(());
         }
         if addresses().count() >= REDIRECTS_MAX {
-            return Err(Halt::error(format!("a script may redirect a message to {REDIRECTS_MAX} addresses at most")));
+            return Err(Halt::error(format!("a script may redirect a message to at most {REDIRECTS_MAX} addresses")));
         }
         self.results.add(Action::Redirect(redirect))
     }
@@ -114,7 +114,7 @@ impl Run<'_> {
     /// RFC 5230 section 4.7: a script answers once.
     pub(in crate::sieve) fn begin_vacation(&mut self) -> Result<(), Halt> {
         if std::mem::replace(&mut self.results.has_vacation, true) {
-            return Err(Halt::error("a script may have one vacation response to a message"));
+            return Err(Halt::error("only one vacation response is allowed per message"));
         }
         Ok(())
     }

@@ -20,7 +20,7 @@ pub(super) const ADDRESS: Entry<dyn Test> = Entry {
         if let Some(other) = other {
             return Err(ScriptError::new(
                 at,
-                format!("the header field {} has no addresses: use header", quoted(other)),
+                format!("the header field {} does not contain addresses: use the header test", quoted(other)),
             ));
         }
         let fields = Selection { scope, index, names };
@@ -36,7 +36,10 @@ pub(super) const ENVELOPE: Entry<dyn Test> = Entry {
         let at = call.next_position();
         let names = call.list("\"from\" or \"to\"")?;
         if let Some(other) = names.iter().filter_map(Template::as_constant).find(|name| !is_envelope_part(name)) {
-            return Err(ScriptError::new(at, format!("the envelope has \"from\" and \"to\" and no {}", quoted(other))));
+            return Err(ScriptError::new(
+                at,
+                format!("the envelope part must be \"from\" or \"to\", not {}", quoted(other)),
+            ));
         }
         Ok(Box::new(InEnvelope { names, part, comparison, keys: comparison.keys(call)? }))
     },
@@ -126,7 +129,12 @@ impl Test for InEnvelope {
             let address: Option<&Address> = match name.to_ascii_lowercase().as_str() {
                 "from" => occasion.sender.as_ref(),
                 "to" => Some(&occasion.recipient),
-                _ => return Err(Halt::error(format!("the envelope has \"from\" and \"to\" and no {}", quoted(name)))),
+                _ => {
+                    return Err(Halt::error(format!(
+                        "the envelope part must be \"from\" or \"to\", not {}",
+                        quoted(name)
+                    )));
+                }
             };
             match address {
                 Some(address) => values.extend(self.part.take(address.local_part(), address.domain())),

@@ -17,7 +17,7 @@ pub(super) const BODY: Entry<dyn Test> = Entry {
         let is_raw = call.one_of(&[("raw", None, true), ("text", None, false)])?;
         let transform = match (is_raw, call.tagged_list("content", None)?) {
             (Some(_), Some(_)) => {
-                return Err(ScriptError::new(call.at, "body has more than one of :raw, :text, :content"));
+                return Err(ScriptError::new(call.at, "body accepts only one of :raw, :text, :content"));
             }
             (Some(true), None) => Transform::Raw,
             (_, None) => Transform::Text,

@@ -61,7 +61,7 @@ fn zone(call: &mut Call<'_>) -> Result<Option<Template>, ScriptError> {
 }
 
 fn wrong_zone(text: &str) -> String {
-    format!("{} is no time zone: write \"+0100\" or \"-0530\"", quoted(text))
+    format!("{} is not a valid time zone: use the form \"+0100\" or \"-0530\"", quoted(text))
 }
 
 /// `time-zone = ( "+" / "-" ) 4DIGIT`
@@ -79,7 +79,7 @@ fn zone_minutes(text: &str) -> Option<i16> {
 /// Takes the date part.
 fn part(call: &mut Call<'_>) -> Result<Template, ScriptError> {
     let at = call.next_position();
-    let part = call.text("a part of a date such as \"weekday\"")?;
+    let part = call.text("a date part such as \"weekday\"")?;
     match part.as_constant() {
         Some(name) if part_of(&DateTime::default(), name).is_none() => Err(ScriptError::new(at, wrong_part(name))),
         _ => Ok(part),
@@ -87,7 +87,7 @@ fn part(call: &mut Call<'_>) -> Result<Template, ScriptError> {
 }
 
 fn wrong_part(name: &str) -> String {
-    format!("a date has no {}", quoted(name))
+    format!("unknown date part {}", quoted(name))
 }
 
 /// RFC 5260 section 4.2.

@@ -40,7 +40,7 @@ impl Index {
         let from_last = call.flag("last", needs)?;
         match number {
             None if from_last => Err(ScriptError::new(call.at, ":last needs :index")),
-            Some(0) => Err(ScriptError::new(call.at, ":index begins at 1")),
+            Some(0) => Err(ScriptError::new(call.at, ":index starts at 1")),
             number => Ok(number.map(|number| Index { number, from_last })),
         }
     }

@@ -70,7 +70,12 @@ impl View {
             (None, None) => return Ok(View::Text),
             (Some(part), None) => View::Type(part),
             (None, Some(names)) => View::Parameters(names),
-            (Some(_), Some(_)) => return Err(ScriptError::new(call.at, "header has more than one part of a field")),
+            (Some(_), Some(_)) => {
+                return Err(ScriptError::new(
+                    call.at,
+                    "header accepts only one of :type, :subtype, :contenttype, :param",
+                ));
+            }
         };
         if scope == Scope::Message {
             return Err(ScriptError::new(call.at, ":type, :subtype, :contenttype and :param need :mime"));

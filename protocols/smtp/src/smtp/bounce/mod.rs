@@ -257,7 +257,7 @@ mod tests {
             This is the mail system at mx.example.org.\r\n\
             \r\n\
             Your message could not be delivered to the recipients below.\r\n\
-            It will not be tried again.\r\n\
+            No further attempts will be made.\r\n\
             \r\n\
             <bob@example.net>\r\n\
             \x20   mx.example.net said: 550 5.1.1 No such user\r\n\

@@ -24,17 +24,18 @@ pub(super) fn explanation(report: &Report<'_>) -> String {
     for (action, paragraph) in [
         (
             Action::Failed,
-            "Your message could not be delivered to the recipients below.\r\nIt will not be tried again.\r\n",
+            "Your message could not be delivered to the recipients below.\r\nNo further attempts will be made.\r\n",
         ),
         (
             Action::Delayed,
             "Your message could not be delivered yet to the recipients below.\r\n\
-             Attempts go on; you need not send it again.\r\n",
+             Delivery will be retried; you do not need to resend it.\r\n",
         ),
         (Action::Delivered, "Your message was delivered to the recipients below.\r\n"),
         (
             Action::Relayed,
-            "Your message was handed to hosts that may send no further reports,\r\nfor the recipients below.\r\n",
+            "Your message was relayed for the recipients below, to servers\r\n\
+             that may not send further notifications.\r\n",
         ),
     ] {
         let mut concerned = report.recipients.iter().filter(|status| status.action == action).peekable();
@@ -55,7 +56,7 @@ fn recipient(status: &RecipientStatus<'_>, utf8: bool, text: &mut String) {
     text.push_str(&format!("\r\n<{address}>\r\n"));
     // RFC 3463 X.4.7: given up for its age; the reply is the last one.
     if status.action == Action::Failed && status.status == EnhancedCode::new(5, 4, 7) {
-        text.push_str("    Given up after too long. The last obstacle:\r\n");
+        text.push_str("    Retry time exceeded. The last error was:\r\n");
     }
     if let Some(reply) = status.reply {
         let speaker = status.remote_host.map(|host| format!("{} said: ", one_line(host, false)));
@@ -63,7 +64,7 @@ fn recipient(status: &RecipientStatus<'_>, utf8: bool, text: &mut String) {
         text.push_str(&format!("    {speaker}{}\r\n", quoted_reply(reply, utf8)));
     }
     if let Some(time) = status.retry_until.filter(|_| status.action == Action::Delayed) {
-        text.push_str(&format!("    It will be tried until {}.\r\n", date_time(time)));
+        text.push_str(&format!("    Delivery will be retried until {}.\r\n", date_time(time)));
     }
 }
 

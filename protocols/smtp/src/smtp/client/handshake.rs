@@ -61,7 +61,11 @@ impl Client {
             // RFC 3463 section 3.8: X.7.4, security features not supported. The host may be mended or impersonated, so
             // this is no refusal for good.
             let enhanced = EnhancedCode::new(4, 7, 4);
-            self.leave(Outcome::broken(Stage::StartTls, enhanced, "The host does not offer the TLS it must"));
+            self.leave(Outcome::broken(
+                Stage::StartTls,
+                enhanced,
+                "TLS is required, but the remote server does not offer it",
+            ));
         } else {
             self.authenticate();
         }
@@ -70,7 +74,7 @@ impl Client {
     fn authenticate(&mut self) {
         if self.config.tls == TlsPolicy::Required && !self.tls_active {
             let enhanced = EnhancedCode::new(4, 7, 4);
-            return self.leave(Outcome::broken(Stage::StartTls, enhanced, "The host refused STARTTLS"));
+            return self.leave(Outcome::broken(Stage::StartTls, enhanced, "The remote server refused STARTTLS"));
         }
         let Some((username, password)) = &self.config.credentials else { return self.become_ready() };
         // RFC 4954 section 4: a readable password is not sent in the plain.
@@ -83,7 +87,7 @@ impl Client {
             ("AUTH LOGIN".to_owned(), answers.map(|answer| Zeroizing::new(wire::encode(answer))).into())
         } else {
             let enhanced = EnhancedCode::new(4, 7, 0);
-            let text = "The relay offers no safe AUTH PLAIN or LOGIN";
+            let text = "The relay does not offer AUTH PLAIN or LOGIN over a secure connection";
             return self.leave(Outcome::broken(Stage::Auth, enhanced, text));
         };
         self.command(&line);

@@ -162,11 +162,11 @@ impl Client {
             }
             match self.reader.next(&mut self.input) {
                 Ok(Some(reply)) => self.on_reply(reply),
-                Ok(None) if self.input_ended => self.lost("Connection closed by the host"),
+                Ok(None) if self.input_ended => self.lost("Connection closed by the remote server"),
                 Ok(None) => return self.need_data(),
                 Err(NotAReply) => {
                     let enhanced = EnhancedCode::new(4, 5, 0);
-                    self.fail(Outcome::broken(self.stage(), enhanced, "The host sent no valid reply"));
+                    self.fail(Outcome::broken(self.stage(), enhanced, "The remote server sent an invalid reply"));
                 }
             }
         }
@@ -193,12 +193,12 @@ impl Client {
 
     /// [`Client::timeout_after`] passed without a whole reply of the host.
     pub fn timeout(&mut self) {
-        self.lost("Timeout while waiting for the host");
+        self.lost("Timeout while waiting for the remote server");
     }
 
     /// The session took longer than the driver allows it in all.
     pub fn give_up(&mut self) {
-        self.lost("The host is too slow");
+        self.lost("The remote server is too slow");
     }
 
     /// Whole replies of the host so far. [`Client::timeout_after`] counts from the last of them or from the last write: a host
@@ -306,7 +306,7 @@ impl Client {
             Mode::Idle => {
                 self.mode = Mode::Idle;
                 let enhanced = EnhancedCode::new(4, 5, 0);
-                self.fail(Outcome::broken(Stage::Hello, enhanced, "The host sent a reply to nothing"));
+                self.fail(Outcome::broken(Stage::Hello, enhanced, "The remote server sent an unsolicited reply"));
             }
             Mode::Closed | Mode::Handshake => {}
             mode => self.handshake_reply(mode, reply),

@@ -286,8 +286,11 @@ impl Client {
     }
 
     fn done(&mut self, sending: Sending) {
-        let report =
-            Report { stage: Stage::DataEnd, reply: Reply::try_later("The host gave no result"), from_remote: false };
+        let report = Report {
+            stage: Stage::DataEnd,
+            reply: Reply::try_later("The remote server returned no result"),
+            from_remote: false,
+        };
         self.events.push_back(Event::Done(sending.into_outcomes(&Outcome::TryLater(report))));
         self.become_ready();
     }
@@ -307,11 +310,11 @@ fn unfit_recipients(message: &Message, extensions: &Extensions) -> Vec<Option<Ou
     let all = if extensions.size_max.is_some_and(|size_max| message.bytes > size_max) {
         // RFC 1870 section 6.2.
         let enhanced = EnhancedCode::new(5, 3, 4);
-        Some(Outcome::unfit(Stage::Mail, 552, enhanced, "The message is too big for the host"))
+        Some(Outcome::unfit(Stage::Mail, 552, enhanced, "The message is too big for the remote server"))
     } else if mail.body == Body::Binary && !(extensions.chunking && extensions.binary) {
         // RFC 3030 section 3: without conversion binary content cannot go to such a host.
         let enhanced = EnhancedCode::new(5, 6, 3);
-        Some(Outcome::unfit(Stage::Mail, 554, enhanced, "The host takes no binary content"))
+        Some(Outcome::unfit(Stage::Mail, 554, enhanced, "The remote server does not accept binary content"))
     } else if mail.requires_tls && mail.sender.is_some() && !extensions.require_tls {
         // RFC 8689 section 4.2.1. Section 5: a report goes on without it.
         let enhanced = EnhancedCode::new(5, 7, 30);
@@ -321,14 +324,14 @@ fn unfit_recipients(message: &Message, extensions: &Extensions) -> Vec<Option<Ou
     } else if !extensions.smtputf8 && needs_smtputf8(mail) {
         // RFC 6531 section 3.1.
         let enhanced = EnhancedCode::new(5, 6, 7);
-        Some(Outcome::unfit(Stage::Mail, 550, enhanced, "The host does not know SMTPUTF8"))
+        Some(Outcome::unfit(Stage::Mail, 550, enhanced, "The remote server does not support SMTPUTF8"))
     } else {
         None
     };
     let of_one = |recipient: &Recipient| {
         let unfit = !extensions.smtputf8 && !recipient.address.is_ascii();
         let enhanced = EnhancedCode::new(5, 6, 7);
-        let text = "The host does not know SMTPUTF8";
+        let text = "The remote server does not support SMTPUTF8";
         unfit.then(|| Outcome::unfit(Stage::Recipient, 553, enhanced, text))
     };
     message.recipients.iter().map(|recipient| all.clone().or_else(|| of_one(recipient))).collect()
@@ -339,11 +342,13 @@ fn comes_late(message: &Message, extensions: &Extensions) -> Option<(EnhancedCod
     message.mail.deliver_by.filter(|by| by.mode == ByMode::Return)?;
     let left = seconds_left(message);
     match extensions.deliver_by {
-        _ if left <= 0 => Some((EnhancedCode::new(5, 4, 7), "The time for its delivery is over")),
+        _ if left <= 0 => Some((EnhancedCode::new(5, 4, 7), "Delivery time expired")),
         Some(least) if left >= i64::from(least) => None,
-        Some(_) => Some((EnhancedCode::new(5, 4, 7), "The host needs more time than is left for its delivery")),
+        Some(_) => {
+            Some((EnhancedCode::new(5, 4, 7), "The remote server's minimum delivery time exceeds the time remaining"))
+        }
         // RFC 3463 X.3.3: the system is not capable of the selected features.
-        None => Some((EnhancedCode::new(5, 3, 3), "The host does not know DELIVERBY")),
+        None => Some((EnhancedCode::new(5, 3, 3), "The remote server does not support DELIVERBY")),
     }
 }
 

@@ -20,7 +20,7 @@ pub(super) fn mail(text: &str, mut mail: Mail) -> Result<Mail, Reply> {
     let mut seen: Vec<String> = Vec::new();
     for (keyword, value) in words(text) {
         if seen.contains(&keyword) {
-            return Err(bad("A parameter is given twice"));
+            return Err(bad("Duplicate parameter"));
         }
         match (keyword.as_str(), value) {
             ("SIZE", Some(digits)) => mail.size = Some(size(digits)?),
@@ -34,7 +34,7 @@ pub(super) fn mail(text: &str, mut mail: Mail) -> Result<Mail, Reply> {
                 xtext::decode(value).ok_or_else(|| bad("AUTH is not valid"))?;
             }
             ("SIZE" | "BODY" | "SMTPUTF8" | "REQUIRETLS" | "RET" | "ENVID" | "AUTH", _) => {
-                return Err(bad("A parameter needs a value or must have none"));
+                return Err(bad("Missing or unexpected parameter value"));
             }
             _ => return Err(unknown()),
         }
@@ -55,7 +55,7 @@ pub(super) fn recipient(text: &str) -> Result<(Option<Notify>, Option<OriginalRe
             ("NOTIFY", Some(value)) if wanted.is_none() => wanted = Some(notify(value)?),
             ("ORCPT", Some(value)) if original.is_none() => original = Some(original_recipient(value)?),
             ("NOTIFY" | "ORCPT", _) => {
-                return Err(bad("A parameter is given twice or without value"));
+                return Err(bad("Duplicate parameter or missing value"));
             }
             _ => return Err(unknown()),
         }
@@ -85,11 +85,11 @@ fn body(value: &str) -> Result<Body, Reply> {
     [Body::SevenBit, Body::EightBit, Body::Binary]
         .into_iter()
         .find(|body| body.keyword().eq_ignore_ascii_case(value))
-        .ok_or_else(|| bad("BODY is 7BIT, 8BITMIME or BINARYMIME"))
+        .ok_or_else(|| bad("BODY must be 7BIT, 8BITMIME or BINARYMIME"))
 }
 
 fn ret(value: &str) -> Result<Return, Reply> {
-    Return::parse(value).ok_or_else(|| bad("RET is FULL or HDRS"))
+    Return::parse(value).ok_or_else(|| bad("RET must be FULL or HDRS"))
 }
 
 fn envelope_id(value: &str) -> Result<String, Reply> {
@@ -101,7 +101,7 @@ fn envelope_id(value: &str) -> Result<String, Reply> {
 }
 
 fn notify(value: &str) -> Result<Notify, Reply> {
-    Notify::parse(value).ok_or_else(|| bad("NOTIFY is NEVER or some of SUCCESS,FAILURE,DELAY"))
+    Notify::parse(value).ok_or_else(|| bad("NOTIFY must be NEVER or a list of SUCCESS,FAILURE,DELAY"))
 }
 
 /// ```abnf
@@ -109,7 +109,7 @@ fn notify(value: &str) -> Result<Notify, Reply> {
 /// ```
 /// With addr-type `utf-8` the address has the forms of RFC 6533 section 3.
 fn original_recipient(value: &str) -> Result<OriginalRecipient, Reply> {
-    let fault = || bad("ORCPT is not type;address");
+    let fault = || bad("ORCPT must be type;address");
     if value.len() > ORIGINAL_RECIPIENT_BYTES_MAX {
         return Err(bad("ORCPT is too long"));
     }

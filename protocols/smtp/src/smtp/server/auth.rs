@@ -92,10 +92,10 @@ impl Server {
     fn auth_refusal(&self) -> Option<Reply> {
         let sequence = |text| Some(Reply::new(503, EnhancedCode::new(5, 5, 1), text));
         if self.config.service != Service::Submission || self.config.auth.is_none() {
-            return Some(Reply::new(502, EnhancedCode::new(5, 5, 1), "AUTH is not offered here"));
+            return Some(Reply::new(502, EnhancedCode::new(5, 5, 1), "AUTH not available"));
         }
         if !self.session.extended {
-            return sequence("EHLO first");
+            return sequence("Send EHLO first");
         }
         if self.session.authenticated.is_some() {
             return sequence("Already authenticated");
@@ -114,7 +114,7 @@ impl Server {
             }
             Line::BareLineEnd(length) => {
                 self.input.consume(length);
-                self.fault(&Reply::new(500, EnhancedCode::new(5, 5, 2), "Lines end with CRLF"));
+                self.fault(&Reply::new(500, EnhancedCode::new(5, 5, 2), "Lines must end with CRLF"));
                 return Step::Again;
             }
             Line::Complete(length) => length,
@@ -191,11 +191,11 @@ impl Server {
         self.reply(&match denial {
             // RFC 5248 section 2.4, X.7.13.
             Denial::Disabled => {
-                Reply::new(525, EnhancedCode::new(5, 7, 13), "This account is disabled, ask your administrator")
+                Reply::new(525, EnhancedCode::new(5, 7, 13), "This account is disabled, contact your administrator")
             }
             // RFC 4954 section 6: 534 means that another mechanism, here another password, is stronger.
             Denial::AppPassword => {
-                Reply::new(534, EnhancedCode::new(5, 7, 9), "This account needs an app password for mail programs")
+                Reply::new(534, EnhancedCode::new(5, 7, 9), "This account requires an app password for mail clients")
             }
         });
         self.count_auth_failure();

@@ -32,7 +32,7 @@ impl Server {
         // A browser that was led here posts lines of an attacker's choice behind its request: none is read (the ALPACA
         // attack, USENIX Security 2021). Nothing the client said is repeated to it.
         if line != Line::Partial && http_request::begins_with_http_method(self.input.pending()) {
-            let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), "HTTP is not spoken here, closing connection");
+            let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), "This is not an HTTP server, closing connection");
             self.close_with(&reply, CloseReason::Http);
             return Step::Again;
         }
@@ -48,7 +48,7 @@ impl Server {
             Line::BareLineEnd(length) => {
                 self.input.consume(length);
                 // RFC 5321 section 2.3.8: LF alone ends no line.
-                self.fault(&Reply::new(500, EnhancedCode::new(5, 5, 2), "Lines end with CRLF"));
+                self.fault(&Reply::new(500, EnhancedCode::new(5, 5, 2), "Lines must end with CRLF"));
             }
             Line::Complete(length) => {
                 let line = self.input.pending().get(..length - 2).unwrap_or_default();
@@ -111,7 +111,7 @@ impl Server {
                 self.close_with(&reply, CloseReason::Quit);
             }
             Command::Expand => {
-                self.fault(&Reply::new(502, EnhancedCode::new(5, 5, 1), "EXPN is not offered"));
+                self.fault(&Reply::new(502, EnhancedCode::new(5, 5, 1), "EXPN not supported"));
             }
             Command::Reset => {
                 self.reset_transaction();
@@ -120,7 +120,11 @@ impl Server {
             Command::Noop => self.idle_reply(250, EnhancedCode::new(2, 0, 0), "Ok"),
             // RFC 5321 section 3.5.3: 252 tells nothing about who exists.
             Command::Verify => {
-                self.idle_reply(252, EnhancedCode::new(2, 5, 2), "Send mail and it will be tried");
+                self.idle_reply(
+                    252,
+                    EnhancedCode::new(2, 5, 2),
+                    "Cannot VRFY user, but will accept message and attempt delivery",
+                );
             }
             Command::Help => self.idle_reply(214, EnhancedCode::new(2, 0, 0), "See RFC 5321"),
         }
@@ -145,7 +149,7 @@ impl Server {
     fn hello(&mut self, kind: Hello, name: String) {
         let lmtp = self.config.service == Service::Lmtp;
         if lmtp != (kind == Hello::Lhlo) {
-            let text = if lmtp { "This is LMTP, say LHLO" } else { "This is SMTP, say EHLO" };
+            let text = if lmtp { "This is LMTP, use LHLO" } else { "This is SMTP, use EHLO" };
             return self.fault(&Reply::new(500, EnhancedCode::new(5, 5, 1), text));
         }
         self.reset_transaction();
@@ -184,10 +188,10 @@ impl Server {
 
     fn mail(&mut self, mail: Mail) {
         if self.session.helo.is_none() {
-            return self.out_of_sequence("Say hello first");
+            return self.out_of_sequence("Send HELO, EHLO or LHLO first");
         }
         if !matches!(self.transaction, Transaction::None) {
-            return self.out_of_sequence("A transaction is under way");
+            return self.out_of_sequence("A mail transaction is already in progress");
         }
         if self.config.service == Service::Submission && self.session.authenticated.is_none() {
             // RFC 4954 section 6, RFC 6409 section 4.3.
@@ -196,7 +200,7 @@ impl Server {
         }
         // RFC 8689 section 2: the parameter is for sessions under TLS.
         if mail.requires_tls && self.tls().is_none() {
-            return self.fault(&Reply::new(530, EnhancedCode::new(5, 7, 10), "REQUIRETLS needs STARTTLS first"));
+            return self.fault(&Reply::new(530, EnhancedCode::new(5, 7, 10), "REQUIRETLS requires STARTTLS first"));
         }
         // RFC 1870 section 6.1.
         if mail.size.is_some_and(|size| size > self.config.message_bytes_max) {
@@ -228,7 +232,7 @@ impl Server {
 
     fn recipient(&mut self, arguments: RecipientArguments) {
         let Transaction::Envelope(envelope) = &self.transaction else {
-            return self.out_of_sequence("MAIL first");
+            return self.out_of_sequence("Send MAIL first");
         };
         let most = if envelope.authenticated.is_some() { SUBMITTED_RECIPIENTS_MAX } else { RECIPIENTS_MAX };
         // RFC 5321 section 4.5.3.1.10: the client sends the rest in another transaction.
@@ -296,13 +300,13 @@ impl Server {
             // RFC 3030 section 3: binary content travels in chunks only.
             Transaction::Envelope(envelope) if envelope.mail.body == Body::Binary => {
                 self.transaction = Transaction::Envelope(envelope);
-                self.out_of_sequence("BINARYMIME needs BDAT");
+                self.out_of_sequence("BINARYMIME requires BDAT");
             }
             Transaction::Envelope(envelope) => self.start_message(envelope, None),
-            Transaction::None => self.out_of_sequence("MAIL first"),
+            Transaction::None => self.out_of_sequence("Send MAIL first"),
             chunks @ Transaction::Chunks(_) => {
                 self.transaction = chunks;
-                self.out_of_sequence("BDAT is under way");
+                self.out_of_sequence("BDAT is in progress");
             }
         }
     }
@@ -318,7 +322,7 @@ impl Server {
             }
             Transaction::Chunks(content) => self.begin_chunk(content, size),
             Transaction::Envelope(_) | Transaction::None => {
-                let text = "MAIL and a valid RCPT first";
+                let text = "Send MAIL and a valid RCPT first";
                 let reply = Reply::new(503, EnhancedCode::new(5, 5, 1), text);
                 self.begin_chunk(Box::new(Content::unwanted(reply)), size);
             }
@@ -336,9 +340,9 @@ impl Server {
     fn start_tls(&mut self) {
         match self.config.tls {
             Tls::Absent => {
-                self.fault(&Reply::new(502, EnhancedCode::new(5, 5, 1), "STARTTLS is not offered"));
+                self.fault(&Reply::new(502, EnhancedCode::new(5, 5, 1), "STARTTLS not available"));
             }
-            Tls::Active(_) => self.out_of_sequence("TLS is active"),
+            Tls::Active(_) => self.out_of_sequence("TLS is already active"),
             Tls::Offered => {
                 self.reset_transaction();
                 self.reply(&Reply::new(220, EnhancedCode::new(2, 0, 0), "Ready to start TLS"));

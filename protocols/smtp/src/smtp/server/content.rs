@@ -167,8 +167,8 @@ fn fault_reply(fault: Abort) -> Reply {
         Abort::LineTooLong => (554, EnhancedCode::new(5, 6, 0), "A line of the message is too long"),
         Abort::TooBig => (552, EnhancedCode::new(5, 3, 4), "Message too big"),
         Abort::HeaderTooBig => (554, EnhancedCode::new(5, 6, 0), "The header of the message is too big"),
-        Abort::Loop => (554, EnhancedCode::new(5, 4, 6), "Too many hops, the message loops"),
-        Abort::Reset | Abort::SessionEnd => (451, EnhancedCode::new(4, 3, 0), "Message given up"),
+        Abort::Loop => (554, EnhancedCode::new(5, 4, 6), "Too many hops, mail loop detected"),
+        Abort::Reset | Abort::SessionEnd => (451, EnhancedCode::new(4, 3, 0), "Message aborted"),
     };
     Reply::new(code, enhanced, text)
 }

@@ -143,5 +143,5 @@ pub enum Verdict {
 
 /// An answer came that the machine did not ask for; it changed nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("the machine does not wait for this answer")]
+#[error("unexpected result for the session state")]
 pub struct NotAwaited;
