@@ -8,6 +8,7 @@
 mod known;
 mod local_replica;
 mod names;
+mod stored_names;
 
 pub use local_replica::LocalDirectory;
 pub use names::{
@@ -98,27 +99,24 @@ impl Directory {
     /// # Errors
     /// When the rows cannot be read.
     pub fn resolve(&self, address: &str) -> Result<Resolution, ReadError> {
+        let Ok(normalised) = normalise_address(address) else { return Ok(Resolution::Nowhere(NoTarget::NotLocal)) };
+        // Two spellings of one normalised address can be two accounts.
         let older = older_form(address);
-        let Ok(address) = normalise_address(address) else { return Ok(Resolution::Nowhere(NoTarget::NotLocal)) };
         let generation = {
             let found = self.shared.found.lock();
-            if let Some(targets) = found.targets.get(&address) {
+            if let Some(targets) = found.targets.get(older.as_ref().unwrap_or(&normalised)) {
                 return Ok(Resolution::Targets(Arc::clone(targets)));
             }
             found.generation
         };
-        if !self.has_domain(domain_of(&address))? {
+        if !self.has_domain(domain_of(&normalised))? {
             return Ok(Resolution::Nowhere(NoTarget::NotLocal));
         }
         let rows = self.shared.source.rows()?;
-        let resolved = match (view::resolve(&*rows, &address)?, older) {
-            (Err(NoTarget::Unknown), Some(older)) => view::resolve(&*rows, &older)?,
-            (resolved, _) => resolved,
-        };
-        match resolved {
+        match view::resolve(&*rows, &stored_names::recipient(&*rows, address, &normalised)?)? {
             Ok(targets) => {
                 let targets: Arc<[Target]> = targets.into();
-                self.remember(generation, address, &targets);
+                self.remember(generation, older.unwrap_or(normalised), &targets);
                 Ok(Resolution::Targets(targets))
             }
             Err(reason) => Ok(Resolution::Nowhere(reason)),
@@ -135,18 +133,23 @@ impl Directory {
         }
     }
 
-    /// The account with exactly this address, normalised here; aliases and sub-addresses are not followed.
+    /// The account with this address, as a person types it, quoted or not; aliases and sub-addresses are not followed.
     ///
     /// # Errors
     /// When the rows cannot be read.
     pub fn account(&self, address: &str) -> Result<Option<(AccountId, AccountRow)>, ReadError> {
-        let older = older_form(address);
-        let Ok(address) = normalise_address(address) else { return Ok(None) };
         let rows = self.shared.source.rows()?;
-        match (view::account_by_address(&*rows, &address)?, older) {
-            (None, Some(older)) => view::account_by_address(&*rows, &older),
-            (found, _) => Ok(found),
-        }
+        let find = |key: &String| view::account_by_address(&*rows, key).transpose();
+        stored_names::candidates(address).iter().find_map(find).transpose()
+    }
+
+    /// The address under which the account or alias that a person means by `typed` is stored. It differs from the
+    /// normalised one for some names that the release of format 2 made.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn stored_address(&self, typed: &str) -> Result<Option<String>, ReadError> {
+        stored_names::find(&*self.shared.source.rows()?, typed)
     }
 
     /// An account by id.
@@ -268,6 +271,38 @@ mod tests {
         change(&rows, DirectoryCommand::AddAccount { address, shard: GroupId(1), credentials, admin: false });
         assert!(directory.account("rene\u{301}@bücher.example").unwrap().is_some());
         assert!(matches!(directory.resolve("rene\u{301}@bücher.example").unwrap(), Resolution::Targets(_)));
+    }
+
+    #[test]
+    fn names_stored_as_typed_log_in_and_take_mail_despite_twins_and_a_catch_all() {
+        let (rows, directory) = with_ann();
+        let at = |local: &str| format!("{local}@bücher.example");
+        change(&rows, DirectoryCommand::SetCatchAll { domain: "bücher.example".into(), target: Some(at("ann")) });
+        for local in [r#""odd two""#, r#""ann""#, r#""a\"b""#, "rene\u{301}", "ren\u{e9}", "zoe\u{308}"] {
+            let scram = ScramKeys { salt: vec![], iterations: 1, stored_key: [0; 32], server_key: [0; 32] };
+            let credentials = Credentials { argon2: String::new(), scram };
+            let (address, shard) = (at(local), GroupId(1));
+            change(&rows, DirectoryCommand::AddAccount { address, shard, credentials, admin: false });
+            assert_eq!(directory.account(&at(local)).unwrap().unwrap().1.address, at(local));
+            assert_eq!(directory.stored_address(&at(&local.to_uppercase())).unwrap(), Some(at(local)));
+        }
+        assert_eq!(directory.account(&at("odd two")).unwrap().unwrap().1.address, at(r#""odd two""#));
+        for (recipient, stored, in_folder) in [
+            ("Odd Two", r#""odd two""#, None),
+            ("odd two+Work", r#""odd two""#, Some("work")),
+            (r#"a"b"#, r#""a\"b""#, None),
+            ("ann", "ann", None),
+            ("ren\u{e9}", "ren\u{e9}", None),
+            ("rene\u{301}", "rene\u{301}", None),
+            ("zoe\u{308}", "zoe\u{308}", None),
+            ("nobody", "ann", None),
+        ] {
+            let Resolution::Targets(targets) = directory.resolve(&at(recipient)).unwrap() else {
+                panic!("{recipient}")
+            };
+            let [Target::Account { address, folder, .. }] = &targets[..] else { panic!("{targets:?}") };
+            assert_eq!((address, folder.as_deref()), (&at(stored), in_folder), "{recipient}");
+        }
     }
 
     #[test]

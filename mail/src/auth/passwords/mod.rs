@@ -38,7 +38,7 @@ pub use writer::{ReadOnly, Writer};
 
 use super::logins::{Attempt, Client, Logins, Queue, Reason, Refused};
 use crate::accounts::Account;
-use crate::directory::{Directory, unquoted};
+use crate::directory::Directory;
 use crate::ids;
 use crate::limits::logins::CHECK_PATIENCE;
 use crate::limits::{
@@ -282,8 +282,7 @@ impl Passwords {
 
     /// An account, disabled ones too.
     fn known(&self, username: &str) -> Result<Option<Known>, AuthError> {
-        let plain = unquoted(username).unwrap_or_else(|_| username.to_owned());
-        self.shared.directory.account(&plain).map_err(unreadable)
+        self.shared.directory.account(username).map_err(unreadable)
     }
 
     fn remembered(&self, known: Option<&Known>, password: &Password) -> Option<(Account, Grant)> {
