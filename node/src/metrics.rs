@@ -1,6 +1,7 @@
 //! The page that `/metrics` serves: counters of the services (`mail::metrics`), and what is read when the page is asked for.
 
 mod exposition;
+mod legacy;
 mod page;
 mod process;
 

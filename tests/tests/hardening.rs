@@ -89,14 +89,12 @@ fn what_a_remote_server_said_does_nothing_to_a_terminal() {
 }
 
 #[test]
-fn idle_connections_keep_no_check_out_and_metrics_are_on_this_machine_only() {
+fn idle_connections_keep_no_check_out_and_the_metrics_port_is_on_this_machine_only() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();
     let (http, metrics) = (node.address("http"), node.address("metrics"));
     let _idle: Vec<_> = (0..70).map(|_| TcpStream::connect(http).unwrap()).collect();
     assert!(get(http, "/readyz").starts_with("HTTP/1.1 200"));
-    // As any page that this port does not have.
-    assert!(get(http, "/metrics").starts_with("HTTP/1.1 308"));
     assert!(metrics.ip().is_loopback());
     assert!(get(metrics, "/metrics").contains("\nmailnode_sessions{service=\"imap\"} 0\n"));
     assert!(get(metrics, "/readyz").starts_with("HTTP/1.1 200"));

@@ -1,6 +1,6 @@
 //! HTTP proxies in front of this node: which machines they are, and the clients for whom they ask.
 //!
-//! Only `X-Forwarded-For` is read. Proxies that do not know `Forwarded` (RFC 7239) pass on what a client has put there.
+//! Only `X-Forwarded-For` is trusted. Proxies that do not know `Forwarded` (RFC 7239) pass on what a client has put there.
 
 use crate::listener::Peer;
 use axum::extract::{ConnectInfo, Request, State};
@@ -42,6 +42,20 @@ impl Proxies {
         }
         client
     }
+}
+
+/// Every client that a header of any proxy names; `None` for one that is hidden or unreadable. Clients can forge these
+/// headers, so they serve only to deny a request.
+pub fn forwarded_clients(headers: &HeaderMap) -> impl Iterator<Item = Option<IpAddr>> {
+    let values = |name| headers.get_all(name).iter().map(|line| line.to_str().unwrap_or("for=unknown"));
+    let listed = values(FORWARDED_FOR).chain(values("x-real-ip")).flat_map(|line| line.split(','));
+    // RFC 7239 section 4: `for=192.0.2.60;proto=http, for="[2001:db8::1]"`
+    let pairs = values("forwarded").flat_map(|line| line.split([',', ';'])).filter_map(|pair| pair.split_once('='));
+    let named = pairs.filter(|(key, _)| key.trim().eq_ignore_ascii_case("for")).map(|(_, client)| client);
+    listed.chain(named).map(|client| {
+        let client = client.trim().trim_matches('"');
+        parse(client.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(client))
+    })
 }
 
 /// An address, which some proxies write with a port.

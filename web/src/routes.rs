@@ -1,7 +1,8 @@
 //! The endpoints. `/healthz` says the process lives, `/readyz` that it takes mail, `/metrics` counts. Metrics show a node's
-//! traffic: they are served on a port of their own, and to private networks only.
+//! traffic: they are served to private networks only, in full on a port of their own and as a frozen list on the HTTP port.
 
 use crate::listener::Peer;
+use crate::proxies::forwarded_clients;
 use axum::Router;
 use axum::extract::{ConnectInfo, State};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
@@ -14,7 +15,7 @@ use std::sync::Arc;
 /// What a port serves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoints {
-    /// Health, for everybody.
+    /// Health, for everybody, and the legacy metrics.
     Health,
     /// Metrics, and health too: a scraper's port is not flooded with the other one.
     Metrics,
@@ -24,13 +25,13 @@ pub enum Endpoints {
 pub fn router(endpoints: Endpoints, health: Arc<dyn Health>) -> Router {
     let router = Router::new().route("/healthz", get(|| async { "ok\n" })).route("/readyz", get(ready));
     let router = match endpoints {
-        Endpoints::Health => router.fallback(to_https),
+        Endpoints::Health => router.route("/metrics", get(legacy_metrics)).fallback(to_https),
         Endpoints::Metrics => router.route("/metrics", get(metrics)),
     };
     router.with_state(health)
 }
 
-/// People type names without a scheme. Nothing but health is served without TLS.
+/// People type names without a scheme. Nothing but health and metrics is served without TLS.
 async fn to_https(uri: Uri, headers: HeaderMap) -> Response {
     let host = headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let name = if host.starts_with('[') { host.split_inclusive(']').next() } else { host.split(':').next() };
@@ -49,10 +50,24 @@ async fn ready(State(health): State<Arc<dyn Health>>) -> Response {
 }
 
 async fn metrics(State(health): State<Arc<dyn Health>>, ConnectInfo(Peer(peer)): ConnectInfo<Peer>) -> Response {
-    if !is_private(peer) {
+    scrape(is_private(peer), move || health.metrics()).await
+}
+
+/// This port is public, so a private peer may be a reverse proxy that forwards a public client.
+async fn legacy_metrics(
+    State(health): State<Arc<dyn Health>>,
+    ConnectInfo(Peer(peer)): ConnectInfo<Peer>,
+    headers: HeaderMap,
+) -> Response {
+    let is_allowed = is_private(peer) && forwarded_clients(&headers).all(|client| client.is_some_and(is_private));
+    scrape(is_allowed, move || health.legacy_metrics()).await
+}
+
+async fn scrape(is_allowed: bool, write: impl FnOnce() -> String + Send + 'static) -> Response {
+    if !is_allowed {
         return (StatusCode::FORBIDDEN, "metrics are for private networks\n").into_response();
     }
-    match tokio::task::spawn_blocking(move || health.metrics()).await {
+    match tokio::task::spawn_blocking(write).await {
         Ok(text) => ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response(),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
@@ -112,7 +127,7 @@ mod tests {
             assert!(ask(endpoints, node(None), "/nothing").await.starts_with(unknown));
         }
         assert!(ask(Endpoints::Metrics, node(None), "/metrics").await.contains("mailnode_sessions 3"));
-        assert!(ask(Endpoints::Health, node(None), "/metrics").await.starts_with("HTTP/1.1 308"));
+        assert!(ask(Endpoints::Health, node(None), "/metrics").await.contains("# legacy"));
     }
 
     #[tokio::test]

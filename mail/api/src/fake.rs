@@ -48,6 +48,10 @@ impl Health for FakeNode {
     fn metrics(&self) -> String {
         self.metrics.clone()
     }
+
+    fn legacy_metrics(&self) -> String {
+        format!("# legacy\n{}", self.metrics)
+    }
 }
 
 impl AdminService for FakeNode {

@@ -21,4 +21,8 @@ impl Health for NodeHealth {
     fn metrics(&self) -> String {
         self.page.write(self.ready().is_ok())
     }
+
+    fn legacy_metrics(&self) -> String {
+        self.page.write_legacy()
+    }
 }

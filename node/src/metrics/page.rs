@@ -2,7 +2,7 @@
 //! few of the nodes. docs/monitoring.md explains every name.
 
 use super::exposition::Exposition;
-use super::process;
+use super::{legacy, process};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
 use crate::tls;
@@ -47,6 +47,11 @@ impl Page {
         self.certificates(&mut out);
         process::write(&mut out, self.started);
         out.finish()
+    }
+
+    /// The frozen list of series that the HTTP port serves.
+    pub fn write_legacy(&self) -> String {
+        legacy::write(&self.services, &self.permits)
     }
 
     fn mail(&self, out: &mut Exposition) {
