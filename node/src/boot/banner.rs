@@ -5,6 +5,7 @@ use crate::admin::ListenerItem;
 use crate::config::{Config, LogFormat, Service, services};
 use crate::observe::logging;
 use crate::terminal::table;
+use mail_api::admin::UnavailableListener;
 use serde_json::{Map, Value, json};
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -12,23 +13,35 @@ use std::net::SocketAddr;
 
 /// Prints it to standard output: text for people or, where the log is JSON, one line like those of the log, since both
 /// streams of a service often end in one journal. `domain` is one that is local.
-pub fn print(config: &Config, domain: &str, listeners: &[ListenerItem], first: Option<&FirstAccount>) {
+pub fn print(
+    config: &Config,
+    domain: &str,
+    listeners: &[ListenerItem],
+    unavailable: &[UnavailableListener],
+    first: Option<&FirstAccount>,
+) {
     let program = std::env::args().next().filter(|name| name.contains('/')).unwrap_or_else(|| "mailnode".to_owned());
     let text = match config.log_format {
-        LogFormat::Text => compose(&program, config, domain, listeners, first),
-        LogFormat::Json => json_banner(config, listeners, first) + "\n",
+        LogFormat::Text => compose(&program, config, domain, listeners, unavailable, first),
+        LogFormat::Json => json_banner(config, listeners, unavailable, first) + "\n",
     };
     let mut out = io::stdout();
     // A closed standard output is no reason to take no mail.
     let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
 }
 
-fn json_banner(config: &Config, listeners: &[ListenerItem], first: Option<&FirstAccount>) -> String {
+fn json_banner(
+    config: &Config,
+    listeners: &[ListenerItem],
+    unavailable: &[UnavailableListener],
+    first: Option<&FirstAccount>,
+) -> String {
     let mut fields = Map::from_iter([
         ("version".to_owned(), env!("CARGO_PKG_VERSION").into()),
         ("node".to_owned(), config.name.as_str().into()),
         ("data".to_owned(), config.data.display().to_string().into()),
         ("listeners".to_owned(), json!(listeners)),
+        ("unavailable_listeners".to_owned(), json!(unavailable)),
     ]);
     if let Some(FirstAccount { address, password: Password::In(path) }) = first {
         fields.insert("administrator".to_owned(), address.as_str().into());
@@ -42,6 +55,7 @@ fn compose(
     config: &Config,
     domain: &str,
     listeners: &[ListenerItem],
+    unavailable: &[UnavailableListener],
     first: Option<&FirstAccount>,
 ) -> String {
     let (version, data) = (env!("CARGO_PKG_VERSION"), config.data.display());
@@ -49,6 +63,9 @@ fn compose(
     let rows: Vec<_> = listeners.iter().map(row).collect();
     for line in table(&rows).lines() {
         let _ = writeln!(text, "  {line}");
+    }
+    for listener in unavailable {
+        let _ = writeln!(text, "\nWarning: {listener}");
     }
     match first {
         Some(FirstAccount { address, password: Password::Plain(password) }) => {
@@ -148,7 +165,7 @@ mod tests {
         let listeners = [item("smtp", "[::]:10025"), item("imaps", "192.0.2.1:993")];
         let password = Password::Plain("secret".into());
         let mut first = FirstAccount { address: "admin@example.org".into(), password };
-        let text = compose("mailnode", &config, "example.net", &listeners, Some(&first));
+        let text = compose("mailnode", &config, "example.net", &listeners, &[], Some(&first));
         for expected in [
             "smtp   [::]:10025     STARTTLS  mail from other servers",
             "admin@example.org  secret",
@@ -158,11 +175,11 @@ mod tests {
         ] {
             assert!(text.contains(expected), "{expected} is not in:\n{text}");
         }
-        assert!(!compose("mailnode", &config, "example.net", &listeners, None).contains("password"));
+        assert!(!compose("mailnode", &config, "example.net", &listeners, &[], None).contains("password"));
         first.password = Password::In("/srv/my mail/initial-password".into());
-        let text = compose("mailnode", &config, "example.net", &listeners, Some(&first));
+        let text = compose("mailnode", &config, "example.net", &listeners, &[], Some(&first));
         assert!(text.contains("admin@example.org") && text.contains("\n  /srv/my mail/initial-password\n"), "{text}");
-        let line = json_banner(&config, &listeners, Some(&first));
+        let line = json_banner(&config, &listeners, &[], Some(&first));
         let fields: Value = serde_json::from_str(&line).unwrap();
         assert!(!line.contains('\n'), "one line");
         assert_eq!((&fields["message"], &fields["level"]), (&json!("ready"), &json!("INFO")));

@@ -47,6 +47,7 @@ use mail::jmap::Outbox;
 use mail::metrics::Metrics;
 use mail::replication::leadership::Gains;
 use mail::sending_rate::SendingRate;
+use mail_api::admin::UnavailableListener;
 use model::directory::view;
 use std::io::{self, IsTerminal};
 use std::path::Path;
@@ -122,7 +123,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootE
         serving = serving => serving?,
     };
     let domain = local_domain(&services.directory, &config.domain);
-    banner::print(config, &domain, &running.listeners, first.as_ref());
+    banner::print(config, &domain, &running.listeners, &running.unavailable, first.as_ref());
     Ok(Node { store, services, running })
 }
 
@@ -269,6 +270,7 @@ struct Running {
     network: Network,
     queue: Queue,
     listeners: Vec<admin::ListenerItem>,
+    unavailable: Vec<UnavailableListener>,
     /// Serves to the very end, so that `status` and `/healthz` answer while sessions say goodbye.
     last: CancellationToken,
 }
@@ -285,7 +287,8 @@ async fn serve(
     bound: Bound,
     started: Instant,
 ) -> Result<Running, BootError> {
-    let Bound { sockets, admin } = bound;
+    let Bound { mut sockets, admin } = bound;
+    sockets.listen_optional(&services.config);
     let permits = permits_for_this_system();
     let options = NetworkOptions {
         tls: services.tls.clone(),
@@ -352,7 +355,7 @@ async fn serve(
     }
     services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
     start_background(services, files);
-    Ok(Running { network, queue, listeners, last })
+    Ok(Running { network, queue, listeners, unavailable: sockets.unavailable, last })
 }
 
 /// Sessions by the limit of open files, which [`raise_file_limit`] has raised.

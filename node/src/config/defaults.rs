@@ -42,7 +42,7 @@ pub(super) fn domain(hostname: &str) -> String {
         Some(_) => hostname,
         None => "localhost",
     };
-    parse::domain(domain).unwrap_or_else(|_| "localhost".to_owned())
+    parse::new_domain(domain).unwrap_or_else(|_| "localhost".to_owned())
 }
 
 pub(super) fn port_offset() -> u16 {

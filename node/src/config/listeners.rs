@@ -62,6 +62,13 @@ impl Service {
         }
     }
 
+    /// Whether a node needs it to start, also when the operator has not configured it. The list is closed: an upgrade
+    /// must not fail because a port that the previous release left alone is in use.
+    pub fn is_required(self) -> bool {
+        use Service::*;
+        matches!(self, Smtp | Submission | Submissions | Lmtp | Imap | Imaps | Http | Cluster)
+    }
+
     /// The port before the offset.
     pub fn standard_port(self) -> u16 {
         match self {

@@ -43,6 +43,8 @@ pub struct Config {
     pub domain: String,
     /// Where each service listens.
     pub listeners: BTreeMap<Service, Vec<SocketAddr>>,
+    /// The services whose addresses the operator has set.
+    pub configured_listeners: BTreeSet<Service>,
     /// Next hops for all outgoing mail or for that of some domains; else MX records are looked up.
     pub routes: Vec<Route>,
     /// Where connections to other mail hosts come from; one address of a family at most.
@@ -184,6 +186,11 @@ impl Config {
         }
         let data = settings.data.unwrap_or_else(defaults::data);
         let join = join(settings.join, settings.token, settings.token_file, &data)?;
+        // Only the first start creates the domain. The release of format 2 allowed more names, such as `my_lab.test`.
+        if let Some(domain) = settings.domain.as_ref().filter(|_| !data.join(storage::IDENTITY_FILE).exists()) {
+            parse::new_domain(domain)
+                .map_err(|reason| ConfigError::Contradiction(format!("domain {domain}: {reason}")))?;
+        }
         let relay = (settings.relay, settings.relay_login);
         let routes = routes(relay, settings.route.unwrap_or_default(), settings.route_login.unwrap_or_default())?;
         let source_addresses = settings.source_address.unwrap_or_default();
@@ -210,6 +217,7 @@ impl Config {
             domain: settings.domain.unwrap_or_else(|| defaults::domain(&hostname)),
             hostname,
             listeners,
+            configured_listeners: given.into_keys().collect(),
             routes,
             source_addresses,
             recipients_per_hour: settings.recipients_per_hour.unwrap_or(defaults::RECIPIENTS_PER_HOUR),
@@ -247,6 +255,11 @@ impl Config {
             block_cache_bytes: settings.block_cache.and_then(|megabytes| usize::try_from(megabytes << 20).ok()),
             search_index: settings.search_index.unwrap_or(true),
         })
+    }
+
+    /// Whether the node starts without this listener when its address cannot be bound.
+    pub fn is_optional(&self, service: Service) -> bool {
+        !service.is_required() && !self.configured_listeners.contains(&service)
     }
 
     /// Where the cluster port is bound: one address, since a node answers under the one it was reached at.
@@ -429,6 +442,16 @@ mod tests {
         assert_eq!(settle(&flags[..4]).unwrap().join, None);
         std::fs::write(&file, "MN1.a.b.c\n").unwrap();
         assert!(settle(&flags).unwrap().join.is_some());
+    }
+
+    #[test]
+    fn a_member_starts_with_a_domain_that_a_new_cluster_cannot_have() {
+        let data = tempfile::tempdir().unwrap();
+        let with = |domain| settle(&["--data", data.path().to_str().unwrap(), "--domain", domain]);
+        assert!(with("192.0.2.1").unwrap_err().to_string().contains("IP address"));
+        assert!(with("my_lab.test").is_err());
+        std::fs::write(data.path().join(storage::IDENTITY_FILE), "x").unwrap();
+        assert_eq!(with("My_Lab.test").unwrap().domain, "my_lab.test");
     }
 
     #[test]

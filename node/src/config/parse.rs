@@ -3,7 +3,7 @@
 use super::suggest;
 use crate::limits::GREETING_DELAY_SECONDS_MAX;
 use ipnet::IpNet;
-use mail::directory::{local_domain, normalise_new_address};
+use mail::directory::{local_domain, normalise_domain, normalise_new_address};
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -85,8 +85,12 @@ pub(super) fn hostname(text: &str) -> Result<String, String> {
 
 /// A dot at the end is that of the root (RFC 1034 section 3.1); earlier releases took it.
 pub(super) fn domain(text: &str) -> Result<String, String> {
-    local_domain(text.strip_suffix('.').unwrap_or(text))
-        .map_err(|error| format!("{error}; a domain such as example.org is expected"))
+    normalise_domain(text).map_err(|error| format!("{error}; a domain such as example.org is expected"))
+}
+
+/// A domain that is to become local.
+pub(super) fn new_domain(text: &str) -> Result<String, String> {
+    local_domain(text).map_err(|error| format!("{error}; a domain such as example.org is expected"))
 }
 
 pub(super) fn mail_address(text: &str) -> Result<String, String> {

@@ -23,7 +23,7 @@ pub use items::{AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
 pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
 pub use quota::{QuotaChange, QuotaItem};
 pub use repair::RepairReport;
-pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport};
+pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport, UnavailableListener};
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem};
 pub use roster::{
     InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ShardItem, TokenItem, group_name,

@@ -162,3 +162,26 @@ pub struct ListenerItem {
     /// `none`, `starttls` or `implicit`.
     pub tls: String,
 }
+
+/// An optional listener that the node runs without.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct UnavailableListener {
+    /// The service.
+    pub name: String,
+    /// The address and port that could not be bound.
+    pub address: String,
+    /// Why not.
+    pub error: String,
+}
+
+/// The warning for the log, the banner and `status`.
+impl std::fmt::Display for UnavailableListener {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let UnavailableListener { name, address, error } = self;
+        write!(
+            out,
+            "{name} is not listening on {address}: {error}; free the port and restart, or under [listeners] in the \
+             --config file set {name} = \"ADDR:PORT\", or {name} = [] to turn it off"
+        )
+    }
+}
