@@ -9,7 +9,6 @@ mod formats;
 mod full_disk;
 mod hardening;
 mod imap;
-mod imap_and_jmap;
 mod import;
 mod kills;
 mod layering;

@@ -5,6 +5,7 @@ use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client, DkimChange, DkimKeyItem, DnsRecordItem};
+use crate::terminal::table;
 
 pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> {
     let (domain, change, how) = match command {
@@ -51,7 +52,7 @@ fn compared(records: &[DnsRecordItem]) -> String {
         let remark = record.check.as_ref().map(|check| check.remark.clone()).unwrap_or_default();
         vec![result(record).to_owned(), record.kind.clone(), record.name.clone(), remark]
     };
-    let mut text = listing::table(&std::iter::once(titles).chain(records.iter().map(row)).collect::<Vec<_>>());
+    let mut text = table(&std::iter::once(titles).chain(records.iter().map(row)).collect::<Vec<_>>());
     let open = records.iter().filter(|record| matches!(result(record), "missing" | "wrong"));
     let open: Vec<DnsRecordItem> = open.cloned().collect();
     if !open.is_empty() {

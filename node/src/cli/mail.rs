@@ -3,7 +3,7 @@
 use super::arguments::{ExportArguments, ImapArguments, ImportCommand, ImportOptions, Listing, PlaceOptions};
 use super::exit::{Exit, Failure};
 use super::import::about;
-use super::listing::{json, print, table};
+use super::listing::{json, print};
 use super::password;
 use crate::admin::TransferClient;
 use crate::limits::IMPORT_LINE_BYTES_MAX;
@@ -11,6 +11,7 @@ use crate::migration::{
     Certificate, ImapServer, ImapSource, Intake, MaildirSource, MboxSource, Report, Source, Stop, Tls, Trust, Wishes,
     survey,
 };
+use crate::terminal::table;
 use indicatif::HumanBytes;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;

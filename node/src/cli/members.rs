@@ -2,7 +2,7 @@
 
 use super::arguments::{Listing, NodeCommand, ShardCommand, TokenCommand};
 use super::exit::{Exit, Failure};
-use super::listing::{json, print, show, table};
+use super::listing::{json, print, show};
 use super::run::{done, unexpected};
 use super::{consent, waiting};
 use crate::admin::{
@@ -10,6 +10,7 @@ use crate::admin::{
     group_name, ranges,
 };
 use crate::limits::CLOCK_OFFSET_WARNED_MS;
+use crate::terminal::table;
 
 pub(super) fn token(client: &mut Client, command: TokenCommand) -> Result<Exit, Failure> {
     match command {

@@ -2,9 +2,10 @@
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
-use super::listing::{json, print, table};
+use super::listing::{json, print};
 use super::members::{node_rows, shard_rows};
 use crate::admin::StatusReport;
+use crate::terminal::table;
 use std::fmt::Write as _;
 
 /// How the node and its cluster stand.

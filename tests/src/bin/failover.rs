@@ -17,7 +17,6 @@ use std::thread;
 use std::time::{Duration, Instant};
 use tests::cluster::{Cluster, PASSWORD, Shape};
 use tests::kills::{Extent, History, Load, Users, verify};
-use tests::sim::random::Random;
 
 /// Whose shard is watched. No client of the load writes to it.
 const USER: &str = "watched@example.org";
@@ -27,7 +26,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 fn main() -> io::Result<ExitCode> {
     let number = |at| env::args().nth(at).map(|text| text.parse::<u64>().map_err(io::Error::other)).transpose();
-    let (kills, mut random) = (number(1)?.unwrap_or(50), number(2)?.map(Random::new));
+    let (kills, mut random) = (number(1)?.unwrap_or(50), number(2)?.map(fastrand::Rng::with_seed));
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {
         cluster.grow();
@@ -44,8 +43,8 @@ fn main() -> io::Result<ExitCode> {
         let victim = match &mut random {
             None => cluster.leader_of(USER),
             Some(random) => {
-                thread::park_timeout(Duration::from_millis(random.below(1_000)));
-                random.below(3) as usize
+                thread::park_timeout(Duration::from_millis(random.u64(..1_000)));
+                random.usize(..3)
             }
         };
         let (write, read) = one_kill(&mut cluster, victim, (victim + 1 + kill as usize % 2) % 3)?;

@@ -1,6 +1,6 @@
 //! A mailbox that IMAP and JMAP change in random turns looks the same by both after each.
 
-use tests::sim::take_turns;
+use sim::take_turns;
 
 const SEEDS: u64 = 40;
 const TURNS: u64 = 40;
