@@ -2,9 +2,10 @@
 
 use crate::clock::{Clock, SystemClock};
 use crate::limits::BUSY_PROPOSALS;
-use crate::members::{FORMAT, Join};
+use crate::members::Join;
 use crate::raft::LogBounds;
 use crate::transport::Network;
+use model::FORMAT;
 use model::directory::row::NodeFacts;
 use model::limits::SHARDS;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
@@ -40,6 +41,8 @@ pub struct StartOptions {
     pub catch_up_bytes_per_second: Option<u64>,
     /// Shards of the cluster: all of them, except in a simulation, which has no time for many.
     pub shards: u32,
+    /// The highest format that this node announces: [`FORMAT`], except where a simulation plays an earlier release.
+    pub format: u32,
     /// When logs are compacted.
     pub log_bounds: LogBounds,
     /// Proposals in flight from which the node is busy and delays commit indexes. A simulation has too few for the default.
@@ -65,6 +68,7 @@ impl StartOptions {
             clock: Arc::new(SystemClock),
             catch_up_bytes_per_second: None,
             shards: SHARDS,
+            format: FORMAT,
             log_bounds: LogBounds::default(),
             busy_proposals: BUSY_PROPOSALS,
             network: None,
@@ -83,7 +87,7 @@ impl StartOptions {
             version: self.release.clone(),
             address: self.advertise.clone().unwrap_or_else(own),
             key: [0; 32],
-            format: FORMAT,
+            format: self.format,
         }
     }
 }

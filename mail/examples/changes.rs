@@ -7,7 +7,7 @@ use bytes::Bytes;
 use cluster::{Cluster, StartOptions, SystemClock};
 use mail::accounts::{Account, Proposer};
 use mail::body::Pieces;
-use mail::limits::{FORMAT_OF_INDEX, PROPOSAL_DEADLINE};
+use mail::limits::PROPOSAL_DEADLINE;
 use mail::mailbox::Mailboxes;
 use mail::mailbox::write_queue::Unsupervised;
 use model::Flags;
@@ -16,7 +16,7 @@ use model::mailbox::email::EmailId;
 use model::mailbox::{MailboxCommand, NewMessage, StoreMode, lookup, view};
 use model::{AccountId, BodyHash, BodyRef, FolderId, GroupId, Reply, UidSet};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use storage::{Options, Store};
 
 /// Messages of one entry.
@@ -39,9 +39,6 @@ async fn main() {
     })
     .unwrap();
     let cluster = Cluster::start(StartOptions::alone(store.clone(), "bench")).await.unwrap();
-    while cluster.active_format().await < FORMAT_OF_INDEX {
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
     let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };
     let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer.clone())), Pieces::default(), 2);
     mail::jobs::start(&mailboxes);

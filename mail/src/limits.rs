@@ -78,22 +78,8 @@ pub const READ_AGAIN_WAIT: Duration = Duration::from_millis(50);
 pub const LEADERSHIP_LOOK_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause before changes of a group are listened for again when its replica went away.
 pub const WATCH_AGAIN_WAIT: Duration = Duration::from_secs(1);
-/// The format whose entries know parts of a COPY and of a removal.
-pub const FORMAT_OF_PARTS: u32 = 3;
-/// The format whose entries say by which rules a mailbox command is carried out.
-pub const FORMAT_OF_RULES: u32 = 4;
-/// The format whose accounts have one MODSEQ, Emails and threads.
-pub const FORMAT_OF_INDEX: u32 = 5;
 /// The format whose accounts have uploads and submissions, and whose directory has sessions and app passwords.
 pub const FORMAT_OF_UPLOADS: u32 = 6;
-/// The format whose entries file mail as scripts decided.
-pub const FORMAT_OF_FILING: u32 = 8;
-/// The format whose folders hold 120 keywords, whose entries append messages in parts, and whose accounts may have keys for SCRAM-SHA-1.
-pub const FORMAT_OF_KEYWORDS: u32 = 9;
-/// The format whose entries append to a folder by its name.
-pub const FORMAT_OF_APPEND_BY_NAME: u32 = 10;
-/// The format whose deliveries check themselves that no recipient has a script.
-pub const FORMAT_OF_UNFILTERED: u32 = 11;
 
 // Sieve scripts.
 

@@ -4,6 +4,7 @@
 
 use crate::body::{BodyHash, BodyRef};
 use crate::directory::DirectoryCommand;
+use crate::format::Feature;
 use crate::ids::{OperationId, UnixMillis};
 use crate::mailbox::thread::ThreadKeys;
 use crate::mailbox::{MailboxCommand, Rules};
@@ -39,6 +40,28 @@ pub enum Command {
 }
 
 impl Command {
+    /// A mailbox command by the latest rules that `format` has. `keys` are the thread keys of its new messages; formats
+    /// without [`Feature::AccountIndex`] ignore them.
+    pub fn mailbox(format: u32, keys: Vec<ThreadKeys>, command: MailboxCommand) -> Command {
+        match Rules::of_format(format) {
+            Rules::First => Command::Mailbox(command),
+            Rules::Format4 if !command.depends_on_rules() => Command::Mailbox(command),
+            rules if keys.is_empty() || rules == Rules::Format4 => Command::MailboxBy(rules, command),
+            rules => Command::Threaded(rules, keys, command),
+        }
+    }
+
+    /// The feature that introduced the command inside; `None` for the commands of format 1.
+    pub fn feature(&self) -> Option<Feature> {
+        match self {
+            Command::Directory(command) => command.feature(),
+            Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
+                command.feature()
+            }
+            Command::Queue(command) => command.feature(),
+        }
+    }
+
     /// The bodies this command names: each must be durable here before the entry counts as stored (I1).
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {

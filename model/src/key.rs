@@ -30,7 +30,7 @@
 //! | `q` | due ms, message id | schedule (empty) |
 //! | `D` | message id | until when a queue message is to be delivered (format 8) |
 //! | `Z` | message id | body of a small queue message (format 9) |
-//! | `d` `a` `i` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
+//! | `d` `a` `i` `e` `h` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
 use crate::mailbox::email::{EmailId, Location};

@@ -122,6 +122,8 @@ pub const TOKEN_MEMORY_MS: u64 = 7 * 24 * 3600 * 1000;
 pub const IMPORTED_PER_ENTRY_MAX: usize = 500;
 /// Aliases that one account of an import brings along; more than that are set one by one.
 pub const ALIASES_PER_IMPORTED_MAX: usize = 100;
+/// Addresses and domains that an account may send as besides its own. They share one row; a domain covers many.
+pub const SEND_AS_PER_ACCOUNT_MAX: usize = 100;
 /// The name of an account's owner in bytes.
 pub const ACCOUNT_NAME_BYTES_MAX: usize = 256;
 /// Sessions and app passwords of an account: pages on many devices, each for weeks.

@@ -6,12 +6,9 @@ use crate::error::StartError;
 use crate::limits::FORMAT_CHECK_INTERVAL;
 use model::directory::members::MemberCommand;
 use model::directory::view;
-use model::{GroupId, Reply};
+use model::{FORMAT, GroupId, Reply};
 use std::sync::Arc;
 use storage::Store;
-
-/// The highest format of entries and of messages between nodes that this release supports.
-pub const FORMAT: u32 = 11;
 
 /// Rejects the start of a release that cannot read what the other nodes have written, according to the local directory.
 /// Blocks.
@@ -61,6 +58,7 @@ mod tests {
     use crate::testing::open_store;
     use model::directory::DirectoryCommand;
     use model::directory::row::NodeFacts;
+    use model::directory::send_as::FromCheck;
     use model::{Command, OperationId};
 
     async fn propose(cluster: &Cluster, number: u8, command: MemberCommand) -> Reply {
@@ -69,13 +67,19 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    async fn a_new_cluster_starts_at_the_current_format() {
+        let data = tempfile::tempdir().unwrap();
+        let cluster = Cluster::start(StartOptions::alone(open_store(data.path()), "one")).await.unwrap();
+        assert_eq!(cluster.active_format().await, FORMAT);
+        let rows = cluster.read_stale(GroupId::DIRECTORY).unwrap();
+        assert_eq!(FromCheck::read(&rows).unwrap(), FromCheck::Enforce);
+        cluster.shutdown().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
     async fn an_older_release_is_not_admitted() {
         let (data, blank) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let cluster = Cluster::start(StartOptions::alone(open_store(data.path()), "one")).await.unwrap();
-        let mut watch = cluster.context().directory.watch();
-        while cluster.active_format().await < FORMAT {
-            watch.changed(FORMAT_CHECK_INTERVAL).await;
-        }
         let token = cluster.create_token(std::time::Duration::from_secs(3600)).await.unwrap();
         let invited = Join { address: cluster.cluster_address().to_string(), token };
         let store = open_store(blank.path());
@@ -92,14 +96,11 @@ mod tests {
     async fn the_leader_raises_the_format_and_an_older_release_does_not_start_then() {
         let data = tempfile::tempdir().unwrap();
         let cluster = Cluster::start(StartOptions::alone(open_store(data.path()), "one")).await.unwrap();
-        let mut watch = cluster.context().directory.watch();
-        while cluster.active_format().await < FORMAT {
-            watch.changed(FORMAT_CHECK_INTERVAL).await;
-        }
         check_supported(cluster.store()).unwrap();
         let facts = NodeFacts { format: FORMAT + 1, ..cluster.context().facts.clone() };
         let announce = MemberCommand::Announce { node: cluster.node(), facts };
         assert_eq!(propose(&cluster, 1, announce).await, Reply::Done);
+        let mut watch = cluster.context().directory.watch();
         while cluster.active_format().await <= FORMAT {
             watch.changed(FORMAT_CHECK_INTERVAL).await;
         }

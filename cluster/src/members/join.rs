@@ -207,7 +207,7 @@ mod tests {
         let token = one.create_token(Duration::from_secs(3600)).await.unwrap();
         let join = Join { address: one.cluster_address().to_string(), token };
         let key = Authority::prepare_node_key(&Files::open(two_store.disk()).unwrap()).unwrap();
-        let facts = NodeFacts { name: "two".into(), key, format: crate::members::FORMAT, ..NodeFacts::default() };
+        let facts = NodeFacts { name: "two".into(), key, format: model::FORMAT, ..NodeFacts::default() };
         let token = join.token.parse().unwrap();
         let target = JoinTarget { join: &join, token: &token, network: None };
         let admitted = request_until(&target, &facts, Instant::now() + JOIN_TIMEOUT).await.unwrap();

@@ -26,7 +26,7 @@ mod token;
 
 pub use admit::admit;
 pub use balance::step_down_all;
-pub use format_version::{FORMAT, check_supported};
+pub use format_version::check_supported;
 pub use join::{Join, check_belongs, join};
 pub use operations::TokenError;
 pub use peer_discovery::known_members;

@@ -14,7 +14,7 @@ use bytes::Bytes;
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, TokenId, TokenRow};
 use model::directory::view;
-use model::{GroupId, NodeId, Refusal, Reply};
+use model::{Feature, GroupId, NodeId, Refusal, Reply};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -100,5 +100,10 @@ impl Cluster {
     /// The format that is active in the local copy of the directory. Features of a later one must not be proposed.
     pub async fn active_format(&self) -> u32 {
         self.context().directory.active_format().await
+    }
+
+    /// Whether the active format has a feature, which means that every node supports it.
+    pub async fn supports(&self, feature: Feature) -> bool {
+        feature.is_in(self.active_format().await)
     }
 }

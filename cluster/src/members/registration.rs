@@ -7,7 +7,7 @@ use crate::runtime::{self, sleep};
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
 use model::directory::view;
-use model::{GroupId, NodeId, Refusal, Reply};
+use model::{Feature, GroupId, NodeId, Refusal, Reply};
 use std::sync::Arc;
 
 /// Registers this node in the directory; retries until the directory has its entry.
@@ -52,18 +52,26 @@ async fn is_registered(context: &NodeContext, node: NodeId, facts: &NodeFacts) -
     matches!(row, Ok(Ok(Some(row))) if row.facts == *facts)
 }
 
-/// Writes the replicas of a new cluster of one into the directory, when that was never done.
+/// Writes the replicas of a new cluster of one into the directory, when that was never done. A new cluster starts
+/// at this node's format.
 pub async fn register_founder(context: &NodeContext) -> Result<(), StartError> {
     let Some(directory) = context.replicas.group(GroupId::DIRECTORY).and_then(|group| group.replica()) else {
         return Ok(());
     };
     let alone = directory.leadership().here && directory.members().nodes.len() == 1;
-    let known = context.directory.rows().await.is_some_and(|rows| !rows.groups.is_empty());
-    if !alone || known {
+    let rows = context.directory.rows().await;
+    if !alone || rows.as_ref().is_some_and(|rows| !rows.groups.is_empty()) {
         return Ok(());
     }
     let replicas = context.replicas.ids().await.into_iter().collect();
-    let formed = context.change_members(MemberCommand::Form { node: context.node, replicas }).await;
+    let (node, format) = (context.node, context.facts.format);
+    // A data directory of format 1 has a node and no groups. Its format is raised like that of any other cluster.
+    let command = if rows.is_none() && Feature::FoundingFormat.is_in(format) {
+        MemberCommand::Found { node, replicas, format }
+    } else {
+        MemberCommand::Form { node, replicas }
+    };
+    let formed = context.change_members(command).await;
     let failed = |reason: String| StartError::Group { group: GroupId::DIRECTORY, reason };
     match formed {
         Ok(Reply::Done) => Ok(()),

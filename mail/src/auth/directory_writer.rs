@@ -3,13 +3,11 @@
 use crate::auth::passwords::Writer;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
-use crate::limits::{FORMAT_OF_KEYWORDS, FORMAT_OF_UPLOADS};
 use crate::replication::propose::propose_until;
 use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::directory::DirectoryCommand;
-use model::directory::access::AccessCommand;
 use model::{Command, GroupId, Reply};
 use std::sync::Arc;
 
@@ -25,12 +23,8 @@ impl Writer for ByProposal {
     fn write(&self, command: DirectoryCommand) -> BoxFuture<'static, Result<Reply, String>> {
         let (cluster, operation) = (self.cluster.clone(), ids::operation(self.clock.now()));
         async move {
-            let needed = match &command {
-                DirectoryCommand::Access { command: AccessCommand::SetSha1Keys(_), .. } => FORMAT_OF_KEYWORDS,
-                DirectoryCommand::Access { .. } => FORMAT_OF_UPLOADS,
-                _ => 0,
-            };
-            if cluster.active_format().await < needed {
+            let format = cluster.active_format().await;
+            if command.feature().is_some_and(|feature| !feature.is_in(format)) {
                 return Err("not supported until all nodes are upgraded; see: mailnode node list".into());
             }
             let command = Command::Directory(command);

@@ -2,14 +2,14 @@
 //! address gets a body of its own. A message for one address has the field from its reception and is not copied.
 
 use super::Delivery;
-use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, FORMAT_OF_FILING, TRACE_FIELDS_BYTES_MAX};
+use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
 use cluster::Bodies;
 use cluster::runtime::blocking;
-use model::BodyRef;
+use model::{BodyRef, Feature};
 use protocols::mime::{fields, read_range};
 use protocols::smtp::received::delivered_to;
 use std::collections::BTreeMap;
@@ -24,7 +24,7 @@ impl Delivery {
             return;
         }
         // Only a filing entry carries several bodies.
-        if self.filters.is_none() || self.cluster.active_format().await < FORMAT_OF_FILING {
+        if self.filters.is_none() || !self.cluster.supports(Feature::Filing).await {
             return;
         }
         let added: Vec<String> = targets.iter().map(|target| delivered_to(&target.recipient)).collect();

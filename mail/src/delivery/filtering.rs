@@ -7,9 +7,7 @@ use super::sending::{Sent, caused_by};
 use super::{Delivery, unavailable};
 use crate::accounts::Account;
 use crate::ids;
-use crate::limits::{
-    ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX, FORMAT_OF_FILING, FORMAT_OF_UNFILTERED, VACATION_NOTICE_INTERVAL_MS,
-};
+use crate::limits::{ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX, VACATION_NOTICE_INTERVAL_MS};
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
 use crate::replication::propose::propose_until;
@@ -24,7 +22,7 @@ use faults::Fault;
 use model::mailbox::name::INBOX;
 use model::mailbox::object::ObjectResult;
 use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand};
-use model::{AccountId, BodyRef, Flags, GroupId, OperationId, ReadError, Reply as Applied};
+use model::{AccountId, BodyRef, Feature, Flags, GroupId, OperationId, ReadError, Reply as Applied};
 use protocols::sieve::{NewMail, Origin, Purpose};
 use protocols::smtp::Reply;
 use protocols::smtp::received::return_path;
@@ -66,7 +64,7 @@ impl Delivery {
         targets: &[LocalTarget],
     ) -> Result<Option<Vec<Decision>>, Reply> {
         let Some(filters) = &self.filters else { return Ok(None) };
-        if self.cluster.active_format().await < FORMAT_OF_FILING {
+        if !self.cluster.supports(Feature::Filing).await {
             return Ok(None);
         }
         let rows = self.rows(shard).await?;
@@ -80,7 +78,7 @@ impl Delivery {
     /// round trip: a refused entry releases its body on the replicas.
     pub(super) async fn expects_no_scripts(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Result<bool, Reply> {
         let Some(filters) = &self.filters else { return Ok(false) };
-        if arrival.body.inline.is_none() || self.cluster.active_format().await < FORMAT_OF_UNFILTERED {
+        if arrival.body.inline.is_none() || !self.cluster.supports(Feature::UnfilteredDelivery).await {
             return Ok(false);
         }
         Ok(!filters.expects_scripts(targets).map_err(|error| unread(&error))?)

@@ -15,7 +15,7 @@ pub use enqueue::bounded;
 pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};
 
-use crate::limits::queue::{FORMAT_OF_SMALL_BODIES, QUEUE_SHARD_TURN_MS};
+use crate::limits::queue::QUEUE_SHARD_TURN_MS;
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::metrics::Metrics;
 use crate::quota::Unlimited;
@@ -28,7 +28,7 @@ use cluster::{Clock, Cluster, ProposeError, Push};
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
 use model::queue::{NewQueued, QueueCommand, small_body};
-use model::{BodyRef, Command, GroupId, MessageId, Reply as Applied, UnixMillis};
+use model::{BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied, UnixMillis};
 use protocols::smtp::{EnhancedCode, Mail, Reply};
 use std::sync::Arc;
 
@@ -178,7 +178,7 @@ impl Delivery {
         let queued = enqueue::rows(message, wanted, &self.retry);
         let whole = queued.iter().map(|new| new.row.recipients.len()).sum::<usize>() >= message.recipients.len();
         let operation = if whole { message.id } else { ids::operation(self.clock.now()) };
-        let is_small = small_body::fit(&queued) && self.cluster.active_format().await >= FORMAT_OF_SMALL_BODIES;
+        let is_small = small_body::fit(&queued) && self.cluster.supports(Feature::SmallQueueBodies).await;
         let command =
             Command::Queue(if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) });
         let shard = self.queue_shard(message.id);

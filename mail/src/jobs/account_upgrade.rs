@@ -3,7 +3,7 @@
 
 use crate::accounts::Proposer;
 use crate::limits::{
-    FORMAT_LOOK_INTERVAL, FORMAT_OF_INDEX, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOK_INTERVAL, INDEX_LOOKS, PROPOSAL_DEADLINE,
+    FORMAT_LOOK_INTERVAL, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOK_INTERVAL, INDEX_LOOKS, PROPOSAL_DEADLINE,
 };
 use crate::mailbox::throttle::Pace;
 use crate::replication::propose::propose_until;
@@ -13,7 +13,7 @@ use cluster::{Bodies, ReadView};
 use model::limits::INDEXED_PER_ENTRY_MAX;
 use model::mailbox::upgrade::{self, IndexPart};
 use model::mailbox::{MailboxCommand, Rules};
-use model::{AccountId, Command, GroupId, Refusal, Reply};
+use model::{AccountId, Command, Feature, GroupId, Refusal, Reply};
 use std::collections::BTreeMap;
 use std::io;
 
@@ -21,7 +21,7 @@ use std::io;
 /// made accounts by the rules before when the format rose, and whenever this node begins to lead a shard. Never ends.
 pub async fn run(proposer: Proposer) {
     let mut looks: BTreeMap<GroupId, u32> = BTreeMap::new();
-    while proposer.cluster.active_format().await < FORMAT_OF_INDEX {
+    while !proposer.cluster.supports(Feature::AccountIndex).await {
         sleep(FORMAT_LOOK_INTERVAL).await;
     }
     loop {

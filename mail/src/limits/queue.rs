@@ -87,8 +87,6 @@ pub const CUT_REPORT_PATIENCE: Duration = Duration::from_secs(3);
 pub const NOTE_AFTER: Duration = Duration::from_millis(250);
 /// The same for refusals: each note of them is a report to the sender, who wants one for all.
 pub const FAILURE_NOTE_AFTER: Duration = Duration::from_secs(60);
-/// The format whose entries know notes of results while an attempt goes on.
-pub const FORMAT_OF_RESULTS: u32 = 4;
 /// How long the report of an attempt is proposed again. What is not reported is tried twice, so this is patient: most losses of
 /// a quorum end before.
 pub const REPORT_PATIENCE: Duration = Duration::from_secs(3600);
@@ -96,8 +94,6 @@ pub const REPORT_PATIENCE: Duration = Duration::from_secs(3600);
 pub const DISK_FULL_WAIT: Duration = Duration::from_secs(1);
 /// Shard queues of a node that read their rows at once. A read takes a few milliseconds at most.
 pub const QUEUE_READERS_MAX: usize = 4;
-/// The format whose small queue messages have no files.
-pub const FORMAT_OF_SMALL_BODIES: u32 = 9;
 /// What is read of a body at a time while it is sent.
 pub const SEND_PIECE_BYTES: usize = 64 * 1024;
 /// How far `TLS-Required` is looked for when a host does not meet what a domain demands: header sections have some kilobytes.

@@ -7,11 +7,11 @@
 use super::throttle::Pace;
 use super::{Mailboxes, reaper};
 use crate::accounts::{Account, Proposer};
-use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY, FORMAT_OF_KEYWORDS, FORMAT_OF_PARTS};
+use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
 use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, NewMessage, view};
-use model::{AccountId, FolderId, OperationId, Read, ReadError, Reply, Uid, UidSet};
+use model::{AccountId, Feature, FolderId, OperationId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::{Copied, StoreError};
 
 /// What a part may hold.
@@ -95,7 +95,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
     let Transfer { source, destination, remove } = transfer;
     let account = owner.id;
     let copy = (!remove && parts.len() > 1).then(|| proposer.operation());
-    if copy.is_some() && proposer.cluster.active_format().await < FORMAT_OF_PARTS {
+    if copy.is_some() && !proposer.cluster.supports(Feature::CopyParts).await {
         // A node of the release before does not know parts of a COPY: one entry, as there.
         let uids = UidSet::from_ranges(parts.iter().flat_map(|part| part.ranges().iter().copied()));
         return copied(change(MailboxCommand::Copy { account, source, destination, uids, remove }).await?);
@@ -144,7 +144,7 @@ pub async fn append(
             mailboxes.change_unordered(owner, MailboxCommand::Append { account, folder, messages }).await?,
         );
     }
-    if proposer.cluster.active_format().await < FORMAT_OF_KEYWORDS {
+    if !proposer.cluster.supports(Feature::AppendParts).await {
         return Err(StoreError::Limit);
     }
     let more = Usage { bytes: messages.iter().map(|new| new.body.size).sum(), messages: messages.len() as u64 };

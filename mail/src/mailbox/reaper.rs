@@ -3,9 +3,9 @@
 
 use super::throttle::Pace;
 use crate::accounts::Proposer;
-use crate::limits::{FILES_PER_ENTRY, FORMAT_OF_PARTS, REAP_RETRY_WAIT};
+use crate::limits::{FILES_PER_ENTRY, REAP_RETRY_WAIT};
 use model::mailbox::MailboxCommand;
-use model::{AccountId, Command, GroupId, OperationId, Reply};
+use model::{AccountId, Command, Feature, GroupId, OperationId, Reply};
 
 /// Reaps in the background until nothing of the account is left to reap.
 pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
@@ -13,7 +13,7 @@ pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
 }
 
 pub async fn reap(proposer: &Proposer, shard: GroupId, account: AccountId) {
-    let command = if proposer.cluster.active_format().await < FORMAT_OF_PARTS {
+    let command = if !proposer.cluster.supports(Feature::CopyParts).await {
         MailboxCommand::Reap { account }
     } else {
         MailboxCommand::ReapPart { account, count: FILES_PER_ENTRY as u32 }

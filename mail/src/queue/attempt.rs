@@ -17,8 +17,8 @@ use super::worker::{Errand, Job, Worker, log};
 use crate::dkim::Signatures;
 use crate::ids;
 use crate::limits::queue::{
-    CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, FAILURE_NOTE_AFTER, FORMAT_OF_RESULTS, NOTE_AFTER,
-    QUEUE_TROUBLE_WAIT, REPORT_PATIENCE,
+    CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, FAILURE_NOTE_AFTER, NOTE_AFTER, QUEUE_TROUBLE_WAIT,
+    REPORT_PATIENCE,
 };
 use crate::replication::propose::propose_through;
 use cluster::ProposeError;
@@ -26,7 +26,7 @@ use cluster::runtime::{Instant, sleep, sleep_until, timeout};
 use futures::future::{BoxFuture, FutureExt as _};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use model::queue::QueueCommand;
-use model::{Command, GroupId, OperationId, Refusal, Reply as Applied};
+use model::{Command, Feature, GroupId, OperationId, Refusal, Reply as Applied};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -186,7 +186,7 @@ impl Worker {
     ) -> Ending {
         let at_once = Semaphore::new(DESTINATIONS_AT_ONCE);
         let mut sending = self.begin(job, turn, &at_once, cut, known).boxed().await;
-        let notes = self.cluster.active_format().boxed().await >= FORMAT_OF_RESULTS;
+        let notes = self.cluster.supports(Feature::PartialResults).boxed().await;
         loop {
             let note_at = known.note_at().filter(|_| notes && noting.is_none() && !sending.is_empty());
             tokio::select! {

@@ -3,6 +3,7 @@
 use super::row::key;
 use super::{next, view};
 use crate::codec;
+use crate::format::Feature;
 use crate::ids::{AccountId, UnixMillis};
 use crate::limits::{ACCESS_NAME_BYTES_MAX, ACCESS_PROTOCOLS_MAX, ACCESSES_PER_ACCOUNT_MAX, RECOVERY_CODES_MAX};
 use crate::reply::{Refusal, Reply};
@@ -103,6 +104,18 @@ pub enum AccessCommand {
     UseRecovery([u8; 32]),
     /// Keeps keys until the password changes; refused as stale when it has changed already. From format 9 on.
     SetSha1Keys(Sha1Keys),
+}
+
+impl AccessCommand {
+    /// The feature that introduced this command.
+    pub fn feature(&self) -> Feature {
+        use AccessCommand::*;
+        match self {
+            Add(_) | Remove(_) | RemoveSessions | Used(..) => Feature::AppPasswords,
+            SetFactor(_) | UseStep(_) | UseRecovery(_) => Feature::AppPasswords,
+            SetSha1Keys(_) => Feature::ScramSha1,
+        }
+    }
 }
 
 /// An access of an account.

@@ -3,7 +3,7 @@
 //! Each account of an entry stands alone: it is made with all its aliases, or nothing of it is.
 
 use super::row::{self, AccountRow, AliasRow, Credentials};
-use super::{domain_of, is_address, is_over_bounds, next_account, put, refused, view};
+use super::{domain_of, is_address, is_over_bounds, next_account, put, refused, send_as, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::{
     ACCOUNT_NAME_BYTES_MAX, ALIASES_PER_IMPORTED_MAX, IMPORTED_PER_ENTRY_MAX, PASSWORD_HASH_BYTES_MAX,
@@ -12,6 +12,7 @@ use crate::limits::{
 use crate::reply::{Imported, Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// An account to be made.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -30,21 +31,27 @@ pub struct NewAccount {
     pub aliases: Vec<String>,
 }
 
-/// Makes accounts in the order given. The reply has one result per account, in that order.
-pub(super) fn import(
+/// Makes accounts in the order given, each with its send-as grants. The reply has one result per account, in that order.
+pub(super) fn import<'a>(
     txn: &mut dyn Txn,
     now: UnixMillis,
-    accounts: &[NewAccount],
+    accounts: impl ExactSizeIterator<Item = (&'a NewAccount, Option<&'a BTreeSet<String>>)>,
     enabled: bool,
 ) -> Result<Reply, ReadError> {
     if accounts.len() > IMPORTED_PER_ENTRY_MAX {
         return refused(Refusal::Limit);
     }
     let mut results = Vec::with_capacity(accounts.len());
-    for new in accounts {
-        results.push(match obstacle(txn, new)? {
+    for (new, grants) in accounts {
+        results.push(match obstacle(txn, new)?.or_else(|| send_as::validate(grants?)) {
             Some(refusal) => Imported::Refused(refusal),
-            None => Imported::Made(make(txn, now, new, enabled)?),
+            None => {
+                let account = make(txn, now, new, enabled)?;
+                if let Some(grants) = grants {
+                    send_as::store(txn, account, grants);
+                }
+                Imported::Made(account)
+            }
         });
     }
     Ok(Reply::Imported(results))

@@ -3,9 +3,10 @@
 //! Declarative: these rows say what shall be, the leader of each group makes it so. Refusals are answers, not errors,
 //! so that two nodes that plan at the same time, or one that plans on old rows, can do no harm.
 
-use super::recovery::{self, Recovery};
+use super::recovery::{self, FORMAT_COUNTER, Recovery};
 use super::row::{GroupRow, NodeFacts, NodeRow, NodeState, ReplicaPlace, TokenId, TokenRow, key};
 use super::{next, put, refused, view};
+use crate::format::Feature;
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::{
     NODE_NAME_BYTES_MAX, NODE_TEXT_BYTES_MAX, NODES_BEFORE_FORMAT_10_MAX, NODES_MAX, SHARD_REPLICAS_MAX, SHARDS,
@@ -14,9 +15,6 @@ use crate::limits::{
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use serde::{Deserialize, Serialize};
-
-/// The first format in which a cluster may have [`NODES_MAX`] nodes.
-const FORMAT_OF_MORE_NODES: u32 = 10;
 
 pub(super) const NODE_COUNTER: &str = "node";
 pub(super) const REPLICA_COUNTER: &str = "replica";
@@ -84,6 +82,28 @@ pub enum MemberCommand {
         /// Which.
         token: TokenId,
     },
+    /// As `Form`, for a new cluster, which starts at `format`. A directory that has nodes or groups keeps its format.
+    Found {
+        /// The founder.
+        node: NodeId,
+        /// One replica of each group.
+        replicas: Vec<(GroupId, u64)>,
+        /// The highest format that the founder supports.
+        format: u32,
+    },
+}
+
+impl MemberCommand {
+    /// The feature that introduced this command.
+    pub fn feature(&self) -> Feature {
+        use MemberCommand::*;
+        match self {
+            Form { .. } | Invite { .. } | Admit { .. } | Announce { .. } | SetState { .. } => Feature::Membership,
+            Place { .. } | Recover(_) | Activate { .. } => Feature::Membership,
+            Revoke { .. } => Feature::TokenRevocation,
+            Found { .. } => Feature::FoundingFormat,
+        }
+    }
 }
 
 /// Carries out one command.
@@ -99,7 +119,15 @@ pub fn apply(txn: &mut dyn Txn, now: UnixMillis, command: &MemberCommand) -> Res
         Recover(recovery) => recovery::recover(txn, now, recovery),
         Activate { format } => recovery::activate(txn, *format),
         Revoke { token } => revoke(txn, *token),
+        Found { node, replicas, format } => found(txn, *node, replicas, *format),
     }
+}
+
+fn found(txn: &mut dyn Txn, node: NodeId, replicas: &[(GroupId, u64)], format: u32) -> Result<Reply, ReadError> {
+    if view::nodes(txn)?.is_empty() && view::groups(txn)?.is_empty() {
+        raise(txn, FORMAT_COUNTER, u64::from(format))?;
+    }
+    form(txn, node, replicas)
 }
 
 fn form(txn: &mut dyn Txn, node: NodeId, replicas: &[(GroupId, u64)]) -> Result<Reply, ReadError> {
@@ -307,7 +335,6 @@ fn replicas_max(txn: &dyn Txn, group: GroupId) -> Result<usize, ReadError> {
     if group.is_directory() { nodes_max(txn) } else { Ok(SHARD_REPLICAS_MAX) }
 }
 
-/// The format in use is part of the state, so each replica gives the same verdict.
 fn nodes_max(txn: &dyn Txn) -> Result<usize, ReadError> {
-    Ok(if view::active_format(txn)? >= FORMAT_OF_MORE_NODES { NODES_MAX } else { NODES_BEFORE_FORMAT_10_MAX })
+    Ok(if view::supports(txn, Feature::MoreNodes)? { NODES_MAX } else { NODES_BEFORE_FORMAT_10_MAX })
 }

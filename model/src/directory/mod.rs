@@ -7,12 +7,14 @@ pub mod members;
 pub mod quota;
 pub mod recovery;
 pub mod row;
+pub mod send_as;
 pub mod sending;
 pub mod shared;
 pub mod view;
 
 use crate::apply::{Change, Outcome};
 use crate::codec;
+use crate::format::Feature;
 use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
 use crate::limits::{ADDRESS_BYTES_MAX, ALIAS_TARGETS_MAX, DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX, SHARDS};
 use crate::reply::{Refusal, Reply};
@@ -22,11 +24,9 @@ use import::NewAccount;
 use members::MemberCommand;
 use row::{AccountRow, AliasRow, Credentials, DomainRow, NodeNames, SettingValue};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 const ACCOUNT_COUNTER: &str = "account";
-/// The first format in which new addresses must keep to the bounds of RFC 5321 section 4.5.3.1. The format in use is part of
-/// the state, so each replica gives the same verdict, also on entries of an older log.
-pub const FORMAT_OF_BOUNDS: u32 = 4;
 
 /// A decision about the cluster's own state. Names are normalised by the proposer: domains lower-case in Unicode form,
 /// addresses as `local@domain` with a lower-case local part.
@@ -134,6 +134,39 @@ pub enum DirectoryCommand {
         /// What.
         command: AccessCommand,
     },
+    /// Changes the addresses and domains that an account may send as ([`send_as`]): all or nothing.
+    SendAs {
+        /// The account that logs in.
+        account: AccountId,
+        /// Grants to add; one that exists is no error.
+        add: Vec<String>,
+        /// Grants to remove; each must exist.
+        remove: Vec<String>,
+    },
+    /// As [`DirectoryCommand::ImportAccounts`], with the [`send_as`] grants of each account.
+    ImportAccountsWithSendAs {
+        /// At most [`crate::limits::IMPORTED_PER_ENTRY_MAX`].
+        accounts: Vec<(NewAccount, BTreeSet<String>)>,
+        /// Whether they may log in.
+        enabled: bool,
+    },
+}
+
+impl DirectoryCommand {
+    /// The feature that introduced this command; `None` for the commands of format 1.
+    pub fn feature(&self) -> Option<Feature> {
+        use DirectoryCommand::*;
+        match self {
+            AddDomain { .. } | RemoveDomain { .. } | SetCatchAll { .. } | SetAlias { .. } | RemoveAlias { .. } => None,
+            AddAccount { .. } | SetCredentials { .. } | RemoveAccount { .. } => None,
+            SetNode { .. } | SetSetting { .. } => None,
+            Members(command) => Some(command.feature()),
+            ImportAccounts { .. } | ReplaceHash { .. } => Some(Feature::AccountImport),
+            SetEnabled { .. } | ImportDisabledAccounts { .. } => Some(Feature::DisabledAccounts),
+            Access { command, .. } => Some(command.feature()),
+            SendAs { .. } | ImportAccountsWithSendAs { .. } => Some(Feature::SendAs),
+        }
+    }
 }
 
 /// Carries out one directory command.
@@ -158,11 +191,15 @@ pub fn apply(
         SetNode { node, row } => set_node(txn, *node, row)?,
         SetSetting { name, value } => set_setting(txn, name, value.as_ref()),
         Members(command) => members::apply(txn, now, command)?,
-        ImportAccounts { accounts } => import::import(txn, now, accounts, true)?,
+        ImportAccounts { accounts } => import::import(txn, now, accounts.iter().map(|new| (new, None)), true)?,
         ReplaceHash { address, expected, credentials } => import::replace_hash(txn, address, expected, credentials)?,
         SetEnabled { address, enabled } => set_enabled(txn, address, *enabled)?,
-        ImportDisabledAccounts { accounts } => import::import(txn, now, accounts, false)?,
+        ImportDisabledAccounts { accounts } => import::import(txn, now, accounts.iter().map(|new| (new, None)), false)?,
         Access { account, command } => access::apply(txn, now, *account, command)?,
+        SendAs { account, add, remove } => send_as::change(txn, *account, add, remove)?,
+        ImportAccountsWithSendAs { accounts, enabled } => {
+            import::import(txn, now, accounts.iter().map(|(new, grants)| (new, Some(grants))), *enabled)?
+        }
     };
     if !matches!(reply, Reply::Refused(_)) {
         outcome.changes.push(Change::Directory);
@@ -296,6 +333,7 @@ fn remove_account(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadError> 
     let Some(account) = view::account_id(txn, address)? else { return refused(Refusal::NotFound) };
     txn.delete(&row::key::address(address));
     txn.delete(&row::key::account(account));
+    txn.delete(&row::key::send_as(account));
     access::remove_all(txn, account)?;
     Ok(Reply::Account(account))
 }
@@ -353,7 +391,7 @@ fn is_over_bounds(txn: &dyn Txn, address: &str) -> Result<bool, ReadError> {
 }
 
 fn has_bounds(txn: &dyn Txn) -> Result<bool, ReadError> {
-    Ok(view::active_format(txn)? >= FORMAT_OF_BOUNDS)
+    view::supports(txn, Feature::AddressBounds)
 }
 
 /// The part behind the last `@`.

@@ -2,7 +2,7 @@
 
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
-use super::{ACCOUNT_COUNTER, put, refused, view};
+use super::{ACCOUNT_COUNTER, put, refused, send_as, view};
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -61,12 +61,14 @@ pub fn recover(txn: &mut dyn Txn, now: UnixMillis, recovery: &Recovery) -> Resul
 
 /// From now on what `format` brought may be proposed. Never taken back: a node that does not speak it cannot read the log.
 pub fn activate(txn: &mut dyn Txn, format: u32) -> Result<Reply, ReadError> {
-    if format <= view::active_format(txn)? {
+    let active = view::active_format(txn)?;
+    if format <= active {
         return Ok(Reply::Done);
     }
     if view::common_format(txn)? < format {
         return refused(Refusal::Outdated);
     }
+    send_as::keep_mode(txn, active, format)?;
     raise(txn, FORMAT_COUNTER, u64::from(format))?;
     Ok(Reply::Done)
 }

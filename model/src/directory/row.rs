@@ -344,6 +344,11 @@ pub mod key {
         Key::table(b'h').number(account.0).done()
     }
 
+    /// `e`: the addresses and domains that an account may send as.
+    pub fn send_as(account: AccountId) -> Vec<u8> {
+        Key::table(b'e').number(account.0).done()
+    }
+
     /// `l`: an alias.
     pub fn alias(address: &str) -> Vec<u8> {
         by_domain(b'l', address)

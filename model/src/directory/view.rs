@@ -4,6 +4,7 @@ use super::domain_of;
 use super::recovery::FORMAT_COUNTER;
 use super::row::{AccountRow, AliasRow, DomainRow, GroupRow, NodeRow, RecoveryRow, TokenId, TokenRow, key};
 use crate::codec;
+use crate::format::Feature;
 use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
 use crate::key::{Key, number_at};
 use crate::limits::ALIAS_DEPTH_MAX;
@@ -246,6 +247,11 @@ pub fn active_format(from: &dyn Read) -> Result<u32, ReadError> {
     u32::try_from(format).map_err(|_| ReadError("the active format is out of range".into()))
 }
 
+/// Whether the active format has a feature. It is part of the state, so every replica gets the same answer for an entry.
+pub fn supports(from: &dyn Read, feature: Feature) -> Result<bool, ReadError> {
+    Ok(feature.is_in(active_format(from)?))
+}
+
 /// That the cluster went on with one node; `None` when it never had to.
 pub fn recovery(from: &dyn Read) -> Result<Option<RecoveryRow>, ReadError> {
     read(from, &key::recovery())
@@ -355,7 +361,7 @@ fn follow(
 }
 
 /// `user+folder@domain` as `user@domain` and `folder`.
-fn split_subaddress(address: &str) -> (String, Option<&str>) {
+pub(super) fn split_subaddress(address: &str) -> (String, Option<&str>) {
     let (local, domain) = address.rsplit_once('@').unwrap_or((address, ""));
     match local.split_once('+') {
         Some((user, folder)) if !user.is_empty() => {

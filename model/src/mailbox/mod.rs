@@ -34,6 +34,7 @@ mod writer;
 use crate::apply::Outcome;
 use crate::body::BodyRef;
 use crate::flags::Flags;
+use crate::format::Feature;
 use crate::ids::{AccountId, FolderId, GroupId, MessageId, ModSeq, OperationId, UnixMillis};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
@@ -62,6 +63,21 @@ pub enum Rules {
     Format5,
     /// A folder holds 120 keywords instead of 56.
     Format9,
+}
+
+impl Rules {
+    /// The latest rules that a format has.
+    pub const fn of_format(format: u32) -> Rules {
+        if Feature::MoreKeywords.is_in(format) {
+            Rules::Format9
+        } else if Feature::AccountIndex.is_in(format) {
+            Rules::Format5
+        } else if Feature::NamedRules.is_in(format) {
+            Rules::Format4
+        } else {
+            Rules::First
+        }
+    }
 }
 
 /// Where, when and how an entry is applied.
@@ -366,6 +382,24 @@ pub enum MailboxCommand {
 }
 
 impl MailboxCommand {
+    /// The feature that introduced this command; `None` for the commands of format 1.
+    pub fn feature(&self) -> Option<Feature> {
+        use MailboxCommand::*;
+        match self {
+            CreateAccount { .. } | RemoveAccount { .. } | Reap { .. } => None,
+            Deliver { .. } | Append { .. } | Store { .. } | Copy { .. } | Expunge { .. } => None,
+            CreateFolder { .. } | DeleteFolder { .. } | RenameFolder { .. } | Subscribe { .. } => None,
+            CopyPart { .. } | UndoCopy { .. } | ReapPart { .. } => Some(Feature::CopyParts),
+            Index { .. } | Objects { .. } | Emails { .. } => Some(Feature::AccountIndex),
+            Upload { .. } | ForgetUploads | Submissions { .. } => Some(Feature::Submissions),
+            File { .. } => Some(Feature::Filing),
+            AppendAt { .. } | Adopt { .. } => Some(Feature::KeptUids),
+            AppendPart { .. } => Some(Feature::AppendParts),
+            AppendByName { .. } => Some(Feature::AppendByName),
+            DeliverUnfiltered { .. } => Some(Feature::UnfilteredDelivery),
+        }
+    }
+
     /// The bodies this command names.
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {

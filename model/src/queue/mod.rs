@@ -10,6 +10,7 @@ pub mod view;
 use crate::apply::{Change, Outcome, Touch};
 use crate::body::{BodyHash, BodyRef};
 use crate::codec;
+use crate::format::Feature;
 use crate::ids::{MessageId, NodeId, UnixMillis};
 use crate::key;
 use crate::limits::{RECIPIENTS_MAX, REPLY_TEXT_BYTES_MAX};
@@ -122,6 +123,18 @@ pub enum QueueCommand {
 pub const HELD: UnixMillis = UnixMillis::MAX;
 
 impl QueueCommand {
+    /// The feature that introduced this command; `None` for the commands of format 1.
+    pub fn feature(&self) -> Option<Feature> {
+        use QueueCommand::*;
+        match self {
+            Enqueue(_) | Claim { .. } | Report { .. } | Retry { .. } | Remove { .. } => None,
+            Note { .. } => Some(Feature::PartialResults),
+            Schedule { .. } | Redirect { .. } => Some(Feature::QueueHolds),
+            EnqueueBy { .. } => Some(Feature::DeliverBy),
+            EnqueueSmall(_) => Some(Feature::SmallQueueBodies),
+        }
+    }
+
     /// The bodies that this command needs as files.
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {

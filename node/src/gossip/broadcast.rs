@@ -6,14 +6,12 @@ use crate::outbound::queue::sts::{self, Policies};
 use crate::servers::smtp;
 use mail::auth::logins::News;
 use mail::sending_rate;
+use model::Feature;
 use std::sync::Arc;
-
-/// The first format whose nodes take notices.
-const FORMAT: u32 = 4;
 
 /// Sends a notice to the other nodes, once: those that are out of reach do without it.
 pub async fn tell(services: &Services, notice: Vec<u8>) {
-    if services.cluster.active_format().await >= FORMAT {
+    if services.cluster.supports(Feature::Notices).await {
         services.cluster.notify_members(notice.into()).await;
     }
 }

@@ -12,13 +12,11 @@ use mail::auth::passwords::Passwords;
 use mail::body::Pieces;
 use mail::directory::{Directory, DirectorySource};
 use mail::ids::SessionId;
-use mail::limits::FORMAT_OF_KEYWORDS;
 use mail::mailbox::Mailboxes;
 use model::directory::DirectoryCommand;
 use model::memory::MemoryTxn;
 use model::{AccountId, Command, GroupId, Outcome, ReadError, Reply};
 use std::sync::Arc;
-use std::time::Duration;
 use storage::{Options, Store};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
@@ -102,9 +100,6 @@ impl Node {
         let store = Store::open(options).unwrap();
         let options = StartOptions::alone(store.clone(), "test");
         let cluster = Cluster::start(options).await.unwrap();
-        while cluster.active_format().await < FORMAT_OF_KEYWORDS {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        }
         let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };
         let actors = MailboxActors::start(proposer.clone(), None).await.unwrap();
         let mailboxes = Mailboxes::start(proposer, Arc::new(actors.clone()), Pieces::default(), 2);

@@ -3,12 +3,12 @@
 use super::super::catenate;
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
-use crate::limits::{FORMAT_OF_APPEND_BY_NAME, MESSAGE_BYTES_MAX};
+use crate::limits::MESSAGE_BYTES_MAX;
 use crate::mailbox::append::Appends;
 use crate::mailbox::parts;
 use model::directory::quota::Usage;
 use model::limits::INLINE_BODY_BYTES_MAX;
-use model::{Flags, FolderId};
+use model::{Feature, Flags, FolderId};
 use protocols::imap::store::{FlagNames, PartSource, Reply, StoreError};
 use std::sync::Arc;
 
@@ -66,7 +66,7 @@ impl MailboxSession {
     /// trip: the client need not send it in vain.
     async fn likely_target(&self, owner: &Account, name: &str, size_bytes: u64) -> Option<FolderId> {
         let is_plain = size_bytes <= INLINE_BODY_BYTES_MAX as u64 && self.works_on_own() && !self.has_lost_quorum();
-        let is_known = self.mailboxes.proposer.cluster.active_format().await >= FORMAT_OF_APPEND_BY_NAME;
+        let is_known = self.mailboxes.proposer.cluster.supports(Feature::AppendByName).await;
         (is_plain && is_known).then(|| self.local_folder(owner, name))?
     }
 

@@ -12,7 +12,6 @@ use crate::world::{World, shard_of};
 use cluster::runtime::{sleep, timeout};
 use futures::future::BoxFuture;
 use mail::body::BodyWriter;
-use mail::limits::FORMAT_OF_FILING;
 use mail::mailbox::Mailboxes;
 use mail::recipients::LocalTarget;
 use mail::scripts::Arrival;
@@ -23,7 +22,7 @@ use model::directory::row::SettingValue;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::{AccountId, Command, GroupId, MessageId, OperationId, Reply as Applied};
+use model::{AccountId, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{Mail, Reply};
 use std::sync::Arc;
@@ -116,7 +115,7 @@ async fn prepare(world: &Arc<World>, random: &mut Random) -> bool {
 /// Whether both are stored. Again changes nothing.
 async fn set_up(mailboxes: Mailboxes) -> bool {
     // Before, no script runs.
-    if mailboxes.proposer().cluster.active_format().await < FORMAT_OF_FILING {
+    if !mailboxes.proposer().cluster.supports(Feature::Filing).await {
         return false;
     }
     let script = StoredScript { name: "sort".into(), is_active: true, text: SCRIPT.into() };

@@ -1,0 +1,88 @@
+//! The table of formats: which format introduced each feature of log entries, rows and messages between nodes.
+//!
+//! A feature is used only when the cluster's active format has it. A number in this table never changes.
+
+/// The highest format that this release supports, and the one at which it founds a cluster.
+pub const FORMAT: u32 = 12;
+
+/// Something that nodes of an earlier format cannot read or would apply differently.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// More than one node: invitations, placement, recovery and the active format itself.
+    Membership,
+    /// COPY and the removal of folders in several entries.
+    CopyParts,
+    /// Import of accounts, and replacement of imported password hashes.
+    AccountImport,
+    /// Entries name the [`crate::mailbox::Rules`] that apply them.
+    NamedRules,
+    /// New addresses and domains must be within the bounds of RFC 5321 section 4.5.3.1.
+    AddressBounds,
+    /// Accounts that cannot log in.
+    DisabledAccounts,
+    /// Revocation of join tokens.
+    TokenRevocation,
+    /// Delivery results are replicated while the attempt continues.
+    PartialResults,
+    /// Nodes share login failures, greylisting, sending rates and MTA-STS policies.
+    Notices,
+    /// The account index: one MODSEQ, Emails, threads and objects.
+    AccountIndex,
+    /// JMAP uploads and submissions.
+    Submissions,
+    /// Web sessions, app passwords and second factors.
+    AppPasswords,
+    /// Holding and redirecting queued messages.
+    QueueHolds,
+    /// Every node compares the `From` field of submitted messages with the login.
+    FromCheck,
+    /// Deliveries with several copies, as Sieve scripts decide them.
+    Filing,
+    /// Imported mail keeps its UIDs and UIDVALIDITY.
+    KeptUids,
+    /// Delivery deadlines (RFC 2852).
+    DeliverBy,
+    /// 120 keywords in a folder instead of 56.
+    MoreKeywords,
+    /// MULTIAPPEND in several entries.
+    AppendParts,
+    /// Keys for SCRAM-SHA-1.
+    ScramSha1,
+    /// Small queued messages are rows instead of files.
+    SmallQueueBodies,
+    /// APPEND without a read barrier.
+    AppendByName,
+    /// 128 nodes instead of 64.
+    MoreNodes,
+    /// Delivery without a read barrier.
+    UnfilteredDelivery,
+    /// Additional sender addresses of accounts, and the mode of the `From` check.
+    SendAs,
+    /// A new cluster starts at its founder's format instead of format 1.
+    FoundingFormat,
+}
+
+impl Feature {
+    /// The first format that has it.
+    pub const fn since(self) -> u32 {
+        use Feature::*;
+        match self {
+            Membership => 2,
+            CopyParts | AccountImport => 3,
+            NamedRules | AddressBounds | DisabledAccounts | TokenRevocation | PartialResults | Notices => 4,
+            AccountIndex => 5,
+            Submissions | AppPasswords => 6,
+            QueueHolds | FromCheck => 7,
+            Filing | KeptUids | DeliverBy => 8,
+            MoreKeywords | AppendParts | ScramSha1 | SmallQueueBodies => 9,
+            AppendByName | MoreNodes => 10,
+            UnfilteredDelivery => 11,
+            SendAs | FoundingFormat => 12,
+        }
+    }
+
+    /// Whether `format` has it.
+    pub const fn is_in(self, format: u32) -> bool {
+        self.since() <= format
+    }
+}
