@@ -1,17 +1,15 @@
 //! Random commands on an indexed account against a count of everything there is, and against a client that only hears of
 //! changes. Also while an account of an earlier format is being indexed.
 
-mod common;
-
-use common::commands::{command, command_of_format_5};
-use common::{ANN, Group};
+use crate::common::commands::{command, command_of_format_4};
+use crate::common::{ANN, Group};
 use model::Flags;
 use model::mailbox::changes::{self, Changes, Since};
 use model::mailbox::email::{self, EmailId, Location};
 use model::mailbox::lookup;
 use model::mailbox::row::{self, MessageState};
 use model::mailbox::thread::{self, ThreadId};
-use model::mailbox::{MailboxCommand, NewMessage, Rules, view};
+use model::mailbox::{MailboxCommand, NewMessage, view};
 use model::{Command, FolderId, codec, key};
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
@@ -229,13 +227,13 @@ proptest! {
 
     #[test]
     fn counters_equal_a_recount_and_changes_lead_to_the_state(
-        steps in prop::collection::vec((command_of_format_5(), prop::option::weighted(0.3, 1usize..4)), 1..50),
+        steps in prop::collection::vec((command(), prop::option::weighted(0.3, 1usize..4)), 1..50),
     ) {
-        let (mut shard, mut client) = (Group::indexed(), Client::default());
+        let (mut shard, mut client) = (Group::shard(), Client::default());
         client.sync(&mut shard, 1);
         for (command, sync) in steps {
             let (before, modseq) = (marks(&shard), lookup::index(&shard.rows, ANN).unwrap().unwrap().modseq);
-            shard.mailbox_5(command);
+            shard.mailbox(command);
             let after = marks(&shard);
             assert_i6(&before, &after);
             // What changed took a MODSEQ above every one of the account.
@@ -251,10 +249,10 @@ proptest! {
         for folder in view::folders(&shard.rows, ANN).unwrap().iter().filter(|folder| folder.id != destination) {
             let source = folder.id;
             let uids = view::states(&shard.rows, ANN, source).unwrap().iter().map(|state| state.uid).collect();
-            shard.mailbox_5(MailboxCommand::Copy { account, source, destination, uids, remove: true });
+            shard.mailbox(MailboxCommand::Copy { account, source, destination, uids, remove: true });
         }
         recount(&shard);
-        shard.mailbox_5(MailboxCommand::DeleteFolder { account: ANN, name: "Trash".into() });
+        shard.mailbox(MailboxCommand::DeleteFolder { account: ANN, name: "Trash".into() });
         client.sync(&mut shard, 3);
         prop_assert!(client.emails.is_empty() && client.threads.is_empty());
         prop_assert!(shard.rows.rows().keys().all(|key| !b"ELTJW".contains(&key[0])), "rows of Emails are left");
@@ -263,13 +261,13 @@ proptest! {
 
     #[test]
     fn an_account_is_indexed_while_it_is_used(
-        old in prop::collection::vec(command(), 0..40),
-        meanwhile in prop::collection::vec((command_of_format_5(), 1usize..4, any::<bool>()), 0..20),
-        later in prop::collection::vec(command_of_format_5(), 0..10),
+        old in prop::collection::vec(command_of_format_4(), 0..40),
+        meanwhile in prop::collection::vec((command(), 1usize..4, any::<bool>()), 0..20),
+        later in prop::collection::vec(command(), 0..10),
     ) {
-        let mut shard = Group::shard();
+        let mut shard = Group::first_shard();
         for command in old {
-            shard.apply(Command::MailboxBy(Rules::Format4, command));
+            shard.mailbox_at(4, command);
         }
         let of_format_4 = kept(&shard);
         for (command, count, first) in meanwhile {
@@ -278,7 +276,7 @@ proptest! {
                 shard.index_part(count);
             }
             // An old entry does the same as a new one, but for threads.
-            shard.apply(if first { common::threaded(command) } else { Command::Mailbox(command) });
+            shard.apply(if first { crate::common::latest(command) } else { Command::Mailbox(command) });
             assert_i6(&before, &marks(&shard));
         }
         let (before, rows) = (marks(&shard), rows_of_sessions(&shard));
@@ -288,7 +286,7 @@ proptest! {
         let mut client = Client::default();
         client.sync(&mut shard, 1);
         for command in later {
-            shard.mailbox_5(command);
+            shard.mailbox(command);
             assert_i6(&before, &marks(&shard));
         }
         assert_exact_difference(&of_format_4, &shard);
@@ -299,16 +297,16 @@ proptest! {
 
     #[test]
     fn an_indexed_account_equals_one_built_new(bodies in prop::collection::vec((0u8..32, 0u64..32, any::<bool>()), 1..30)) {
-        let (mut old, mut new) = (Group::shard(), Group::indexed());
+        let (mut old, mut new) = (Group::first_shard(), Group::shard());
         // In the order in which they are indexed: folder by folder.
         let (inbox, archive): (Vec<_>, Vec<_>) = bodies.into_iter().partition(|(_, _, is_inbox)| *is_inbox);
         for (n, flags, is_inbox) in inbox.into_iter().chain(archive) {
             let folder = old.folder(if is_inbox { "INBOX" } else { "Archive" });
-            let (body, keywords) = (common::body(n), Vec::new());
+            let (body, keywords) = (crate::common::body(n), Vec::new());
             let message = NewMessage { body, flags: Flags(flags.into()), keywords, internal_date: Some(n.into()), internal_zone: 0 };
             let command = MailboxCommand::Append { account: ANN, folder, messages: vec![message] };
-            old.mailbox(command.clone());
-            new.mailbox_5(command);
+            old.mailbox_at(1, command.clone());
+            new.mailbox(command);
         }
         while old.index_part(4) {}
         recount(&old);

@@ -1,8 +1,6 @@
 //! A COPY in parts: complete it is one COPY, undone it leaves the destination as it was.
 
-mod common;
-
-use common::{ANN, Group};
+use crate::common::{ANN, Group};
 use model::Flags;
 use model::limits::COPIES_UNDONE_PER_ENTRY;
 use model::mailbox::copy_part::{CopyPart, PartOrder, unfinished_copies};

@@ -1,8 +1,6 @@
 //! Domains, accounts, aliases, and where an address leads.
 
-mod common;
-
-use common::Group;
+use crate::common::Group;
 use model::directory::DirectoryCommand::{self, *};
 use model::directory::row::{Credentials, ScramKeys};
 use model::directory::view::{self, NoTarget, Target};

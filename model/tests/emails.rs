@@ -1,8 +1,6 @@
 //! Emails, threads, counters and states of an indexed account, one rule a test.
 
-mod common;
-
-use common::{ANN, Group, body, keys, to};
+use crate::common::{ANN, Group, body, keys, to};
 use model::Flags;
 use model::limits::VANISHED_PER_FOLDER_MAX;
 use model::mailbox::changes::{self, Since};
@@ -17,13 +15,13 @@ fn append(shard: &mut Group, folder: &str, n: u8, flags: Flags) {
     let folder = shard.folder(folder);
     let message =
         NewMessage { body: body(n), flags, keywords: vec![], internal_date: Some(n.into()), internal_zone: 0 };
-    shard.mailbox_5(MailboxCommand::Append { account: ANN, folder, messages: vec![message] });
+    shard.mailbox(MailboxCommand::Append { account: ANN, folder, messages: vec![message] });
 }
 
 fn copy(shard: &mut Group, (source, uid): (&str, u32), destination: &str, remove: bool) {
     let (source, destination) = (shard.folder(source), shard.folder(destination));
     let uids = UidSet::from_ranges([(uid, uid)]);
-    let reply = shard.mailbox_5(MailboxCommand::Copy { account: ANN, source, destination, uids, remove });
+    let reply = shard.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids, remove });
     assert!(matches!(reply, Reply::Copied { .. }));
 }
 
@@ -31,13 +29,13 @@ fn store(shard: &mut Group, (folder, uid): (&str, u32), mode: StoreMode, flags: 
     let folder = shard.folder(folder);
     let (uids, keywords) = (UidSet::from_ranges([(uid, uid)]), Vec::new());
     let account = ANN;
-    shard.mailbox_5(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
+    shard.mailbox(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
 }
 
 fn destroy(shard: &mut Group, at: (&str, u32)) {
     store(shard, at, StoreMode::Add, Flags::DELETED);
     let folder = shard.folder(at.0);
-    shard.mailbox_5(MailboxCommand::Expunge { account: ANN, folder, uids: None });
+    shard.mailbox(MailboxCommand::Expunge { account: ANN, folder, uids: None });
 }
 
 fn email(shard: &Group, n: u8) -> Option<lookup::Email> {
@@ -56,7 +54,7 @@ fn counters(shard: &Group, folder: &str) -> (u64, u64, u64) {
 
 #[test]
 fn a_body_is_one_email_wherever_it_is_and_ends_with_its_last_place() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let [inbox, archive, sent] = ["INBOX", "Archive", "Sent"].map(|name| shard.folder(name));
     append(&mut shard, "INBOX", 1, Flags::NONE);
     let first = email(&shard, 1).unwrap();
@@ -83,7 +81,7 @@ fn a_body_is_one_email_wherever_it_is_and_ends_with_its_last_place() {
 
 #[test]
 fn messages_that_share_a_message_id_and_the_subject_are_a_thread() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     // 16 answers 8, 17 does so too, 9 answers 4 with another subject.
     for n in [8, 16, 9] {
         append(&mut shard, "INBOX", n, Flags::NONE);
@@ -115,7 +113,7 @@ fn keys_are_bounded_and_unlike_for_other_subjects() {
 
 #[test]
 fn folders_count_threads_and_what_is_unread_in_them() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     append(&mut shard, "INBOX", 8, Flags::NONE);
     append(&mut shard, "INBOX", 16, Flags::NONE);
     append(&mut shard, "INBOX", 9, Flags::SEEN);
@@ -133,12 +131,12 @@ fn folders_count_threads_and_what_is_unread_in_them() {
 
 #[test]
 fn an_account_knows_its_messages_and_bytes_without_removed_folders() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     append(&mut shard, "INBOX", 1, Flags::NONE);
     append(&mut shard, "Junk", 2, Flags::NONE);
     let sums = |shard: &Group| lookup::index(&shard.rows, ANN).unwrap().map(|index| (index.messages, index.bytes));
     assert_eq!(sums(&shard), Some((2, 203)));
-    shard.mailbox_5(MailboxCommand::DeleteFolder { account: ANN, name: "Junk".into() });
+    shard.mailbox(MailboxCommand::DeleteFolder { account: ANN, name: "Junk".into() });
     assert_eq!(sums(&shard), Some((1, 101)));
     assert_eq!(email(&shard, 2), None, "it waits to be reaped");
     shard.reap();
@@ -147,7 +145,7 @@ fn an_account_knows_its_messages_and_bytes_without_removed_folders() {
 
 #[test]
 fn changes_of_counters_differ_from_other_changes_of_a_folder() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let since = |shard: &Group| Since::state(lookup::index(&shard.rows, ANN).unwrap().unwrap().mailboxes);
     let changed = |shard: &Group, since: &Since| {
         let (changes, only_counts) = changes::mailboxes(&shard.rows, ANN, since, 9).unwrap().unwrap();
@@ -159,15 +157,15 @@ fn changes_of_counters_differ_from_other_changes_of_a_folder() {
     let before = since(&shard);
     store(&mut shard, ("INBOX", 1), StoreMode::Add, Flags::FLAGGED);
     assert_eq!(since(&shard), before, "a flag changes no folder");
-    shard.mailbox_5(MailboxCommand::Subscribe { account: ANN, name: "Sent".into(), on: false });
+    shard.mailbox(MailboxCommand::Subscribe { account: ANN, name: "Sent".into(), on: false });
     assert_eq!(changed(&shard, &start), (0, vec![inbox, sent], vec![], false));
-    shard.mailbox_5(MailboxCommand::DeleteFolder { account: ANN, name: "Sent".into() });
+    shard.mailbox(MailboxCommand::DeleteFolder { account: ANN, name: "Sent".into() });
     assert_eq!(changed(&shard, &start), (0, vec![inbox], vec![sent], false));
 }
 
 #[test]
 fn changes_before_the_index_cannot_be_calculated() {
-    let mut shard = Group::shard();
+    let mut shard = Group::first_shard();
     shard.append("INBOX", 9, Flags::NONE, &[]);
     let highest = shard.folder_row("INBOX").highest_modseq;
     assert!(shard.index_part(5));
@@ -188,7 +186,7 @@ fn changes_before_the_index_cannot_be_calculated() {
 
 #[test]
 fn a_part_of_the_index_is_built_once() {
-    let mut shard = Group::shard();
+    let mut shard = Group::first_shard();
     shard.append("INBOX", 3, Flags::NONE, &[]);
     assert_eq!(upgrade::accounts_waiting(&shard.rows, None, 9).unwrap(), [ANN]);
     shard.index_part(2);
@@ -197,24 +195,24 @@ fn a_part_of_the_index_is_built_once() {
     let messages: Vec<_> = waiting.messages.iter().map(|(uid, hash, _)| (*uid, keys(hash.0[0]))).collect();
     let part = |at, messages| MailboxCommand::Index { account: ANN, part: IndexPart { at, messages } };
     let command = part(waiting.at, messages.clone());
-    assert_eq!(shard.mailbox_5(command.clone()), Reply::Indexed { more: true });
-    assert_eq!(shard.mailbox_5(command), Reply::Refused(Refusal::Stale));
+    assert_eq!(shard.mailbox(command.clone()), Reply::Indexed { more: true });
+    assert_eq!(shard.mailbox(command), Reply::Refused(Refusal::Stale));
     let backwards = messages.into_iter().rev().collect();
-    assert_eq!(shard.mailbox_5(part((waiting.at.0, 3), backwards)), Reply::Refused(Refusal::Invalid));
+    assert_eq!(shard.mailbox(part((waiting.at.0, 3), backwards)), Reply::Refused(Refusal::Invalid));
     let behind = vec![(2, keys(2))];
-    assert_eq!(shard.mailbox_5(part((waiting.at.0, 3), behind)), Reply::Refused(Refusal::Invalid));
+    assert_eq!(shard.mailbox(part((waiting.at.0, 3), behind)), Reply::Refused(Refusal::Invalid));
     // An empty part does not skip messages.
-    assert_eq!(shard.mailbox_5(part((waiting.at.0, 3), vec![])), Reply::Indexed { more: true });
+    assert_eq!(shard.mailbox(part((waiting.at.0, 3), vec![])), Reply::Indexed { more: true });
     while shard.index_part(2) {}
     assert!(upgrade::accounts_waiting(&shard.rows, None, 9).unwrap().is_empty());
-    assert_eq!(shard.mailbox_5(part((FolderId(0), 0), vec![])), Reply::Indexed { more: false });
+    assert_eq!(shard.mailbox(part((FolderId(0), 0), vec![])), Reply::Indexed { more: false });
     assert_eq!(places(&shard, 2).len(), 1);
 }
 
 #[test]
 fn a_removed_account_leaves_nothing_of_its_index() {
     for indexed in 0..9 {
-        let mut shard = Group::shard();
+        let mut shard = Group::first_shard();
         shard.append("INBOX", 5, Flags::NONE, &[]);
         shard.append("Sent", 5, Flags::NONE, &[]);
         for _ in 0..indexed {
@@ -225,12 +223,12 @@ fn a_removed_account_leaves_nothing_of_its_index() {
             body: body(n),
             recipients: vec![to(ANN), to(AccountId(99))],
         };
-        shard.mailbox_5(deliver(1, 16));
-        shard.mailbox_5(MailboxCommand::RemoveAccount { account: ANN });
+        shard.mailbox(deliver(1, 16));
+        shard.mailbox(MailboxCommand::RemoveAccount { account: ANN });
         if indexed % 2 == 0 {
             shard.reap();
         } else {
-            while shard.mailbox(MailboxCommand::Reap { account: ANN }) == (Reply::Reaped { more: true }) {}
+            while shard.mailbox_at(1, MailboxCommand::Reap { account: ANN }) == (Reply::Reaped { more: true }) {}
         }
         let left: Vec<_> = shard.rows.rows().keys().filter(|key| !b"OR".contains(&key[0])).collect();
         assert!(left.is_empty(), "{left:?}");
@@ -239,7 +237,7 @@ fn a_removed_account_leaves_nothing_of_its_index() {
 
 #[test]
 fn changes_before_a_forgotten_expunge_cannot_be_calculated() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let inbox = shard.folder("INBOX");
     // As if so many had been expunged already that one more can be remembered.
     let mut full = shard.folder_row("INBOX");
@@ -258,12 +256,12 @@ fn changes_before_a_forgotten_expunge_cannot_be_calculated() {
 
 #[test]
 fn expunges_in_a_removed_folder_are_known_after_it() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     append(&mut shard, "Junk", 1, Flags::NONE);
     append(&mut shard, "Junk", 2, Flags::NONE);
     let since = Since::state(lookup::index(&shard.rows, ANN).unwrap().unwrap().emails);
     destroy(&mut shard, ("Junk", 1));
-    shard.mailbox_5(MailboxCommand::DeleteFolder { account: ANN, name: "Junk".into() });
+    shard.mailbox(MailboxCommand::DeleteFolder { account: ANN, name: "Junk".into() });
     shard.reap();
     let changes = changes::emails(&shard.rows, ANN, &since, 9).unwrap().unwrap();
     assert_eq!(changes.destroyed, [1, 2].map(|n| EmailId::of(&body(n).hash)));

@@ -1,8 +1,6 @@
 //! Mail that the scripts of its recipients have sorted.
 
-mod common;
-
-use common::{ANN, Group, body};
+use crate::common::{ANN, Group, body};
 use model::mailbox::{FiledCopy, FilingRecipient, MailboxCommand, view};
 use model::reply::Delivered;
 use model::{AccountId, Flags, FolderId, OperationId, Refusal, Reply};
@@ -15,12 +13,12 @@ fn copy(body: u16, folder: &str, keywords: &[&str]) -> FiledCopy {
 fn file(shard: &mut Group, message: u8, copies: Vec<FiledCopy>) -> Reply {
     let recipients = vec![FilingRecipient { account: ANN, copies }];
     let bodies = vec![body(1), body(2)];
-    shard.mailbox_5(MailboxCommand::File { message: OperationId([message; 16]), bodies, recipients })
+    shard.mailbox(MailboxCommand::File { message: OperationId([message; 16]), bodies, recipients })
 }
 
 #[test]
 fn all_copies_are_stored_with_their_flags_and_only_once() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let copies =
         || vec![copy(0, "Archive", &["work"]), copy(1, "Sent", &[]), copy(0, "none", &[]), copy(0, "inbox", &[])];
     let first = file(&mut shard, 1, copies());
@@ -37,7 +35,7 @@ fn all_copies_are_stored_with_their_flags_and_only_once() {
 
 #[test]
 fn a_discarded_message_is_remembered() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let nowhere = Reply::Delivered(vec![Delivered::In { folder: FolderId(0), uid: 0 }]);
     assert_eq!(file(&mut shard, 1, Vec::new()), nowhere);
     // The script was changed before the message was tried again.
@@ -47,10 +45,10 @@ fn a_discarded_message_is_remembered() {
 
 #[test]
 fn unknown_accounts_are_named_and_impossible_commands_refused() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let recipients = vec![FilingRecipient { account: AccountId(99), copies: vec![copy(0, "INBOX", &[])] }];
     let unknown = MailboxCommand::File { message: OperationId([1; 16]), bodies: vec![body(1)], recipients };
-    assert_eq!(shard.mailbox_5(unknown), Reply::Delivered(vec![Delivered::NoAccount]));
+    assert_eq!(shard.mailbox(unknown), Reply::Delivered(vec![Delivered::NoAccount]));
     assert_eq!(file(&mut shard, 2, vec![copy(2, "INBOX", &[])]), Reply::Refused(Refusal::Limit));
     assert_eq!(file(&mut shard, 2, vec![copy(0, "INBOX", &[]); 65]), Reply::Refused(Refusal::Limit));
 }

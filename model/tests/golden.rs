@@ -2,28 +2,27 @@
 //!
 //! When this fails, replicas of two releases would disagree. Do not change the figures: add a new command or format instead.
 
-mod common;
-
-use common::{ANN, Group, LOG_START_MS, body, keys, queued, threaded, to};
+use crate::common::{ANN, Group, LOG_START_MS, body, keys, keys_of, queued, to};
+use crate::frozen;
 use model::Flags;
 use model::directory::DirectoryCommand;
-use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor, Sha1Keys};
-use model::directory::members::MemberCommand;
+use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
 use model::directory::row::Credentials;
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
-use model::mailbox::kept_uids::Adoption;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
-use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode};
-use model::queue::QueueCommand;
-use model::queue::deliver_by::{ByMode, DeliverBy};
+use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode};
 use model::{AccountId, Command, FolderId, GroupId, OperationId, Reply, UidSet, codec, key};
 
 /// FNV-1a, 64 bits: enough to notice a change, and nothing to depend on.
 fn hash(bytes: impl IntoIterator<Item = u8>) -> u64 {
     bytes.into_iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+}
+
+fn threaded(command: MailboxCommand) -> Command {
+    Command::Threaded(Rules::Format5, keys_of(&command), command)
 }
 
 fn log(shard: &Group) -> Vec<MailboxCommand> {
@@ -219,23 +218,29 @@ fn frozen(shard: &mut Group, log: impl IntoIterator<Item = Command>) -> String {
     format!("{:016x} {:016x}", hash(bytes), hash(rows))
 }
 
+/// As [`frozen`], with the rows after every entry: what a later entry removes counts too.
+fn every_state(group: &mut Group, log: impl IntoIterator<Item = Command>) -> String {
+    let states: String = log.into_iter().map(|command| frozen(group, [command])).collect();
+    format!("{:016x}", hash(states.bytes()))
+}
+
 #[test]
 fn the_frozen_log_has_the_same_bytes_and_leads_to_the_same_rows() {
-    let mut shard = Group::shard();
+    let mut shard = Group::first_shard();
     let log = log(&shard).into_iter().map(Command::Mailbox);
     assert_eq!(frozen(&mut shard, log), "999c2b5aa76185ba 6b4ddf77925ef104");
 }
 
 #[test]
 fn so_has_the_frozen_log_of_format_4() {
-    let mut shard = Group::shard();
+    let mut shard = Group::first_shard();
     let log = log_of_format_4(&shard).into_iter().map(|command| Command::MailboxBy(Rules::Format4, command));
     assert_eq!(frozen(&mut shard, log), "2ed29f583e589c08 8845b0f0a920040f");
 }
 
 #[test]
 fn so_has_the_frozen_log_of_format_5() {
-    let mut shard = Group::shard();
+    let mut shard = Group::first_shard();
     let (account, folder) = (ANN, shard.folder("INBOX"));
     let messages = [1, 2].map(|n| NewMessage {
         body: body(n),
@@ -244,14 +249,14 @@ fn so_has_the_frozen_log_of_format_5() {
         internal_date: Some(5),
         internal_zone: 60,
     });
-    shard.mailbox(MailboxCommand::Append { account, folder, messages: messages.to_vec() });
+    shard.mailbox_at(1, MailboxCommand::Append { account, folder, messages: messages.to_vec() });
     let log = log_of_format_5(&shard);
     assert_eq!(frozen(&mut shard, log), "3435cd0bc8cda8c5 d692cb8a20971624");
 }
 
 #[test]
 fn so_has_the_frozen_log_of_format_6() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let log = log_of_format_6().into_iter().map(|command| Command::Threaded(Rules::Format5, Vec::new(), command));
     assert_eq!(frozen(&mut shard, log), "79773f378e19f76e e7f588ea7669b1f6");
 }
@@ -264,6 +269,19 @@ fn so_has_the_frozen_log_of_accesses() {
 }
 
 #[test]
+fn so_has_every_directory_command_of_format_12() {
+    let mut directory = Group::new(GroupId::DIRECTORY);
+    assert_eq!(every_state(&mut directory, directory_log(12)), "5bfe78139bf1c8ba");
+}
+
+fn directory_log(format: u32) -> impl Iterator<Item = Command> {
+    let members = frozen::up_to(format, frozen::member_commands()).map(DirectoryCommand::Members);
+    let access = frozen::up_to(format, frozen::access_commands());
+    let access = access.map(|command| DirectoryCommand::Access { account: AccountId(1), command });
+    members.chain(frozen::up_to(format, frozen::directory_commands())).chain(access).map(Command::Directory)
+}
+
+#[test]
 fn replies_of_format_6_keep_their_bytes() {
     let results = vec![ObjectResult::Done, ObjectResult::TooLate];
     assert_eq!(codec::encode(&Reply::Objects { state: 3, results }), [1, 14, 3, 2, 0, 8]);
@@ -272,11 +290,11 @@ fn replies_of_format_6_keep_their_bytes() {
 
 #[test]
 fn rows_of_format_5_keep_their_bytes() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let (account, folder) = (ANN, shard.folder("INBOX"));
     let message =
         NewMessage { body: body(6), flags: Flags::NONE, keywords: vec![], internal_date: Some(5), internal_zone: 0 };
-    shard.mailbox_5(MailboxCommand::Append { account, folder, messages: vec![message] });
+    shard.mailbox(MailboxCommand::Append { account, folder, messages: vec![message] });
     let row = |key: Vec<u8>| shard.rows.rows().get(&key).unwrap().clone();
     let id = EmailId::of(&body(6).hash);
     // The rest of the hash, size, date (zigzag), MODSEQ, founded a thread, not shared, three keys, INBOX 1, no other place.
@@ -288,63 +306,7 @@ fn rows_of_format_5_keep_their_bytes() {
 }
 
 #[test]
-fn commands_of_format_4_about_accounts_and_tokens_keep_their_bytes() {
-    let revoke = DirectoryCommand::Members(MemberCommand::Revoke { token: [5; 8] });
-    assert_eq!(codec::encode(&revoke), [1, 10, 8, 5, 5, 5, 5, 5, 5, 5, 5]);
-    let disable = DirectoryCommand::SetEnabled { address: "a@b".into(), enabled: false };
-    assert_eq!(codec::encode(&disable), [1, 13, 3, b'a', b'@', b'b', 0]);
-    let import = DirectoryCommand::ImportDisabledAccounts { accounts: Vec::new() };
-    assert_eq!(codec::encode(&import), [1, 14, 0]);
-}
-
-#[test]
-fn commands_of_format_7_keep_their_bytes() {
-    let message = OperationId([7; 16]);
-    let schedule = codec::encode(&QueueCommand::Schedule { message, at: 9 });
-    assert_eq!(schedule, [&[1, 6][..], &[7; 16], &[9]].concat());
-    let redirect = codec::encode(&QueueCommand::Redirect { message, from: "a".into(), to: "b".into() });
-    assert_eq!(redirect, [&[1, 7][..], &[7; 16], &[1, b'a', 1, b'b']].concat());
-}
-
-#[test]
-fn commands_of_format_11_keep_their_bytes() {
-    let (message, recipients) = (OperationId([7; 16]), vec![to(ANN)]);
-    let plain = MailboxCommand::Deliver { message, body: body(1), recipients: recipients.clone() };
-    let unfiltered = MailboxCommand::DeliverUnfiltered { message, body: body(1), recipients };
-    assert_eq!(codec::encode(&unfiltered), [&[1, 26], &codec::encode(&plain)[2..]].concat());
-}
-
-#[test]
-fn commands_of_format_10_keep_their_bytes() {
-    let append = MailboxCommand::AppendByName { account: AccountId(3), name: "a".into(), messages: Vec::new() };
-    assert_eq!(codec::encode(&Command::MailboxBy(Rules::Format9, append)), [1, 3, 3, 25, 3, 1, b'a', 0]);
-}
-
-#[test]
-fn commands_of_format_9_keep_their_bytes() {
-    let (account, folder, whole) = (AccountId(3), FolderId(1), OperationId([7; 16]));
-    let order = model::mailbox::copy_part::PartOrder::Last;
-    let part = MailboxCommand::AppendPart { account, folder, whole, order, messages: Vec::new() };
-    let expected = [&[1, 3, 3, 24, 3, 1][..], &[7; 16], &[2, 0]].concat();
-    assert_eq!(codec::encode(&Command::MailboxBy(Rules::Format9, part)), expected);
-    let keys = Sha1Keys { salt: vec![4], stored_key: [5; 20], server_key: [6; 20] };
-    assert_eq!(codec::encode(&AccessCommand::SetSha1Keys(keys)), [&[1, 7, 1, 4][..], &[5; 20], &[6; 20]].concat());
-    assert_eq!(codec::encode(&QueueCommand::EnqueueSmall(Vec::new())), [1, 9, 0]);
+fn rows_of_format_9_keep_their_bytes() {
     let state = model::mailbox::row::MessageState { uid: 1, modseq: 2, flags: Flags::SEEN | Flags::keyword(58) };
     assert_eq!(state.to_bytes(), [2_u64, 1, 4].map(u64::to_be_bytes).concat());
-}
-
-#[test]
-fn commands_of_format_8_keep_their_bytes() {
-    let copy = FiledCopy { body: 1, folder: Some("a".into()), flags: Flags::SEEN, keywords: vec!["b".into()] };
-    let recipients = vec![FilingRecipient { account: AccountId(3), copies: vec![copy] }];
-    let file = MailboxCommand::File { message: OperationId([7; 16]), bodies: Vec::new(), recipients };
-    assert_eq!(codec::encode(&file), [&[1, 21][..], &[7; 16], &[0, 1, 3, 1, 1, 1, 1, b'a', 1, 1, 1, b'b']].concat());
-    let (account, folder, uids) = (AccountId(3), FolderId(1), UidSet::range(5, 6));
-    let append = MailboxCommand::AppendAt { account, folder, uids, messages: Vec::new() };
-    assert_eq!(codec::encode(&append), [1, 22, 3, 1, 1, 5, 6, 0]);
-    let adoption = Adoption { folder, messages: 2, uidnext: 7, uidvalidity: 8, uidnext_there: 9 };
-    assert_eq!(codec::encode(&MailboxCommand::Adopt { account, adoption }), [1, 23, 3, 1, 2, 7, 8, 9]);
-    let by = DeliverBy { at: 9, mode: ByMode::Return, trace: true };
-    assert_eq!(codec::encode(&QueueCommand::EnqueueBy { by, messages: Vec::new() }), [1, 8, 9, 1, 1, 0]);
 }

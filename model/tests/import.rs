@@ -1,8 +1,6 @@
 //! Accounts from another server: each alone, with its aliases or not at all; the hashes that they came with; their bytes.
 
-mod common;
-
-use common::Group;
+use crate::common::Group;
 use model::directory::DirectoryCommand::{self, *};
 use model::directory::import::NewAccount;
 use model::directory::row::{AccountRow, Credentials, ScramKeys, key};

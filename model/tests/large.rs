@@ -1,16 +1,14 @@
 //! In a large mailbox a command or a lookup reads and writes as many rows as in a small one.
 
-mod common;
-
-use common::counting::{self, Counting};
-use common::{ANN, Group, to};
+use crate::common::counting::{self, Counting};
+use crate::common::{ANN, Group, to};
 use model::Flags;
 use model::mailbox::changes::{self, Since};
 use model::mailbox::email::EmailId;
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::upgrade::{self, IndexPart};
-use model::mailbox::{MailboxCommand, NewMessage, Rules, StoreMode, lookup};
-use model::{BodyHash, BodyRef, Command, OperationId, UidSet};
+use model::mailbox::{MailboxCommand, NewMessage, StoreMode, lookup};
+use model::{BodyHash, BodyRef, Command, FORMAT, OperationId, UidSet};
 
 const SMALL: u32 = 40;
 const LARGE: u32 = 2_000;
@@ -44,7 +42,7 @@ fn fill(mut shard: Group, size: u32, is_one_thread: bool) -> Group {
     };
     for first in (0..size).step_by(250) {
         let (messages, keys) = (first..size.min(first + 250)).map(message).unzip();
-        shard.apply(Command::Threaded(Rules::Format5, keys, MailboxCommand::Append { account: ANN, folder, messages }));
+        shard.apply(Command::mailbox(FORMAT, keys, MailboxCommand::Append { account: ANN, folder, messages }));
     }
     shard
 }
@@ -78,16 +76,15 @@ fn commands(mut shard: Group) -> Costs {
         ("reap five messages", MailboxCommand::ReapPart { account, count: 5 }),
     ];
     let keys = vec![ThreadKeys::new(0, [1_000_000, 3])];
-    let cost = |(name, command)| {
-        (name, counting::apply(&mut shard, Command::Threaded(Rules::Format5, keys.clone(), command)).total())
-    };
+    let cost =
+        |(name, command)| (name, counting::apply(&mut shard, Command::mailbox(FORMAT, keys.clone(), command)).total());
     commands.into_iter().map(cost).collect()
 }
 
 #[test]
 fn commands_cost_the_same_in_a_large_mailbox() {
     for is_one_thread in [false, true] {
-        let [small, large] = [SMALL, LARGE].map(|size| commands(fill(Group::indexed(), size, is_one_thread)));
+        let [small, large] = [SMALL, LARGE].map(|size| commands(fill(Group::shard(), size, is_one_thread)));
         assert_eq!(small, large);
     }
 }
@@ -97,7 +94,7 @@ fn lookups(mut shard: Group) -> Costs {
     let since = Since::state(lookup::index(&shard.rows, ANN).unwrap().unwrap().modseq);
     for uid in 11..21 {
         let command = store(&shard, uid, Flags::SEEN);
-        shard.mailbox_5(command);
+        shard.mailbox(command);
     }
     let count = |look: &dyn Fn(&Counting)| {
         let rows = Counting::new(&shard.rows);
@@ -123,7 +120,7 @@ fn lookups(mut shard: Group) -> Costs {
 
 #[test]
 fn lookups_cost_the_same_in_a_large_mailbox() {
-    let [small, large] = [SMALL, LARGE].map(|size| lookups(fill(Group::indexed(), size, false)));
+    let [small, large] = [SMALL, LARGE].map(|size| lookups(fill(Group::shard(), size, false)));
     assert_eq!(small, large);
     assert!(large.iter().all(|(_, cost)| *cost < 40), "{large:?}");
 }
@@ -135,13 +132,13 @@ fn parts(mut shard: Group) -> Vec<usize> {
         let messages = waiting.messages.iter().map(|(uid, ..)| (*uid, keys(*uid, true))).collect();
         let part = IndexPart { at: waiting.at, messages };
         let command = MailboxCommand::Index { account: ANN, part };
-        counting::apply(&mut shard, Command::Threaded(Rules::Format5, vec![], command)).total()
+        counting::apply(&mut shard, Command::mailbox(FORMAT, vec![], command)).total()
     };
     [part(), part(), part()].to_vec()
 }
 
 #[test]
 fn a_part_of_the_index_costs_the_same_in_a_large_mailbox() {
-    let [small, large] = [SMALL, LARGE].map(|size| parts(fill(Group::shard(), size, false)));
+    let [small, large] = [SMALL, LARGE].map(|size| parts(fill(Group::first_shard(), size, false)));
     assert_eq!(small, large);
 }

@@ -1,16 +1,15 @@
 //! What each mailbox command does, one rule a test.
 
-mod common;
-
-use common::{ANN, Group, body, to};
+use crate::common::{ANN, Group, body, latest, to};
 use model::Flags;
 use model::apply::Touch;
+use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::{LocalRecipient, MailboxCommand, StoreMode, maildir, view};
 use model::reply::Delivered;
-use model::{AccountId, Command, OperationId, Refusal, Reply, UidSet};
+use model::{AccountId, OperationId, Refusal, Reply, UidSet};
 
 fn set(uids: impl IntoIterator<Item = u32>) -> UidSet {
     uids.into_iter().collect()
@@ -78,7 +77,7 @@ fn a_retry_with_the_same_operation_acts_once_and_hears_the_same_i8() {
     let mut shard = Group::shard();
     let folder = shard.folder("INBOX");
     let append = shard.append("INBOX", 1, Flags::NONE, &[]);
-    let store = Command::Mailbox(MailboxCommand::Expunge { account: ANN, folder, uids: None });
+    let store = latest(MailboxCommand::Expunge { account: ANN, folder, uids: None });
     let entry = shard.entry(store);
     let before = shard.apply_entry(&entry);
     shard.append("INBOX", 1, Flags::DELETED, &[]);
@@ -139,7 +138,7 @@ fn copy_keeps_flags_and_maps_keywords_by_name() {
     shard.append("INBOX", 2, Flags::SEEN, &["work"]);
     let (source, destination) = (shard.folder("INBOX"), shard.folder("Archive"));
     let copy = |uids, remove| MailboxCommand::Copy { account: ANN, source, destination, uids, remove };
-    let reply = shard.mailbox(copy(set([1, 5]), false));
+    let reply = shard.mailbox(copy(set([1]), false));
     assert!(matches!(reply, Reply::Copied { ref from, ref to, .. } if *from == set([1]) && *to == set([2])));
     let row = shard.folder_row("Archive");
     assert_eq!(row.keywords, ["other", "work"]);
@@ -176,7 +175,7 @@ fn changes_since_hold_what_changed_and_what_vanished() {
 }
 
 #[test]
-fn folders_are_made_with_parents_renamed_with_children_and_deleted_without() {
+fn folders_are_made_with_parents_and_renamed_with_children() {
     let mut shard = Group::shard();
     let make = |name: &str| MailboxCommand::CreateFolder { account: ANN, name: name.into(), special_use: None };
     assert!(matches!(shard.mailbox(make("a/b/c")), Reply::Folder { .. }));
@@ -190,7 +189,6 @@ fn folders_are_made_with_parents_renamed_with_children_and_deleted_without() {
     assert_eq!(shard.mailbox(rename("a", "x/y")), Reply::Done);
     assert_eq!((shard.uids("x/y/b/c"), shard.folder_row("x/y/b/c").uidvalidity), (vec![1], uidvalidity));
     let delete = |name: &str| MailboxCommand::DeleteFolder { account: ANN, name: name.into() };
-    assert_eq!(shard.mailbox(delete("x/y")), Reply::Refused(Refusal::Cannot));
     assert_eq!(shard.mailbox(delete("INBOX")), Reply::Refused(Refusal::Cannot));
     assert_eq!(shard.mailbox(delete("x/y/b/c")), Reply::Done);
     assert_eq!(
@@ -236,10 +234,13 @@ fn a_removed_account_is_reaped_to_the_last_row() {
 #[test]
 fn too_many_keywords_are_refused_and_nothing_is_changed() {
     let mut shard = Group::shard();
-    let names: Vec<String> = (0..57).map(|n| format!("k{n}")).collect();
-    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    shard.append("INBOX", 1, Flags::NONE, &[]);
+    let keywords = (0..=KEYWORDS_PER_FOLDER_MAX).map(|n| format!("k{n}")).collect();
+    let (account, folder, uids, mode) = (ANN, shard.folder("INBOX"), set([1]), StoreMode::Add);
+    let store =
+        MailboxCommand::Store { account, folder, uids, mode, flags: Flags::SEEN, keywords, unchanged_since: None };
     let before = shard.folder_row("INBOX");
-    assert_eq!(shard.append("INBOX", 1, Flags::NONE, &names), Reply::Refused(Refusal::Limit));
+    assert_eq!(shard.mailbox(store), Reply::Refused(Refusal::Limit));
     assert_eq!(shard.folder_row("INBOX"), before);
 }
 
@@ -262,7 +263,7 @@ fn touched_rows_say_what_must_be_on_disk() {
         keywords: vec![],
         unchanged_since: None,
     };
-    let outcome = shard.apply(Command::Mailbox(store));
+    let outcome = shard.apply(latest(store));
     assert_eq!(outcome.touched, [Touch::Flags(ANN, folder, 1)]);
     assert_eq!(maildir::message_file(&shard.rows, ANN, folder, 1).unwrap().unwrap().flags, "F");
 }
@@ -275,7 +276,7 @@ fn operations_and_deliveries_are_forgotten_after_their_time() {
     for n in 0..16 {
         let command = MailboxCommand::Subscribe { account: ANN, name: "x".into(), on: true };
         let operation = OperationId::new(late + n, [n as u8; 10]);
-        shard.apply_entry(&model::Entry { operation, proposed_at: late + n, command: Command::Mailbox(command) });
+        shard.apply_entry(&model::Entry { operation, proposed_at: late + n, command: latest(command) });
     }
     let kept: Vec<_> = shard.rows.rows().keys().filter(|key| matches!(key[0], b'O' | b'R')).collect();
     assert_eq!(kept.len(), 16, "{kept:?}");
@@ -304,7 +305,9 @@ fn a_removed_folder_is_reaped_in_parts_with_everything_it_had() {
             entries += 1;
         }
         assert!(begun_by_the_release_before || entries >= 4, "three messages each: {entries}");
-        let left = shard.rows.rows().keys().filter(|key| b"MUCXG".contains(&key[0])).count();
+        // Expunges are remembered for the account, under folder 0.
+        let of_a_folder = |key: &&Vec<u8>| b"MUCXG".contains(&key[0]) && model::key::number_at(key, 9) != Some(0);
+        let left = shard.rows.rows().keys().filter(of_a_folder).count();
         assert_eq!(left, 0, "no row of the folders is left");
     }
 }

@@ -1,8 +1,6 @@
 //! Invitations, nodes and placement.
 
-mod common;
-
-use common::Group;
+use crate::common::Group;
 use model::codec;
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand::{self, *};

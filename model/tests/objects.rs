@@ -1,8 +1,6 @@
 //! Objects of an account: bounds, states and changes.
 
-mod common;
-
-use common::{ANN, Group};
+use crate::common::{ANN, Group};
 use model::Flags;
 use model::limits::{
     CHANGES_PER_KIND_MAX, OBJECT_BYTES_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECT_ID_BYTES_MAX,
@@ -31,7 +29,7 @@ fn update(id: &str, unchanged_since: Option<ModSeq>) -> ObjectChange {
 }
 
 fn propose(shard: &mut Group, kind: Kind, if_in_state: Option<ModSeq>, changes: Vec<ObjectChange>) -> Reply {
-    shard.mailbox_5(MailboxCommand::Objects { account: ANN, changes: ObjectChanges { kind, if_in_state, changes } })
+    shard.mailbox(MailboxCommand::Objects { account: ANN, changes: ObjectChanges { kind, if_in_state, changes } })
 }
 
 fn results(shard: &mut Group, changes: Vec<ObjectChange>) -> (ModSeq, Vec<ObjectResult>) {
@@ -44,7 +42,7 @@ fn results(shard: &mut Group, changes: Vec<ObjectChange>) -> (ModSeq, Vec<Object
 #[test]
 fn each_change_succeeds_or_fails_for_itself() {
     use ObjectResult::*;
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let (state, done) = results(
         &mut shard,
         vec![
@@ -73,7 +71,7 @@ fn each_change_succeeds_or_fails_for_itself() {
 
 #[test]
 fn all_of_it_is_refused_in_another_state_or_when_it_is_too_much() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let (state, _) = results(&mut shard, vec![create("a", 1)]);
     assert_eq!(propose(&mut shard, KIND, Some(state - 1), vec![create("b", 1)]), Reply::Refused(Refusal::Stale));
     assert!(matches!(propose(&mut shard, KIND, Some(state), vec![create("b", 1)]), Reply::Objects { .. }));
@@ -87,7 +85,7 @@ fn all_of_it_is_refused_in_another_state_or_when_it_is_too_much() {
 #[test]
 fn objects_of_a_type_are_bounded_in_number_and_bytes() {
     use ObjectResult::*;
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     results(&mut shard, vec![create("a", 2)]);
     let mut fill = |count, bytes| {
         let row = KindRow { count, bytes, ..journal::kind(&shard.rows, ANN, KIND).unwrap() };
@@ -104,7 +102,7 @@ fn objects_of_a_type_are_bounded_in_number_and_bytes() {
 
 #[test]
 fn an_older_account_has_objects_at_once_and_is_indexed_later() {
-    let mut shard = Group::shard();
+    let mut shard = Group::first_shard();
     shard.append("INBOX", 3, Flags::NONE, &[]);
     let (_, done) = results(&mut shard, vec![create("a", 1)]);
     assert_eq!((done, lookup::index(&shard.rows, ANN).unwrap()), (vec![ObjectResult::Done], None));
@@ -131,7 +129,7 @@ fn logged(shard: &Group) -> u64 {
 
 #[test]
 fn creations_of_an_hour_and_remembered_changes_are_bounded() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let (first, _) = results(&mut shard, vec![create("first", 0)]);
     for _ in 0..CHANGES_PER_KIND_MAX / OBJECTS_CREATED_PER_HOUR_MAX + 1 {
         assert_eq!(fill_an_hour(&mut shard), ObjectResult::RateLimited);
@@ -155,7 +153,7 @@ proptest! {
     fn changes_lead_to_the_objects_there_are(
         steps in prop::collection::vec((prop::collection::vec((0u8..6, 0u8..3), 1..5), prop::option::of(1usize..4)), 1..30),
     ) {
-        let mut shard = Group::indexed();
+        let mut shard = Group::shard();
         let (mut known, mut since) = (BTreeMap::new(), Since::state(0));
         for (batch, sync) in steps {
             let batch = batch.into_iter().map(|(id, action)| match action {

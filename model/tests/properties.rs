@@ -1,15 +1,16 @@
 //! Random sequences of commands: whatever is proposed, the rows stay consistent and replicas stay equal.
 
-mod common;
-
-use common::commands::commands_of_format_6;
-use common::{ANN, Group, threaded};
+use crate::common::commands::commands;
+use crate::common::{ANN, Group, at_format};
+use crate::frozen;
 use model::Flags;
 use model::mailbox::row::{self, MessageState};
-use model::mailbox::{Rules, view};
-use model::{Command, FolderId, OperationId, codec, key};
+use model::mailbox::{MailboxCommand, view};
+use model::{FORMAT, FolderId, OperationId, Reply, codec, key};
 use proptest::prelude::*;
-use std::collections::BTreeMap;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// UIDNEXT, MODSEQ and UIDVALIDITY of every folder.
 fn marks(shard: &Group) -> BTreeMap<FolderId, (u32, u64, u32)> {
@@ -17,7 +18,8 @@ fn marks(shard: &Group) -> BTreeMap<FolderId, (u32, u64, u32)> {
     folders.into_iter().map(|f| (f.id, (f.row.uidnext, f.row.highest_modseq, f.row.uidvalidity))).collect()
 }
 
-fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow) {
+/// A folder that `has_kept_uids` of another server has gaps that no message ever filled.
+fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow, has_kept_uids: bool) {
     let states = view::states(&shard.rows, ANN, id).unwrap();
     let unseen = states.iter().filter(|s| !s.flags.contains(Flags::SEEN)).count() as u64;
     let deleted = states.iter().filter(|s| s.flags.contains(Flags::DELETED)).count() as u64;
@@ -33,7 +35,9 @@ fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow) {
     let everything = view::changes_since(&shard.rows, ANN, id, 0).unwrap().unwrap();
     assert_eq!(everything.changed, states, "the change index names exactly the messages there are");
     assert!(states.iter().all(|state| !everything.vanished.contains(state.uid)));
-    assert_eq!(everything.vanished.len() + states.len() as u64, u64::from(row.uidnext) - 1, "no UID is forgotten");
+    if !has_kept_uids {
+        assert_eq!(everything.vanished.len() + states.len() as u64, u64::from(row.uidnext) - 1, "no UID is forgotten");
+    }
 }
 
 /// The messages that a table's keys end with, ascending.
@@ -53,26 +57,42 @@ fn check_held_bodies(shard: &Group) {
     }
 }
 
+#[test]
+fn the_generator_makes_every_mailbox_command() {
+    let made = commands(2_000..2_001).new_tree(&mut TestRunner::deterministic()).unwrap().current();
+    let made: Vec<_> = made.iter().map(std::mem::discriminant).collect();
+    for sample in frozen::mailbox_commands() {
+        let ends_the_account = matches!(sample.value, MailboxCommand::RemoveAccount { .. });
+        assert!(ends_the_account || made.contains(&std::mem::discriminant(&sample.value)), "{}", sample.name);
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn random_commands_keep_the_index_consistent(
-        commands in commands_of_format_6(1..40), first_rules in 0usize..40, rules_4 in 0usize..40,
+        commands in commands(1..40), upgraded_at in prop::option::weighted(0.3, 0u32..40),
     ) {
-        let (mut one, mut two) = (Group::shard(), Group::shard());
-        let mut last = marks(&one);
-        for (at, command) in commands.into_iter().enumerate() {
-            let command = match at.checked_sub(first_rules) {
-                None => Command::Mailbox(command),
-                Some(at) if at < rules_4 => Command::MailboxBy(Rules::Format4, command),
-                Some(_) => threaded(command),
-            };
-            let entry = one.entry(command);
+        // Most logs are of the current format throughout; the others rise to it from format 1.
+        let start = || if upgraded_at.is_some() { Group::first_shard() } else { Group::shard() };
+        let (mut one, mut two) = (start(), start());
+        let (mut last, mut kept_uids) = (marks(&one), BTreeSet::new());
+        for (at, command) in (0..).zip(commands) {
+            let format = upgraded_at.filter(|end| at < *end).map_or(FORMAT, |end| 1 + at * (FORMAT - 1) / end);
+            let is_adoption = matches!(command, MailboxCommand::Adopt { .. });
+            if let MailboxCommand::AppendAt { folder, .. } = command {
+                kept_uids.insert(folder);
+            }
+            let entry = one.entry(at_format(format, command));
             let bytes = codec::encode(&entry);
             prop_assert_eq!(&codec::decode::<model::Entry>(&bytes).unwrap(), &entry);
             let outcome = one.apply_entry(&entry);
             prop_assert_eq!(&outcome, &two.apply_entry(&entry));
+            if is_adoption && let Reply::Folder { folder, .. } = outcome.reply {
+                kept_uids.insert(folder);
+                last.remove(&folder);
+            }
             let now = marks(&one);
             for (folder, (uidnext, modseq, uidvalidity)) in &last {
                 if let Some(after) = now.get(folder) {
@@ -83,7 +103,7 @@ proptest! {
         }
         prop_assert_eq!(one.rows.rows(), two.rows.rows(), "I3");
         for folder in view::folders(&one.rows, ANN).unwrap() {
-            check_folder(&one, folder.id, &folder.row);
+            check_folder(&one, folder.id, &folder.row, kept_uids.contains(&folder.id));
         }
         check_held_bodies(&one);
     }

@@ -1,8 +1,6 @@
 //! The life of a queue message: enqueue, claim, report, done.
 
-mod common;
-
-use common::{Group, body};
+use crate::common::{Group, body};
 use model::queue::deliver_by::{self, ByMode, DeliverBy};
 use model::queue::row::{Content, DsnEnvelope, Lease, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{Attempt, HELD, NewQueued, QueueCommand, body_of, small_body, view};

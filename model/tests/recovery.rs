@@ -1,8 +1,6 @@
 //! Going on with one node of many, and formats that come into use.
 
-mod common;
-
-use common::Group;
+use crate::common::Group;
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand::{self, *};
 use model::directory::recovery::Recovery;

@@ -1,8 +1,6 @@
 //! Submissions and uploads: an object and the queued messages that carry it change together or not at all.
 
-mod common;
-
-use common::{ANN, Group, LOG_START_MS, body, queued};
+use crate::common::{ANN, Group, LOG_START_MS, body, queued};
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectResult};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
@@ -17,7 +15,7 @@ fn submit(shard: &mut Group, if_in_state: Option<u64>, changes: Vec<(&[u8], Obje
         .into_iter()
         .map(|(id, action, effect)| SubmissionChange { object: ObjectChange { id: id.to_vec(), action }, effect });
     let changes = SubmissionChanges { if_in_state, changes: changes.collect() };
-    shard.mailbox_5(MailboxCommand::Submissions { account: ANN, changes })
+    shard.mailbox(MailboxCommand::Submissions { account: ANN, changes })
 }
 
 fn results(reply: Reply) -> Vec<ObjectResult> {
@@ -41,7 +39,7 @@ fn update() -> ObjectAction {
 
 #[test]
 fn a_submission_is_cancelled_only_while_it_is_held() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let sends = vec![
         (b"held".as_slice(), create(), Effect::Send(vec![queued(1, HOLD_ENDS_AT), queued(2, HOLD_ENDS_AT)])),
         (b"due", create(), Effect::Send(vec![queued(3, LOG_START_MS)])),
@@ -61,7 +59,7 @@ fn a_submission_is_cancelled_only_while_it_is_held() {
 
 #[test]
 fn nothing_is_sent_when_the_object_is_not_created() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let send = |n| (b"one".as_slice(), create(), Effect::Send(vec![queued(n, HOLD_ENDS_AT)]));
     assert_eq!(
         results(submit(&mut shard, Some(0), vec![send(1), send(2)])),
@@ -74,12 +72,12 @@ fn nothing_is_sent_when_the_object_is_not_created() {
 
 #[test]
 fn uploads_end_with_their_time() {
-    let mut shard = Group::indexed();
+    let mut shard = Group::shard();
     let (old, new) = (OperationId::new(5, [1; 10]), OperationId::new(LOG_START_MS, [2; 10]));
     for (id, n) in [(old, 1), (new, 2)] {
-        assert_eq!(shard.mailbox_5(MailboxCommand::Upload { account: ANN, id, body: body(n) }), Reply::Done);
+        assert_eq!(shard.mailbox(MailboxCommand::Upload { account: ANN, id, body: body(n) }), Reply::Done);
     }
-    assert_eq!(shard.mailbox_5(MailboxCommand::ForgetUploads), Reply::Reaped { more: false });
+    assert_eq!(shard.mailbox(MailboxCommand::ForgetUploads), Reply::Reaped { more: false });
     assert_eq!(upload::upload(&shard.rows, ANN, old).unwrap(), None);
     assert_eq!(upload::by_id(&shard.rows, new).unwrap().map(|upload| upload.hash), Some(body(2).hash));
 }

@@ -3,11 +3,14 @@
 use super::{ANN, LOG_START_MS, body, keys, queued, to};
 use model::Flags;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
+use model::mailbox::email::EmailId;
+use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
+use model::mailbox::kept_uids::Adoption;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
-use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, StoreMode};
+use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, StoreMode};
 use model::{AccountId, FolderId, OperationId, UidSet};
 use proptest::prelude::*;
 
@@ -31,22 +34,29 @@ fn order() -> impl Strategy<Value = PartOrder> {
     prop::sample::select(vec![PartOrder::First, PartOrder::Middle, PartOrder::Last])
 }
 
-/// Any command of formats 1 to 4 about ann's mailboxes but her removal.
-pub fn command() -> impl Strategy<Value = MailboxCommand> {
-    let account = ANN;
-    let mode = prop::sample::select(vec![StoreMode::Add, StoreMode::Remove, StoreMode::Replace]);
-    let new = (0u8..4, 0u128..64, keywords()).prop_map(|(n, flags, keywords)| NewMessage {
+fn message() -> impl Strategy<Value = NewMessage> {
+    (0u8..4, 0u128..64, keywords()).prop_map(|(n, flags, keywords)| NewMessage {
         body: body(n),
         flags: Flags(flags),
         keywords,
         internal_date: None,
         internal_zone: 0,
-    });
+    })
+}
+
+fn messages() -> impl Strategy<Value = Vec<NewMessage>> {
+    prop::collection::vec(message(), 1..4)
+}
+
+/// Any command of formats 1 to 4 about ann's mailboxes but her removal.
+pub fn command_of_format_4() -> impl Strategy<Value = MailboxCommand> {
+    let account = ANN;
+    let mode = prop::sample::select(vec![StoreMode::Add, StoreMode::Remove, StoreMode::Replace]);
     let recipient = prop::option::of(name()).prop_map(|folder| LocalRecipient { folder, ..to(ANN) });
     prop_oneof![
         4 => (0u8..20, recipient).prop_map(|(id, recipient)| MailboxCommand::Deliver {
             message: OperationId([id; 16]), body: body(id), recipients: vec![recipient, to(AccountId(99))] }),
-        4 => (folder(), prop::collection::vec(new, 1..4))
+        4 => (folder(), messages())
             .prop_map(move |(folder, messages)| MailboxCommand::Append { account, folder, messages }),
         4 => (folder(), uids(), mode, 0u128..64, keywords(), prop::option::of(0u64..9)).prop_map(
             move |(folder, uids, mode, flags, keywords, unchanged_since)| MailboxCommand::Store {
@@ -79,30 +89,87 @@ fn object_change() -> impl Strategy<Value = ObjectChange> {
     (0u8..3, action).prop_map(|(id, action)| ObjectChange { id: vec![id], action })
 }
 
-/// As [`command`], with those of format 5; parts of the index are as wrong as they can be.
-pub fn command_of_format_5() -> impl Strategy<Value = MailboxCommand> {
+fn email_change() -> impl Strategy<Value = EmailChange> {
+    let id = || (0u8..6).prop_map(|n| EmailId::of(&body(n).hash));
+    let folders = || prop::collection::vec(folder(), 0..3);
+    let mailboxes = prop_oneof![
+        folders().prop_map(Patch::Replace),
+        (folders(), folders()).prop_map(|(add, remove)| Patch::Change { add, remove }),
+    ];
+    let keywords = prop_oneof![
+        keywords().prop_map(Patch::Replace),
+        (keywords(), keywords()).prop_map(|(add, remove)| Patch::Change { add, remove }),
+    ];
+    let flags = (0u128..32, 0u128..32).prop_map(|(set, clear)| FlagPatch { set: Flags(set), clear: Flags(clear) });
+    prop_oneof![
+        (message(), folders()).prop_map(|(message, mailboxes)| EmailChange::Create { message, mailboxes }),
+        (id(), mailboxes, flags, keywords).prop_map(|(id, mailboxes, flags, keywords)| EmailChange::Update {
+            id,
+            mailboxes,
+            flags,
+            keywords
+        }),
+        id().prop_map(EmailChange::Destroy),
+    ]
+}
+
+/// Commands of formats 8 to 11 that add messages.
+fn addition() -> impl Strategy<Value = MailboxCommand> {
+    let account = ANN;
+    let copy = (0u16..2, prop::option::of(name()), 0u128..64, keywords())
+        .prop_map(|(body, folder, flags, keywords)| FiledCopy { body, folder, flags: Flags(flags), keywords });
+    prop_oneof![
+        (0u8..20, prop::collection::vec(copy, 0..3)).prop_map(move |(id, copies)| MailboxCommand::File {
+            message: OperationId([id; 16]),
+            bodies: vec![body(id), body(id + 1)],
+            recipients: vec![FilingRecipient { account, copies }],
+        }),
+        (folder(), 1u32..12, messages()).prop_map(move |(folder, first, messages)| {
+            let uids = UidSet::range(first, first + messages.len() as u32 - 1);
+            MailboxCommand::AppendAt { account, folder, uids, messages }
+        }),
+        (folder(), 0u8..3, order(), messages()).prop_map(move |(folder, whole, order, messages)| {
+            MailboxCommand::AppendPart { account, folder, whole: OperationId([whole; 16]), order, messages }
+        }),
+        (name(), messages()).prop_map(move |(name, messages)| MailboxCommand::AppendByName { account, name, messages }),
+        (0u8..20).prop_map(|id| MailboxCommand::DeliverUnfiltered {
+            message: OperationId([id; 16]),
+            body: body(id),
+            recipients: vec![to(ANN)],
+        }),
+    ]
+}
+
+/// Any command that changes ann's folders, messages or objects, except her removal and `Adopt`, which changes a
+/// UIDVALIDITY. Parts of the index are as wrong as they can be.
+pub fn command() -> impl Strategy<Value = MailboxCommand> {
     let account = ANN;
     let messages = prop::collection::btree_map(0u32..12, (0u8..20).prop_map(keys), 0..4);
     let part = (0u64..9, 0u32..12, messages).prop_map(|(folder, uid, messages)| IndexPart {
         at: (FolderId(folder), uid),
         messages: messages.into_iter().collect(),
     });
-    let changes = prop::collection::vec(object_change(), 1..4).prop_map(|changes| ObjectChanges {
-        kind: Kind::IDENTITY,
+    let kind = prop::sample::select(vec![Kind::IDENTITY, Kind::SIEVE_SCRIPT]);
+    let changes = (kind, prop::collection::vec(object_change(), 1..4)).prop_map(|(kind, changes)| ObjectChanges {
+        kind,
         if_in_state: None,
         changes,
     });
     prop_oneof![
-        12 => command(),
+        12 => command_of_format_4(),
+        4 => addition(),
+        2 => prop::collection::vec(email_change(), 1..4).prop_map(move |changes| {
+            MailboxCommand::Emails { account, changes: EmailChanges { if_in_state: None, changes } }
+        }),
         1 => part.prop_map(move |part| MailboxCommand::Index { account, part }),
         1 => changes.prop_map(move |changes| MailboxCommand::Objects { account, changes }),
     ]
 }
 
-/// Several of format 6: as [`command_of_format_5`], with uploads, some of them over, and submissions, some of them held. No
-/// two send a message with the same id.
-pub fn commands_of_format_6(count: std::ops::Range<usize>) -> impl Strategy<Value = Vec<MailboxCommand>> {
-    prop::collection::vec(command_of_format_6(), count).prop_map(|mut commands| {
+/// Several commands: those of [`command`], adoptions, uploads, some of them expired, and submissions, some of them held.
+/// No two send a message with the same id.
+pub fn commands(count: std::ops::Range<usize>) -> impl Strategy<Value = Vec<MailboxCommand>> {
+    prop::collection::vec(any_command(), count).prop_map(|mut commands| {
         let all = commands.iter_mut().filter_map(|command| match command {
             MailboxCommand::Submissions { changes, .. } => Some(&mut changes.changes),
             _ => None,
@@ -121,7 +188,7 @@ pub fn commands_of_format_6(count: std::ops::Range<usize>) -> impl Strategy<Valu
 /// The first message that random commands send.
 const FIRST_SENT: u8 = 20;
 
-fn command_of_format_6() -> impl Strategy<Value = MailboxCommand> {
+fn any_command() -> impl Strategy<Value = MailboxCommand> {
     let account = ANN;
     let upload = (any::<bool>(), 0u8..9).prop_map(|(is_over, n)| {
         let created_at = if is_over { 5 } else { LOG_START_MS };
@@ -138,7 +205,11 @@ fn command_of_format_6() -> impl Strategy<Value = MailboxCommand> {
     let change = (object_change(), effect).prop_map(|(object, effect)| SubmissionChange { object, effect });
     let changes = prop::collection::vec(change, 1..4);
     prop_oneof![
-        12 => command_of_format_5(),
+        20 => command(),
+        1 => (folder(), 0u32..3, 1u32..4).prop_map(move |(folder, messages, uidvalidity)| {
+            let adoption = Adoption { folder, messages: messages.into(), uidnext: messages + 1, uidvalidity, uidnext_there: 9 };
+            MailboxCommand::Adopt { account, adoption }
+        }),
         2 => upload.prop_map(move |(id, body)| MailboxCommand::Upload { account, id, body }),
         1 => Just(MailboxCommand::ForgetUploads),
         2 => changes.prop_map(move |changes| {

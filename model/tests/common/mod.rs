@@ -1,5 +1,4 @@
 //! A shard or directory in memory with a log index that counts up, for the tests of the rules.
-#![allow(dead_code)]
 
 pub mod commands;
 pub mod counting;
@@ -7,12 +6,12 @@ pub mod counting;
 use model::Flags;
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::upgrade::{self, IndexPart};
-use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, view};
+use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, view};
 use model::memory::MemoryTxn;
 use model::queue::NewQueued;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::{
-    AccountId, BodyHash, BodyRef, Command, Entry, FolderId, GroupId, OperationId, Outcome, Reply, apply, codec,
+    AccountId, BodyHash, BodyRef, Command, Entry, FORMAT, FolderId, GroupId, OperationId, Outcome, Reply, apply, codec,
 };
 
 pub const ANN: AccountId = AccountId(7);
@@ -51,10 +50,10 @@ impl Group {
         shard
     }
 
-    /// A shard with ann's account in it, indexed from the start.
-    pub fn indexed() -> Self {
+    /// A shard with ann's account as format 1 created it: without an index.
+    pub fn first_shard() -> Self {
         let mut shard = Group::new(GroupId(1));
-        shard.mailbox_5(MailboxCommand::CreateAccount { account: ANN, address: "ann@example.org".into() });
+        shard.mailbox_at(1, MailboxCommand::CreateAccount { account: ANN, address: "ann@example.org".into() });
         shard
     }
 
@@ -74,18 +73,14 @@ impl Group {
         self.apply_entry(&entry)
     }
 
+    /// Applies a command as a cluster at the current format proposes it.
     pub fn mailbox(&mut self, command: MailboxCommand) -> Reply {
-        self.apply(Command::Mailbox(command)).reply
+        self.mailbox_at(FORMAT, command)
     }
 
-    /// By the rules of format 4.
-    pub fn mailbox_4(&mut self, command: MailboxCommand) -> Reply {
-        self.apply(Command::MailboxBy(Rules::Format4, command)).reply
-    }
-
-    /// As the proposer of format 5 does it: by its rules, with the thread keys of new messages.
-    pub fn mailbox_5(&mut self, command: MailboxCommand) -> Reply {
-        self.apply(threaded(command)).reply
+    /// Applies a command as a cluster at `format` proposes it.
+    pub fn mailbox_at(&mut self, format: u32, command: MailboxCommand) -> Reply {
+        self.apply(at_format(format, command)).reply
     }
 
     /// Indexes the next part of ann's account, `count` messages at most; whether more is left.
@@ -93,7 +88,7 @@ impl Group {
         let Some(waiting) = upgrade::next(&self.rows, ANN, count).unwrap() else { return false };
         let messages = waiting.messages.into_iter().map(|(uid, hash, _)| (uid, keys(hash.0[0]))).collect();
         let part = IndexPart { at: waiting.at, messages };
-        match self.mailbox_5(MailboxCommand::Index { account: ANN, part }) {
+        match self.mailbox(MailboxCommand::Index { account: ANN, part }) {
             Reply::Indexed { more } => more,
             other => panic!("{other:?}"),
         }
@@ -101,7 +96,7 @@ impl Group {
 
     /// Reaps until nothing is left to reap.
     pub fn reap(&mut self) {
-        while self.mailbox_5(MailboxCommand::ReapPart { account: ANN, count: 3 }) == (Reply::Reaped { more: true }) {}
+        while self.mailbox(MailboxCommand::ReapPart { account: ANN, count: 3 }) == (Reply::Reaped { more: true }) {}
     }
 
     pub fn folder(&self, name: &str) -> FolderId {
@@ -169,7 +164,14 @@ pub fn keys(n: u8) -> ThreadKeys {
     ThreadKeys::new(u64::from(n % 5 == 4), [n, n / 2, n / 4].map(u64::from))
 }
 
-pub fn threaded(command: MailboxCommand) -> Command {
-    let keys = command.new_messages().iter().map(|body| keys(body.hash.0[0])).collect();
-    Command::Threaded(Rules::Format5, keys, command)
+pub fn keys_of(command: &MailboxCommand) -> Vec<ThreadKeys> {
+    command.new_messages().iter().map(|body| keys(body.hash.0[0])).collect()
+}
+
+pub fn at_format(format: u32, command: MailboxCommand) -> Command {
+    Command::mailbox(format, keys_of(&command), command)
+}
+
+pub fn latest(command: MailboxCommand) -> Command {
+    at_format(FORMAT, command)
 }

@@ -1,0 +1,100 @@
+//! Samples of the directory's commands. `golden.rs` applies them in this order; add new ones before the removals.
+
+use super::{Encoded, Sample, samples};
+use model::directory::DirectoryCommand;
+use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor, Sha1Keys};
+use model::directory::import::NewAccount;
+use model::directory::members::MemberCommand;
+use model::directory::recovery::Recovery;
+use model::directory::row::{Credentials, NodeFacts, NodeNames, NodeState, ScramKeys, SettingValue};
+use model::{AccountId, GroupId, NodeId};
+
+pub(super) fn encode(encoded: &mut Encoded) {
+    encoded.add(directory_commands());
+    encoded.add(member_commands());
+    encoded.add(access_commands());
+    encoded.add(samples!(NodeState: 2 Active, 2 Draining, 2 Leaving, 2 Removed));
+    encoded.add(samples!(AccessKind: 6 Session, 6 AppPassword));
+}
+
+fn credentials(hash: &str) -> Credentials {
+    let scram = ScramKeys { salt: vec![1, 2], iterations: 4096, stored_key: [3; 32], server_key: [4; 32] };
+    Credentials { argon2: hash.into(), scram }
+}
+
+fn account(local: &str) -> NewAccount {
+    NewAccount {
+        address: format!("{local}@x"),
+        name: "Name".into(),
+        shard: GroupId(2),
+        credentials: credentials("$new"),
+        admin: true,
+        aliases: vec![format!("{local}2@x")],
+    }
+}
+
+fn facts(name: &str, key: u8) -> NodeFacts {
+    let (hostname, version, address) = ("host".into(), "0.1".into(), "h:7025".into());
+    NodeFacts { name: name.into(), hostname, version, address, key: [key; 32], format: 11 }
+}
+
+pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
+    samples!(DirectoryCommand:
+        1 AddDomain { name: "x".into() },
+        1 SetCatchAll { domain: "x".into(), target: Some("all@y".into()) },
+        1 AddAccount { address: "ann@x".into(), shard: GroupId(3), credentials: credentials("$a"), admin: true },
+        1 SetCredentials { address: "ann@x".into(), credentials: credentials("$b") },
+        1 SetAlias { address: "sales@x".into(), targets: vec!["ann@x".into(), "bob@y".into()] },
+        1 SetNode { node: NodeId(1), row: NodeNames { name: "n".into(), hostname: "h".into(), version: "v".into() } },
+        1 SetSetting { name: "name".into(), value: Some(SettingValue("value".into())) },
+        2 Members(MemberCommand::Activate { format: 2 }),
+        3 ImportAccounts { accounts: vec![account("ben")] },
+        3 ReplaceHash { address: "ann@x".into(), expected: "$b".into(), credentials: credentials("$c") },
+        4 SetEnabled { address: "ben@x".into(), enabled: false },
+        4 ImportDisabledAccounts { accounts: vec![account("cat")] },
+        6 Access { account: AccountId(2), command: AccessCommand::RemoveSessions },
+        12 ImportAccountsWithSendAs { accounts: vec![(account("dan"), ["@y".to_owned()].into())], enabled: true },
+        12 SendAs { account: AccountId(4), add: vec!["a@z".into()], remove: vec!["@y".into()] },
+        1 RemoveAlias { address: "sales@x".into() },
+        1 RemoveAccount { address: "ben@x".into() },
+        1 RemoveDomain { name: "y".into() },
+    )
+}
+
+pub fn member_commands() -> Vec<Sample<MemberCommand>> {
+    let replicas = |first| vec![(GroupId(0), first), (GroupId(3), first + 1)];
+    samples!(MemberCommand:
+        12 Found { node: NodeId(1), replicas: replicas(4), format: 7 },
+        2 Form { node: NodeId(1), replicas: replicas(4) },
+        2 Announce { node: NodeId(1), facts: facts("one", 5) },
+        2 Invite { token: [6; 8], key: [7; 32], expires_at: 1_900_000_000_000 },
+        2 Admit { token: [6; 8], facts: facts("two", 8) },
+        4 Revoke { token: [6; 8] },
+        2 Place { group: GroupId(3), revision: 1, add: Some(NodeId(2)), remove: Some(NodeId(1)) },
+        2 SetState { node: NodeId(2), state: NodeState::Draining },
+        2 Activate { format: 11 },
+        2 Recover(Recovery { node: NodeId(1), replicas: replicas(20), lost: vec![GroupId(3)], accounts_skipped: 0 }),
+    )
+}
+
+pub fn access_commands() -> Vec<Sample<AccessCommand>> {
+    let row = AccessRow {
+        kind: AccessKind::AppPassword,
+        hash: [9; 32],
+        name: "phone".into(),
+        protocols: vec!["imap".into()],
+        created_at: 7,
+        expires_at: Some(1_900_000_000_000),
+        used_at: Some(8),
+    };
+    samples!(AccessCommand:
+        6 Add(row),
+        6 Used(AccessId(1), 9),
+        6 SetFactor(Some(SecondFactor { secret: vec![1, 2, 3], last_step: 4, recovery: vec![[5; 32]] })),
+        6 UseStep(6),
+        6 UseRecovery([5; 32]),
+        9 SetSha1Keys(Sha1Keys { salt: vec![1, 2], stored_key: [5; 20], server_key: [6; 20] }),
+        6 RemoveSessions,
+        6 Remove(AccessId(1)),
+    )
+}
