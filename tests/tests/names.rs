@@ -76,9 +76,9 @@ fn what_is_no_domain_is_refused_with_the_reason() {
     let node = Node::start(directory.path()).unwrap();
     let long = format!("{}.example", "d".repeat(64));
     for (name, reason) in [
-        (".example.net", "empty part"),
-        ("example.net.", "empty part"),
-        ("example..net", "empty part"),
+        (".example.net", "empty label"),
+        ("example.net.", "empty label"),
+        ("example..net", "empty label"),
         ("example-.net", "hyphen"),
         ("exa mple.net", "letters, digits"),
         ("[192.0.2.1]", "IP address"),

@@ -65,7 +65,7 @@ async fn legacy_metrics(
 
 async fn scrape(is_allowed: bool, write: impl FnOnce() -> String + Send + 'static) -> Response {
     if !is_allowed {
-        return (StatusCode::FORBIDDEN, "metrics are for private networks\n").into_response();
+        return (StatusCode::FORBIDDEN, "metrics are only available from private networks\n").into_response();
     }
     match tokio::task::spawn_blocking(write).await {
         Ok(text) => ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response(),

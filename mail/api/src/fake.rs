@@ -298,7 +298,7 @@ impl Rows {
         match command {
             AdminCommand::DomainAdd { name } => match self.domains.insert(name) {
                 true => Ok(AdminReply::Done),
-                false => refused("exists already"),
+                false => refused("already exists"),
             },
             AdminCommand::DomainList(page) => {
                 let items = behind(&page, self.domains.iter().map(|name| (name, ())));
@@ -320,7 +320,7 @@ impl Rows {
                 let item =
                     AccountItem { address: address.clone(), id, shard: 1, admin, enabled, created, name, shared };
                 if self.accounts.contains_key(&address) {
-                    return refused("exists already");
+                    return refused("already exists");
                 }
                 self.accounts.insert(address, item);
                 Ok(password.map_or(AdminReply::Password(PASSWORD.to_owned()), |_| AdminReply::Done))

@@ -12,36 +12,37 @@ const LABEL_BYTES_MAX: usize = 63;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AddressError {
     /// There is no `@` with something on both sides.
-    #[error("an address has the form name@domain")]
+    #[error("the address must have the form name@domain")]
     Form,
     /// Longer than any address.
     #[error(
-        "the address is too long: a local part has at most {LOCAL_PART_BYTES_MAX} octets, a domain {DOMAIN_BYTES_MAX}"
+        "the address is too long: the limit is {LOCAL_PART_BYTES_MAX} octets for the local part and \
+         {DOMAIN_BYTES_MAX} for the domain"
     )]
     Long,
     /// RFC 5321 section 4.5.3.1.1.
     #[error("the local part is longer than {LOCAL_PART_BYTES_MAX} octets")]
     LongLocalPart,
     /// Characters that RFC 8264 section 9 keeps out of identifiers because nobody can see or type them.
-    #[error("the local part has an invisible character")]
+    #[error("the local part contains an invisible character")]
     Invisible,
     /// RFC 5321 section 4.5.3.1.2.
     #[error("the domain name is longer than {DOMAIN_BYTES_MAX} octets")]
     LongDomain,
     /// RFC 1035 section 2.3.4.
-    #[error("a part of the domain name is longer than {LABEL_BYTES_MAX} octets, as DNS writes it")]
+    #[error("a label of the domain name is longer than {LABEL_BYTES_MAX} octets in ASCII form")]
     LongLabel,
     /// `.example.org`, `example..org`, `example.org.`
-    #[error("the domain name has an empty part: dots stand between parts only")]
+    #[error("the domain name has an empty label")]
     EmptyLabel,
     /// RFC 5321 section 4.1.2, `sub-domain`.
-    #[error("a part of the domain name begins or ends with a hyphen")]
+    #[error("a label of the domain name starts or ends with a hyphen")]
     Hyphen,
     /// `192.0.2.1`, `[192.0.2.1]`, `2001:db8::1`
     #[error("an IP address is not a domain name")]
     IpAddress,
     /// A character of ASCII that no host name has.
-    #[error("a domain name has letters, digits, hyphens and dots only")]
+    #[error("a domain name may contain only letters, digits, hyphens and dots")]
     Character,
     /// A domain that IDNA does not allow (RFC 5890).
     #[error("the domain name is not valid")]

@@ -69,12 +69,14 @@ fn compose(
     }
     match first {
         Some(FirstAccount { address, password: Password::Plain(password) }) => {
-            let _ = writeln!(text, "\nThe administrator was made. The password is shown only now:\n");
+            let _ = writeln!(text, "\nCreated the administrator account. The password is shown only once:\n");
             let _ = writeln!(text, "  {address}  {password}");
         }
         Some(FirstAccount { address, password: Password::In(path) }) => {
-            let _ =
-                writeln!(text, "\nThe administrator {address} was made. The password is in this file; remove it when");
+            let _ = writeln!(
+                text,
+                "\nCreated the administrator account {address}. The password is in this file; delete it after"
+            );
             let _ = writeln!(text, "you have read it:\n\n  {}", path.display());
         }
         None => {}

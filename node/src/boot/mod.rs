@@ -68,7 +68,7 @@ pub async fn run(config: Config, sockets: Sockets) -> Result<(), BootError> {
         started = start(&config, sockets) => started?,
         reason = signals.next() => {
             // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
-            tracing::info!(reason, "told to stop while starting");
+            tracing::info!(reason, "shutdown requested during startup");
             return Ok(());
         }
     };
@@ -160,7 +160,7 @@ fn raise_file_limit() {
     let mut limit = getrlimit(Resource::Nofile);
     limit.current = limit.maximum;
     if let Err(error) = setrlimit(Resource::Nofile, limit) {
-        tracing::warn!(%error, "the limit of open files cannot be raised");
+        tracing::warn!(%error, "failed to raise the open file limit");
     }
 }
 
@@ -300,7 +300,7 @@ async fn serve(
     let protocols::Started { specs, delivery, mailboxes, search } = protocols::start(services, &sockets).await?;
     let network = Network::start(specs, options).await?;
     if let Err(error) = trace::start(&services.config.data) {
-        tracing::warn!(%error, "what happens to messages is not recorded");
+        tracing::warn!(%error, "message tracing is unavailable");
     }
     peer_rpc::answer(services);
     reports::start(services, delivery.clone())?;
@@ -363,7 +363,7 @@ fn permits_for_this_system() -> Permits {
     let files_max = rustix::process::getrlimit(rustix::process::Resource::Nofile).current.unwrap_or(u64::MAX);
     let (permits, percent) = Permits::for_open_files(files_max);
     if percent < 100 {
-        tracing::warn!(files_max, percent, "the limit of open files is low: fewer sessions are taken, in percent");
+        tracing::warn!(files_max, percent, "open file limit is low: session limits reduced to this percentage");
     }
     permits
 }
@@ -412,8 +412,8 @@ async fn reap_orphans(cluster: Cluster, clock: Arc<dyn Clock>) {
         }
         match reaped {
             Ok(0) => {}
-            Ok(accounts) => tracing::info!(accounts, "mail of removed accounts was taken away"),
-            Err(error) => tracing::warn!(error, "mail of removed accounts could not be looked for"),
+            Ok(accounts) => tracing::info!(accounts, "deleted mail of removed accounts"),
+            Err(error) => tracing::warn!(error, "failed to scan for mail of removed accounts"),
         }
     }
 }
@@ -424,7 +424,7 @@ async fn stop(node: Node) -> Result<(), BootError> {
     tokio::join!(running.network.stop(), running.queue.stop());
     services.tasks.close();
     if tokio::time::timeout(STOP_TIMEOUT, services.tasks.wait()).await.is_err() {
-        tracing::warn!(tasks = services.tasks.len(), "background work did not end in time and is cut");
+        tracing::warn!(tasks = services.tasks.len(), "background tasks did not stop in time, aborting them");
     }
     services.cluster.shutdown().await;
     running.last.cancel();

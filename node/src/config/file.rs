@@ -313,12 +313,12 @@ mod tests {
             "2: unknown setting \"hostnam\" (did you mean \"hostname\"?)"
         );
         assert_eq!(wrong("\n[listeners]\nimpa = \"x\"\n"), "3: unknown listener \"impa\" (did you mean \"imap\"?)");
-        assert_eq!(wrong("port-offset = \"many\""), "1: port-offset = \"many\": a number from 0 to 58510 is expected");
+        assert_eq!(wrong("port-offset = \"many\""), "1: port-offset = \"many\": expected a number from 0 to 58510");
         assert_eq!(
             wrong("log-format = \"jso\""),
-            "1: log-format = \"jso\": text or json is expected (did you mean \"json\"?)"
+            "1: log-format = \"jso\": expected text or json (did you mean \"json\"?)"
         );
-        assert_eq!(wrong("token = \"se cret\""), "1: token: a token as `mailnode token create` prints it is expected");
+        assert_eq!(wrong("token = \"se cret\""), "1: token: expected a token from `mailnode token create`");
         assert_eq!(wrong("name = [1]"), "1: name: expected a single value, found array");
         assert!(wrong("name = \"a\"\nname = \"b\"\n").starts_with("2: "));
         assert!(wrong("a\n= 3").starts_with("1: "));

@@ -177,12 +177,12 @@ impl Config {
             (Some(certificate), Some(private_key)) => Some(CertificateFiles { certificate, private_key }),
             (None, None) => None,
             _ => {
-                let reason = "certificate and private-key go together: set both or none";
+                let reason = "certificate and private-key must be set together";
                 return Err(ConfigError::Contradiction(reason.to_owned()));
             }
         };
         if given.get(&Service::Cluster).is_some_and(|addresses| addresses.len() > 1) {
-            return Err(ConfigError::Contradiction("listeners: cluster takes one address".to_owned()));
+            return Err(ConfigError::Contradiction("listeners: cluster accepts only one address".to_owned()));
         }
         let data = settings.data.unwrap_or_else(defaults::data);
         let join = join(settings.join, settings.token, settings.token_file, &data)?;
@@ -197,15 +197,15 @@ impl Config {
         if source_addresses.iter().filter(|source| source.is_ipv4()).count() > 1
             || source_addresses.iter().filter(|source| source.is_ipv6()).count() > 1
         {
-            let reason = "source-address takes one IPv4 and one IPv6 address";
+            let reason = "source-address accepts at most one IPv4 and one IPv6 address";
             return Err(ConfigError::Contradiction(reason.to_owned()));
         }
         let counts = settings.dnsbl.iter().flatten().any(|list| list.points.is_some());
         if counts && settings.junk_score.is_none() {
-            return Err(ConfigError::Contradiction("dnsbl with points needs a junk-score".to_owned()));
+            return Err(ConfigError::Contradiction("dnsbl with points requires junk-score".to_owned()));
         }
         if settings.junk_score.is_none() && settings.quarantine_score.or(settings.reject_score).is_some() {
-            return Err(ConfigError::Contradiction("quarantine-score and reject-score need a junk-score".to_owned()));
+            return Err(ConfigError::Contradiction("quarantine-score and reject-score require junk-score".to_owned()));
         }
         Ok(Config {
             join,
@@ -294,7 +294,8 @@ fn join(
         (None, None) => Ok(None),
         _ if is_member => Ok(None),
         _ => {
-            let reason = "join and token go together: see mailnode token create on a node of the cluster";
+            let reason =
+                "join and token must be set together; get both on an existing node with: mailnode token create";
             Err(ConfigError::Contradiction(reason.to_owned()))
         }
     }
@@ -318,18 +319,18 @@ fn routes(
         let login = login_in(file)?;
         let mut named = routes.iter_mut().filter(|route| route.relay.address == address).peekable();
         if named.peek().is_none() {
-            return wrong(format!("route-login: no route leads to {address}"));
+            return wrong(format!("route-login: no route uses {address}"));
         }
         named.for_each(|route| route.relay.login = Some(login.clone()));
     }
     match (relay, relay_login.map(login_in).transpose()?) {
         (Some(address), login) => routes.push(Route::of_all(Relay { login, ..Relay::new(address) })),
-        (None, Some(_)) => return wrong("relay-login needs a relay".to_owned()),
+        (None, Some(_)) => return wrong("relay-login requires relay".to_owned()),
         (None, None) => {}
     }
     let mut known = BTreeSet::new();
     match routes.iter().map(|route| route.domains.clone()).find(|domains| !known.insert(domains.clone())) {
-        Some(twice) => wrong(format!("route: {twice} is there twice")),
+        Some(twice) => wrong(format!("route: duplicate route for {twice}")),
         None => Ok(routes),
     }
 }
@@ -341,7 +342,7 @@ fn login_in(path: PathBuf) -> Result<(String, Password), ConfigError> {
         [user, password] if !user.is_empty() && !password.is_empty() => {
             Ok(((*user).to_owned(), Password::new((*password).to_owned())))
         }
-        _ => Err("two lines are expected: the user name and the password".to_owned()),
+        _ => Err("expected two lines: user name and password".to_owned()),
     });
     login.map_err(|reason| ConfigError::Named { path, reason })
 }
@@ -377,12 +378,12 @@ mod tests {
         let login = Some(("ann".to_owned(), Password::new("secret of ann".to_owned())));
         assert_eq!(config.routes[0].relay.login, login);
         assert!(!format!("{config:?}").contains("secret of ann"));
-        assert!(settle(&["--relay-login", path]).unwrap_err().to_string().contains("needs a relay"));
+        assert!(settle(&["--relay-login", path]).unwrap_err().to_string().contains("requires relay"));
         let route_login = format!("mx.test:25={path}");
         let routes = ["--route", "a.test=mx.test:25,b.test=mx.test:26", "--route-login", &route_login];
         let config = settle(&routes).unwrap();
         assert_eq!((&config.routes[0].relay.login, &config.routes[1].relay.login), (&login, &None));
-        assert!(settle(&routes[2..]).unwrap_err().to_string().contains("no route leads to mx.test:25"));
+        assert!(settle(&routes[2..]).unwrap_err().to_string().contains("no route uses mx.test:25"));
         std::fs::write(path, "ann\n").unwrap();
         let wrong = settle(&["--relay", "mx.test:587", "--relay-login", path]).unwrap_err().to_string();
         assert!(wrong.contains(path) && wrong.contains("two lines"), "{wrong}");
@@ -406,7 +407,7 @@ mod tests {
             settle(&["--relay", "all.test:25", "--route", "a.test=x:25", "--route", "*.a.test=x:25"]).unwrap().routes;
         assert_eq!(routes.iter().map(|route| route.domains.as_str()).collect::<Vec<_>>(), ["a.test", "*.a.test", "*"]);
         let error = settle(&["--route", "a.test=x:25", "--route", "A.test=y:25"]).unwrap_err().to_string();
-        assert!(error.contains("a.test is there twice"), "{error}");
+        assert!(error.contains("duplicate route for a.test"), "{error}");
         assert_eq!(settle(&["--source-address", "192.0.2.1,::1"]).unwrap().source_addresses.len(), 2);
         assert!(settle(&["--source-address", "192.0.2.1,192.0.2.2"]).unwrap_err().to_string().contains("one IPv4"));
     }
@@ -428,7 +429,7 @@ mod tests {
         assert_eq!(settle(&flags).unwrap().join.unwrap().token, Token("MN1.a.b.c".to_owned()));
         std::fs::write(file.path(), "se cret\n").unwrap();
         let error = settle(&flags).unwrap_err().to_string();
-        assert!(error.contains("a token as") && !error.contains("cret"), "{error}");
+        assert!(error.contains("expected a token") && !error.contains("cret"), "{error}");
     }
 
     #[test]

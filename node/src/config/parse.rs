@@ -63,20 +63,20 @@ pub enum LogFormat {
 }
 
 pub(super) fn number(text: &str) -> Result<u32, String> {
-    text.parse().map_err(|_| "a whole number is expected".to_owned())
+    text.parse().map_err(|_| "expected a whole number".to_owned())
 }
 
 pub(super) fn name(text: &str) -> Result<String, String> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_' || c == '.';
     if text.is_empty() || text.len() > 63 || !text.chars().all(allowed) {
-        return Err("a name of letters, digits, '-', '_' and '.' is expected, at most 63 long".to_owned());
+        return Err("expected a name of up to 63 letters, digits, '-', '_' and '.'".to_owned());
     }
     Ok(text.to_owned())
 }
 
 pub(super) fn hostname(text: &str) -> Result<String, String> {
     // Greetings are ASCII (RFC 5321 section 4.1.1.1), so a Unicode name is said in A-label form.
-    let expected = || "a host name such as mail.example.org is expected".to_owned();
+    let expected = || "expected a host name such as mail.example.org".to_owned();
     let ascii = idna::domain_to_ascii(text).map_err(|_| expected())?;
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'.';
     let valid = !ascii.is_empty() && ascii.len() <= 253 && ascii.bytes().all(allowed) && !ascii.starts_with('.');
@@ -85,35 +85,35 @@ pub(super) fn hostname(text: &str) -> Result<String, String> {
 
 /// A dot at the end is that of the root (RFC 1034 section 3.1); earlier releases took it.
 pub(super) fn domain(text: &str) -> Result<String, String> {
-    normalise_domain(text).map_err(|error| format!("{error}; a domain such as example.org is expected"))
+    normalise_domain(text).map_err(|error| format!("{error}; expected a domain such as example.org"))
 }
 
 /// A domain that is to become local.
 pub(super) fn new_domain(text: &str) -> Result<String, String> {
-    local_domain(text).map_err(|error| format!("{error}; a domain such as example.org is expected"))
+    local_domain(text).map_err(|error| format!("{error}; expected a domain such as example.org"))
 }
 
 pub(super) fn mail_address(text: &str) -> Result<String, String> {
-    normalise_new_address(text).map_err(|error| format!("{error}; an address such as reports@example.org is expected"))
+    normalise_new_address(text).map_err(|error| format!("{error}; expected an address such as reports@example.org"))
 }
 
 pub(super) fn address(text: &str) -> Result<IpAddr, String> {
     let bare = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or(text);
-    bare.parse().map_err(|_| "an address such as 192.0.2.1 or :: is expected".to_owned())
+    bare.parse().map_err(|_| "expected an IP address such as 192.0.2.1 or ::".to_owned())
 }
 
 pub(super) fn socket_address(text: &str) -> Result<SocketAddr, String> {
-    text.parse().map_err(|_| "an address and port such as 192.0.2.1:53 or [2001:db8::1]:53 is expected".to_owned())
+    text.parse().map_err(|_| "expected an address and port such as 192.0.2.1:53 or [2001:db8::1]:53".to_owned())
 }
 
 /// A network, or one address as the network of itself.
 pub(super) fn network(text: &str) -> Result<IpNet, String> {
     let network = text.parse().or_else(|_| address(text).map(IpNet::from));
-    network.map_err(|_| "a network or address such as 10.0.0.0/8 or 192.0.2.1 is expected".to_owned())
+    network.map_err(|_| "expected a network or address such as 10.0.0.0/8 or 192.0.2.1".to_owned())
 }
 
 pub(super) fn host_port(text: &str) -> Result<HostPort, String> {
-    let expected = || "a host and a port are expected: HOST:PORT".to_owned();
+    let expected = || "expected HOST:PORT".to_owned();
     if let Ok(address) = text.parse::<SocketAddr>() {
         return Ok(HostPort { host: address.ip().to_string(), port: address.port() });
     }
@@ -126,7 +126,7 @@ pub(super) fn host_port(text: &str) -> Result<HostPort, String> {
 pub(super) fn host_login(text: &str) -> Result<(HostPort, PathBuf), String> {
     match text.split_once('=') {
         Some((host, file)) if !file.is_empty() => Ok((host_port(host)?, PathBuf::from(file))),
-        _ => Err("a host and a file are expected: HOST:PORT=FILE".to_owned()),
+        _ => Err("expected HOST:PORT=FILE".to_owned()),
     }
 }
 
@@ -135,7 +135,7 @@ pub(super) fn token(text: &str) -> Result<Token, String> {
     let text = text.trim();
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_');
     if text.is_empty() || text.len() > 512 || !text.bytes().all(plain) {
-        return Err("a token as `mailnode token create` prints it is expected".to_owned());
+        return Err("expected a token from `mailnode token create`".to_owned());
     }
     Ok(Token(text.to_owned()))
 }
@@ -147,19 +147,19 @@ pub(super) fn user(text: &str) -> Result<String, String> {
     let (user, group) = text.split_once(':').map_or((text, None), |(user, group)| (user, Some(group)));
     match plain(user) && group.is_none_or(plain) {
         true => Ok(text.to_owned()),
-        false => Err("a user such as mailnode, mailnode:mail or 999:999 is expected".to_owned()),
+        false => Err("expected a user such as mailnode, mailnode:mail or 999:999".to_owned()),
     }
 }
 
 pub(super) fn port_offset(text: &str) -> Result<u16, String> {
     // The highest standard port is 7025; its sum must still be a port.
     let offset = text.parse().ok().filter(|offset| *offset <= u16::MAX - 7025);
-    offset.ok_or_else(|| format!("a number from 0 to {} is expected", u16::MAX - 7025))
+    offset.ok_or_else(|| format!("expected a number from 0 to {}", u16::MAX - 7025))
 }
 
 pub(super) fn seconds(text: &str) -> Result<u64, String> {
     let seconds = text.parse().ok().filter(|seconds| (1..=86_400).contains(seconds));
-    seconds.ok_or_else(|| "a number of seconds from 1 to 86400 is expected".to_owned())
+    seconds.ok_or_else(|| "expected a number of seconds from 1 to 86400".to_owned())
 }
 
 /// A number with a unit.
@@ -170,7 +170,7 @@ pub(super) fn duration(text: &str) -> Result<Duration, String> {
         number.checked_mul(*seconds)
     });
     let seconds = seconds.filter(|seconds| (1..=30 * 86_400).contains(seconds));
-    seconds.map(Duration::from_secs).ok_or_else(|| "a time such as 90m, 36h or 5d is expected, 30d at most".to_owned())
+    seconds.map(Duration::from_secs).ok_or_else(|| "expected a duration such as 90m, 36h or 5d, up to 30d".to_owned())
 }
 
 pub(super) fn duration_or_never(text: &str) -> Result<Duration, String> {
@@ -179,13 +179,13 @@ pub(super) fn duration_or_never(text: &str) -> Result<Duration, String> {
 
 pub(super) fn points(text: &str) -> Result<u32, String> {
     let points = text.parse().ok().filter(|points| (1..=100).contains(points));
-    points.ok_or_else(|| "a number of points from 1 to 100 is expected".to_owned())
+    points.ok_or_else(|| "expected a score from 1 to 100".to_owned())
 }
 
 pub(super) fn key_days(text: &str) -> Result<Duration, String> {
     let days = text.parse().ok().filter(|days| (7..=3_650).contains(days));
     let age = days.map(|days: u64| Duration::from_secs(days * 86_400));
-    age.ok_or_else(|| "a number of days from 7 to 3650 is expected".to_owned())
+    age.ok_or_else(|| "expected a number of days from 7 to 3650".to_owned())
 }
 
 pub(super) fn block_list(text: &str) -> Result<BlockList, String> {
@@ -195,29 +195,29 @@ pub(super) fn block_list(text: &str) -> Result<BlockList, String> {
 
 pub(super) fn greeting_delay(text: &str) -> Result<u64, String> {
     let seconds = text.parse().ok().filter(|seconds| *seconds <= GREETING_DELAY_SECONDS_MAX);
-    seconds.ok_or_else(|| format!("a number of seconds from 0 to {GREETING_DELAY_SECONDS_MAX} is expected"))
+    seconds.ok_or_else(|| format!("expected a number of seconds from 0 to {GREETING_DELAY_SECONDS_MAX}"))
 }
 
 pub(super) fn megabytes(text: &str) -> Result<u64, String> {
     let megabytes = text.parse().ok().filter(|megabytes| (1..=100_000).contains(megabytes));
-    megabytes.ok_or_else(|| "a number of megabytes from 1 to 100000 is expected".to_owned())
+    megabytes.ok_or_else(|| "expected a number of megabytes from 1 to 100000".to_owned())
 }
 
 pub(super) fn cache_megabytes(text: &str) -> Result<u64, String> {
     let megabytes = text.parse().ok().filter(|megabytes| (8..=65_536).contains(megabytes));
-    megabytes.ok_or_else(|| "a number of megabytes from 8 to 65536 is expected".to_owned())
+    megabytes.ok_or_else(|| "expected a number of megabytes from 8 to 65536".to_owned())
 }
 
 pub(super) fn log_format(text: &str) -> Result<LogFormat, String> {
     match text {
         "text" => Ok(LogFormat::Text),
         "json" => Ok(LogFormat::Json),
-        _ => Err(format!("text or json is expected{}", suggest::did_you_mean(text, &["text", "json"]))),
+        _ => Err(format!("expected text or json{}", suggest::did_you_mean(text, &["text", "json"]))),
     }
 }
 
 pub(super) fn boolean(text: &str) -> Result<bool, String> {
-    text.parse().map_err(|_| "true or false is expected".to_owned())
+    text.parse().map_err(|_| "expected true or false".to_owned())
 }
 
 #[cfg(test)]

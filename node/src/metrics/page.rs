@@ -32,9 +32,9 @@ impl Page {
     /// The text, in version 0.0.4 of the format. Blocks on small files: not for async workers.
     pub fn write(&self, ready: bool) -> String {
         let mut out = Exposition::default();
-        out.gauges("mailnode_build_info", "1, with the release as a label.")
+        out.gauges("mailnode_build_info", "Always 1; the release is given as a label.")
             .sample(&[("version", env!("CARGO_PKG_VERSION"))], 1);
-        out.gauge("mailnode_ready", "1 while the node takes mail, as /readyz answers.", u8::from(ready));
+        out.gauge("mailnode_ready", "1 if the node is accepting mail, as reported by /readyz.", u8::from(ready));
         self.mail(&mut out);
         self.queue(&mut out);
         self.sessions(&mut out);
@@ -56,30 +56,28 @@ impl Page {
 
     fn mail(&self, out: &mut Exposition) {
         let metrics = &self.services.metrics;
-        let help = "Messages received whole by SMTP, submission and LMTP, by the reply.";
+        let help = "Messages fully received over SMTP, submission and LMTP, by reply.";
         let mut messages = out.counters("mailnode_messages_total", help);
         messages.sample(&[("result", "accepted")], metrics.messages_accepted.get());
         messages.sample(&[("result", "refused")], metrics.messages_refused.get());
-        let help = "Refusals by policy: of hosts, recipients or whole messages.";
+        let help = "Hosts, recipients and messages rejected by policy.";
         let mut refusals = out.counters("mailnode_refusals_total", help);
         for policy in Refusal::ALL {
             let count = metrics.refused_by(policy).map_or(0, Counter::get);
             refusals.sample(&[("policy", policy.name())], count);
         }
-        let help = "Optional steps that failed for a message, which was delivered or shown without them.";
+        let help = "Optional processing steps that failed; the message was delivered or displayed without them.";
         let mut failures = out.counters("mailnode_optional_step_failures_total", help);
         Step::ALL.into_iter().for_each(|step| failures.sample(&[("step", step.name())], step.failures()));
-        let help = "From the end of a message's data to the decision on its reply.";
+        let help = "Time from the end of message data to the reply.";
         out.histogram("mailnode_accept_duration_seconds", help, &metrics.accept.view());
-        let help = "Recipients by the result of a delivery: in a local mailbox, taken by another server, to be tried \
-                    again, given up with a report to the sender.";
+        let help = "Delivery attempts per recipient, by result: delivered locally, relayed, deferred or bounced.";
         let mut deliveries = out.counters("mailnode_deliveries_total", help);
         deliveries.sample(&[("result", "local")], metrics.deliveries_local.get());
         deliveries.sample(&[("result", "relayed")], metrics.deliveries_outside.get());
         deliveries.sample(&[("result", "deferred")], metrics.deliveries_deferred.get());
         deliveries.sample(&[("result", "bounced")], metrics.bounces.get());
-        let help =
-            "Push messages by the answer of the push service: accepted, to be sent again later, or unknown to it.";
+        let help = "Push notifications by push service response: accepted, to be retried, or subscription unknown.";
         let mut pushes = out.counters("mailnode_push_messages_total", help);
         pushes.sample(&[("result", "accepted")], metrics.pushes_accepted.get());
         pushes.sample(&[("result", "deferred")], metrics.pushes_deferred.get());
@@ -88,14 +86,18 @@ impl Page {
 
     fn queue(&self, out: &mut Exposition) {
         let queue = &self.services.metrics.queue;
-        let help = "Messages in the queues of the shards led here: due, being delivered, or to be tried again later.";
+        let help = "Queued messages in shards led by this node, by state: due, in delivery or deferred.";
         let mut messages = out.gauges("mailnode_queue_messages", help);
         messages.sample(&[("state", "due")], queue.due.get());
         messages.sample(&[("state", "active")], queue.active.get());
         messages.sample(&[("state", "deferred")], queue.deferred.get());
         let oldest = Some(queue.oldest.get()).filter(|oldest| *oldest > 0);
         let age = oldest.map_or(0, |oldest| self.services.clock.now().saturating_sub(oldest) / 1_000);
-        out.gauge("mailnode_queue_oldest_age_seconds", "Age of the oldest of these messages; 0 without any.", age);
+        out.gauge(
+            "mailnode_queue_oldest_age_seconds",
+            "Age of the oldest queued message in shards led by this node; 0 if there is none.",
+            age,
+        );
     }
 
     fn sessions(&self, out: &mut Exposition) {
@@ -103,27 +105,28 @@ impl Page {
         let pools = Pool::ALL.map(|pool| (pool.name(), self.permits.of_pool(pool)));
         let mut open = out.gauges("mailnode_sessions", "Open sessions, by service.");
         pools.iter().for_each(|(service, (all, _))| open.sample(&[("service", service)], all));
-        let mut strangers = out.gauges("mailnode_sessions_before_login", "Of those, sessions that have not logged in.");
+        let mut strangers = out.gauges("mailnode_sessions_before_login", "Open sessions that have not authenticated.");
         pools.iter().for_each(|(service, (_, strangers_now))| strangers.sample(&[("service", service)], strangers_now));
-        out.counter("mailnode_sessions_ended_total", "Sessions that have ended.", metrics.sessions.get());
-        let help = "Sessions that ended in a panic of the node.";
+        out.counter("mailnode_sessions_ended_total", "Closed sessions.", metrics.sessions.get());
+        let help = "Sessions terminated by a panic.";
         out.counter("mailnode_sessions_panicked_total", help, metrics.sessions_panicked.get());
-        let help = "Messages received in ended sessions, by any protocol.";
+        let help = "Messages received in closed sessions, over all protocols.";
         out.counter("mailnode_session_messages_total", help, metrics.session_messages.get());
-        let mut bytes = out.counters("mailnode_session_bytes_total", "Bytes from and to clients in ended sessions.");
+        let mut bytes =
+            out.counters("mailnode_session_bytes_total", "Bytes received from and sent to clients in closed sessions.");
         bytes.sample(&[("direction", "in")], metrics.session_bytes_in.get());
         bytes.sample(&[("direction", "out")], metrics.session_bytes_out.get());
     }
 
     fn logins(&self, out: &mut Exposition) {
         let metrics = &self.services.metrics;
-        let help = "Logins: accepted, failed, or refused unchecked after too many failures.";
+        let help = "Logins by result: accepted, failed, or throttled after too many failures.";
         let mut logins = out.counters("mailnode_logins_total", help);
         logins.sample(&[("result", "accepted")], metrics.logins.get());
         logins.sample(&[("result", "failed")], metrics.logins_failed.get());
         logins.sample(&[("result", "refused")], metrics.logins_refused.get());
         let waiting = self.services.passwords.logins().turns().waiting();
-        out.gauge("mailnode_password_checks_waiting", "Password checks that wait for a processor.", waiting);
+        out.gauge("mailnode_password_checks_waiting", "Password checks waiting for a CPU.", waiting);
     }
 
     fn groups(&self, out: &mut Exposition) {
@@ -136,11 +139,11 @@ impl Page {
             let mut samples = out.gauges(name, help);
             groups.iter().for_each(|group| samples.sample(&[("group", &label(group))], value(group)));
         };
-        let help = "1 when this node reaches a majority of the group's voters, itself included.";
+        let help = "1 if this node can reach a majority of the group's voters, including itself.";
         each("mailnode_group_has_quorum", help, |group| group.has_quorum.into());
-        let help = "1 when this node leads the group with a quorum, or has heard its leader just now.";
+        let help = "1 if this node leads the group with a quorum or has recently heard from its leader.";
         each("mailnode_group_has_leader", help, |group| group.has_leader.into());
-        let mut terms = out.gauges("mailnode_group_term", "Raft term of the group: each election raises it.");
+        let mut terms = out.gauges("mailnode_group_term", "Raft term of the group; increases with each election.");
         // A replica that has failed knows none.
         groups.iter().filter(|group| group.is_running).for_each(|group| {
             terms.sample(&[("group", &label(group))], group.term);
@@ -148,9 +151,9 @@ impl Page {
         let count = |wanted: fn(&GroupFigures) -> bool| groups.iter().filter(|group| wanted(group)).count();
         let sum = |of: fn(&GroupFigures) -> u64| groups.iter().map(of).sum::<u64>();
         out.gauge("mailnode_groups_led", "Groups that this node leads.", count(|group| group.leads));
-        let help = "Replicas here that have failed and are being rebuilt.";
+        let help = "Local replicas that have failed and are being rebuilt.";
         out.gauge("mailnode_replicas_failed", help, count(|group| !group.is_running));
-        let help = "Entries in the logs here that are not applied yet.";
+        let help = "Local log entries not yet applied.";
         out.gauge("mailnode_unapplied_entries", help, sum(|group| group.unapplied_entries));
         out.gauge("mailnode_log_entries", "Entries in the logs of all groups.", sum(|group| group.log_entries));
         out.gauge("mailnode_log_bytes", "Bytes in the logs of all groups.", sum(|group| group.log_bytes));
@@ -166,17 +169,17 @@ impl Page {
             let most = lags.entry(*node).or_default();
             *most = (*most).max(*lag);
         }
-        let help = "1 while a connection with the peer stands, in either direction.";
+        let help = "1 if there is a connection with the peer, in either direction.";
         let mut connected = out.gauges("mailnode_peer_connected", help);
         for peer in &peers {
             connected.sample(&[("peer", &name(peer.node))], u8::from(peer.connected || peer.connects_here));
         }
-        let help = "QUIC's estimate of the round trip to a connected peer.";
+        let help = "QUIC round-trip time estimate for a connected peer.";
         let mut round_trips = out.gauges("mailnode_peer_round_trip_seconds", help);
         for (peer, round_trip) in peers.iter().filter_map(|peer| Some((peer, peer.round_trip?))) {
             round_trips.sample(&[("peer", &name(peer.node))], round_trip.as_secs_f64());
         }
-        let help = "Entries that the peer's replicas lack, in the group led here where it is furthest behind.";
+        let help = "Largest replication lag of the peer, in entries, among groups led by this node.";
         let mut behind = out.gauges("mailnode_replication_lag_entries", help);
         for peer in &peers {
             behind.sample(&[("peer", &name(peer.node))], lags.get(&peer.node).copied().unwrap_or(0));
@@ -185,60 +188,72 @@ impl Page {
 
     fn proposals(&self, out: &mut Exposition) {
         let cluster = self.services.cluster.metrics();
-        let help = "From a proposal to its reply: replicated to a majority and applied here.";
+        let help = "Proposal latency, including replication to a majority and local apply.";
         out.histogram("mailnode_proposal_duration_seconds", help, &cluster.proposal);
-        let help = "Proposals that were certainly not carried out.";
+        let help = "Proposals that definitely failed.";
         out.counter("mailnode_proposals_failed_total", help, cluster.proposals_failed);
-        out.counter("mailnode_proposals_unknown_total", "Proposals of unknown outcome.", cluster.proposals_unknown);
+        out.counter(
+            "mailnode_proposals_unknown_total",
+            "Proposals with an unknown outcome.",
+            cluster.proposals_unknown,
+        );
         out.counter("mailnode_read_barriers_total", "Reads that passed a read barrier.", cluster.reads);
-        let help = "Snapshots taken to shorten the logs.";
+        let help = "Snapshots taken for log compaction.";
         out.counter("mailnode_snapshots_total", help, cluster.snapshots);
-        let help = "Tries to rebuild a failed replica.";
+        let help = "Attempts to rebuild a failed replica.";
         out.counter("mailnode_group_rebuilds_total", help, cluster.rebuilds);
     }
 
     fn log(&self, out: &mut Exposition) {
         let store = self.services.cluster.store().metrics();
-        let help = "From the request to append to a log until it is durable here, waiting included.";
+        let help = "Time until a log append is durable on this node, including queueing.";
         out.histogram("mailnode_log_append_duration_seconds", help, &store.append);
-        let help = "One write of the log with its sync, shared by all records that waited for it.";
+        let help = "Duration of one batched log write and sync.";
         out.histogram("mailnode_log_sync_duration_seconds", help, &store.sync);
-        let help = "Applying one batch of committed entries: rules, files and rows.";
+        let help = "Time to apply one batch of committed entries.";
         out.histogram("mailnode_apply_duration_seconds", help, &store.apply);
         out.counter("mailnode_log_records_total", "Records written to the logs.", store.records);
-        out.counter("mailnode_log_written_bytes_total", "Bytes of these records.", store.record_bytes);
+        out.counter("mailnode_log_written_bytes_total", "Bytes written to the logs.", store.record_bytes);
         out.counter("mailnode_applied_entries_total", "Entries applied.", store.applied);
     }
 
     fn rows(&self, out: &mut Exposition) {
         let store = self.services.cluster.store();
         let figures = store.rows_figures();
-        let help = "Blocks of the index that were found in the cache.";
+        let help = "Block cache hits.";
         out.counter("mailnode_block_cache_hits_total", help, figures.cache_hits);
-        let help = "Blocks of the index that were read from files.";
+        let help = "Block cache misses.";
         out.counter("mailnode_block_cache_misses_total", help, figures.cache_misses);
         out.gauge("mailnode_block_cache_bytes", "Bytes in the block cache.", figures.cache_bytes);
-        out.gauge("mailnode_block_cache_max_bytes", "Bytes the block cache may hold.", figures.cache_bytes_max);
-        out.gauge("mailnode_write_buffer_bytes", "Bytes of rows not yet in table files.", figures.buffer_bytes);
-        out.gauge("mailnode_index_table_bytes", "Bytes of all table files of the index.", figures.table_bytes);
-        let help = "Index tables of an earlier release that are left to rewrite.";
+        out.gauge("mailnode_block_cache_max_bytes", "Block cache capacity in bytes.", figures.cache_bytes_max);
+        out.gauge(
+            "mailnode_write_buffer_bytes",
+            "Bytes in memtables, not yet flushed to table files.",
+            figures.buffer_bytes,
+        );
+        out.gauge("mailnode_index_table_bytes", "Total size of the index's table files in bytes.", figures.table_bytes);
+        let help = "Index tables from an earlier release that remain to be rewritten.";
         out.gauge("mailnode_index_rewrite_left_bytes", help, store.rewrite_status().left_bytes);
     }
 
     fn disk(&self, out: &mut Exposition) {
         let status = self.services.cluster.store().space();
-        let help = "1 while new mail is refused because the disk is nearly full.";
+        let help = "1 if new mail is rejected because the disk is nearly full.";
         out.gauge("mailnode_disk_full", help, u8::from(status.full));
         let Some(space) = status.space else { return };
-        out.gauge("mailnode_disk_free_bytes", "Free space of the data directory's file system.", space.free);
-        out.gauge("mailnode_disk_size_bytes", "Size of that file system.", space.total);
-        out.gauge("mailnode_disk_free_files", "Free inodes of that file system.", space.files_free);
-        out.gauge("mailnode_disk_size_files", "Inodes of that file system; 0 where they are not bounded.", space.files);
+        out.gauge("mailnode_disk_free_bytes", "Free space on the data directory's file system.", space.free);
+        out.gauge("mailnode_disk_size_bytes", "Size of the data directory's file system.", space.total);
+        out.gauge("mailnode_disk_free_files", "Free inodes on the data directory's file system.", space.files_free);
+        out.gauge(
+            "mailnode_disk_size_files",
+            "Total inodes on the data directory's file system; 0 if unlimited.",
+            space.files,
+        );
     }
 
     fn certificates(&self, out: &mut Exposition) {
-        let help = "When the certificate ends, in seconds since 1970: the one shown to mail clients, and the node's \
-                    own for the cluster, which the node renews by itself.";
+        let help = "Certificate expiry as a Unix timestamp, for the mail certificate and the automatically renewed cluster \
+             certificate.";
         let mut ends = out.gauges("mailnode_certificate_expiry_timestamp_seconds", help);
         let cluster = self.services.cluster.authority().node_certificate();
         for (usage, end) in [("mail", self.services.tls.not_after()), ("cluster", tls::not_after(&cluster))] {

@@ -7,7 +7,7 @@ from pathlib import Path
 EXPECTED = [
     # Of the machine.
     "running as root",
-    "the limit of open files is low",
+    "open file limit is low",
     # Of the kill, also after it.
     "node is unreachable",
     "connection rejected: aborted by peer",

@@ -92,7 +92,7 @@ pub enum AdminError {
     #[error("{0}")]
     Unavailable(String),
     /// Client and node are of releases that do not understand each other.
-    #[error("the node speaks version {0} of the admin protocol; use the mailnode binary it was started from")]
+    #[error("the node uses admin protocol version {0}; use the same mailnode binary as the running node")]
     Version(u32),
 }
 
