@@ -72,7 +72,7 @@ export const compose = {
   "compose.sending": "Sending…",
   "compose.sent": "Message sent",
   "compose.scheduled": "The message will be sent on {date}",
-  "compose.alreadySent": "The message has already left and cannot be taken back.",
+  "compose.alreadySent": "The message has already been sent and cannot be recalled.",
   "compose.noAttachment": "No file is attached",
   "compose.noAttachmentText": "Your message mentions an attachment, but there is none.",
   "compose.sendAnyway": "Send anyway",

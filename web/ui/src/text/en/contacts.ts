@@ -56,8 +56,8 @@ export const contacts = {
   "contacts.import.running": "Importing {name}…",
   "contacts.import.created": { one: "{count} contact added", other: "{count} contacts added" },
   "contacts.import.known": {
-    one: "{count} contact was there already and stays as it is.",
-    other: "{count} contacts were there already and stay as they are.",
+    one: "{count} contact already existed and was not changed.",
+    other: "{count} contacts already existed and were not changed.",
   },
   "contacts.import.failed": {
     one: "{count} contact could not be imported:",

@@ -47,5 +47,5 @@ export const filters = {
   "filters.action.seen": "Mark as read",
   "filters.action.flag": "Add a star",
   "filters.action.forward": "Forward to",
-  "filters.action.delete": "Delete for good",
+  "filters.action.delete": "Delete permanently",
 };

@@ -50,8 +50,8 @@ export const settings = {
   "settings.editFolder": "Edit {name}",
   "settings.deleteFolder": "Delete {name}",
   "settings.deleteFolderText": {
-    one: "The folder and the message in it are deleted for good.",
-    other: "The folder and its {count} messages are deleted for good.",
+    one: "The folder and the message in it will be permanently deleted.",
+    other: "The folder and its {count} messages will be permanently deleted.",
   },
   "settings.deleteEmptyFolder": "The folder is empty.",
 
@@ -62,7 +62,7 @@ export const settings = {
   "settings.deleteIdentity": "Delete {name}",
   "settings.yourName": "Your name",
   "settings.email": "Email address",
-  "settings.emailHint": "Mail to this address must reach you.",
+  "settings.emailHint": "The address must belong to your account.",
   "settings.replyTo": "Replies go to",
   "settings.replyToHint": "Leave it empty to get them at the address above.",
   "settings.signature": "Signature",
@@ -106,7 +106,7 @@ export const settings = {
     "Log in with the fingerprint, face or PIN of a device instead of password and code.",
   "settings.newPasskey": "New passkey",
   "settings.newPasskeyHint": "Your browser will ask where to keep the passkey.",
-  "settings.passkeyNotMade": "No passkey was made. This device may have one already.",
+  "settings.passkeyNotMade": "No passkey was created. This device may have one already.",
   "settings.removePasskey": "Remove passkey {name}",
 
   "settings.appPasswords": "App passwords",
@@ -118,7 +118,7 @@ export const settings = {
   "settings.revoke": "Revoke {name}",
 
   "settings.sessions": "Logged-in browsers",
-  "settings.sessionsHint": "Log out what you do not recognise, then change your password.",
+  "settings.sessionsHint": "Log out any session you do not recognise, then change your password.",
   "settings.thisBrowser": "This browser",
   "settings.unknownBrowser": "Unknown browser",
   "settings.endSession": "Log out {name}",
@@ -132,12 +132,12 @@ export const settings = {
   "settings.error.not-found": "This does not exist any more.",
   "settings.error.limit": "There are too many already. Remove one first.",
   "settings.error.disabled": "This account is disabled.",
-  "settings.error.forbiddenFrom": "Mail to this address does not reach you, so you cannot send from it.",
+  "settings.error.forbiddenFrom": "This address does not belong to your account, so you cannot send from it.",
   "settings.error.invalidProperties":
     "The server does not accept this. Is there already something with this name?",
   "settings.error.mailboxHasChild": "There are other folders in this one. Move or delete them first.",
   "settings.error.mailboxHasEmail": "There are messages in this folder.",
   "settings.error.overQuota": "Your mailbox is full.",
-  "settings.error.unreachable": "No server responds. Try again in a moment.",
+  "settings.error.unreachable": "The server is not responding. Try again in a moment.",
   "settings.error.other": "That did not work. Try again.",
 };

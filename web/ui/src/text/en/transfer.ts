@@ -20,6 +20,5 @@ export const transfer = {
   "transfer.tooLarge": "it is too large",
   "transfer.invalidEmail": "it is no email message",
   "transfer.other": "the server refused it",
-  "transfer.interrupted":
-    "The import was interrupted. It can go on where it stopped: no message is added twice.",
+  "transfer.interrupted": "The import was interrupted. You can resume it: no message is added twice.",
 };

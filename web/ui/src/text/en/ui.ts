@@ -29,7 +29,7 @@ export const ui = {
   "login.app-password": "App passwords work in mail programs only. Use the password of the account.",
   "login.code-needed": "Enter the code from your authenticator app.",
   "login.wrong-code": "The code is wrong or too old.",
-  "login.unavailable": "The mail service does not respond. Try again in a moment.",
+  "login.unavailable": "The mail service is not responding. Try again in a moment.",
   "login.ended": "Your session has ended. Log in again; drafts are kept.",
   "connection.reconnecting": "Reconnecting…",
   "connection.offline": "You are offline. What is open can still be read.",
