@@ -7,6 +7,7 @@
 pub mod bodies;
 pub mod disk;
 mod executor;
+mod free_space;
 mod histogram;
 pub mod key;
 pub mod limits;
@@ -18,12 +19,16 @@ pub mod state;
 pub mod store;
 
 pub use bodies::{Bodies, BodyHold, BodyReader, HEAD_BYTES, Lender, StagedBody};
+pub use free_space::{SpaceStatus, SpaceWatch};
 pub use histogram::{BUCKETS, Histogram, HistogramView};
 pub use log::{Bounds, GroupLog, LogRecord, LogSize, Metrics, SyncClock};
 pub use rows::RowsFigures;
 pub use snapshot::{Install, Manifest, Snapshot};
 pub use state::{ApplyItem, DeferredNames, GroupState, ReadView};
-pub use store::{Decode, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, SpaceStatus, SpaceWatch, Store};
+pub use store::{IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store};
+
+/// Reads the entry in a log record; `None` when it holds none (a membership, say). Asked only after a crash.
+pub type Decode = std::sync::Arc<dyn Fn(&[u8]) -> std::io::Result<Option<model::Entry>> + Send + Sync>;
 
 /// A completion: called once, from a thread of this crate, and must not block.
 pub type Done<T> = Box<dyn FnOnce(std::io::Result<T>) + Send>;

@@ -1,6 +1,5 @@
 //! What owners do with their own account on a page: password, second factor, passkeys, sessions, app passwords, preferences.
 
-use crate::mail::LoginError;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -232,4 +231,27 @@ pub enum AccountError {
     /// The account has as many as it can have, or what was sent is too large.
     #[error("count or size limit exceeded")]
     Limit,
+}
+
+/// Why the login failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum LoginError {
+    /// No such account or a wrong password: the client learns no more.
+    #[error("wrong user name or password")]
+    Wrong,
+    /// The password is right, but an administrator has disabled the account.
+    #[error("the account is disabled")]
+    Disabled,
+    /// The password is right, but the account has a second factor.
+    #[error("this account requires an app password for mail clients")]
+    AppPassword,
+    /// The password is right, and a one-time password is needed beside it.
+    #[error("a one-time password is required")]
+    CodeNeeded,
+    /// The one-time password is wrong, or was used before.
+    #[error("the one-time password is wrong or was already used")]
+    WrongCode,
+    /// Passwords cannot be checked now, or there were too many wrong ones.
+    #[error("cannot verify passwords right now, try again later")]
+    Unavailable,
 }

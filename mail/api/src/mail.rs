@@ -1,5 +1,7 @@
 //! Mail as programs and pages use it over HTTP.
 
+pub use crate::account::LoginError;
+
 use crate::account::{AccountCommand, AccountError, AccountReply};
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
@@ -122,29 +124,6 @@ pub trait MailService: Send + Sync + 'static {
     /// # Errors
     /// In plain words why it is not certain.
     fn unsubscribe<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<(), String>>;
-}
-
-/// Why the login failed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LoginError {
-    /// No such account or a wrong password: the client learns no more.
-    #[error("wrong user name or password")]
-    Wrong,
-    /// The password is right, but an administrator has disabled the account.
-    #[error("the account is disabled")]
-    Disabled,
-    /// The password is right, but the account has a second factor.
-    #[error("this account requires an app password for mail clients")]
-    AppPassword,
-    /// The password is right, and a one-time password is needed beside it.
-    #[error("a one-time password is required")]
-    CodeNeeded,
-    /// The one-time password is wrong, or was used before.
-    #[error("the one-time password is wrong or was already used")]
-    WrongCode,
-    /// Passwords cannot be checked now, or there were too many wrong ones.
-    #[error("cannot verify passwords right now, try again later")]
-    Unavailable,
 }
 
 /// What a response is made of.

@@ -2,14 +2,13 @@
 //! address and an article does not hide a noun. Text without spaces between words gives overlapping pairs of characters.
 //! Symbols come behind all words, so that one between two words does not divide a phrase.
 
+use crate::WORD_BYTES_MAX;
 use crate::fold::{fold, fold_cluster};
 use crate::script::is_unspaced;
 use crate::symbols::next_symbol;
 use std::ops::Range;
 use unicode_normalization::char::is_combining_mark;
 
-/// Bytes of a folded word; the rest is left out. Longer ones are codes in links, of which the beginning is enough.
-pub const WORD_BYTES_MAX: usize = 40;
 /// A character and its marks; further marks are left out.
 const CLUSTER_CHARACTERS_MAX: usize = 5;
 

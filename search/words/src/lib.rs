@@ -13,7 +13,10 @@ mod symbols;
 mod texts;
 
 pub use grams::{Grams, anything};
-pub use lexer::{Kind, Lexer, WORD_BYTES_MAX, Word};
+pub use lexer::{Kind, Lexer, Word};
 pub use phrase::{Phrase, PhraseWord};
 pub use script::wraps_anywhere;
 pub use texts::{Condition, Field, Question, Texts, WordList, occurrences};
+
+/// Bytes of a folded word; the rest is left out. Longer ones are codes in links, of which the beginning is enough.
+pub const WORD_BYTES_MAX: usize = 40;

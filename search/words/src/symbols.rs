@@ -1,6 +1,6 @@
 //! Symbols that people search for: emoji, currency signs and the like, and the signs of names such as `C++` and `C#`.
 
-use crate::lexer::WORD_BYTES_MAX;
+use crate::WORD_BYTES_MAX;
 use crate::script::is_unspaced;
 use std::ops::Range;
 use unicode_normalization::UnicodeNormalization;

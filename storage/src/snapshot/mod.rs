@@ -6,10 +6,11 @@
 mod export;
 mod install;
 
-pub(crate) use export::build;
 pub use export::{Cursor, Manifest, Snapshot};
 pub use install::{Install, PIECE_BYTES_MAX};
 
+use crate::Done;
+use crate::state::{GroupState, when_settled};
 use bytes::Bytes;
 use model::{AccountId, BodyHash, FolderId, Touch};
 use std::io;
@@ -23,6 +24,24 @@ pub struct Position {
     pub position: Bytes,
     /// The opaque membership as of that entry.
     pub membership: Option<Bytes>,
+}
+
+impl GroupState {
+    /// Makes a snapshot of what is applied now; `done` once its files are durable, so that the log up to it may go.
+    pub fn snapshot(&self, done: Done<Snapshot>) {
+        // It lists what the group has on disk, which a crash in an installation leaves between two states.
+        let shared = self.shared().clone();
+        let build = move |settled: io::Result<()>| match settled {
+            Ok(()) => export::build(&shared, done),
+            Err(error) => done(Err(error)),
+        };
+        when_settled(self.shared(), Box::new(build));
+    }
+
+    /// Begins to take over a snapshot of another replica. The group goes on with its old rows until it is finished.
+    pub fn install(&self) -> io::Result<Install> {
+        Install::begin(self.shared())
+    }
 }
 
 /// One piece of a snapshot's stream.

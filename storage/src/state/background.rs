@@ -1,15 +1,16 @@
 //! Work behind the acknowledgements, on one thread: flags into file names, files to disk, unreferenced bodies away,
 //! memory watched. Nothing waits for it but snapshots and purging.
 
+use super::idle_memory::IdleMemory;
 use super::local::{LocalRows, Redo, Spot};
 use super::project::Projection;
 use super::view::io_error;
 use super::{Core, Shared, trash};
 use crate::executor::Executor;
+use crate::free_space::SpaceWatch;
 use crate::key::{self, Local, Meta};
 use crate::log::add;
 use crate::rows::{Batch, Column, Sync};
-use crate::store::{IdleMemory, SpaceWatch};
 use crate::{Done, limits};
 use model::mailbox::maildir;
 use parking_lot::{Condvar, Mutex};

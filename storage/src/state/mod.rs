@@ -8,6 +8,7 @@ mod apply;
 mod background;
 mod cache;
 mod defer;
+mod idle_memory;
 mod local;
 mod overlay;
 mod project;
@@ -33,7 +34,6 @@ use crate::executor::Executor;
 use crate::key::{self, Generation};
 use crate::log::{GroupLog, Metrics};
 use crate::rows::{Batch, Column, Rows, Sync};
-use crate::snapshot::Snapshot;
 use crate::{Decode, Done};
 use bytes::Bytes;
 use model::{BodyHash, GroupId, Outcome};
@@ -228,17 +228,6 @@ impl GroupState {
         ReadView::new(self.shared.group, self.shared.core.rows.snapshot())
     }
 
-    /// Makes a snapshot of what is applied now; `done` once its files are durable, so that the log up to it may go.
-    pub fn snapshot(&self, done: Done<Snapshot>) {
-        // It lists what the group has on disk, which a crash in an installation leaves between two states.
-        let shared = self.shared.clone();
-        let build = move |settled: io::Result<()>| match settled {
-            Ok(()) => crate::snapshot::build(&shared, done),
-            Err(error) => done(Err(error)),
-        };
-        when_settled(&self.shared, Box::new(build));
-    }
-
     /// Gives a body that was missing and is staged now its place and names, on the group's apply thread.
     pub(crate) fn repair(&self, hash: BodyHash, done: Done<()>) {
         let shared = self.shared.clone();
@@ -248,11 +237,6 @@ impl GroupState {
     /// Whether rows name a body.
     pub(crate) fn names_body(&self, hash: &BodyHash) -> io::Result<bool> {
         Ok(!repair::names_of(&self.shared, hash)?.is_empty())
-    }
-
-    /// Begins to take over a snapshot of another replica. The group goes on with its old rows until it is finished.
-    pub fn install(&self) -> io::Result<crate::snapshot::Install> {
-        crate::snapshot::Install::begin(&self.shared)
     }
 
     pub(crate) fn shared(&self) -> &Arc<Shared> {

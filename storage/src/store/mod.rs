@@ -2,18 +2,17 @@
 
 mod directory;
 mod erase;
-mod idle_memory;
 mod memory;
 mod rewrite;
-mod space;
 
 pub use directory::{IDENTITY_FILE, OpenError};
 pub use rewrite::RewriteStatus;
-pub use space::{SpaceStatus, SpaceWatch};
 
+use crate::Decode;
 use crate::bodies::Bodies;
 use crate::disk::{Disk, RealDisk};
 use crate::executor::Executor;
+use crate::free_space::{SpaceStatus, SpaceWatch};
 use crate::key;
 use crate::limits;
 use crate::log::{Batches, GroupLog, Inline, LogWriter, Metrics, MetricsView, Simulated, SyncClock};
@@ -21,7 +20,6 @@ use crate::rows::{Column, RocksRows, Rows, RowsFigures, WalKind};
 use crate::state::{Background, Core, GroupState};
 use bytes::Bytes;
 use directory::Lock;
-pub(crate) use idle_memory::IdleMemory;
 use model::{BodyHash, GroupId};
 use parking_lot::{Mutex, RwLock};
 use rewrite::Rewrite;
@@ -32,9 +30,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::channel;
 use std::thread::JoinHandle;
-
-/// Reads the entry in a log record; `None` when it holds none (a membership, say). Asked only after a crash.
-pub type Decode = Arc<dyn Fn(&[u8]) -> io::Result<Option<model::Entry>> + Send + Sync>;
 
 /// Told how a slow start goes: groups ready, groups in all.
 pub type Progress = Box<dyn Fn(usize, usize) + Send>;
