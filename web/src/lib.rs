@@ -2,48 +2,33 @@
 //! cluster, storage or consensus.
 #![forbid(unsafe_code)]
 
-mod account;
-mod archive;
-mod compress;
-mod contacts;
-mod download;
-mod events;
-mod export;
-mod image;
+mod auth;
+mod handler;
+mod health;
+mod jmap;
 mod limits;
-mod links;
-mod listener;
-mod login;
-mod mail;
-mod media_type;
 mod message;
-mod page;
-mod passkey;
-mod places;
-mod proxies;
-mod routes;
+mod router;
 mod server;
-mod state_change;
-mod unread;
-mod websocket;
+mod site;
 
-pub use export::mbox;
-pub use listener::Incoming;
-pub use proxies::Proxies;
-pub use routes::{Endpoints, router};
-pub use server::SPOKEN;
+pub use health::{Endpoints, router};
+pub use jmap::mbox;
+pub use server::listener::Incoming;
+pub use server::proxies::Proxies;
+pub use server::tls::SPOKEN;
 
 use axum::{Extension, middleware};
 use futures::FutureExt;
+use jmap::Stopping;
 use limits::{CHECKS, PEOPLE};
-use listener::BoundedListener;
 use mail_api::Health;
 use mail_api::mail::MailService;
+use server::listener::{BoundedListener, Peer};
 use std::io;
 use std::sync::Arc;
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
-use websocket::Stopping;
 
 /// Serves until `stop`; requests on their way are answered.
 ///
@@ -55,7 +40,7 @@ pub async fn serve(
     health: Arc<dyn Health>,
     stop: impl Future<Output = ()> + Send + 'static,
 ) -> io::Result<()> {
-    let service = router(endpoints, health).into_make_service_with_connect_info::<listener::Peer>();
+    let service = router(endpoints, health).into_make_service_with_connect_info::<Peer>();
     axum::serve(BoundedListener::new(incoming, CHECKS, Proxies::default()), service).with_graceful_shutdown(stop).await
 }
 
@@ -70,8 +55,8 @@ pub async fn serve_mail(
     let listener = BoundedListener::new(incoming, PEOPLE, proxies.clone());
     let (stopping, is_stopping) = watch::channel(());
     tokio::spawn(stop.map(|()| drop(stopping)));
-    let router = mail::router(mail)
+    let router = router::router(mail)
         .layer(Extension(Stopping(is_stopping.clone())))
-        .layer(middleware::from_fn_with_state(proxies, proxies::find_client));
-    server::serve(listener, acceptor, router, is_stopping).await;
+        .layer(middleware::from_fn_with_state(proxies, server::proxies::find_client));
+    server::tls::serve(listener, acceptor, router, is_stopping).await;
 }

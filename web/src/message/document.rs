@@ -2,7 +2,7 @@
 
 use super::images::Images;
 use super::sanitize::{Sanitized, class};
-use crate::links::Kind;
+use super::signed_urls::Kind;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{Html, IntoResponse, Response};
 use base64::Engine as _;

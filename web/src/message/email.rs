@@ -69,7 +69,7 @@ async fn get<T: DeserializeOwned>(
     let request = json!({ "using": using, "methodCalls": [["Email/get", arguments, "e"]] });
     let answer = account.request(request.to_string().into_bytes()).await;
     if answer.status != 200 {
-        return Err(crate::mail::respond(answer));
+        return Err(crate::handler::respond(answer));
     }
     let mut response: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
     let call = response.pointer_mut("/methodResponses/0").map(Value::take).unwrap_or_default();

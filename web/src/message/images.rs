@@ -1,8 +1,8 @@
 //! Which images of a message are shown, and where its frame gets them: parts of the message and, when the reader wants it, images of
 //! other servers through the node's proxy. The frame itself never asks another server.
 
+use super::signed_urls::Links;
 use crate::limits::REMOTE_IMAGES_MAX;
-use crate::links::Links;
 use ammonia::Url;
 use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -5,21 +5,23 @@
 //!                                       ↘ sheet: its style sheets   ↗
 //! ```
 
+mod archive;
 mod document;
 mod elements;
 pub mod email;
+mod image_proxy;
 mod images;
 mod outline;
 mod sanitize;
 mod sheet;
+mod signed_urls;
 mod style;
 mod text;
 mod tokens;
 
-use crate::archive;
+use crate::auth::login::User;
+use crate::handler::{Mail, server};
 use crate::limits::{SHOWN_PARTS_MAX, TEXT_BYTES_MAX};
-use crate::login::User;
-use crate::mail::{Mail, server};
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::http::request::Parts;
@@ -40,6 +42,7 @@ pub fn routes() -> Router<Mail> {
         .route("/message/{account}/{email}", get(show))
         .route("/message/{account}/{email}/attachments.zip", get(attachments))
         .route("/message/{account}/{email}/unsubscribe", post(unsubscribe))
+        .merge(image_proxy::routes())
 }
 
 /// An Email's HTML as a document for a frame.
@@ -60,7 +63,7 @@ async fn show(
     let share = TEXT_BYTES_MAX / texts.clamp(1, SHOWN_PARTS_MAX);
     let holder = account.link_holder();
     let texts = email::texts(account, of, share).await?;
-    let images = Images::new(server.clone(), crate::links::of(&mail), holder, content_ids(&body), look.images);
+    let images = Images::new(server.clone(), signed_urls::of(&mail), holder, content_ids(&body), look.images);
     let shown = tokio::task::spawn_blocking(move || {
         let images = Arc::new(images);
         let (parts, is_cut) = render(&body, texts, &images);
@@ -136,7 +139,7 @@ fn picture(part: &Part) -> String {
 mod tests {
     use super::images::tests::images;
     use super::{Part, Text, render};
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::body::Body;
     use axum::http::{HeaderMap, Request};
     use mail_api::fake::PASSWORD;

@@ -1,8 +1,8 @@
 //! Places for connections. There is always one for a newcomer: the oldest connection of the network that has the most
 //! loses its own. Requests here are answered in milliseconds, so the oldest is an idle one, as a rule of a flood.
 
+use super::proxies::Proxies;
 use crate::limits::Bounds;
-use crate::proxies::Proxies;
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, Ipv6Addr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

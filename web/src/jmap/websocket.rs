@@ -1,13 +1,13 @@
 //! JMAP over WebSocket (RFC 8887): one task per connection, which starts requests, pushes state changes and pings. Requests run side
 //! by side; their responses are sent in the order in which they are ready.
 
+use super::state_change::Types;
+use crate::auth::login::User;
+use crate::handler::server;
 use crate::limits::{
     PING_INTERVAL_MAX, REQUEST_BYTES_MAX, REQUESTS_PER_SOCKET_MAX, SOCKET_BUFFER_BYTES, SOCKET_MESSAGE_BYTES_MAX,
     SOCKET_SEND_TIMEOUT, SOCKET_SETTINGS_PER_PING_MAX,
 };
-use crate::login::User;
-use crate::mail::server;
-use crate::state_change::Types;
 use axum::Extension;
 use axum::extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code};
 use axum::http::request::Parts;

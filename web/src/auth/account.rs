@@ -1,11 +1,11 @@
 //! The owner's account, for pages: `/account` and what is below it. Programs have no way to it: an app password must not make another
 //! one.
 
+use super::login::{Owner, not_logged_in, session_cookie};
+use super::passkey;
+use crate::handler::Mail;
 use crate::limits::{ACCOUNT_REQUEST_BYTES_MAX, PREFERENCES_BYTES_MAX};
-use crate::listener::Peer;
-use crate::login::{Owner, not_logged_in, session_cookie};
-use crate::mail::Mail;
-use crate::passkey;
+use crate::server::listener::Peer;
 use axum::body::Bytes;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Path};
 use axum::http::{HeaderMap, StatusCode, header};
@@ -143,7 +143,7 @@ async fn set_preferences(owner: Owner, from: From, body: Bytes) -> Response {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::body::Body;
     use axum::http::Request;
     use mail_api::fake::PASSWORD;

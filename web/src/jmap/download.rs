@@ -1,7 +1,7 @@
 //! Downloads of blobs (RFC 8620 section 6.2), whole or one range of bytes (RFC 9110 section 14).
 
-use crate::login::User;
-use crate::media_type::MediaType;
+use super::media_type::MediaType;
+use crate::auth::login::User;
 use axum::body::Body;
 use axum::extract::{Path, Query};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
@@ -113,7 +113,7 @@ fn percent(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::http::Request;
     use mail_api::fake::PASSWORD;
 

@@ -1,8 +1,8 @@
 //! Changes of an account told as server-sent events (RFC 8620 section 7.3).
 
+use super::state_change::Types;
+use crate::auth::login::User;
 use crate::limits::{PING_INTERVAL_MAX, PING_INTERVAL_MIN};
-use crate::login::User;
-use crate::state_change::Types;
 use axum::body::Body;
 use axum::extract::Query;
 use axum::http::{HeaderMap, HeaderValue, header};

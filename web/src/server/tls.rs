@@ -1,7 +1,7 @@
 //! Connections over TLS, each with the version of HTTP that its handshake chose. `axum::serve` would find that out from the first bytes, in a
 //! buffer of twice the size for as long as the connection lives: thousands of pages keep one to hear of changes.
 
-use crate::listener::{BoundedListener, BoundedStream, Incoming, Peer};
+use super::listener::{BoundedListener, BoundedStream, Incoming, Peer};
 use axum::Router;
 use axum::extract::ConnectInfo;
 use axum::http::Request;

@@ -1,7 +1,7 @@
 //! `/contacts.vcf`: all contacts as one vCard file (RFC 6350), and such files to be added to them.
 
-use crate::login::User;
-use crate::mail::{Mail, respond};
+use crate::auth::login::User;
+use crate::handler::{Mail, respond};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::Query;
@@ -49,7 +49,7 @@ async fn import(User(account): User, headers: HeaderMap, body: Body) -> Response
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::http::Request;
     use mail_api::fake::PASSWORD;
 

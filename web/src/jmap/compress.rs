@@ -1,8 +1,7 @@
 //! Responses of JMAP in gzip: a list of Emails is a tenth as large on the wire.
 
+use crate::handler::{self, accepts};
 use crate::limits::COMPRESSED_BYTES_MIN;
-use crate::mail;
-use crate::page::accepts;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use flate2::Compression;
@@ -20,7 +19,7 @@ pub async fn respond(request: &HeaderMap, mut answer: Answer) -> Response {
             _ => return StatusCode::INTERNAL_SERVER_ERROR.into_response(),
         }
     }
-    let mut response = mail::respond(answer);
+    let mut response = handler::respond(answer);
     let headers = response.headers_mut();
     headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
     if is_compressed {

@@ -1,8 +1,8 @@
 //! Accepting HTTP connections: a bounded number, each for a bounded time, and always one more (see [`Places`]).
 
+use super::connection_limiter::{Place, Places};
+use super::proxies::Proxies;
 use crate::limits::{ACCEPT_FAILURE_PAUSE, Bounds};
-use crate::places::{Place, Places};
-use crate::proxies::Proxies;
 use axum::extract::connect_info::Connected;
 use axum::serve::{IncomingStream, Listener};
 use std::io;

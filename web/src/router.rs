@@ -1,57 +1,26 @@
-//! Mail over HTTPS: JMAP (RFC 8620) for programs and pages.
+//! The router of the HTTPS port: joins the endpoints and adds the headers and limits that hold for all of them.
 
-use crate::account;
-use crate::compress;
-use crate::contacts;
-use crate::download::download;
-use crate::events::events;
-use crate::export;
-use crate::image;
+use crate::auth::{account, login};
+use crate::handler::Mail;
 use crate::limits::REQUEST_BYTES_MAX;
-use crate::login::{self, User};
-use crate::message;
-use crate::page;
-use crate::unread::read_rest;
-use crate::websocket::websocket;
-use axum::body::{Body, Bytes};
-use axum::extract::{DefaultBodyLimit, Path, Query, State};
-use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::response::{IntoResponse, Response};
-use axum::routing::{any, get, post};
+use crate::server::request_drain::read_rest;
+use crate::site::{discovery, page};
+use crate::{jmap, message};
+use axum::extract::DefaultBodyLimit;
+use axum::http::{HeaderValue, header};
+use axum::response::Response;
+use axum::routing::get;
 use axum::{Router, middleware};
-use futures::StreamExt;
-use mail_api::mail::{Answer, Content, MailService};
-use serde::Deserialize;
-use std::io;
-use std::sync::Arc;
-
-/// Who answers.
-pub type Mail = Arc<dyn MailService>;
 
 /// The routes of the port.
 pub fn router(mail: Mail) -> Router {
     Router::new()
         .route("/healthz", get(|| async { "ok\n" }))
-        // RFC 8620 section 2.2: where clients look first.
-        .route("/.well-known/jmap", get(session))
-        .route("/.well-known/mta-sts.txt", get(sts_policy))
-        .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig))
-        .route("/mail/config-v1.1.xml", get(autoconfig))
-        .route("/jmap/session", get(session))
-        .route("/jmap/api", post(request))
-        .route("/jmap/upload/{account}", post(upload))
-        .route("/import/{account}", post(import))
-        .route("/jmap/events", get(events))
-        // CONNECT opens one over HTTP/2 (RFC 8441 section 4).
-        .route("/jmap/ws", any(websocket))
-        .route("/jmap/download/{account}/{blob}/{name}", get(download))
+        .merge(jmap::routes())
         .merge(login::routes())
         .merge(account::routes())
-        .merge(contacts::routes())
-        .merge(export::routes())
         .merge(message::routes())
-        .merge(image::routes())
+        .merge(discovery::routes())
         .merge(page::routes())
         .layer(DefaultBodyLimit::max(REQUEST_BYTES_MAX))
         .layer(middleware::map_response(harden))
@@ -77,96 +46,20 @@ async fn harden(mut response: Response) -> Response {
     response
 }
 
-pub fn respond(answer: Answer) -> Response {
-    let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-    let headers =
-        [(header::CONTENT_TYPE, answer.media_type), (header::CACHE_CONTROL, "no-cache, no-store, must-revalidate")];
-    // RFC 9110 section 15.5.2. With `Basic` a browser would ask for a password in a window of its own.
-    let challenge =
-        (status == StatusCode::UNAUTHORIZED).then_some([(header::WWW_AUTHENTICATE, "Bearer realm=\"mail\"")]);
-    (status, headers, challenge, answer.body).into_response()
-}
-
-/// The address under which the client reached this server; it goes back to this client only.
-pub fn server(parts: &Parts) -> Option<String> {
-    let authority = parts.uri.authority().map(|authority| authority.as_str());
-    let host = authority.or_else(|| parts.headers.get(header::HOST)?.to_str().ok())?;
-    let is_plain = |octet: u8| octet.is_ascii_alphanumeric() || b".-:[]".contains(&octet);
-    host.bytes().all(is_plain).then(|| format!("https://{host}"))
-}
-
-async fn session(User(account): User, parts: Parts) -> Response {
-    match server(&parts) {
-        Some(server) => respond(account.session(&server)),
-        None => (StatusCode::BAD_REQUEST, "missing Host header\n").into_response(),
-    }
-}
-
-/// RFC 8461 section 3.3: mail hosts ask for it without a login.
-async fn sts_policy(State(mail): State<Mail>, parts: Parts) -> Response {
-    let server = server(&parts).unwrap_or_default();
-    let host = server.trim_start_matches("https://").split(':').next().unwrap_or_default();
-    mail.sts_policy(host).map_or_else(|| StatusCode::NOT_FOUND.into_response(), IntoResponse::into_response)
-}
-
-/// Mail programs ask for it before they have a password.
-async fn autoconfig(State(mail): State<Mail>) -> Response {
-    ([(header::CONTENT_TYPE, "text/xml; charset=utf-8")], mail.autoconfig()).into_response()
-}
-
-async fn request(User(account): User, headers: HeaderMap, body: Bytes) -> Response {
-    // Another type could be sent by a page of somebody else without being asked (RFC 8620 section 8.1 wants this one).
-    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("application/json") {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json\n").into_response();
-    }
-    compress::respond(&headers, account.request(body.into()).await).await
-}
-
-/// RFC 8620 section 6.1. The type is what the client says, and never found out from the content.
-async fn upload(User(account): User, Path(owner): Path<String>, headers: HeaderMap, body: Body) -> Response {
-    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
-    let media_type = media_type.unwrap_or("application/octet-stream").to_owned();
-    respond(account.upload(owner, media_type, content(body)).await)
-}
-
-fn content(body: Body) -> Content {
-    body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed()
-}
-
-#[derive(Deserialize)]
-struct Import {
-    /// An EmailImport (RFC 8621 section 4.8) as JSON, without `blobId`.
-    email: String,
-}
-
-/// One message, without an upload before: an account has a bounded number of uploads a day.
-async fn import(
-    User(account): User,
-    Path(owner): Path<String>,
-    Query(Import { email }): Query<Import>,
-    headers: HeaderMap,
-    body: Body,
-) -> Response {
-    // A form of another site cannot send this type.
-    if headers.get(header::CONTENT_TYPE).is_none_or(|value| value != "message/rfc822") {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be message/rfc822\n").into_response();
-    }
-    respond(account.import(owner, email, content(body)).await)
-}
-
 #[cfg(test)]
 pub mod tests {
     use super::*;
-    use crate::listener::Peer;
+    use crate::server::listener::Peer;
+    use axum::body::Body;
     use axum::extract::ConnectInfo;
-    use axum::http::Request;
+    use axum::http::{HeaderMap, Request};
     use base64::Engine as _;
     use base64::engine::general_purpose::STANDARD;
     use mail_api::AdminService;
     use mail_api::admin::AdminCommand;
     use mail_api::fake::{BLOB, FakeNode, PASSWORD};
     use std::net::IpAddr;
+    use std::sync::Arc;
     use tower_service::Service;
 
     /// One with an account.

@@ -1,8 +1,8 @@
 //! The endpoints. `/healthz` says the process lives, `/readyz` that it takes mail, `/metrics` counts. Metrics show a node's
 //! traffic: they are served to private networks only, in full on a port of their own and as a frozen list on the HTTP port.
 
-use crate::listener::Peer;
-use crate::proxies::forwarded_clients;
+use crate::server::listener::Peer;
+use crate::server::proxies::forwarded_clients;
 use axum::Router;
 use axum::extract::{ConnectInfo, State};
 use axum::http::{HeaderMap, StatusCode, Uri, header};

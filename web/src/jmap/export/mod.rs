@@ -2,10 +2,10 @@
 
 pub mod mbox;
 
-use crate::download::dispose;
+use crate::auth::login::User;
+use crate::handler::{Mail, respond};
+use crate::jmap::download::dispose;
 use crate::limits::EXPORT_PAGE;
-use crate::login::User;
-use crate::mail::{Mail, respond};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::Path;
@@ -172,7 +172,7 @@ fn message(item: &Item, content: Content) -> Message {
 
 #[cfg(test)]
 mod tests {
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::body::Body;
     use axum::http::Request;
     use mail_api::fake::PASSWORD;

@@ -1,10 +1,10 @@
 //! Who a request comes from. Programs send a password (RFC 7617) or the token of a session (RFC 6750) with each; pages log in
 //! once and have a cookie, which any node honours.
 
+use super::passkey;
+use crate::handler::{Mail, server};
 use crate::limits::{CREDENTIALS_BYTES_MAX, LOGIN_BYTES_MAX, SESSION_SECONDS};
-use crate::listener::Peer;
-use crate::mail::{Mail, server};
-use crate::passkey;
+use crate::server::listener::Peer;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
@@ -179,7 +179,7 @@ fn refused(error: LoginError, scheme: &str) -> Response {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::body::Body;
     use axum::http::Request;
     use mail_api::fake::PASSWORD;

@@ -1,9 +1,9 @@
 //! Images that the frame of a message loads, by signed addresses: parts of messages, and images of other servers, which the node
 //! fetches, so that the sender does not learn who reads, and where. What an image is its own bytes say.
 
+use super::signed_urls::{self, Kind};
+use crate::handler::Mail;
 use crate::limits::IMAGE_HEAD_BYTES;
-use crate::links::{self, Kind};
-use crate::mail::Mail;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Path, State};
@@ -26,7 +26,7 @@ async fn inline(
     Path((until, signature, holder, blob)): Path<(u64, String, String, String)>,
 ) -> Response {
     let target = format!("{holder}/{blob}");
-    let Some(left) = links::of(&mail).check(Kind::Inline, until, &signature, &target) else { return forbidden() };
+    let Some(left) = signed_urls::of(&mail).check(Kind::Inline, until, &signature, &target) else { return forbidden() };
     match mail.blob(&holder, &blob).await {
         Ok(Some(content)) => image(content, left).await,
         Ok(None) => not_found(),
@@ -35,8 +35,8 @@ async fn inline(
 }
 
 async fn remote(State(mail): State<Mail>, Path((until, signature, url)): Path<(u64, String, String)>) -> Response {
-    let Some(left) = links::of(&mail).check(Kind::Remote, until, &signature, &url) else { return forbidden() };
-    let Some(url) = links::remote_url(&url) else { return not_found() };
+    let Some(left) = signed_urls::of(&mail).check(Kind::Remote, until, &signature, &url) else { return forbidden() };
+    let Some(url) = signed_urls::remote_url(&url) else { return not_found() };
     match mail.fetch_image(&url).await {
         Ok(content) => image(content, left).await,
         Err(reason) => (StatusCode::BAD_GATEWAY, format!("{reason}\n")).into_response(),
@@ -87,8 +87,8 @@ fn media_type(bytes: &[u8]) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::links::Links;
-    use crate::mail::tests::{ask_as, node};
+    use crate::message::signed_urls::Links;
+    use crate::router::tests::{ask_as, node};
     use axum::http::Request;
     use mail_api::fake::{BLOB, IMAGE, IMAGE_URL, LINK_KEY};
 
@@ -102,7 +102,7 @@ mod tests {
 
     #[tokio::test]
     async fn images_are_had_by_signed_addresses_alone() {
-        let links = Links::new(&LINK_KEY, crate::links::now_seconds());
+        let links = Links::new(&LINK_KEY, crate::message::signed_urls::now_seconds());
         let remote = links.remote(IMAGE_URL).unwrap();
         assert_eq!(get(&remote).await, (200, "image/gif".into()));
         assert_eq!(get(&links.inline("A1", IMAGE.0)).await, (200, "image/gif".into()));
@@ -111,7 +111,7 @@ mod tests {
         assert_eq!(get(&links.remote("https://other.example/").unwrap()).await.0, 502);
         for forged in [
             remote.replace("/remote/1", "/remote/2"),
-            Links::new(b"x", crate::links::now_seconds()).inline("A1", IMAGE.0),
+            Links::new(b"x", crate::message::signed_urls::now_seconds()).inline("A1", IMAGE.0),
         ] {
             assert_eq!(get(&forged).await.0, 403, "{forged}");
         }

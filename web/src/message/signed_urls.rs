@@ -1,8 +1,8 @@
 //! Addresses of images that a message's frame loads. Its requests carry no cookie, so that the address itself has to show that a node
 //! made it for somebody who may read the message: it is signed with a key of the cluster, and ends.
 
+use crate::handler::Mail;
 use crate::limits::{LINK_PERIOD_SECONDS, REMOTE_URL_BYTES_MAX};
-use crate::mail::Mail;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ring::hmac;

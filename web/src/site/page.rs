@@ -1,7 +1,7 @@
 //! The webmail page: files that `build.rs` has put into the binary. Any node may be asked for any of them; during an upgrade a node
 //! may not have the one that another node's page names, and the page loads itself anew then.
 
-use crate::mail::Mail;
+use crate::handler::{Mail, accepts};
 use axum::Router;
 use axum::extract::Path;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -83,16 +83,6 @@ fn respond(files: &'static [File], path: &str, headers: &HeaderMap) -> Response 
     response
 }
 
-/// RFC 9110 section 12.5.3, as far as browsers use it.
-pub fn accepts(headers: &HeaderMap, encoding: &str) -> bool {
-    let values = headers.get_all(header::ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
-    values.flat_map(|value| value.split(',')).any(|item| {
-        let (name, weight) = item.split_once(';').unwrap_or((item, ""));
-        let is_refused = weight.trim().strip_prefix("q=").is_some_and(|weight| weight.parse() == Ok(0.0));
-        name.trim().eq_ignore_ascii_case(encoding) && !is_refused
-    })
-}
-
 fn media_type(path: &str) -> &'static str {
     match path.rsplit('.').next().unwrap_or_default() {
         "html" => "text/html; charset=utf-8",
@@ -113,7 +103,7 @@ fn media_type(path: &str) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::body::{Body, to_bytes};
     use axum::http::Request;
 

@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::limits::{Bounds, PEOPLE};
-use crate::listener::{BoundedListener, Peer};
-use crate::mail::router;
-use crate::proxies::Proxies;
+use crate::router::router;
+use crate::server::listener::{BoundedListener, Peer};
+use crate::server::proxies::Proxies;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::SinkExt;

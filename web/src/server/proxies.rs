@@ -2,7 +2,7 @@
 //!
 //! Only `X-Forwarded-For` is trusted. Proxies that do not know `Forwarded` (RFC 7239) pass on what a client has put there.
 
-use crate::listener::Peer;
+use super::listener::Peer;
 use axum::extract::{ConnectInfo, Request, State};
 use axum::http::HeaderMap;
 use axum::middleware::Next;

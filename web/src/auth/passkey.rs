@@ -1,9 +1,9 @@
 //! Passkeys over HTTP: `/login/passkey` and `/account/passkeys`. Bytes are base64url in JSON, as in WebAuthn section 5.1.
 
-use crate::account::{From, Present, carry_out};
-use crate::listener::Peer;
-use crate::login::{Owner, foreign_page, is_own_page, not_logged_in, session_cookie};
-use crate::mail::{Mail, server};
+use super::account::{From, Present, carry_out};
+use super::login::{Owner, foreign_page, is_own_page, not_logged_in, session_cookie};
+use crate::handler::{Mail, server};
+use crate::server::listener::Peer;
 use axum::extract::{ConnectInfo, Path, State};
 use axum::http::request::Parts;
 use axum::http::{StatusCode, header};
@@ -123,7 +123,7 @@ async fn remove(owner: Owner, from: From, Path(id): Path<u64>) -> Response {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mail::tests::{ask_as, node};
+    use crate::router::tests::{ask_as, node};
     use axum::body::Body;
     use axum::http::Request;
     use mail_api::fake::{PASSKEY_CHALLENGE, PASSWORD};

@@ -1,0 +1,5 @@
+//! Authentication of requests, and the endpoints with which users log in and manage their credentials.
+
+pub mod account;
+pub mod login;
+mod passkey;

@@ -1,0 +1,95 @@
+//! The endpoints of JMAP (RFC 8620): session, API, blobs and push; and the import and export of messages and contacts.
+
+mod compress;
+mod contacts;
+mod download;
+mod event_source;
+mod export;
+mod media_type;
+mod state_change;
+mod websocket;
+
+pub use export::mbox;
+pub use websocket::Stopping;
+
+use crate::auth::login::User;
+use crate::handler::{Mail, respond, server};
+use axum::Router;
+use axum::body::{Body, Bytes};
+use axum::extract::{Path, Query};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{any, get, post};
+use download::download;
+use event_source::events;
+use futures::StreamExt;
+use mail_api::mail::Content;
+use serde::Deserialize;
+use std::io;
+use websocket::websocket;
+
+/// All of them need a login.
+pub fn routes() -> Router<Mail> {
+    Router::new()
+        // RFC 8620 section 2.2: where clients look first.
+        .route("/.well-known/jmap", get(session))
+        .route("/jmap/session", get(session))
+        .route("/jmap/api", post(request))
+        .route("/jmap/upload/{account}", post(upload))
+        .route("/import/{account}", post(import))
+        .route("/jmap/events", get(events))
+        // CONNECT opens one over HTTP/2 (RFC 8441 section 4).
+        .route("/jmap/ws", any(websocket))
+        .route("/jmap/download/{account}/{blob}/{name}", get(download))
+        .merge(contacts::routes())
+        .merge(export::routes())
+}
+
+async fn session(User(account): User, parts: Parts) -> Response {
+    match server(&parts) {
+        Some(server) => respond(account.session(&server)),
+        None => (StatusCode::BAD_REQUEST, "missing Host header\n").into_response(),
+    }
+}
+
+async fn request(User(account): User, headers: HeaderMap, body: Bytes) -> Response {
+    // Another type could be sent by a page of somebody else without being asked (RFC 8620 section 8.1 wants this one).
+    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("application/json") {
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json\n").into_response();
+    }
+    compress::respond(&headers, account.request(body.into()).await).await
+}
+
+/// RFC 8620 section 6.1. The type is what the client says, and never found out from the content.
+async fn upload(User(account): User, Path(owner): Path<String>, headers: HeaderMap, body: Body) -> Response {
+    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
+    let media_type = media_type.unwrap_or("application/octet-stream").to_owned();
+    respond(account.upload(owner, media_type, content(body)).await)
+}
+
+fn content(body: Body) -> Content {
+    body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed()
+}
+
+#[derive(Deserialize)]
+struct Import {
+    /// An EmailImport (RFC 8621 section 4.8) as JSON, without `blobId`.
+    email: String,
+}
+
+/// One message, without an upload before: an account has a bounded number of uploads a day.
+async fn import(
+    User(account): User,
+    Path(owner): Path<String>,
+    Query(Import { email }): Query<Import>,
+    headers: HeaderMap,
+    body: Body,
+) -> Response {
+    // A form of another site cannot send this type.
+    if headers.get(header::CONTENT_TYPE).is_none_or(|value| value != "message/rfc822") {
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be message/rfc822\n").into_response();
+    }
+    respond(account.import(owner, email, content(body)).await)
+}
