@@ -36,7 +36,7 @@ fuzz TARGET SECONDS="60":
     {{cargo}} +nightly fuzz run {{TARGET}} {{CARGO_TARGET_DIR}}/corpus/{{TARGET}} fuzz/corpus/{{TARGET}} -- -max_total_time={{SECONDS}}
 
 # Faults on three real nodes, by default for a minute; needs root
-jepsen *ARGUMENTS="--workload set,flags,bank --nemesis kill-leader,partition-halves,pause-one --minutes 1 --clients 2 --rate 4":
+jepsen *ARGUMENTS="--workload set,flags,bank,uids,rights --nemesis kill-leader,kill-all,partition-halves,pause-one,slow --minutes 1 --clients 2 --rate 3":
     {{cargo}} build --release -p node -p jepsen
     {{as_root}} env MAILNODE_BINARY={{CARGO_TARGET_DIR}}/release/mailnode \
       {{CARGO_TARGET_DIR}}/release/jepsen run --store {{CARGO_TARGET_DIR}}/jepsen-store {{ARGUMENTS}}
