@@ -66,13 +66,14 @@ pub fn notes(plan: &Plan, faults: &[Fault], cluster: &[String], whole_ms: Option
 /// Judges a history.
 ///
 /// # Errors
-/// When it names a workload that there is not.
+/// When it names an unknown workload, or none.
 pub fn judge(entries: &[Entry]) -> Result<Report> {
     let noted = |name: &'static str| {
         entries.iter().filter(move |entry| entry.workload == "nemesis" && entry.f == name).map(|entry| &entry.value)
     };
     let plan = noted(RUN).next().map(plan_of);
     let names = plan.as_ref().map_or_else(|| workloads_in(entries), |plan| plan.workloads.clone());
+    anyhow::ensure!(!names.is_empty(), "the history has no operations");
     let minutes = plan.as_ref().map_or(0.0, |plan| plan.length_ms as f64 / 60_000.0);
     let workloads: Vec<Box<dyn Workload>> =
         names.iter().map(|name| workload::by_name(name, minutes, &Sink::default())).collect::<Result<_>>()?;
@@ -193,7 +194,7 @@ mod tests {
         assert_eq!(both(&recorded(20, 1, &[])), [Ended::Valid; 2]);
         assert_eq!(both(&recorded(19, 1, &[])), [Ended::Violated; 2], "a lost message");
         assert_eq!(both(&recorded(20, 1, &["n1 ended by itself".into()])), [Ended::Violated; 2]);
-        assert_eq!(both(&recorded(20, 0, &[])), [Ended::Rejected; 2], "the fault did not fire");
+        assert_eq!(both(&recorded(20, 0, &[])), [Ended::Inconclusive; 2], "the fault did not fire");
         let report = judge(&recorded(20, 1, &[])).unwrap();
         assert_eq!((report.whole_ms, report.faults.len()), (Some(7), 1));
     }

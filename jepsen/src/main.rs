@@ -1,9 +1,10 @@
 //! `jepsen`: fault injection on real nodes, in the manner of Jepsen. Speaks SMTP, IMAP, JMAP and the CLI, knows nothing of the
-//! node's inside. Exit codes: 0 valid, 1 a violation, 2 the harness failed or the run proves nothing, 77 cannot run here.
+//! node's inside. [`exit`] lists the exit codes.
 #![forbid(unsafe_code)]
 
 mod check;
 mod client;
+mod exit;
 mod history;
 mod judge;
 mod limits;
@@ -15,18 +16,20 @@ mod world;
 
 use anyhow::{Context, Result};
 use clap::{Parser, Subcommand};
-use report::Ended;
+use client::sink::Sink;
+use exit::Exit;
+use rustix::thread::{CapabilitySet, capabilities};
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use std::time::Duration;
 use world::Options;
 
-/// Cannot run here, as the exit code of a skipped test.
-const SKIPPED: u8 = 77;
+const EXIT_CODES: &str =
+    "Exit codes: 0 valid, 1 violation, 2 error, 75 inconclusive (run it again), 77 cannot run here (needs root)";
 
 #[derive(Parser)]
-#[command(about = "Fault injection on real mailnode processes")]
+#[command(about = "Fault injection on real mailnode processes", after_help = EXIT_CODES)]
 struct Arguments {
     #[command(subcommand)]
     command: Order,
@@ -86,23 +89,23 @@ struct RunArguments {
 }
 
 fn main() -> ExitCode {
-    let done = match Arguments::parse().command {
+    exit::run(dispatch)
+}
+
+fn dispatch() -> Result<Exit> {
+    match Arguments::parse().command {
         Order::Run(arguments) => go(&arguments),
         Order::Check { history } => check(&history),
         Order::List => {
             list();
-            Ok(ExitCode::SUCCESS)
+            Ok(Exit::Success)
         }
-        Order::Gate { doors } => world::gate::serve(&doors).map(|()| ExitCode::SUCCESS),
+        Order::Gate { doors } => world::gate::serve(&doors).map(|()| Exit::Success),
         Order::Hold { delay_ms, jitter_ms, seed } => {
             let [delay, jitter] = [delay_ms, jitter_ms].map(Duration::from_millis);
-            world::hold::serve(delay, jitter, seed).map(|()| ExitCode::SUCCESS)
+            world::hold::serve(delay, jitter, seed).map(|()| Exit::Success)
         }
-    };
-    done.unwrap_or_else(|error| {
-        eprintln!("jepsen: {error:#}");
-        ExitCode::from(2)
-    })
+    }
 }
 
 fn list() {
@@ -112,16 +115,20 @@ fn list() {
     }
 }
 
-fn go(arguments: &RunArguments) -> Result<ExitCode> {
-    if !rustix::process::geteuid().is_root() {
-        eprintln!("\n!!! SKIPPED: the nodes get network namespaces and disks of their own, which needs root\n");
-        return Ok(ExitCode::from(SKIPPED));
-    }
+fn go(arguments: &RunArguments) -> Result<Exit> {
     let without = nemesis::chosen(&arguments.without)?;
     let mut kinds = nemesis::chosen(&arguments.nemesis)?;
     kinds.retain(|kind| !without.contains(kind));
     let all = arguments.workload.iter().any(|name| name == "all");
     let workloads = if all { workload::ALL.map(str::to_owned).into() } else { arguments.workload.clone() };
+    // A mistyped name is an error also where the run is skipped.
+    for name in &workloads {
+        workload::by_name(name, 1.0, &Sink::default())?;
+    }
+    if !can_create_namespaces()? {
+        eprintln!("\n!!! SKIPPED: network namespaces and disks need root with CAP_SYS_ADMIN and CAP_NET_ADMIN\n");
+        return Ok(Exit::Skipped);
+    }
     let plan = run::Plan {
         world: Options {
             binary: binary()?,
@@ -142,24 +149,22 @@ fn go(arguments: &RunArguments) -> Result<ExitCode> {
     let report = run::run(&plan)?;
     println!("{}", report.text());
     println!("{}", plan.world.store.join("report.html").display());
-    Ok(exit_code(report.ended()))
+    Ok(report.ended().into())
 }
 
 /// Needs no root and starts nothing.
-fn check(history: &Path) -> Result<ExitCode> {
+fn check(history: &Path) -> Result<Exit> {
     let place = || history.display().to_string();
     let text = std::fs::read_to_string(history).with_context(place)?;
     let report = judge::judge(&history::read(&text).with_context(place)?)?;
     println!("{}", report.text());
-    Ok(exit_code(report.ended()))
+    Ok(report.ended().into())
 }
 
-fn exit_code(ended: Ended) -> ExitCode {
-    match ended {
-        Ended::Valid => ExitCode::SUCCESS,
-        Ended::Violated => ExitCode::from(1),
-        Ended::Rejected => ExitCode::from(2),
-    }
+/// Root in a container often lacks these capabilities.
+fn can_create_namespaces() -> Result<bool> {
+    let needed = CapabilitySet::SYS_ADMIN | CapabilitySet::NET_ADMIN;
+    Ok(rustix::process::geteuid().is_root() && capabilities(None)?.effective.contains(needed))
 }
 
 /// The node's binary: `MAILNODE_BINARY`, else built now.

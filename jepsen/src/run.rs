@@ -118,6 +118,7 @@ impl Run<'_> {
     /// Clients and faults, for as long as the run is to last.
     fn work(&mut self) -> Result<()> {
         let working = Arc::new(AtomicBool::new(true));
+        let watched = self.watched();
         let workloads = std::mem::take(&mut self.workloads);
         let done = thread::scope(|scope| {
             for workload in &workloads {
@@ -132,7 +133,7 @@ impl Run<'_> {
                     });
                 }
             }
-            let done = self.torment();
+            let done = self.torment(&watched);
             working.store(false, Ordering::Relaxed);
             done
         });
@@ -141,7 +142,7 @@ impl Run<'_> {
     }
 
     /// Does the planned faults.
-    fn torment(&mut self) -> Result<()> {
+    fn torment(&mut self, watched: &str) -> Result<()> {
         let end = self.begun + self.plan.length;
         let mut random = Rng::with_seed(self.plan.seed ^ 0x6e65_6d65);
         for planned in schedule::plan(self.plan.seed, self.plan.length, &self.plan.kinds) {
@@ -149,18 +150,17 @@ impl Run<'_> {
             if Instant::now() + planned.hold / 2 > end {
                 break;
             }
-            self.misfortune(&planned, &mut random)?;
+            self.misfortune(&planned, &mut random, watched)?;
         }
         self.wait(end.saturating_duration_since(Instant::now()), "calm")
     }
 
     /// One planned fault, or two at once.
-    fn misfortune(&mut self, planned: &schedule::Planned, random: &mut Rng) -> Result<()> {
-        let watched = self.watched();
+    fn misfortune(&mut self, planned: &schedule::Planned, random: &mut Rng, watched: &str) -> Result<()> {
         let mut going = Vec::new();
         for kind in &planned.kinds {
             let from = self.recorder.now();
-            match nemesis::begin(kind, &mut self.world, random, &watched) {
+            match nemesis::begin(kind, &mut self.world, random, watched) {
                 Ok(fault) => {
                     self.note(kind, Value::Text(format!("begin: {}", fault.what())));
                     going.push((*kind, from, fault));

@@ -30,7 +30,7 @@ pub enum Ended {
     /// A violation.
     Violated,
     /// The run proves nothing: a fault never fired, too little was acknowledged, or a checker gave up.
-    Rejected,
+    Inconclusive,
 }
 
 /// A whole run.
@@ -43,7 +43,7 @@ pub struct Report {
     pub verdicts: BTreeMap<&'static str, Verdict>,
     /// What no workload's checker says: nodes that ended, or did not come back.
     pub cluster: Vec<String>,
-    /// Why the run is rejected.
+    /// Why the run is inconclusive.
     pub rejected: Vec<String>,
     /// What was done.
     pub faults: Vec<Fault>,
@@ -60,7 +60,7 @@ impl Report {
             return Ended::Violated;
         }
         let decided = self.verdicts.values().all(Verdict::is_valid);
-        if self.rejected.is_empty() && decided { Ended::Valid } else { Ended::Rejected }
+        if self.rejected.is_empty() && decided { Ended::Valid } else { Ended::Inconclusive }
     }
 
     /// The report in lines.
@@ -83,7 +83,7 @@ impl Report {
             let _ = writeln!(out, "  VIOLATION {wrong}");
         }
         for reason in &self.rejected {
-            let _ = writeln!(out, "  rejected: {reason}");
+            let _ = writeln!(out, "  inconclusive: {reason}");
         }
         let _ = writeln!(out, "{:<20} {:>5}   from its begin: min/median/p99/max ms   from its end", "fault", "fired");
         for (kind, times) in &self.recovery {
@@ -179,6 +179,6 @@ fn end_word(ended: Ended) -> &'static str {
     match ended {
         Ended::Valid => "valid",
         Ended::Violated => "INVALID",
-        Ended::Rejected => "rejected",
+        Ended::Inconclusive => "inconclusive",
     }
 }

@@ -1,0 +1,3 @@
+//! Tests of the `jepsen` program as CI calls it.
+
+mod exit_codes;
