@@ -1,5 +1,6 @@
 //! Builds the webmail page (`ui/`) and writes a list of its files, compressed, for `src/page.rs` to embed. Needs Node and npm; without
-//! them, or without the page, the list is empty and says why. `MAILNODE_PAGE_DIST` names a folder with a page that was built elsewhere.
+//! them, or without the page, the list is empty and says why. `MAILNODE_PAGE_DIST` names a folder with a page that was built elsewhere;
+//! with it, a missing page fails the build.
 //!
 //! Everything happens in `OUT_DIR`: cargo locks it, and `ui/` has no generated files that would make it look changed.
 
@@ -35,14 +36,31 @@ fn main() -> io::Result<()> {
     };
     let list = match page.and_then(|(dist, files)| embed(&dist, &files, &out.join("page"))) {
         Ok(list) => list,
+        Err(reason) if env::var_os(BUILT_ELSEWHERE).is_some() => {
+            println!("cargo::error={BUILT_ELSEWHERE} does not hold the webmail page: {reason}");
+            return Ok(());
+        }
         Err(reason) => {
-            println!(
-                "cargo::warning=the node is built without the webmail page: {reason} (to try again: touch web/build.rs)"
-            );
+            warn_of_missing_page(&reason);
             format!("pub const MISSING: &str = {reason:?};\npub static FILES: &[File] = &[];\n")
         }
     };
     fs::write(out.join("page.rs"), list)
+}
+
+/// Framed, so that it stands out among hundreds of lines of "Compiling".
+fn warn_of_missing_page(reason: &str) {
+    let (frame, (major, minor)) = ("*".repeat(72), NODE_MIN);
+    for line in [
+        &frame,
+        "THE WEBMAIL PAGE IS MISSING FROM THIS BUILD. Mail clients will work; browsers get an error page.",
+        &format!("Reason: {reason}"),
+        &format!("Install Node {major}.{minor} or later with npm. Then repeat `cargo install` with --force,"),
+        "or in a checkout: touch web/build.rs && cargo build --release",
+        &frame,
+    ] {
+        println!("cargo::warning={line}");
+    }
 }
 
 /// Builds the page in `work` and returns the folder of the result.

@@ -17,6 +17,7 @@ pub use jmap::mbox;
 pub use server::listener::Incoming;
 pub use server::proxies::Proxies;
 pub use server::tls::SPOKEN;
+pub use site::page::HAS_PAGE;
 
 use axum::{Extension, middleware};
 use futures::FutureExt;
@@ -52,6 +53,7 @@ pub async fn serve_mail(
     proxies: Proxies,
     stop: impl Future<Output = ()> + Send + 'static,
 ) {
+    site::page::warn_if_missing();
     let listener = BoundedListener::new(incoming, PEOPLE, proxies.clone());
     let (stopping, is_stopping) = watch::channel(());
     tokio::spawn(stop.map(|()| drop(stopping)));

@@ -21,6 +21,13 @@ use clap::{Args, Parser, Subcommand};
 use clap_complete::Shell;
 use std::path::PathBuf;
 
+/// `packaging/deb` looks for the remark.
+const VERSION: &str = if web::HAS_PAGE {
+    env!("CARGO_PKG_VERSION")
+} else {
+    concat!(env!("CARGO_PKG_VERSION"), " (without the webmail page)")
+};
+
 const AFTER_HELP: &str = "\
 Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET) or in the file given with
 --config (as port-offset).
@@ -58,7 +65,7 @@ Examples:
 
 /// A replicated mail server in one binary. Without a command, starts a node. Commands manage a running node.
 #[derive(Debug, Parser)]
-#[command(name = "mailnode", version, after_help = AFTER_HELP, subcommand_help_heading = "Commands")]
+#[command(name = "mailnode", version = VERSION, after_help = AFTER_HELP, subcommand_help_heading = "Commands")]
 #[command(disable_help_subcommand = true)]
 pub struct Arguments {
     /// What belongs to this machine.

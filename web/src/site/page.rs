@@ -7,6 +7,7 @@ use axum::extract::Path;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
+use std::sync::Once;
 
 /// A file of the page.
 pub struct File {
@@ -25,12 +26,28 @@ mod built {
     include!(concat!(env!("OUT_DIR"), "/page.rs"));
 }
 
+/// Whether this binary has the webmail page. A build without Node does not.
+pub const HAS_PAGE: bool = built::MISSING.is_empty();
+
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; \
     img-src 'self' data: blob:; font-src 'self'; frame-src 'self'; connect-src 'self'; manifest-src 'self'; worker-src 'self'; \
     form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
     trusted-types svelte-trusted-html dompurify service-worker 'allow-duplicates'";
 /// Their names have a hash of their content.
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
+
+/// Logs a warning if this binary lacks the page, once for all listeners.
+pub fn warn_if_missing() {
+    static WARNED: Once = Once::new();
+    if !HAS_PAGE {
+        WARNED.call_once(|| {
+            tracing::warn!(
+                reason = built::MISSING,
+                "the webmail page is missing from this build; install Node 20.19 or later and rebuild mailnode"
+            );
+        });
+    }
+}
 
 /// `/` and the files of the page.
 pub fn routes() -> Router<Mail> {
@@ -57,7 +74,8 @@ fn missing() -> Response {
     let text = format!(
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Mail</title><h1>Webmail is not part of this build</h1>\
          <p>Mail programs can connect by IMAP, SMTP and JMAP. The page was left out when this node was built:</p><pre>{reason}</pre>\
-         <p>With Node 20.19 or later, <code>cargo build --release</code> builds it.</p></html>"
+         <p>Install Node 20.19 or later with npm. Then repeat <code>cargo install</code> with <code>--force</code>, or in a \
+         checkout run <code>touch web/build.rs &amp;&amp; cargo build --release</code>.</p></html>"
     );
     (StatusCode::NOT_IMPLEMENTED, [(header::CACHE_CONTROL, "no-store")], Html(text)).into_response()
 }
