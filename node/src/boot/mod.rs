@@ -220,6 +220,7 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
         clock: Arc::new(SystemClock),
         catch_up_bytes_per_second: config.catch_up_bytes_per_second,
         shards: model::limits::SHARDS,
+        format: model::FORMAT,
         log_bounds: cluster::LogBounds::default(),
         busy_proposals: cluster::limits::BUSY_PROPOSALS,
         network: None,
