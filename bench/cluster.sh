@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Three nodes on this machine against Debian's Postfix + Dovecot, one unreplicated server, in one run, and every bar of a
-# cluster: throughput, DATA-end on one node to EXISTS on another, idle cost, catching up, failover.
+# Three nodes on this machine against Debian's Postfix + Dovecot, one unreplicated server, in one run:
+# throughput, DATA-end on one node to EXISTS on another, idle cost, catching up, failover.
 #   bench/cluster.sh [DIR]     DIR (default a temporary one) should lie on the disk to measure
 # MESSAGES, LARGE, IDLE (seconds) and KILLS set sizes; PARTS chooses among "throughput idle catchup failover".
 # Needs root, and: apt-get install postfix dovecot-imapd dovecot-lmtpd

@@ -2,8 +2,8 @@
 # What grows with the mail: one node and three on this machine, filled step by step, with rates and CPU per message, memory,
 # disk, start time, large commands of one account with what a neighbour of its shard notices, and a node that joins.
 #   bench/growth.sh [DIR]     DIR (default a temporary one) should lie on the disk to measure
-# Appends JSON lines to DIR/growth-1.jsonl and DIR/growth-3.jsonl and prints bench/growth.py of them: docs/performance.md says
-# what each figure is. Settings, all from the environment:
+# Appends JSON lines to DIR/growth-1.jsonl and DIR/growth-3.jsonl and prints bench/growth.py of them: bench/README.md has
+# the method. Settings, all from the environment:
 #   NODES="1 3"       clusters to measure, one after the other
 #   TOTAL, LARGE      messages at the end (2000000), and of them in one folder of one account (500000)
 #   STEPS             messages held at which everything is measured (default: doubling to TOTAL, and 1100000)

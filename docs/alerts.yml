@@ -1,4 +1,4 @@
-# Prometheus alerting rules for mailnode: load this file under `rule_files`. docs/monitoring.md explains them.
+# Prometheus alerting rules for mailnode: load this file under `rule_files`. docs/guide/monitoring.md explains them.
 # They expect one scrape job per cluster, with `mailnode` in its name. Each alert suggests a command to run next.
 groups:
   - name: mailnode

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Shows that the simulation's checks can speak: builds it with faults that can be planted, then lets each one run over seeds
-# until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints the table of
-# README.md; fails when a fault is not caught, or when something is found without one.
+# until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints a
+# table; fails when a fault is not caught, or when something is found without one.
 set -u
 cd "$(dirname "$0")/.." || exit 2
 # With a setting of its own for `faults`, cargo keeps this build beside the ordinary one and shares the dependencies.

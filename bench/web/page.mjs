@@ -1,6 +1,7 @@
-// The webmail page against its bars, with a large mailbox in a browser on this machine:
+// Measures the webmail page with a large mailbox in a browser on this machine:
 //   (cd web/ui && npm ci); MAILNODE_BINARY=target/release/mailnode node bench/web/page.mjs [--emails 100000] [--dir DIR]
-// Prints one line of JSON for each figure; ends with 1 when one misses its bar. The data of the node go to DIR, which must be empty.
+// Prints one line of JSON for each figure; exits with 1 when one is too high.
+// The data of the node go to DIR, which must be empty.
 // `--page web/ui/dist` takes all but the loads with that page instead of the one in the binary.
 // The machine must do nothing else: `pressure` is the percentage of the last 10 s in which tasks waited for a processor.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-//! Every leniency of this crate is listed in `docs/rfc-status.md`, and nothing else is.
+//! Every leniency of this crate is listed in `docs/reference/rfc-status.md`, and nothing else is.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -28,7 +28,7 @@ fn every_leniency_is_listed() {
     for sources in crates.map(|folder| folder.join("src")).filter(|sources| sources.is_dir()) {
         quirks_below(&sources, &mut used);
     }
-    let page = std::fs::read_to_string(root.join("../docs/rfc-status.md")).expect("the page is there");
+    let page = std::fs::read_to_string(root.join("../docs/reference/rfc-status.md")).expect("the page is there");
     let listed: BTreeSet<String> = quirks(&page).collect();
     assert_eq!(listed, used);
 }

@@ -1,7 +1,7 @@
 //! Measures the log writer on this machine: messages and syncs per second, bytes written per message byte.
 //!
 //! `cargo run --release -p storage --example logbench -- DIR [seconds]`. Prints one line per write-ahead log, message
-//! size and number of concurrent appenders; what it prints is kept in `docs/decisions/2026-11-22-log-storage.md`.
+//! size and number of concurrent appenders; see `docs/decisions/log-storage.md`.
 
 use bytes::Bytes;
 use model::{BodyHash, GroupId};

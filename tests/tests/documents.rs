@@ -141,11 +141,11 @@ fn every_rfc_that_the_code_cites_has_its_row() {
     let cited: BTreeSet<u32> = files().iter().filter(is_product).flat_map(|path| numbers(&read(path))).collect();
     assert!(cited.len() > 50, "the citations were found");
     // A row begins with the number.
-    let status = read("docs/rfc-status.md");
+    let status = read("docs/reference/rfc-status.md");
     let listed: BTreeSet<u32> =
         status.lines().filter_map(|line| line.strip_prefix("| ")?.split(' ').next()?.parse().ok()).collect();
     let missing: Vec<_> = cited.difference(&listed).collect();
-    assert!(missing.is_empty(), "docs/rfc-status.md has no row for RFCs that the code cites: {missing:?}");
+    assert!(missing.is_empty(), "docs/reference/rfc-status.md has no row for RFCs that the code cites: {missing:?}");
 }
 
 #[test]

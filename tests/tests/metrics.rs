@@ -45,15 +45,15 @@ fn what_is_documented_queried_and_alerted_on_is_there() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();
     let scrape = Scrape::fetch(node.address("metrics")).unwrap();
-    for name in ["monitoring.md", "grafana.json", "alerts.yml"] {
+    for name in ["reference/metrics.md", "grafana.json", "alerts.yml"] {
         let text = document(name);
         assert!(names(&text).len() > 10, "{name} names metrics");
         let unknown: Vec<&str> = names(&text).into_iter().filter(|name| scrape.family_of(name).is_none()).collect();
         assert!(unknown.is_empty(), "{name} names what no node has: {unknown:?}");
     }
-    let text = document("monitoring.md");
+    let text = document("reference/metrics.md");
     let unexplained: Vec<&str> = scrape.families().difference(&names(&text)).copied().collect();
-    assert!(unexplained.is_empty(), "docs/monitoring.md does not explain {unexplained:?}");
+    assert!(unexplained.is_empty(), "docs/reference/metrics.md does not explain {unexplained:?}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Turns openraft's histograms off. This crate has the items of `base2histogram` that openraft names, and they record nothing.
 //!
 //! openraft records batch sizes even without its feature `runtime-stats`, which alone exposes them. The first histogram of the real
-//! crate builds tables for all 16 precisions: 26 MB in every node. See `docs/decisions/2026-12-26-idle-memory.md`.
+//! crate builds tables for all 16 precisions: 26 MB in every node. See `docs/decisions/idle-memory.md`.
 //! With `runtime-stats` openraft does not compile against this crate, so no empty figure can be mistaken for a measurement.
 
 #![forbid(unsafe_code)]

@@ -1,5 +1,5 @@
-//! What a node offers to those who speak for people: the command line today, web pages next. Plain types and traits, and a fake
-//! for tests. It must not know the cluster, storage, consensus or the text of any protocol.
+//! What a node offers to the command line and to `web`: plain types and traits, and a fake for tests.
+//! It must not know the cluster, storage, consensus or the text of any protocol.
 #![forbid(unsafe_code)]
 
 pub mod account;

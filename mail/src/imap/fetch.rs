@@ -186,7 +186,7 @@ impl Work {
                     }
                 }
                 (self.next, self.sent) = (self.next + 1, 0);
-                // For such copies the clock is read once per batch: reading it for each took 6 % of rendering.
+                // For such copies the clock is read once per batch, which keeps it out of the hot loop.
                 let was_copied =
                     self.copies_envelopes() && message.is_some_and(|found| found.envelope_text().is_some());
                 is_over = !was_copied && Instant::now() >= end;

@@ -1,4 +1,4 @@
-//! Bounds on guessing passwords, each with its reason. What they leave an attacker is reckoned in `docs/security.md`.
+//! Bounds on guessing passwords, each with its reason. See also `docs/guide/security.md`.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
 //! By which rules a mailbox command is carried out: the latest that every node knows, as the active format says
-//! (docs/decisions/2026-11-22-versions.md).
+//! (docs/internals/formats.md).
 
 use crate::threads;
 use cluster::{Cluster, ProposeError};

@@ -50,7 +50,7 @@ use thread::ThreadKeys;
 use upgrade::IndexPart;
 
 /// By which rules a command is carried out. Replicas of an earlier release carry out the commands they know in their way,
-/// so what a later release does otherwise is asked for by name (docs/decisions/2026-11-22-versions.md).
+/// so what a later release does otherwise is asked for by name (docs/internals/formats.md).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Rules {
     /// Those of the first release.

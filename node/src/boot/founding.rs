@@ -2,7 +2,7 @@
 //! directory is a disk that is not mounted, or lost: a new cluster there would refuse mail for users that exist.
 //!
 //! The node cannot tell both by the directory itself. So it writes a marker outside of it, where the configuration
-//! names a place: see `docs/decisions/2026-12-18-founding.md`.
+//! names a place: see `docs/decisions/cluster-marker.md`.
 
 use super::BootError;
 use crate::config::Config;

@@ -1,4 +1,4 @@
-//! Bounds on sessions, each with its reason. What they leave an attacker is reckoned in `docs/security.md`.
+//! Bounds on sessions, each with its reason. See also `docs/guide/security.md`.
 
 use mail::limits::logins::Rule;
 use std::time::Duration;

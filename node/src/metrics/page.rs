@@ -1,5 +1,5 @@
 //! The page of `/metrics`: counters, and gauges that are in memory or in small files of the kernel. Reads no rows but the
-//! few of the nodes. docs/monitoring.md explains every name.
+//! few of the nodes. docs/reference/metrics.md explains every name.
 
 use super::exposition::Exposition;
 use super::{legacy, process};

@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-/// How RocksDB keeps its write-ahead log. The decision and its figures: `docs/decisions/2026-11-22-log-storage.md`.
+/// How RocksDB keeps its write-ahead log. The reasons: `docs/decisions/log-storage.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WalKind {
     /// Every log file is new and grows; corruption before its end stops the start with an error.

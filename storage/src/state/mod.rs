@@ -142,7 +142,7 @@ impl GroupMeta {
 
 impl GroupState {
     /// Reads how far the group has come and makes its bodies whole after a crash; names on disk follow in the background.
-    /// See `docs/states.md`.
+    /// See `docs/internals/states.md`.
     pub(crate) fn open(group: GroupId, core: Arc<Core>, log: GroupLog, executor: Arc<Executor>) -> io::Result<Self> {
         let meta = recover::read_meta(&core, group, &log)?;
         let state = GroupState { shared: Arc::new(Shared { group, core, log, executor, meta: Mutex::new(meta) }) };

@@ -3,7 +3,7 @@
 use sim::{Outcome, Settings};
 
 /// Each is run twice, without mail sessions, because the simulation had none when these seeds failed. All but 7 and 42
-/// found bugs, which `docs/reliability.md` lists.
+/// found bugs.
 const NAMED: [u64; 13] = [1, 7, 13, 40, 42, 130, 401, 747, 1160, 1407, 204_062, 253_881, 262_209];
 /// Others, each once. `sim --seeds` runs more.
 const SEEDS: u64 = 100;

@@ -16,7 +16,8 @@ PLACE = json.loads(sys.argv[1])
 USER = PLACE["user"]
 PATIENCE_S = 60
 PAUSE_S = 0.1
-# A message that a node had claimed when it was killed is delivered when the claim ends, after five minutes at most (docs/outgoing.md).
+# A message that a node had claimed when it was killed is delivered when the claim ends, after five minutes at most
+# (docs/reference/smtp.md).
 ARRIVAL_S = 10
 ROUND = "X-Round"
 # Of one length: `header` finds what is contained (RFC 8621 section 4.4.1).

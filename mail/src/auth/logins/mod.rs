@@ -437,7 +437,7 @@ fn pause_after(failures: u32) -> Duration {
     FAILURE_PAUSE_MIN.saturating_mul(factor).min(FAILURE_PAUSE_MAX)
 }
 
-/// The one line per failure, for people and for programs that block addresses (`docs/security.md`). What the client chose
+/// The one line per failure, which fail2ban reads (`docs/guide/security.md`). What the client chose
 /// stands last and in quotes.
 fn log(client: &Client, name: &str, reason: Reason) {
     let Client { protocol, mechanism, session, peer } = client;

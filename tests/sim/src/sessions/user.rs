@@ -204,7 +204,8 @@ impl User {
         if answer.status == Status::Ok && told(&answer, uid).is_some() {
             before.check_acknowledged(&self.world);
             let mut book = self.world.book.lock();
-            // An Email is read when all its places are: a change by JMAP may clear the flag where it was alone (docs/jmap.md).
+            // An Email is read when all its places are: a change by JMAP may clear the flag where it was alone
+            // (docs/reference/jmap.md).
             if bit != Flags::SEEN || !book.has_jmap {
                 book.told_flags.keep(self.account, uid, bit);
             }

@@ -17,7 +17,7 @@ export interface StoredScript {
   failure?: SieveFailure;
 }
 
-/** An extension of this server (docs/sieve.md). */
+/** An extension of this server (docs/reference/sieve.md). */
 export interface SieveFailure {
   id: Id;
   failedAt: string;
