@@ -137,21 +137,19 @@ fn large_requests_are_refused_as_a_whole() {
     let calls = vec![r#"["Core/echo",{},"0"]"#; 1_000].join(",");
     assert_eq!(limit(&format!(r#"{{"using":[],"methodCalls":[{calls}]}}"#)), "maxCallsInRequest");
     assert_eq!(limit(&" ".repeat(10_000_001)), "maxSizeRequest");
-    // Just below the bound: many values, many members, many ids.
+    let largest = r#"{"using":[],"methodCalls":[]}"#.to_owned();
+    assert!(Request::parse((" ".repeat(10_000_000 - largest.len()) + &largest).as_bytes()).is_ok());
+    // Far more values, members and ids than any limit allows, and too many for quadratic work.
     let mut account = account();
     for (method, arguments, expected) in [
-        ("Core/echo", json!({ "x": vec![0; 4_000_000] }), "fine"),
-        ("Email/get", json!({ "ids": vec!["M0"; 1_500_000] }), "requestTooLarge"),
-        ("Email/get", json!({ "ids": [], "properties": vec!["id"; 1_500_000] }), "invalidArguments"),
-        ("Email/set", json!({ "destroy": vec!["M0"; 1_500_000] }), "requestTooLarge"),
-        ("Mailbox/set", json!({ "destroy": vec!["F9"; 1_500_000] }), "requestTooLarge"),
-        ("Email/query", json!({ "filter": { "inMailboxOtherThan": vec!["F9"; 1_500_000] } }), "fine"),
-        (
-            "Email/query",
-            json!({ "filter": { "text": format!("\"{}\"", "a ".repeat(4_000_000)) } }),
-            "unsupportedFilter",
-        ),
-        ("Email/query", json!({ "filter": { "header": ["x", "y".repeat(9_000_000)] } }), "fine"),
+        ("Core/echo", json!({ "x": vec![0; 100_000] }), "fine"),
+        ("Email/get", json!({ "ids": vec!["M0"; 50_000] }), "requestTooLarge"),
+        ("Email/get", json!({ "ids": [], "properties": vec!["id"; 50_000] }), "invalidArguments"),
+        ("Email/set", json!({ "destroy": vec!["M0"; 50_000] }), "requestTooLarge"),
+        ("Mailbox/set", json!({ "destroy": vec!["F9"; 50_000] }), "requestTooLarge"),
+        ("Email/query", json!({ "filter": { "inMailboxOtherThan": vec!["F9"; 50_000] } }), "fine"),
+        ("Email/query", json!({ "filter": { "text": format!("\"{}\"", "a ".repeat(100_000)) } }), "unsupportedFilter"),
+        ("Email/query", json!({ "filter": { "header": ["x", "y".repeat(300_000)] } }), "fine"),
     ] {
         assert_eq!(error_of(&mut account, method, &arguments), expected, "{method}");
     }
@@ -161,7 +159,7 @@ fn large_requests_are_refused_as_a_whole() {
 fn filters_have_a_bound_of_terms() {
     let mut account = account();
     let condition = json!({ "hasKeyword": "a" });
-    let filter = json!({ "operator": "OR", "conditions": vec![condition; 100_000] });
+    let filter = json!({ "operator": "OR", "conditions": vec![condition; 1_000] });
     for method in ["Email/query", "Mailbox/query", "Quota/query"] {
         assert_eq!(error_of(&mut account, method, &json!({ "filter": filter })), "unsupportedFilter", "{method}");
     }

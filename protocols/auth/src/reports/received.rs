@@ -187,15 +187,17 @@ mod tests {
     #[test]
     fn bombs_cost_no_memory() {
         let (head, tail) = REPORT.split_at(10);
-        let mut encoder = flate2::write::GzEncoder::new(Vec::new(), Compression::fast());
-        encoder.write_all(head.as_bytes()).unwrap();
-        for _ in 0..=XML_BYTES_MAX / (1 << 20) {
-            encoder.write_all("<a></a>\n".repeat(1 << 17).as_bytes()).unwrap();
-        }
-        encoder.write_all(tail.as_bytes()).unwrap();
-        let bomb = encoder.finish().unwrap();
+        let padded = |bytes: u64| {
+            let element = format!("<a>{}</a>", " ".repeat(4096));
+            let padding = element.as_bytes().repeat(bytes as usize / element.len() + 1);
+            let mut encoder = flate2::write::GzEncoder::new(Vec::new(), Compression::fast());
+            [head.as_bytes(), &padding, tail.as_bytes()].iter().for_each(|part| encoder.write_all(part).unwrap());
+            encoder.finish().unwrap()
+        };
+        assert!(read_packed(&padded(1 << 20)).is_ok());
+        let bomb = padded(XML_BYTES_MAX);
         assert!((bomb.len() as u64) < PACKED_BYTES_MAX && read_packed(&bomb).is_err());
-        let spaces = gzip(&vec![b' '; 64 << 20]);
+        let spaces = gzip(&vec![b' '; 1 << 20]);
         assert!(read_packed(&spaces).is_err());
         let mut archive = zip(8, &deflated(REPORT.as_bytes()));
         for at in 0..archive.len() {

@@ -132,6 +132,7 @@ mod tests {
             scanner.push(&message);
             let digest = scanner.finish_digest();
             let grams = search_grams(&digest, &mut &message[..]).unwrap();
+            let header = read_header(&digest.structure, &digest.structure.parts[0], &mut &message[..]).unwrap();
             // Strings as they stand in the message, and as a person sees them.
             for text in [String::from_utf8_lossy(&message).into_owned(), decode_text(&message)] {
                 let mut cut = cut.map(|cut| text.floor_char_boundary(cut.index(text.len())));
@@ -143,8 +144,8 @@ mod tests {
                 let wanted = [(TextScope::Whole, needle.clone())];
                 let fields = [AddressField::From, AddressField::To, AddressField::Cc, AddressField::Bcc];
                 let is_found = TextSearch::run(&digest.structure, &wanted, &mut &message[..]).unwrap()[0]
-                    || header_contains(&message, "subject", &needle)
-                    || header_contains(&message, "x-other", &needle)
+                    || header_contains(&header, "subject", &needle)
+                    || header_contains(&header, "x-other", &needle)
                     || fields.into_iter().any(|field| envelope_contains(&digest.envelope, field, &needle))
                     || digest.envelope.subject.as_ref().is_some_and(|subject| needle.is_in_raw(subject));
                 prop_assert!(!is_found || grams.may_contain(&needle.grams()), "{:?} in {}", string, message.escape_ascii());

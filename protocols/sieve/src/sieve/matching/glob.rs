@@ -78,6 +78,7 @@ pub(super) fn find<T: Copy>(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::limits::sieve::WORK_MAX;
 
     fn matched(value: &str, pattern: &str) -> Option<Vec<String>> {
         let found = find(value.as_bytes(), &parse(pattern.bytes()), |a, b| a == b, &mut Work::default()).unwrap();
@@ -112,8 +113,11 @@ mod tests {
 
     #[test]
     fn a_hostile_pattern_is_given_up() {
-        let (value, pattern) = ("a".repeat(500_000), format!("*{}b*", "a".repeat(250_000)));
-        let found = find(value.as_bytes(), &parse(pattern.bytes()), |a, b| a == b, &mut Work::default());
+        let (value, pattern) = ("a".repeat(10_000), format!("*{}b*", "a".repeat(5_000)));
+        // What is left covers the sum of both lengths many times, but not their product.
+        let mut work = Work::default();
+        assert!(work.spend(WORK_MAX as usize - 1_000_000).is_ok());
+        let found = find(value.as_bytes(), &parse(pattern.bytes()), |a, b| a == b, &mut work);
         assert!(matches!(found, Err(Halt::Error(_))));
     }
 }

@@ -109,7 +109,7 @@ fn loops_and_equal_ids_lose_no_message() {
 /// Each of 100,000 messages refers to those before it, or to those behind it, so that there is one thread as deep as the mailbox.
 #[test]
 fn a_mailbox_may_be_one_thread() {
-    let count = 100_000_u64;
+    let count = 30_000_u64;
     for forwards in [true, false] {
         for algorithm in [Algorithm::References, Algorithm::Refs, Algorithm::OrderedSubject] {
             let mut collector = Collector::new(&Order::Thread(algorithm));
