@@ -9,11 +9,13 @@
 pub const TRACE: &str = "trace";
 
 pub mod accounts;
+pub mod admin;
 pub mod auth;
 pub mod body;
 pub mod delivery;
 pub mod directory;
 pub mod dkim;
+pub mod dns;
 pub mod ids;
 pub mod imap;
 pub mod jmap;
@@ -27,7 +29,9 @@ pub mod queue;
 pub mod quota;
 pub mod recipients;
 pub mod replication;
+pub mod reports;
 pub mod retry;
 pub mod scripts;
 pub mod sending_rate;
 pub mod threads;
+pub mod time;

@@ -1,8 +1,11 @@
 //! Every bound of the application layer (I9), each with its reason. Those of protocols and of replicated state are in their crates.
 
+pub mod admin;
+pub mod jobs;
 pub mod logins;
 pub mod push;
 pub mod queue;
+pub mod reports;
 pub mod snooze;
 
 use std::time::Duration;

@@ -16,10 +16,6 @@ pub const PROXY_HEADERS_AWAITED_MAX: usize = 64;
 pub const LISTEN_BACKLOG: u32 = 1_024;
 /// The pause after a failed accept (no file descriptors left), so that the loop does not burn a processor.
 pub const ACCEPT_FAILURE_PAUSE: Duration = Duration::from_millis(100);
-/// Retries of the search for mail of removed accounts. It follows an election, when other groups may have no leader yet.
-pub const ORPHAN_RETRIES: usize = 10;
-/// The pause before each: about one election.
-pub const ORPHAN_RETRY_WAIT: Duration = Duration::from_secs(1);
 /// How long sessions have to say goodbye when the node stops, before they are cut.
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long threads that still work when everything has stopped are waited for.
@@ -196,16 +192,8 @@ pub const PUSH_KEY_WAIT: Duration = Duration::from_millis(500);
 
 // Operation.
 
-/// A node's clock that is off by more, milliseconds, is told in `status`: dates in mail and retries suffer first.
-pub const CLOCK_OFFSET_WARNED_MS: u64 = 5_000;
-/// How often a plan for a shard is made again because somebody else changed its placement meanwhile.
-pub const STALE_PLANS_MAX: usize = 8;
-/// How long an invitation for a node may be good, seconds: it is a secret that lies about.
-pub const TOKEN_VALID_SECONDS_MAX: u64 = 30 * 24 * 3600;
-/// One request or reply on the admin socket, in bytes: a page of the longest listing fits.
-pub const ADMIN_FRAME_BYTES_MAX: u32 = 4 * 1024 * 1024;
-/// Items in one page of a listing; the client asks for the next.
-pub const ADMIN_PAGE_ITEMS_MAX: usize = 1_000;
+/// One request or reply on the admin socket, in bytes: 4 MiB, a full page of a listing and as much for its last item.
+pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail::limits::admin::ADMIN_PAGE_BYTES_MAX as u32;
 /// Admin connections at a time; each serves one command after another.
 pub const ADMIN_CONNECTIONS_MAX: usize = 16;
 /// How long an admin connection may be silent.
@@ -244,10 +232,6 @@ pub const IMPORT_REQUESTED_MAX: usize = 32;
 pub const IMPORT_RECONNECTS_MAX: u32 = 5;
 /// The first pause before that; it doubles.
 pub const IMPORT_RECONNECT_WAIT: Duration = Duration::from_secs(2);
-/// Accounts in one request of an import or one page of an export.
-pub const IMPORT_BATCH_ACCOUNTS_MAX: usize = model::limits::IMPORTED_PER_ENTRY_MAX;
-/// Bytes of accounts in one request of an import, and so in one log entry (at most 2 MiB): leaves room for SCRAM keys.
-pub const IMPORT_BATCH_BYTES_MAX: usize = 512 * 1024;
 /// Passwords in one request of an import that the node hashes, 40 ms each: the progress bar moves.
 pub const IMPORT_BATCH_PASSWORDS_MAX: usize = 32;
 /// A file to import, in bytes: over a million accounts. It is read whole, because it is checked whole.
@@ -256,27 +240,17 @@ pub const IMPORT_FILE_BYTES_MAX: u64 = 512 * 1024 * 1024;
 pub const IMPORT_LINE_BYTES_MAX: usize = 64 * 1024;
 /// A message that `sieve test` reads, in bytes: it is held in memory.
 pub const SIEVE_MESSAGE_BYTES_MAX: u64 = 256 * 1024 * 1024;
-/// How long the count of accounts per shard is used for placing imported ones before it is made again.
-pub const SHARD_COUNT_LIFETIME: Duration = Duration::from_secs(60);
-/// The format whose entries can disable accounts.
-pub const FORMAT_OF_DISABLED_ACCOUNTS: u32 = 4;
-/// The format whose entries can revoke tokens.
-pub const FORMAT_OF_REVOCATION: u32 = 4;
 /// How long the command line waits for a node that was started just before, and how often it looks.
 pub const CLI_START_PATIENCE: Duration = Duration::from_secs(5);
 /// See [`CLI_START_PATIENCE`].
 pub const CLI_START_INTERVAL: Duration = Duration::from_millis(50);
 /// How long the command line waits for the answer to a command that only looks. The node itself waits less for others.
 pub const CLI_LOOK_PATIENCE: Duration = Duration::from_secs(20);
-/// How long it waits for the answer to one that changes something: several proposals of [`ADMIN_PROPOSE_TIMEOUT`], or a
+/// How long it waits for the answer to one that changes something: several proposals of `ADMIN_PROPOSE_TIMEOUT`, or a
 /// batch of passwords to hash on a busy machine.
 pub const CLI_CHANGE_PATIENCE: Duration = Duration::from_secs(180);
 /// How often `--wait` looks how far it is.
 pub const CLI_WAIT_INTERVAL: Duration = Duration::from_millis(500);
-/// Messages of a removed account that are counted for the progress of `--wait`.
-pub const LEFT_COUNTED_MAX: usize = 1_000_000;
-/// Entries that reap one removed account before the rest is left to the next start: a thousand rows each.
-pub const REAP_ENTRIES_MAX: usize = 100_000;
 /// A mailbox actor that had nothing to do for between one and two of these ends itself; starting one costs microseconds.
 pub const MAILBOX_ACTOR_IDLE: Duration = Duration::from_secs(30);
 /// How often a change is asked again because the actor that had it was lost, before it is given up.
@@ -303,12 +277,6 @@ pub const IMAP_WRITE_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 pub const IMAP_SLOW_WRITE: Duration = Duration::from_secs(1);
 /// How long messages that were read ahead for a POP3 client are kept while it asks for none.
 pub const POP3_READ_AHEAD_LIFETIME: Duration = Duration::from_secs(5);
-/// How often the leader of the directory looks for local domains without DKIM keys, which `domain add` makes itself.
-pub const DKIM_LOOK_INTERVAL: Duration = Duration::from_secs(60);
-/// How often it looks for keys to rotate, and for the records of their successors.
-pub const DKIM_ROTATION_INTERVAL: Duration = Duration::from_secs(3600);
-/// A key signs so long after its record was found: secondary name servers and caches have it by then.
-pub const DKIM_OVERLAP_MS: u64 = 2 * 24 * 3600 * 1000;
 /// How long the DNS is asked about one incoming message (RFC 7208 section 4.6.4 asks for at least 20 s). What is not known then is a
 /// temporary error, and the message is taken.
 pub const AUTHENTICATION_PATIENCE: Duration = Duration::from_secs(20);
@@ -363,30 +331,10 @@ pub const TRACE_ANSWER_BYTES_MAX: usize = 1024 * 1024;
 
 // Reports to and from other mail hosts.
 
-/// How long after the end of a day its first reports are sent: every node has its last counts then.
-pub const REPORTS_DELAY: Duration = Duration::from_secs(15 * 60);
-/// Domains get their reports in so many slices, one after the other: within four hours, as RFC 8460 section 4.1 suggests.
-pub const REPORTS_SLICES: u64 = 48;
-/// The time from one slice to the next.
-pub const REPORTS_SLICE: Duration = Duration::from_secs(5 * 60);
-/// How long after the end of a day reports wait for the counts of a node that does not answer.
-pub const REPORTS_PATIENCE: Duration = Duration::from_secs(6 * 3600);
-/// How often a node looks whether reports are due.
-pub const REPORTS_LOOK_INTERVAL: Duration = Duration::from_secs(60);
-/// Reports that are composed and delivered at a time.
-pub const REPORTS_AT_ONCE_MAX: usize = 16;
-/// How long the queue tries to deliver a report (RFC 8460 section 5.5).
-pub const REPORT_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 /// How long a server may take for a report that is posted to it.
 pub const REPORT_POST_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often counts are saved: a node that is killed loses those since then.
 pub const REPORTS_SAVE_INTERVAL: Duration = Duration::from_secs(60);
-/// Memory for the counts of a day, of sessions and of messages each: some 10,000 domains.
-pub const REPORTED_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// The same for one domain, so that a flood with many names in one leaves space for others.
-pub const REPORTED_DOMAIN_BYTES_MAX: usize = 256 * 1024;
-/// Counts of one kind in an answer to another node; a frame has 4 MiB.
-pub const REPORTS_ANSWER_BYTES_MAX: usize = 1536 * 1024;
 /// Octets of what went wrong with a session.
 pub const REPORTED_REASON_BYTES_MAX: usize = 200;
 /// Bytes of a mail that is read for its report: base64 adds a third.

@@ -7,8 +7,6 @@ mod revocation;
 mod signed;
 mod websocket;
 
-pub use owner::otpauth;
-
 use crate::discovery::mta_sts::OwnPolicy;
 use crate::http_client::Foreign;
 use crate::outbound::push::PushKey;

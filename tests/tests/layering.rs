@@ -46,7 +46,7 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("cluster", &["faults", "model", "storage"], &["ractor", "rocksdb"]),
     (
         "mail",
-        &["faults", "model", "protocols", "storage", "cluster", "words"],
+        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "words"],
         &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
     ),
     ("mail-api", &[], &["tokio", "openraft", "rocksdb", "ractor", "quinn", "axum"]),

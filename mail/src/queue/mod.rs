@@ -18,6 +18,7 @@ mod parked;
 mod places;
 pub mod plan;
 mod readers;
+pub mod relay_fault;
 pub mod result;
 mod scheduled;
 pub mod shard;

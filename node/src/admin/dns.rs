@@ -1,13 +1,11 @@
 //! The DNS records that a local domain needs, computed from the nodes, the listeners and the keys. Nothing is published here.
 
-use super::dkim::{items, local, strings};
 use super::dns_check::{check, spf_term};
-use super::service::{NodeAdmin, unreadable};
+use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, DnsRecordItem, ListenerItem};
-use crate::boot::resolver;
 use crate::discovery::autoconfig::port;
 use crate::discovery::mta_sts::{self, host_names};
-use crate::dkim::KeyMaker;
+use crate::dkim::key_manager;
 use crate::dns::Dns;
 use crate::http_client::authorities;
 use crate::limits::DNS_HOSTS_PATIENCE;
@@ -15,6 +13,8 @@ use crate::outbound::queue::sources::{self, ClusterSources};
 use crate::tls::tlsa;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
+use mail::admin::dkim::{items, strings};
+use mail::admin::unreadable;
 use protocols::address::is_at_or_below;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -55,12 +55,12 @@ impl Host {
     }
 }
 
-pub(super) async fn records(admin: &NodeAdmin, name: &str, must_check: bool) -> Result<AdminReply, AdminError> {
-    let domain = local(admin, name)?;
-    let keys = KeyMaker::of(&admin.services).ensure(&domain).await.map_err(AdminError::Unavailable)?;
+/// `domain` is local and normalised.
+pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -> Result<AdminReply, AdminError> {
+    let keys = key_manager(&admin.services).ensure(domain).await.map_err(AdminError::Unavailable)?;
     let ascii =
-        idna::domain_to_ascii(&domain).map_err(|_| AdminError::Refused(format!("{name}: not a domain name")))?;
-    let dns = resolver(&admin.services.config).map_err(|error| AdminError::Unavailable(error.to_string()))?;
+        idna::domain_to_ascii(domain).map_err(|_| AdminError::Refused(format!("{domain}: not a domain name")))?;
+    let dns = Dns::configured(admin.services.config.dns).map_err(|error| AdminError::Unavailable(error.to_string()))?;
     let services = &admin.services;
     let (hosts, sources, certificates) = futures::join!(
         hosts(admin, &dns),
@@ -71,7 +71,7 @@ pub(super) async fn records(admin: &NodeAdmin, name: &str, must_check: bool) -> 
     hosts.iter_mut().for_each(|host| host.add_sources(&sources));
     let mut records = mail_records(&ascii, &hosts, &sources.missing);
     records.extend(helo_records(&ascii, &hosts, |name| services.directory.is_local_domain(name).unwrap_or_default()));
-    let published = items(&domain, &keys, admin.services.clock.now()).into_iter().map(|key| key.record);
+    let published = items(domain, &keys, admin.services.clock.now()).into_iter().map(|key| key.record);
     records.extend(published.enumerate().map(|(place, record)| DnsRecordItem {
         comment: if place == 0 { "Signatures of outgoing mail (DKIM)".to_owned() } else { String::new() },
         ..record

@@ -1,11 +1,11 @@
 //! Compares the records that a domain needs with what the DNS has. A record that serves its purpose is right, whatever else it says.
 
 use super::{DnsCheckItem, DnsRecordItem};
-use crate::dkim::public_key;
 use crate::dns::{Dns, DnsError};
 use crate::limits::DNS_CHECK_PATIENCE;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
+use mail::dkim::public_key;
 use protocols::authentication::{Answer, Answers, Outcome, Question, check_host};
 use protocols::mta_sts::record_id;
 use protocols::tlsa::Tlsa;

@@ -17,18 +17,6 @@ pub fn encode(value: &impl Serialize) -> io::Result<Vec<u8>> {
     Ok([&length.to_be_bytes(), json.as_slice()].concat())
 }
 
-/// The first items of a page that fit into one frame, at least one. For items whose size varies widely; the client asks for the rest.
-pub fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
-    // The other half is room for the item that passes this one.
-    let mut room = ADMIN_FRAME_BYTES_MAX as usize / 2;
-    let fits = |item: &T| {
-        let (had_room, bytes) = (room > 0, serde_json::to_vec(item).map_or(0, |json| json.len() + 1));
-        room = room.saturating_sub(bytes);
-        had_room
-    };
-    items.into_iter().take_while(fits).collect()
-}
-
 /// Reads one frame; `None` at the end of the stream.
 ///
 /// # Errors
@@ -69,6 +57,7 @@ fn too_long(length: usize) -> io::Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use mail::admin::fitting;
 
     #[test]
     fn a_page_of_large_items_is_cut_to_fit_a_frame() {

@@ -1,40 +1,26 @@
 //! The admin socket: commands of the CLI, length-prefixed JSON over a Unix socket in the data directory that only the
-//! owner of the node can open. The protocol and its client know nothing of the node; the service carries commands out.
+//! owner of the node can open. The protocol and its client know nothing of the node; `mail::admin` executes the
+//! commands, and hands those about this machine back to the files here.
 
-mod access;
-mod accounts;
 mod client;
-mod dkim;
 mod dns;
 mod dns_check;
 mod frame;
-mod groups;
-mod import;
-mod members;
-mod names;
-mod outlook;
-mod picture;
 mod protocol;
-mod queue;
-mod quota;
 mod readiness;
-mod removal;
 mod repair;
 mod reports;
-mod sending;
 mod server;
 mod service;
-mod sieve;
 mod socket;
 mod status;
 mod trace;
 mod transfer;
 
-pub use accounts::reap_orphans;
-pub(crate) use accounts::time;
 pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;
-pub(crate) use import::check_alone;
+pub(crate) use mail::admin::check_alone;
+pub use mail::admin::fault_tolerance::{ranges, some_of};
 pub use mail_api::admin::{
     AccessChange, AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimChange,
     DkimKeyItem, DnsCheckItem, DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportItem, ImportOutcome,
@@ -43,10 +29,9 @@ pub use mail_api::admin::{
     ReplicaItem, ReportItem, ReportSourceItem, SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem,
     SieveFailureItem, StatusReport, TokenItem, TraceItem, TraceReport, TransferRequest, group_name,
 };
-pub use outlook::{ranges, some_of};
-pub use readiness::{Obstacle, lost_quorum, obstacle};
+pub use readiness::{Obstacle, obstacle};
 pub use server::serve;
-pub use service::{NodeAdmin, NodeFacts};
+pub use service::{NodeFacts, commands};
 pub use socket::bind;
 pub use transfer::{TransferClient, Transfers};
 

@@ -3,7 +3,8 @@
 
 use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, RepairReport, group_name};
-use cluster::{GroupStatus, Role};
+use cluster::GroupStatus;
+use mail::admin::failure_of;
 use model::GroupId;
 use std::io;
 use storage::{DeferredNames, Done, GroupState};
@@ -64,16 +65,6 @@ pub(super) fn notes(admin: &NodeAdmin, groups: &[GroupStatus]) -> Vec<String> {
         }
     }
     notes
-}
-
-/// Why a replica has stopped: the entry and the error, without what the Raft library puts before them.
-pub(super) fn failure_of(status: &GroupStatus) -> Option<&str> {
-    match &status.role {
-        Role::Rebuilding { reason, .. } => {
-            Some(reason.rsplit_once("std::io::error::Error: ").map_or(reason, |at| at.1))
-        }
-        _ => None,
-    }
 }
 
 /// A group that this node holds a replica of.

@@ -1,8 +1,10 @@
 //! Reports of other hosts as operators see them.
 
-use super::service::{NodeAdmin, domain};
-use super::{AdminError, AdminReply, ReceivedReports, ReportItem, ReportSourceItem, time};
+use super::service::NodeAdmin;
+use super::{AdminError, AdminReply, ReceivedReports, ReportItem, ReportSourceItem};
 use crate::reports::Arrival;
+use mail::admin::domain;
+use mail::time::rfc3339;
 use protocols::reports::{Kind, Source, Summary};
 
 pub(super) async fn list(admin: &NodeAdmin, about: Option<&str>) -> Result<AdminReply, AdminError> {
@@ -18,13 +20,13 @@ fn item(arrival: Arrival) -> ReportItem {
     let Summary { kind, organization, id: _, domain, begin, end, passed, failed, sources } = summary;
     let source = |Source { address, passed, failed }| ReportSourceItem { address, passed, failed };
     ReportItem {
-        received: time(at),
+        received: rfc3339(at),
         from,
         organization,
         kind: if kind == Kind::Dmarc { "dmarc" } else { "tls" }.to_owned(),
         domain,
-        begin: time(begin.saturating_mul(1000)),
-        end: time(end.saturating_mul(1000)),
+        begin: rfc3339(begin.saturating_mul(1000)),
+        end: rfc3339(end.saturating_mul(1000)),
         passed,
         failed,
         sources: sources.into_iter().map(source).collect(),

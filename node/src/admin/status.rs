@@ -1,15 +1,16 @@
 //! How the node stands, in numbers and in plain words.
 
-use super::accounts::time;
-use super::outlook::{groups, outlook, some_of};
 use super::readiness::obstacle;
+use super::repair;
 use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, StatusReport};
-use super::{members, queue, repair};
 use crate::limits::BACKLOG_SHOWN_MIN;
 use crate::search::Backlog;
 use cluster::recover::Recovered;
 use cluster::{ClusterStatus, GroupStatus, Role};
+use mail::admin::fault_tolerance::{groups, outlook, some_of};
+use mail::admin::{Admin, ClusterOverview, QueueSummary, cluster_overview, queue_summary};
+use mail::time::rfc3339;
 use model::Read;
 use model::directory::view;
 use storage::{RewriteStatus, SpaceStatus};
@@ -17,19 +18,19 @@ use storage::{RewriteStatus, SpaceStatus};
 /// Queued messages are counted up to here.
 const QUEUE_COUNTED_MAX: u64 = 10_000;
 
-pub(super) async fn report(admin: &NodeAdmin) -> Result<AdminReply, AdminError> {
+pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<AdminReply, AdminError> {
     let services = &admin.services;
     let cluster = services.cluster.status();
     let counts = |rows: &dyn Read| {
         Ok((view::domains(rows)?.len() as u64, view::count_accounts(rows, None)?, view::count_aliases(rows)?))
     };
-    let (domains, accounts, aliases) = admin.read_directory(counts).await?;
+    let (domains, accounts, aliases) = cluster_admin.read_directory(counts).await?;
     let space = services.cluster.store().space();
-    let members::Look { nodes, shards, elsewhere } = members::look(admin).await?;
+    let ClusterOverview { nodes, shards, elsewhere } = cluster_overview(cluster_admin).await?;
     let obstacle = obstacle(services);
     // Nothing else is held up when this cannot be read.
     let recovered = services.cluster.recovered().await.ok().flatten();
-    let queued = queue::summary(admin, QUEUE_COUNTED_MAX).await?;
+    let queued = queue_summary(cluster_admin, QUEUE_COUNTED_MAX).await?;
     let report = StatusReport {
         outlook: outlook(&nodes, &shards),
         nodes,
@@ -70,7 +71,7 @@ pub(super) async fn report(admin: &NodeAdmin) -> Result<AdminReply, AdminError> 
 }
 
 /// Why mail does not get through the relay.
-fn relay_fault(queued: &queue::Summary) -> Option<String> {
+fn relay_fault(queued: &QueueSummary) -> Option<String> {
     let (_, reason) = queued.relay_fault.as_ref()?;
     let waiting = match queued.waiting_for_relay {
         1 => "1 message is".to_owned(),
@@ -82,7 +83,7 @@ fn relay_fault(queued: &queue::Summary) -> Option<String> {
 /// Who lost mail when the cluster went on with one node.
 fn lost_mail(recovered: Recovered) -> Option<String> {
     let (accounts, since): (Vec<String>, Vec<_>) = recovered.accounts.into_iter().unzip();
-    let since = time(since.into_iter().max()?);
+    let since = rfc3339(since.into_iter().max()?);
     Some(format!("the mail of {} up to {since} was lost with the nodes that had it", some_of(&accounts)))
 }
 

@@ -2,7 +2,7 @@
 //! repeated, so a start that was cut short is finished by the next.
 
 use crate::context::Services;
-use crate::dkim::KeyMaker;
+use crate::dkim::key_manager;
 use crate::limits::DIRECTORY_WAIT;
 use cluster::{Clock, Cluster};
 use mail::accounts::Account;
@@ -54,7 +54,7 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
         return Ok(None);
     }
     // Before the domain, so that none of its mail leaves unsigned.
-    KeyMaker::of(services).ensure(domain).await.map_err(|error| format!("DKIM keys for {domain}: {error}"))?;
+    key_manager(services).ensure(domain).await.map_err(|error| format!("DKIM keys for {domain}: {error}"))?;
     let name = domain.to_owned();
     match change(services, DirectoryCommand::AddDomain { name }).await? {
         Reply::Done | Reply::Refused(Refusal::Exists) => {}

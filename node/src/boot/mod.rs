@@ -6,6 +6,7 @@ mod error;
 mod first_start;
 mod founding;
 mod health;
+mod jobs;
 mod listeners;
 pub mod privileges;
 mod protocols;
@@ -15,21 +16,19 @@ mod signals;
 mod sockets;
 
 pub use error::BootError;
-pub(crate) use protocols::resolver;
 pub use sockets::Sockets;
 
-use crate::admin::{self, NodeAdmin, NodeFacts, Transfers};
+use crate::admin::{self, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
 use crate::discovery::mta_sts::OwnPolicy;
-use crate::dkim::{KeyMaker, Rotation};
 use crate::gossip::{abuse_sync, broadcast, mta_sts_sync, peer_rpc};
-use crate::limits::{ORPHAN_RETRIES, ORPHAN_RETRY_WAIT, STOP_TIMEOUT};
+use crate::limits::STOP_TIMEOUT;
 use crate::metrics::Page;
 use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkOptions, Permits};
 use crate::observe::trace;
 use crate::outbound::queue::Queue;
-use crate::reports::{Counts, Received, Reports};
+use crate::reports::{Received, Reports};
 use crate::servers::smtp::Greylist;
 use crate::tls::{self, CertificateFiles, Tls, TlsError};
 use crate::watchers::{node_state, replication_progress, revocation};
@@ -45,7 +44,7 @@ use mail::auth::passwords::Passwords;
 use mail::directory::{Directory, LocalDirectory};
 use mail::jmap::Outbox;
 use mail::metrics::Metrics;
-use mail::replication::leadership::Gains;
+use mail::reports::Counts;
 use mail::sending_rate::SendingRate;
 use mail_api::admin::UnavailableListener;
 use model::directory::view;
@@ -304,8 +303,8 @@ async fn serve(
         tracing::warn!(%error, "message tracing is unavailable");
     }
     peer_rpc::answer(services);
-    reports::start(services, delivery.clone())?;
-    start_key_rotation(services)?;
+    services.tasks.spawn(reports::keep(services.clone()));
+    jobs::start(services, mailboxes.clone(), delivery.clone())?;
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
     let authorities = Arc::new(http_client::authorities());
@@ -324,9 +323,9 @@ async fn serve(
     let autoconfig = crate::discovery::autoconfig::document(&services.config.hostname, &listeners);
     let last = CancellationToken::new();
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
-    let facts = NodeFacts { started, listeners: listeners.clone(), permits: permits.clone(), search, passkeys };
+    let facts = NodeFacts { started, listeners: listeners.clone(), permits: permits.clone(), search };
     let transfers = Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone() };
-    let commands = Arc::new(NodeAdmin::new(services.clone(), facts));
+    let commands = Arc::new(admin::commands(services, facts, passkeys));
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
@@ -386,37 +385,6 @@ fn start_background(services: &Services, files: &CertificateFiles) {
     in_background(node_state::watch_quorums(services.clone()).boxed());
     in_background(replication_progress::tell(services.clone()).boxed());
     services.tasks.spawn(abuse_sync::run(services.clone()));
-    in_background(KeyMaker::of(services).run().boxed());
-    in_background(reap_orphans(services.cluster.clone(), Arc::clone(&services.clock)).boxed());
-}
-
-fn start_key_rotation(services: &Services) -> Result<(), BootError> {
-    let Some(age) = services.config.dkim_rotation else { return Ok(()) };
-    let rotation = Rotation { maker: KeyMaker::of(services), dns: resolver(&services.config)?, age };
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(rotation.run()));
-    Ok(())
-}
-
-/// Takes away the mail of accounts whose removal was cut short, whenever this node begins to lead a shard.
-async fn reap_orphans(cluster: Cluster, clock: Arc<dyn Clock>) {
-    let mut gains = Gains::new(cluster.clone());
-    loop {
-        let shards = gains.next().await;
-        let reap = || admin::reap_orphans(&cluster, &*clock, shards.iter().copied());
-        let mut reaped = reap().await;
-        for _ in 0..ORPHAN_RETRIES {
-            if reaped.is_ok() {
-                break;
-            }
-            tokio::time::sleep(ORPHAN_RETRY_WAIT).await;
-            reaped = reap().await;
-        }
-        match reaped {
-            Ok(0) => {}
-            Ok(accounts) => tracing::info!(accounts, "deleted mail of removed accounts"),
-            Err(error) => tracing::warn!(error, "failed to scan for mail of removed accounts"),
-        }
-    }
 }
 
 /// Sessions are told and awaited, background work ends, groups drain, the store is synced and closed.

@@ -38,7 +38,6 @@ use mail::scripts::Filters;
 use protocols::smtp::server::Service as Rules;
 use rustls::RootCertStore;
 use std::fmt::Display;
-use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -164,7 +163,6 @@ async fn imap(
     let mailboxes = Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
         .searched_by(Arc::new(search))
         .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));
-    mail::jobs::start(&mailboxes);
     Ok(Imap {
         hostname: services.config.hostname.as_str().into(),
         jmap_session,
@@ -231,15 +229,8 @@ pub async fn start_queue(
     Queue::start(worker).await.map_err(not_started)
 }
 
-/// The configured resolver, else the system's. A machine that has none still takes mail: what it sends waits in the queue.
-pub(crate) fn resolver(config: &Config) -> Result<Dns, BootError> {
-    let chosen = config.dns.map_or_else(Dns::system, Dns::at);
-    chosen
-        .or_else(|error| {
-            tracing::warn!(%error, "system DNS configuration is unusable, falling back to a resolver on localhost");
-            Dns::at(SocketAddr::from((Ipv4Addr::LOCALHOST, 53)))
-        })
-        .map_err(not_started)
+pub(super) fn resolver(config: &Config) -> Result<Dns, BootError> {
+    Dns::configured(config.dns).map_err(not_started)
 }
 
 pub(super) fn not_started(error: impl Display) -> BootError {

@@ -1,39 +1,17 @@
-//! Keeps the counts for reports on disk, and starts what sends reports.
+//! Keeps the counts for reports on disk.
 
-use super::BootError;
-use super::protocols::resolver;
-use super::push::foreign;
 use crate::context::Services;
 use crate::limits::REPORTS_SAVE_INTERVAL;
-use crate::reports::{Counts, Reporter};
 use crate::state_file;
-use mail::delivery::Delivery;
+use mail::reports::Counts;
 use std::io;
 use std::path::{Path, PathBuf};
 
 /// The file of counts in the data directory.
 const FILE: &str = "report-counts";
 
-/// Counts go on where they were, and reports are sent when they are due.
-pub fn start(services: &Services, delivery: Delivery) -> Result<(), BootError> {
-    let reporter = Reporter {
-        cluster: services.cluster.clone(),
-        directory: services.directory.clone(),
-        delivery,
-        dns: resolver(&services.config)?,
-        client: foreign(services)?,
-        clock: services.clock.clone(),
-        counts: services.reports.counts.clone(),
-        hostname: services.config.hostname.clone(),
-        domain: services.config.domain.clone(),
-    };
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(reporter.run()));
-    services.tasks.spawn(keep(services.clone()));
-    Ok(())
-}
-
 /// Runs until the node stops; the file is written once more then.
-async fn keep(services: Services) {
+pub async fn keep(services: Services) {
     let (counts, path) = (services.reports.counts.clone(), services.config.data.join(FILE));
     on_disk(&counts, &path, load).await;
     while services.stop.run_until_cancelled(tokio::time::sleep(REPORTS_SAVE_INTERVAL)).await.is_some() {

@@ -7,11 +7,10 @@ use super::exit::{Exit, Failure};
 use super::listing::json;
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome, check_alone};
-use crate::limits::{
-    IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, IMPORT_BATCH_PASSWORDS_MAX, IMPORT_FILE_BYTES_MAX,
-};
+use crate::limits::{IMPORT_BATCH_PASSWORDS_MAX, IMPORT_FILE_BYTES_MAX};
 use crate::terminal::printable::printable;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX};
 use serde::Serialize;
 use std::collections::HashMap;
 use std::fs::File;

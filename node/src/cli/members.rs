@@ -9,8 +9,8 @@ use crate::admin::{
     AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, TokenItem,
     group_name, ranges,
 };
-use crate::limits::CLOCK_OFFSET_WARNED_MS;
 use crate::terminal::table;
+use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
 
 pub(super) fn token(client: &mut Client, command: TokenCommand) -> Result<Exit, Failure> {
     match command {

@@ -1,12 +1,31 @@
-//! Makes the DKIM keys of local domains and changes them. `mail::dkim` keeps them and signs.
+//! Generates private DKIM keys from the system's randomness. `mail::dkim` stores them and signs.
 
-mod generate;
-mod maker;
-mod record;
-mod rotation;
 mod rsa;
 
-pub use generate::keys;
-pub use maker::KeyMaker;
-pub use record::{Record, public_key};
-pub use rotation::Rotation;
+use crate::context::Services;
+use mail::dkim::{KeyGenerator, KeyManager};
+use protocols::dkim::Algorithm;
+use std::sync::Arc;
+
+/// Generates real keys.
+pub struct SystemKeyGenerator;
+
+impl KeyGenerator for SystemKeyGenerator {
+    fn private_key(&self, algorithm: Algorithm) -> Result<Vec<u8>, String> {
+        match algorithm {
+            Algorithm::Ed25519Sha256 => Ok(mail::ids::random::<32>().to_vec()),
+            Algorithm::RsaSha256 => rsa::private_key(&ring::rand::SystemRandom::new())
+                .map_err(|_| "no random numbers for new keys".to_owned()),
+        }
+    }
+}
+
+/// The key manager for the cluster of this node.
+pub fn key_manager(services: &Services) -> KeyManager {
+    KeyManager::new(
+        services.cluster.clone(),
+        services.directory.clone(),
+        Arc::clone(&services.clock),
+        Arc::new(SystemKeyGenerator),
+    )
+}

@@ -6,6 +6,7 @@ mod name_servers;
 
 use crate::limits::{DNS_ATTEMPTS, DNS_QUERIES_MAX, DNS_TIMEOUT};
 use dnssec::{Validated, Validator};
+use futures::future::BoxFuture;
 use hickory_resolver::config::{NameServerConfig, ResolveHosts, ResolverConfig, ResolverOpts};
 use hickory_resolver::net::NetError;
 use hickory_resolver::proto::dnssec::{Proof, TrustAnchors};
@@ -17,7 +18,7 @@ use hickory_resolver::system_conf::read_system_conf;
 use name_servers::NameServers;
 use protocols::authentication::{Answer, Question};
 use protocols::tlsa::Tlsa;
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 /// A resolver with its cache. Clones share it.
@@ -62,7 +63,24 @@ pub enum DnsError {
     Trouble(String),
 }
 
+impl mail::dns::Resolver for Dns {
+    fn answer<'a>(&'a self, question: &'a Question) -> BoxFuture<'a, Answer> {
+        Box::pin(Dns::answer(self, question))
+    }
+}
+
 impl Dns {
+    /// The configured resolver, else the system's. A machine that has none still takes mail: what it sends waits in the queue.
+    ///
+    /// # Errors
+    /// When the resolver cannot be made.
+    pub fn configured(server: Option<SocketAddr>) -> Result<Self, DnsError> {
+        server.map_or_else(Dns::system, Dns::at).or_else(|error| {
+            tracing::warn!(%error, "system DNS configuration is unusable, falling back to a resolver on localhost");
+            Dns::at(SocketAddr::from((Ipv4Addr::LOCALHOST, 53)))
+        })
+    }
+
     /// Asks the machine's configured name servers.
     ///
     /// # Errors

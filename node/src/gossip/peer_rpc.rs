@@ -4,10 +4,10 @@
 use crate::context::Services;
 use crate::observe::trace;
 use crate::outbound::queue::sources;
-use crate::reports;
 use crate::tls::tlsa;
 use bytes::Bytes;
 use futures::FutureExt;
+use mail::reports;
 use std::sync::Arc;
 
 /// From now on questions are answered.

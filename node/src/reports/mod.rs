@@ -1,29 +1,20 @@
-//! Reports between mail hosts: this node counts what others want to hear (RFC 8460, RFC 9990), the leader of the directory sends it once a
-//! day, and what others report on the domains here is listed.
+//! This node's part in reports between mail hosts: it stores and lists the reports that others send, answers the other
+//! nodes' queries, and uploads by HTTPS. `mail::reports` counts, and `mail::jobs` sends the daily reports.
 //!
 //! ```text
-//! sessions, messages → counts → tables; daily (leader) → all nodes → destinations → queue
 //! a mail for the report address → received → journal → mailnode reports list
 //! ```
 
-mod counts;
-mod daily;
-mod destinations;
-mod question;
+mod https;
 mod received;
-mod schedule;
-mod tables;
 
-pub use counts::Counts;
-pub use daily::Reporter;
-pub use question::FORMAT as QUESTION_FORMAT;
+pub use https::HttpsPoster;
 pub use received::{Arrival, Received};
-pub use tables::{Day, Messages, Table};
 
 use bytes::Bytes;
 use cluster::Cluster;
 use futures::future::join;
-use question::Question;
+use mail::reports::{Counts, Question};
 use std::io;
 
 /// What this node knows of reports. Clones share it.

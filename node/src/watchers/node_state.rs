@@ -1,9 +1,9 @@
 //! What the directory says about this node: while it is active it takes sessions, while it drains or leaves it sends
 //! them elsewhere. Also forgets remembered answers when the directory changes.
 
-use crate::admin::lost_quorum;
 use crate::context::Services;
 use crate::net::Gate;
+use mail::admin::lost_quorum;
 use mail::directory::Directory;
 use mail::replication::following::follow;
 use model::directory::row::NodeState;

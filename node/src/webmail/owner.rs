@@ -1,10 +1,10 @@
 //! What owners do with their own account on a page: the commands of `mail-api` in the words of the password service.
 
 use super::{UserMail, login_error};
-use crate::admin::time;
 use data_encoding::{BASE32_NOPAD, BASE64};
 use mail::auth::logins::Client;
-use mail::auth::passwords::{self, Owner, OwnerError, PAGE};
+use mail::auth::passwords::{self, Owner, OwnerError, PAGE, otpauth};
+use mail::time::rfc3339;
 use mail_api::account::{
     AccountCommand, AccountError, AccountReply, NewPassword, NewSecret, OwnAccount, OwnAppPassword, OwnSession,
 };
@@ -82,8 +82,8 @@ impl UserMail {
             ..OwnAccount::default()
         };
         for (id, row) in ways.accesses {
-            let (current, id, used) = (id == owner.session, id.to_string(), row.used_at.map(time));
-            let made = time(row.created_at);
+            let (current, id, used) = (id == owner.session, id.to_string(), row.used_at.map(rfc3339));
+            let made = rfc3339(row.created_at);
             match row.kind {
                 AccessKind::Session => {
                     shown.sessions.push(OwnSession { id, agent: row.name, opened: made, used, current });
@@ -115,11 +115,6 @@ pub(super) fn refused(error: OwnerError) -> AccountError {
 
 pub(super) fn not_stored(error: StoreError) -> AccountError {
     if error == StoreError::Limit { AccountError::Limit } else { AccountError::Login(LoginError::Unavailable) }
-}
-
-/// The URI of a secret as authenticator programs read it.
-pub fn otpauth(issuer: &str, address: &str, secret: &str) -> String {
-    format!("otpauth://totp/{issuer}:{address}?secret={secret}&issuer={issuer}")
 }
 
 fn shown(issuer: &str, address: &str, secret: String) -> NewSecret {

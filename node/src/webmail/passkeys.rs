@@ -2,10 +2,10 @@
 
 use super::owner::{not_stored, read, refused};
 use super::{UserMail, WebMail, login_error};
-use crate::admin::time;
 use mail::auth::logins::Client;
 use mail::auth::passkeys::{Assertion, Created};
 use mail::auth::passwords::{Owner, PAGE};
+use mail::time::rfc3339;
 use mail_api::account::{AccountError, NewPasskey, OwnPasskey, PasskeyOffer};
 use mail_api::mail::{LoginError, PasskeyLogIn};
 use protocols::jmap::ids;
@@ -66,8 +66,8 @@ impl UserMail {
             id: id.to_string(),
             name: passkey.name,
             site: passkey.site,
-            created: time(passkey.created_at),
-            used: passkey.used_at.map(time),
+            created: rfc3339(passkey.created_at),
+            used: passkey.used_at.map(rfc3339),
         });
         Ok(shown.collect())
     }

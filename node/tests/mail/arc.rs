@@ -10,7 +10,7 @@ use model::directory::DirectoryCommand;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mail_that_a_trusted_domain_leads_on_is_not_taken_for_forged() {
-    let keys = node::dkim::keys(&[], SystemClock.now(), 0).unwrap();
+    let keys = mail::dkim::generate(&node::dkim::SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     let mut zone = Zone::default()
         .text("sender.example", "v=spf1 ip4:9.9.9.9 -all")
         .text("_dmarc.sender.example", "v=DMARC1; p=reject");

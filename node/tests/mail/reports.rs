@@ -66,7 +66,7 @@ async fn domains_hear_once_how_the_tls_of_sessions_with_their_hosts_fared() {
         .text("_smtp._tls.reports.test", "v=TLSRPTv1; rua=mailto:tls@reports.test")
         .text("_smtp._tls.plain.test", &format!("v=TLSRPTv1; rua=https://collector.test:{server_port}/v1"));
     let world = World::start(Plan { authorities: authority.trusted(), ..Plan::dns(zone.serve().await, port) }).await;
-    let keys = node::dkim::keys(&[], SystemClock.now(), 0).unwrap();
+    let keys = mail::dkim::generate(&node::dkim::SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     world.change_directory(store("example.org", &keys).unwrap()).await;
     world.send(Some(ANN.0), &["a@good.test", "a@plain.test", "a@silent.test"]).await;
     world.drained().await;

@@ -6,8 +6,9 @@ use crate::sieve::{deliver, filter};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, PASSWORD, Plan, World};
 use cluster::{Clock, SystemClock};
-use mail::dkim::{DomainKey, KeyState, read, states, store};
-use node::dkim::{KeyMaker, Record, Rotation};
+use mail::dkim::{DomainKey, KeyManager, KeyState, Record, read, states, store};
+use mail::jobs::Rotation;
+use node::dkim::SystemKeyGenerator;
 use node::dns::Dns;
 use protocols::dkim::{KeyRecord, SigningKey, Verifier, Word};
 use protocols::smtp::{Body, Mail};
@@ -57,7 +58,7 @@ async fn submit(node: &Node, sender: &str, recipient: &str) {
 async fn what_scripts_send_is_signed_or_sealed_unless_they_alter_it() {
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan { dns: Some(Zone::default().serve().await), ..Plan::relay(sink.address) }).await;
-    let keys = node::dkim::keys(&[], SystemClock.now(), 0).unwrap();
+    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     node.world.change_directory(store("example.org", &keys).unwrap()).await;
     let sent = async || {
         node.world.drained().await;
@@ -99,7 +100,7 @@ async fn what_scripts_send_is_signed_or_sealed_unless_they_alter_it() {
 async fn owners_mail_and_reports_are_signed_and_forwarded_mail_is_not() {
     let sink = Sink::start(Script { content: ["550 no"].into(), ..Script::default() }).await;
     let world = World::start(Plan::relay(sink.address)).await;
-    let keys = node::dkim::keys(&[], SystemClock.now(), 0).unwrap();
+    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
     world.change_directory(store("example.org", &keys).unwrap()).await;
     let received =
         |with: &str| format!("Received: from x ([192.0.2.1])\r\n\tby node.example.org with {with} id 1;\r\n\tnow\r\n");
@@ -139,7 +140,12 @@ fn kinds(keys: &[DomainKey]) -> Vec<(&str, KeyState)> {
 async fn domains_without_keys_get_them_and_new_ones_take_over_after_the_overlap() {
     let sink = Sink::start(Script::default()).await;
     let world = World::start(Plan::relay(sink.address)).await;
-    let maker = KeyMaker::new(world.cluster.clone(), world.directory.clone(), Arc::new(SystemClock));
+    let maker = KeyManager::new(
+        world.cluster.clone(),
+        world.directory.clone(),
+        Arc::new(SystemClock),
+        Arc::new(SystemKeyGenerator),
+    );
     assert_eq!(read(&world.directory, "example.org").unwrap(), []);
     maker.fill().await;
     let first = read(&world.directory, "example.org").unwrap();
@@ -172,14 +178,19 @@ async fn domains_without_keys_get_them_and_new_ones_take_over_after_the_overlap(
 async fn keys_of_a_scheduled_rotation_sign_only_after_their_records_are_published() {
     const DAY_MS: u64 = 24 * 3600 * 1000;
     let world = World::start(Plan::relay("127.0.0.1:9".parse().unwrap())).await;
-    let maker = KeyMaker::new(world.cluster.clone(), world.directory.clone(), Arc::new(SystemClock));
+    let maker = KeyManager::new(
+        world.cluster.clone(),
+        world.directory.clone(),
+        Arc::new(SystemClock),
+        Arc::new(SystemKeyGenerator),
+    );
     let first = maker.ensure("example.org").await.unwrap();
     let day = |number: u64| first[0].signs_from + number * DAY_MS;
     let round = async |number, published: &[DomainKey]| {
         let records = published.iter().map(|key| Record::of("example.org", key).unwrap());
         let zone = records.fold(Zone::default(), |zone, record| zone.text(&record.name, &record.text));
         let (dns, age) = (Dns::at(zone.serve().await).unwrap(), Duration::from_millis(30 * DAY_MS));
-        Rotation { maker: maker.clone(), dns, age }.round(day(number)).await;
+        Rotation { keys: maker.clone(), dns: Arc::new(dns), age }.round(day(number)).await;
         read(&world.directory, "example.org").unwrap()
     };
     let signing = |keys: &[DomainKey], number| -> Vec<bool> {

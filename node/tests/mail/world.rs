@@ -7,10 +7,12 @@ use mail::delivery::{Answers, Delivery, Message};
 use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
 use mail::ids;
+use mail::jobs::Reporter;
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
 use mail::queue::{ClaimTerms, Worker};
 use mail::recipients::Resolved;
+use mail::reports::Counts;
 use mail::retry::Retry;
 use mail::scripts::Filters;
 use model::directory::DirectoryCommand;
@@ -29,7 +31,7 @@ use node::outbound::queue::idle::IdleSessions;
 use node::outbound::queue::route::Router;
 use node::outbound::queue::sender::Sender;
 use node::outbound::queue::sts::Policies;
-use node::reports::{Counts, Received, Reporter};
+use node::reports::{HttpsPoster, Received};
 use protocols::address::Address;
 use protocols::reports::tls::{Fault, PolicyKind};
 use protocols::sasl::Password;
@@ -228,8 +230,8 @@ impl World {
             cluster: self.cluster.clone(),
             directory: self.directory.clone(),
             delivery: self.delivery.clone(),
-            client: foreign(dns.clone(), self.plan.authorities.clone()),
-            dns,
+            client: Arc::new(HttpsPoster(foreign(dns.clone(), self.plan.authorities.clone()))),
+            dns: Arc::new(dns),
             clock: Arc::new(SystemClock),
             counts: self.counts.clone(),
             hostname: "node.example.org".into(),
@@ -241,7 +243,8 @@ impl World {
 
     /// What was counted of sessions with the hosts of a domain: the kind of each policy, sessions that went well, and faults.
     pub fn sessions(&self, domain: &str) -> Vec<(PolicyKind, u64, Vec<Fault>)> {
-        let slices = (0..node::limits::REPORTS_SLICES).map(|slice| self.counts.slice(self.counts.today(), slice));
+        let slices =
+            (0..mail::limits::reports::REPORTS_SLICES).map(|slice| self.counts.slice(self.counts.today(), slice));
         let policies =
             slices.filter_map(|mut day| day.sessions.domains.remove(domain)).flat_map(|(_, policies)| policies);
         let faults = policies.map(|(policy, sessions)| {

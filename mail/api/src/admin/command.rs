@@ -141,12 +141,12 @@ pub enum AdminCommand {
     AccountList(Page),
     /// What would become of these accounts of another server; writes nothing.
     AccountCheck {
-        /// At most [`crate::limits::IMPORT_BATCH_ACCOUNTS_MAX`].
+        /// At most `IMPORT_BATCH_ACCOUNTS_MAX`.
         accounts: Vec<ImportItem>,
     },
     /// Makes those of these accounts that can be made.
     AccountImport {
-        /// At most [`crate::limits::IMPORT_BATCH_ACCOUNTS_MAX`].
+        /// At most `IMPORT_BATCH_ACCOUNTS_MAX`.
         accounts: Vec<ImportItem>,
     },
     /// Accounts with their hashes, in the form of an import, by id.

@@ -31,7 +31,7 @@ mod writer;
 pub use accesses::{Origin, PAGE, app_password};
 pub use credential::Grant;
 pub use owner::{NewPassword, Owner, OwnerError, Ways};
-pub use second_factor::{LogInError, second_factor};
+pub use second_factor::{LogInError, otpauth, second_factor};
 pub use temporary::TooMany;
 pub use watch::Watch;
 pub use writer::{ReadOnly, Writer};

@@ -19,6 +19,11 @@ const DIGITS: usize = 6;
 const RECOVERY_CODES: usize = 10;
 const RECOVERY_LETTERS: usize = 16;
 
+/// The URI of a secret as authenticator programs read it.
+pub fn otpauth(issuer: &str, address: &str, secret: &str) -> String {
+    format!("otpauth://totp/{issuer}:{address}?secret={secret}&issuer={issuer}")
+}
+
 /// Why a page was not logged in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LogInError {

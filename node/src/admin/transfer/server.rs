@@ -1,11 +1,11 @@
 //! The node's side of a transfer: one request after the other, until the client closes the connection.
 
-use super::super::service::unreadable;
 use super::super::{AdminError, AdminReply, frame};
 use super::{END, GIVEN_UP, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
+use mail::admin::unreadable;
 use mail::directory::{Directory, unquoted};
 use mail::mailbox::{Filling, Mailboxes};
 use mail_api::admin::{Adopt, FolderUse, Labels, TransferReply, TransferRequest};

@@ -2,8 +2,8 @@
 
 use super::{Consent, Listing};
 use crate::config::HostPort;
-use crate::limits::TOKEN_VALID_SECONDS_MAX;
 use clap::Subcommand;
+use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
 
 /// `token …`
 #[derive(Debug, Subcommand)]

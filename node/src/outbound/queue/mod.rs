@@ -8,7 +8,6 @@ mod backlog;
 pub mod connection;
 pub mod hosts;
 pub mod idle;
-pub mod relay_fault;
 pub mod route;
 pub mod sender;
 mod sessions;

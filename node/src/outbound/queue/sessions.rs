@@ -3,7 +3,7 @@
 use super::smtp_client::Conversation;
 use super::tls_fault::TlsFault;
 use super::tls_policy::Demand;
-use crate::reports::Counts;
+use mail::reports::Counts;
 use protocols::mta_sts::{self, Mode};
 use protocols::reports::tls::{Failure, Fault, Policy, PolicyKind};
 use protocols::smtp::client::{Outcome, Stage};

@@ -1,8 +1,8 @@
 //! What the connection to a host must be before mail goes over it, and what came of it.
 
-use super::relay_fault;
 use super::smtp_client::Conversation;
 use mail::delivery::bounded;
+use mail::queue::relay_fault;
 use mail::queue::result::{Obstacle, Protection};
 use protocols::smtp::client::{Report, TlsPolicy};
 use protocols::smtp::{EnhancedCode, Reply};

@@ -17,7 +17,7 @@ pub use screening::{DnsList, Greylist, HostName, NEWS_FORMAT, Screening};
 
 use crate::config::FilterAddress;
 use crate::net::{Connection, Pool, Protocol, SessionContext, SessionSummary};
-use crate::reports::{Counts, Received};
+use crate::reports::Received;
 use crate::tls::Tls;
 use cluster::{Bodies, Clock};
 use futures::future::BoxFuture;
@@ -27,6 +27,7 @@ use mail::delivery::Delivery;
 use mail::directory::Directory;
 use mail::metrics::Metrics;
 use mail::recipients::Policy;
+use mail::reports::Counts;
 use mail::sending_rate::SendingRate;
 use protocols::smtp::server::Service;
 use std::sync::Arc;

@@ -1,0 +1,126 @@
+//! Removing an account: first the aliases that lead to it alone, then the account, then its mail, which takes a while.
+
+use super::Admin;
+use super::accounts::existing_address;
+use super::errors::{about, unreadable};
+use crate::jobs::remove_mailboxes;
+use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, LEFT_COUNTED_MAX};
+use mail_api::admin::{AdminError, AdminReply, RemovedAccount};
+use model::directory::row::AliasRow;
+use model::directory::{DirectoryCommand, view};
+use model::mailbox::row;
+use model::txn::scan_prefix;
+use model::{AccountId, FolderId, GroupId, Read, ReadError, key};
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let address = existing_address(admin, name)?;
+    let found = admin.services.directory.account(&address).map_err(unreadable)?;
+    let Some((account, found)) = found else { return Err(AdminError::Refused(format!("{name}: no such account"))) };
+    let (address, shard) = (found.address, found.shard);
+    let account_address = address.clone();
+    let (aliases, still_there) = admin.read_directory(move |rows| leading_to(rows, &account_address)).await?;
+    // Before the account: what is cut short here is finished when the command is repeated.
+    for alias in &aliases {
+        admin.change_directory(DirectoryCommand::RemoveAlias { address: alias.clone() }).await.map_err(about(alias))?;
+    }
+    admin.change_directory(DirectoryCommand::RemoveAccount { address }).await.map_err(about(name))?;
+    let services = &admin.services;
+    let (cluster, clock) = (services.cluster.clone(), Arc::clone(&services.clock));
+    let removing = async move {
+        if let Err(error) = remove_mailboxes(&cluster, &*clock, shard, account).await {
+            tracing::warn!(?account, %error, "mail of a removed account stays until its shard has another leader");
+        }
+    };
+    cluster::runtime::spawn(services.stop.clone().run_until_cancelled_owned(removing));
+    Ok(AdminReply::Removed(RemovedAccount { id: account.0, shard: shard.0, aliases, still_there }))
+}
+
+/// Counts the messages that are left.
+pub(super) async fn left(admin: &Admin, account: u64, shard: u32) -> Result<AdminReply, AdminError> {
+    let unavailable = |error: String| AdminError::Unavailable(error);
+    let rows = admin.services.cluster.read(GroupId(shard)).await.map_err(|error| unavailable(error.to_string()))?;
+    let counted = cluster::runtime::blocking(move || count(&rows, AccountId(account))).await;
+    let counted = counted.map_err(|error| unavailable(error.to_string()))?.map_err(unreadable)?;
+    Ok(AdminReply::Left(counted))
+}
+
+fn count(rows: &dyn Read, account: AccountId) -> Result<Option<u64>, ReadError> {
+    if row::account(rows, account)?.is_none() {
+        return Ok(None);
+    }
+    let first = key::in_folder(b'M', account, FolderId(0));
+    // The table's letter and the account's number.
+    let all = first.get(..9).unwrap_or(&first);
+    let mut messages = 0;
+    scan_prefix(rows, all, &mut |_, _| {
+        messages += 1;
+        if messages < LEFT_COUNTED_MAX { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    })?;
+    Ok(Some(messages as u64))
+}
+
+/// Aliases that lead to an account alone, and everything else that leads to it.
+fn leading_to(rows: &dyn Read, address: &str) -> Result<(Vec<String>, Vec<String>), ReadError> {
+    let (mut alone, mut others, mut after) = (Vec::new(), Vec::new(), None);
+    loop {
+        let page = view::aliases_after(rows, after.as_deref(), IMPORT_BATCH_ACCOUNTS_MAX)?;
+        let Some((last, _)) = page.last() else { break };
+        after = Some(last.clone());
+        for (alias, AliasRow { targets }) in page {
+            match targets.iter().filter(|target| is_of(target, address)).count() {
+                0 => {}
+                count if count == targets.len() => alone.push(alias),
+                _ => others.push(alias),
+            }
+        }
+    }
+    for (domain, row) in view::domains(rows)? {
+        if row.catch_all.is_some_and(|target| is_of(&target, address)) {
+            others.push(format!("the catch-all address of {domain}"));
+        }
+    }
+    Ok((alone, others))
+}
+
+/// Whether mail to `target` is for the account, a folder of it included (`user+folder@`).
+fn is_of(target: &str, address: &str) -> bool {
+    let without_folder = || {
+        let (local, domain) = target.rsplit_once('@')?;
+        let (user, _) = local.split_once('+').filter(|(user, _)| !user.is_empty())?;
+        Some(format!("{user}@{domain}"))
+    };
+    target == address || without_folder().as_deref() == Some(address)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::directory::apply;
+    use model::memory::MemoryTxn;
+    use model::{Outcome, Reply};
+
+    #[test]
+    fn aliases_that_lead_to_the_account_alone_are_told_from_the_others() {
+        let mut rows = MemoryTxn::new();
+        let mut run = |command| {
+            assert_eq!(apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap(), Reply::Done);
+        };
+        run(DirectoryCommand::AddDomain { name: "example.org".into() });
+        for (alias, targets) in [
+            ("all", &["ann@example.org", "bob@example.org"][..]),
+            ("sales", &["ann@example.org"]),
+            ("work", &["ann+Work@example.org", "ann@example.org"]),
+            ("bobby", &["bob@example.org"]),
+            ("joann", &["joann@example.net"]),
+        ] {
+            let targets = targets.iter().map(|target| target.to_string()).collect();
+            run(DirectoryCommand::SetAlias { address: format!("{alias}@example.org"), targets });
+        }
+        run(DirectoryCommand::SetCatchAll { domain: "example.org".into(), target: Some("ann@example.org".into()) });
+        let (alone, others) = leading_to(&rows, "ann@example.org").unwrap();
+        assert_eq!(alone, ["sales@example.org", "work@example.org"]);
+        assert_eq!(others, ["all@example.org", "the catch-all address of example.org"]);
+    }
+}

@@ -1,0 +1,130 @@
+//! Accounts: made in the directory first, then in their shard; removed in the same order, then reaped. What a crash
+//! between the two leaves is healed by sessions (which make a missing mailbox) and by `jobs::removed_accounts` under the shard's next leader.
+
+use super::Admin;
+use super::arguments::{address, new_address};
+use super::errors::{about, unreadable};
+use crate::accounts::Account;
+use crate::auth::passwords::{Passwords, TooMany, generated, strength};
+use crate::directory::unquoted;
+use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, FORMAT_OF_DISABLED_ACCOUNTS, TOKEN_VALID_SECONDS_MAX};
+use crate::time::rfc3339;
+use mail_api::admin::{AccountItem, AdminError, AdminReply, Page};
+use model::directory::row::Credentials;
+use model::directory::{DirectoryCommand, shared, view};
+use model::{GroupId, Read, ReadError, Reply};
+use std::time::Duration;
+
+pub(super) async fn add(
+    admin: &Admin,
+    name: &str,
+    password: Option<String>,
+    may_administer: bool,
+) -> Result<AdminReply, AdminError> {
+    let address = new_address(name)?;
+    let (credentials, generated) = derive(&address, password.clone()).await?;
+    let placed = admin.shard_counts.place(&admin.services.directory, 1).await?;
+    let shard = placed.first().copied().unwrap_or(GroupId(1));
+    let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
+    let Reply::Account(account) = admin.change_directory(add).await.map_err(about(name))? else {
+        return Err(AdminError::Unavailable("the directory gave an unexpected reply".to_owned()));
+    };
+    keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
+    admin.make_in_shard(&Account { id: account, shard, address }).await?;
+    Ok(done(generated))
+}
+
+pub(super) async fn set_password(
+    admin: &Admin,
+    name: &str,
+    password: Option<String>,
+) -> Result<AdminReply, AdminError> {
+    let address = existing_address(admin, name)?;
+    let (credentials, generated) = derive(&address, password.clone()).await?;
+    let command = DirectoryCommand::SetCredentials { address: address.clone(), credentials };
+    admin.change_directory(command).await.map_err(about(name))?;
+    keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
+    Ok(done(generated))
+}
+
+async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>) {
+    if let Some(password) = password.and_then(|password| protocols::sasl::prepare_password(password).ok()) {
+        admin.services.passwords.keep_sha1_keys(address, &password).await;
+    }
+}
+
+/// A password that opens the mailbox by IMAP on this node for a while, to copy mail.
+pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminReply, AdminError> {
+    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
+    let (id, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
+    if !row.enabled {
+        return Err(refused("the account is disabled; first: mailnode account enable"));
+    }
+    let password = generated::password();
+    let valid = Duration::from_secs(valid_seconds.min(TOKEN_VALID_SECONDS_MAX));
+    let added = admin.services.passwords.add_temporary(id, &password, valid);
+    added.map_err(|TooMany| refused("too many temporary passwords are valid; wait until some have expired"))?;
+    tracing::warn!(account = row.address, valid_seconds, "an operator has made a temporary password for this mailbox");
+    Ok(AdminReply::Password(password))
+}
+
+pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
+    let address = existing_address(admin, name)?;
+    admin.needs_format(FORMAT_OF_DISABLED_ACCOUNTS, "accounts can be disabled").await?;
+    admin.change_directory(DirectoryCommand::SetEnabled { address, enabled }).await.map_err(about(name))?;
+    Ok(AdminReply::Done)
+}
+
+pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<AdminReply, AdminError> {
+    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let refused = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
+    let (id, _) = known.ok_or_else(refused)?;
+    let value = shared.then(|| "yes".to_owned().into());
+    admin.change_directory(DirectoryCommand::SetSetting { name: shared::setting(id), value }).await?;
+    Ok(AdminReply::Done)
+}
+
+pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError> {
+    let look = |rows: &dyn Read| {
+        let accounts = view::accounts_by_address(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
+        accounts.map(|(id, row)| Ok((id, row, shared::is_shared(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
+    };
+    let rows = admin.services.directory.with_rows(look).map_err(unreadable)?;
+    let items = rows.into_iter().map(|(id, row, shared)| AccountItem {
+        address: row.address,
+        id: id.0,
+        shard: row.shard.0,
+        admin: row.admin,
+        enabled: row.enabled,
+        created: rfc3339(row.created_at),
+        name: row.name,
+        shared,
+    });
+    Ok(AdminReply::Accounts(items.collect()))
+}
+
+/// The address of an account as the directory has it: earlier releases kept other forms of some characters.
+pub(super) fn existing_address(admin: &Admin, name: &str) -> Result<String, AdminError> {
+    let typed = unquoted(name).unwrap_or_default();
+    let known = admin.services.directory.account(&typed).map_err(unreadable)?;
+    known.map_or_else(|| address(name), |(_, row)| Ok(row.address))
+}
+
+/// What is kept of the password, and the password when it was made here.
+async fn derive(address: &str, password: Option<String>) -> Result<(Credentials, Option<String>), AdminError> {
+    if let Some(password) = &password {
+        strength::check(address, password).map_err(|weak| AdminError::Refused(weak.to_string()))?;
+    }
+    let generated = password.is_none().then(generated::password);
+    let Some(password) = password.or_else(|| generated.clone()) else {
+        return Err(AdminError::Refused("a password is needed".to_owned()));
+    };
+    let derived = cluster::runtime::blocking(move || Passwords::derive(&password)).await;
+    let derived = derived.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    Ok((derived.map_err(|error| AdminError::Refused(error.to_string()))?, generated))
+}
+
+fn done(generated: Option<String>) -> AdminReply {
+    generated.map_or(AdminReply::Done, AdminReply::Password)
+}

@@ -1,0 +1,55 @@
+//! Turns refusals and failures of the cluster into errors of admin commands.
+
+use cluster::ProposeError;
+use mail_api::admin::AdminError;
+use model::{ReadError, Refusal, Reply};
+
+/// A refusal is an error.
+pub(super) fn accepted(reply: Reply) -> Result<Reply, AdminError> {
+    match reply {
+        Reply::Refused(refusal) => Err(AdminError::Refused(refusal_words(refusal).to_owned())),
+        reply => Ok(reply),
+    }
+}
+
+/// A refusal with the name it is about.
+pub(super) fn about(name: &str) -> impl Fn(AdminError) -> AdminError {
+    move |error| match error {
+        AdminError::Refused(reason) => AdminError::Refused(format!("{name}: {reason}")),
+        other => other,
+    }
+}
+
+/// The rows cannot be read.
+pub fn unreadable(error: ReadError) -> AdminError {
+    AdminError::Unavailable(error.to_string())
+}
+
+pub(super) fn unavailable(error: &ProposeError) -> AdminError {
+    AdminError::Unavailable(match error {
+        ProposeError::Unknown => "the outcome is not known: check it, then repeat the command if needed".to_owned(),
+        ProposeError::Unavailable | ProposeError::NotLeader { .. } => {
+            "too few nodes answer, or no leader is elected yet; see: mailnode status".to_owned()
+        }
+        other => other.to_string(),
+    })
+}
+
+/// A refusal in words.
+pub(super) fn refusal_words(refusal: Refusal) -> &'static str {
+    match refusal {
+        Refusal::Exists => "exists already",
+        Refusal::NotFound => "not found; its domain must be local, see: mailnode domain list",
+        Refusal::NoAccount => "no such account",
+        Refusal::Invalid => "not valid",
+        Refusal::Cannot => "still has accounts or aliases",
+        Refusal::Limit => "over the bound",
+        Refusal::NoFolder => "no such folder",
+        Refusal::NameTooLong => "the name is too long",
+        Refusal::UidsExhausted | Refusal::WrongGroup | Refusal::Gone => "cannot be done",
+        Refusal::Expired => "the token has expired",
+        Refusal::Used => "the token was used by another node",
+        Refusal::Outdated => "the node's release is older than what the cluster uses",
+        Refusal::Stale => "changed by somebody else meanwhile; try again",
+    }
+}

@@ -1,0 +1,50 @@
+//! Groups of accounts, which users name when they share mailboxes.
+
+use super::Admin;
+use super::errors::unreadable;
+use crate::directory::unquoted;
+use mail_api::admin::{AdminError, AdminReply, GroupItem};
+use model::AccountId;
+use model::directory::{DirectoryCommand, groups, view};
+
+/// Adds accounts to a group or removes them. All addresses are looked up before anything changes.
+pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: bool) -> Result<AdminReply, AdminError> {
+    let refused = |about: &str, reason: &str| AdminError::Refused(format!("{about}: {reason}"));
+    let group = groups::name(name);
+    let group = group.ok_or_else(|| refused(name, "a group has a short name of letters, digits, '.', '_' and '-'"))?;
+    let known = admin.read_directory(groups::members).await?;
+    let known = known.into_iter().filter(|(other, _)| *other == group).map(|(_, account)| account);
+    let known: Vec<AccountId> = known.collect();
+    if !add && known.is_empty() {
+        return Err(refused(name, "no such group, see: mailnode group list"));
+    }
+    let mut accounts = Vec::with_capacity(members.len());
+    for member in members {
+        let account = admin.services.directory.account(&unquoted(member).unwrap_or_default()).map_err(unreadable)?;
+        accounts.push(account.ok_or_else(|| refused(member, "no such account, see: mailnode account list"))?.0);
+    }
+    if !add && members.is_empty() {
+        accounts = known;
+    }
+    for account in accounts {
+        let (name, value) = (groups::setting(account, &group), add.then(|| "yes".to_owned().into()));
+        admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
+    }
+    Ok(AdminReply::Done)
+}
+
+/// All groups; accounts that were removed are left out.
+pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+    let items = admin.read_directory(|rows| {
+        let mut items: Vec<GroupItem> = Vec::new();
+        for (name, account) in groups::members(rows)? {
+            let Some(account) = view::account(rows, account)? else { continue };
+            match items.last_mut().filter(|item| item.name == name) {
+                Some(item) => item.members.push(account.address),
+                None => items.push(GroupItem { name, members: vec![account.address] }),
+            }
+        }
+        Ok(items)
+    });
+    Ok(AdminReply::Groups(items.await?))
+}

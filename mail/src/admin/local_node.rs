@@ -1,0 +1,31 @@
+//! What administration needs from the machine that it runs on: its configuration, listeners, files and DNS.
+
+use super::Admin;
+use futures::future::BoxFuture;
+use mail_api::admin::{AdminError, AdminReply};
+
+/// The variants of [`mail_api::admin::AdminCommand`] that are about this machine. Their fields are described there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "described at AdminCommand")]
+pub enum LocalCommand {
+    Status,
+    DnsRecords { domain: String, check: bool },
+    Trace { about: String },
+    ReportList { domain: Option<String> },
+    ShardRepair { shard: u32, write: bool, skip_entry: Option<u64> },
+}
+
+/// The machine that [`Admin`] runs on.
+pub trait LocalNode: Send + Sync {
+    /// Executes a command; `admin` provides the cluster's part of the reply.
+    fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
+
+    /// The relay that this node's configuration routes mail for a domain to, if any.
+    fn relay_for(&self, domain: &str) -> Option<String>;
+
+    /// Normalises a relay in the form of `--route` to its name in the queue.
+    ///
+    /// # Errors
+    /// Why the text is not a relay.
+    fn relay_name(&self, text: &str) -> Result<String, String>;
+}

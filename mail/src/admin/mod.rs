@@ -1,0 +1,36 @@
+//! Administration of the cluster's data: domains, accounts, aliases, quotas, the queue, nodes and shards.
+//!
+//! [`Admin`] is the one entry point, as a [`mail_api::AdminService`]. It knows no transport, and passes commands about one
+//! machine on to its [`LocalNode`]. The other exports serve those commands and the command line.
+
+mod account_import;
+mod account_removal;
+mod accounts;
+mod addresses;
+mod arguments;
+mod cluster_view;
+mod credentials;
+pub mod dkim;
+mod errors;
+pub mod fault_tolerance;
+mod groups;
+mod local_node;
+mod membership;
+mod paging;
+mod queue;
+mod quorum;
+mod quota;
+mod sending_limits;
+mod service;
+mod sieve;
+
+pub use account_import::{Checked, check_alone};
+pub use arguments::domain;
+pub use cluster_view::failure_of;
+pub use errors::unreadable;
+pub use local_node::{LocalCommand, LocalNode};
+pub use membership::{ClusterOverview, cluster_overview};
+pub use paging::fitting;
+pub use queue::{QueueSummary, queue_summary};
+pub use quorum::lost_quorum;
+pub use service::{Admin, Services};

@@ -1,0 +1,56 @@
+//! Describes a lost quorum and its remedy, in the same words for `status`, refused commands and the log.
+
+use super::fault_tolerance::{groups, one_of};
+use crate::directory::Directory;
+use cluster::Cluster;
+use model::NodeId;
+use model::directory::view;
+use std::collections::BTreeSet;
+
+/// Which groups have no quorum as far as this node can see, who is missing and what to do; `None` when all have one.
+pub fn lost_quorum(cluster: &Cluster, directory: &Directory) -> Option<String> {
+    let lost = cluster.lost_quorums();
+    let missing: BTreeSet<NodeId> = lost.values().flatten().copied().collect();
+    let nodes = directory.with_rows(view::nodes).unwrap_or_default();
+    let name = |node: &NodeId| nodes.get(node).map_or_else(|| format!("node {}", node.0), |row| row.facts.name.clone());
+    let names: Vec<String> = missing.iter().map(name).collect();
+    (!lost.is_empty()).then(|| in_words(lost.keys().map(|group| group.0), &names))
+}
+
+fn in_words(lost: impl Iterator<Item = u32>, names: &[String]) -> String {
+    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    let (who, verb) = (one_of(&names, "and"), if names.len() == 1 { "does" } else { "do" });
+    format!(
+        "quorum lost on {}: {who} {verb} not answer and nothing can be changed there; {}",
+        groups(lost),
+        remedy(&who)
+    )
+}
+
+/// The next command to type when `who` is missing.
+pub fn remedy(who: &str) -> String {
+    format!(
+        "start mailnode on {who} and look again: mailnode status (if mailnode runs there, but at another address than \
+         before: mailnode node address NAME HOST:PORT; if the machines are lost for good, stop this node and type: \
+         mailnode cluster recover)"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lost_quorum_names_groups_nodes_and_the_next_command() {
+        let words = in_words([0, 1, 2].into_iter(), &["b".to_owned(), "c".to_owned()]);
+        let start =
+            "quorum lost on the directory and shards 1-2: b and c do not answer and nothing can be changed there; ";
+        assert!(words.starts_with(start), "{words}");
+        for command in ["start mailnode on b and c and look again: mailnode status", "node address", "cluster recover"]
+        {
+            assert!(words.contains(command), "{command}: {words}");
+        }
+        let one = in_words([3].into_iter(), &["b".to_owned()]);
+        assert!(one.starts_with("quorum lost on shard 3: b does not answer"), "{one}");
+    }
+}

@@ -1,0 +1,196 @@
+//! The entry point of administration: dispatches each command, logs its outcome, and holds what the commands share.
+
+use super::account_import::{self, ShardCounts};
+use super::errors::{accepted, unavailable, unreadable};
+use super::quorum::lost_quorum;
+use super::{LocalCommand, LocalNode};
+use super::{
+    account_removal, accounts, addresses, credentials, dkim, groups, membership, queue, quota, sending_limits, sieve,
+};
+use crate::accounts::Account;
+use crate::auth::passkeys::Passkeys;
+use crate::auth::passwords::Passwords;
+use crate::directory::Directory;
+use crate::dkim::KeyManager;
+use crate::ids;
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::replication::propose::propose_until;
+use cluster::{Clock, Cluster};
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail_api::admin::{AdminCommand, AdminError, AdminReply};
+use model::directory::DirectoryCommand;
+use model::directory::row::NodeState;
+use model::{Command, GroupId, Read, ReadError, Reply};
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// What administration works with.
+pub struct Services {
+    /// Takes proposals and serves reads.
+    pub cluster: Cluster,
+    /// This node's replica of the directory.
+    pub directory: Directory,
+    /// Hashes passwords; holds temporary ones.
+    pub passwords: Passwords,
+    /// Passkeys of accounts, which are in their shards.
+    pub passkeys: Passkeys,
+    /// Creates and rotates DKIM keys.
+    pub dkim_keys: KeyManager,
+    /// The wall clock.
+    pub clock: Arc<dyn Clock>,
+    /// The issuer that authenticator apps show for a second factor.
+    pub hostname: String,
+    /// How many passwords an import hashes at a time.
+    pub processors: usize,
+    /// Cancels work that continues after its command has been answered.
+    pub stop: CancellationToken,
+    /// Executes the commands about this machine.
+    pub local_node: Arc<dyn LocalNode>,
+}
+
+/// Executes admin commands through [`mail_api::AdminService::handle`]. It does not check who the caller is.
+pub struct Admin {
+    pub(super) services: Services,
+    pub(super) shard_counts: ShardCounts,
+}
+
+impl Admin {
+    /// One per node: it caches the number of accounts in each shard.
+    pub fn new(services: Services) -> Admin {
+        Admin { services, shard_counts: ShardCounts::default() }
+    }
+
+    /// Proposes to the directory and forgets remembered answers, so that the change holds here at once.
+    pub(super) async fn change_directory(&self, command: DirectoryCommand) -> Result<Reply, AdminError> {
+        accepted(self.try_to_change_directory(command).await?)
+    }
+
+    /// As [`Self::change_directory`]; a refusal is a reply.
+    pub(super) async fn try_to_change_directory(&self, command: DirectoryCommand) -> Result<Reply, AdminError> {
+        let reply = self.try_to_propose(GroupId::DIRECTORY, Command::Directory(command)).await;
+        self.services.directory.forget_answers();
+        reply
+    }
+
+    /// Reads the copy of the directory here, on a blocking thread: for what looks at many rows.
+    ///
+    /// # Errors
+    /// `Unavailable` when the rows cannot be read.
+    pub async fn read_directory<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, AdminError> {
+        let directory = self.services.directory.clone();
+        let read = cluster::runtime::blocking(move || directory.with_rows(read)).await;
+        read.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)
+    }
+
+    /// Refuses what nodes of earlier releases could not read.
+    pub(super) async fn needs_format(&self, format: u32, before: &str) -> Result<(), AdminError> {
+        if self.services.cluster.active_format().await >= format {
+            return Ok(());
+        }
+        let reason = format!("every node must run this release before {before}; see: mailnode node list");
+        Err(AdminError::Refused(reason))
+    }
+
+    /// Tells the shard of a new account.
+    pub(super) async fn make_in_shard(&self, account: &Account) -> Result<(), AdminError> {
+        let operation = ids::operation(self.services.clock.now());
+        let made = account.make(&self.services.cluster, operation, ADMIN_PROPOSE_TIMEOUT).await;
+        accepted(made.map_err(|error| unavailable(&error))?).map(drop)
+    }
+
+    /// Proposes; a refusal is a reply.
+    pub(super) async fn try_to_propose(&self, group: GroupId, command: Command) -> Result<Reply, AdminError> {
+        let operation = ids::operation(self.services.clock.now());
+        let proposed = propose_until(&self.services.cluster, group, operation, command, ADMIN_PROPOSE_TIMEOUT);
+        proposed.await.map_err(|error| unavailable(&error))
+    }
+
+    /// What cannot be done without a quorum names the group, the missing nodes and the next command.
+    fn with_lost_quorum(&self, error: AdminError) -> AdminError {
+        match (error, lost_quorum(&self.services.cluster, &self.services.directory)) {
+            (AdminError::Unavailable(reason), Some(loss)) => AdminError::Unavailable(format!("{reason}: {loss}")),
+            (error, _) => error,
+        }
+    }
+
+    async fn run(&self, command: AdminCommand) -> Result<AdminReply, AdminError> {
+        use AdminCommand::*;
+        let local = |command| self.services.local_node.execute(self, command);
+        match command {
+            Status => local(LocalCommand::Status).await,
+            DomainAdd { name } => addresses::add_domain(self, &name).await,
+            DomainRemove { name } => addresses::remove_domain(self, &name).await,
+            DomainList(page) => addresses::list_domains(self, page).await,
+            Dkim { domain, change } => dkim::change(self, &domain, change).await,
+            DnsRecords { domain, check } => local(LocalCommand::DnsRecords { domain, check }).await,
+            CatchAll { domain, target } => addresses::set_catch_all(self, &domain, target.as_deref()).await,
+            AccountAdd { address, password, admin } => accounts::add(self, &address, password, admin).await,
+            AccountPassword { address, password } => accounts::set_password(self, &address, password).await,
+            AccountAccess { address, valid_seconds } => accounts::open(self, &address, valid_seconds),
+            Access { address, change } => credentials::change(self, &address, change).await,
+            AccountRemove { address } => account_removal::remove(self, &address).await,
+            AccountLeft { account, shard } => account_removal::left(self, account, shard).await,
+            AccountEnable { address, enabled } => accounts::set_enabled(self, &address, enabled).await,
+            AccountShare { address, shared } => accounts::set_shared(self, &address, shared).await,
+            Group { name, members, add } => groups::change(self, &name, &members, add).await,
+            GroupList => groups::list(self).await,
+            Quota { of, change } => quota::change(self, &of, change).await,
+            SieveSet { name, text } => sieve::set(self, &name, text).await,
+            SieveList => sieve::list(self),
+            SieveFailures { address } => sieve::failures(self, &address).await,
+            QuotaList => quota::list(self).await,
+            AccountList(page) => accounts::list(self, &page),
+            AccountCheck { accounts } => account_import::check(self, &accounts).await,
+            AccountImport { accounts } => account_import::import(self, &accounts).await,
+            AccountExport { after } => account_import::export(self, after),
+            // The admin socket itself takes it over.
+            Transfer { .. } => Err(AdminError::Refused("mail is copied over the admin socket only".to_owned())),
+            AliasExport { after } => account_import::export_aliases(self, after.as_deref()),
+            AliasAdd { address, targets } => addresses::add_alias(self, &address, &targets).await,
+            AliasRemove { address } => addresses::remove_alias(self, &address).await,
+            AliasList(page) => addresses::list_aliases(self, &page),
+            QueueList { page, filter } => queue::list(self, &page, filter).await,
+            QueueShow { id } => queue::show(self, &id).await,
+            QueueChange { id, change } => queue::change(self, &id, change).await,
+            SendingLimit { of, change } => sending_limits::change(self, &of, change).await,
+            SendingLimitList => sending_limits::list(self).await,
+            Trace { about } => local(LocalCommand::Trace { about }).await,
+            ReportList { domain } => local(LocalCommand::ReportList { domain }).await,
+            TokenCreate { valid_seconds } => membership::create_token(self, valid_seconds).await,
+            TokenList => membership::list_tokens(self).await,
+            TokenRevoke { id } => membership::revoke_token(self, &id).await,
+            NodeList => membership::nodes(self).await,
+            NodeAddress { name, address } => membership::find_at(self, &name, &address).await,
+            NodeDrain { name } => membership::drain(self, &name).await,
+            NodeUndrain { name } => membership::set_state(self, &name, NodeState::Active).await,
+            NodeRemove { name } => membership::set_state(self, &name, NodeState::Leaving).await,
+            NodeReplace { old, new } => membership::replace(self, &old, &new).await,
+            ShardList => membership::shards(self).await,
+            ShardMove { shard, from, to } => membership::move_shard(self, shard, &from, &to).await,
+            ShardRepair { shard, write, skip_entry } => {
+                local(LocalCommand::ShardRepair { shard, write, skip_entry }).await
+            }
+            ShardRebalance { dry_run } => membership::rebalance(self, dry_run).await,
+        }
+    }
+}
+
+impl mail_api::AdminService for Admin {
+    fn handle(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
+        async move {
+            let (said, changes) = (format!("{command:?}"), command.changes());
+            let result = self.run(command).await.map_err(|error| self.with_lost_quorum(error));
+            match &result {
+                Ok(_) if changes => tracing::info!(command = said, "admin"),
+                Ok(_) => tracing::debug!(command = said, "admin"),
+                Err(error) => tracing::info!(command = said, %error, "admin: not done"),
+            }
+            result
+        }
+        .boxed()
+    }
+}

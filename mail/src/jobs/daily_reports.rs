@@ -1,0 +1,224 @@
+//! Sends the reports on the day before. The leader of the directory does so, slice by slice: it gathers the counts of all nodes, and notes in
+//! the directory how far it came. A leader that takes over goes on there; what the one before had sent already has the same ids and is not
+//! queued again.
+
+use crate::delivery::{Delivery, OwnMail};
+use crate::directory::Directory;
+use crate::dkim::{fallback_domain, local_domain_above};
+use crate::dns::Resolver;
+use crate::ids;
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::limits::reports::{
+    REPORT_LIFETIME, REPORTS_AT_ONCE_MAX, REPORTS_LOOK_INTERVAL, REPORTS_PATIENCE, REPORTS_SLICES,
+};
+use crate::replication::propose::propose_until;
+use crate::reports::{Counts, Day, Messages, Question, destinations, schedule};
+use bytes::Bytes;
+use cluster::{Clock, Cluster};
+use futures::FutureExt;
+use futures::future::{BoxFuture, ready};
+use futures::stream::{StreamExt, iter};
+use model::directory::DirectoryCommand;
+use model::{Command, GroupId, OperationId, UnixMillis, hex};
+use protocols::address::Address;
+use protocols::reports::tls::{Policy, Sessions};
+use protocols::reports::{Author, Destination, Envelope, Kind, Way, compose, dmarc, gzip, tls};
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+
+/// The setting of the directory that says until when reports were due that are sent, in UTC milliseconds.
+const SENT_SETTING: &str = "reports-sent-until";
+
+/// Uploads reports by HTTPS.
+pub trait ReportPoster: Send + Sync {
+    /// Posts a report, within a timeout of its own. Any status but success is an error.
+    fn post<'a>(&'a self, url: &'a str, content_type: &'a str, body: Bytes) -> BoxFuture<'a, io::Result<()>>;
+}
+
+/// What it takes to send reports.
+pub struct Reporter {
+    /// Decides who sends, and asks the others.
+    pub cluster: Cluster,
+    /// Knows local domains, and how far reports are sent.
+    pub directory: Directory,
+    /// Queues reports.
+    pub delivery: Delivery,
+    /// Knows where they go.
+    pub dns: Arc<dyn Resolver>,
+    /// Posts those that go to a URL.
+    pub client: Arc<dyn ReportPoster>,
+    /// The time.
+    pub clock: Arc<dyn Clock>,
+    /// The counts of this node.
+    pub counts: Counts,
+    /// This host's name, below the domain that reports.
+    pub hostname: String,
+    /// The domain that reports when none is above that name, if it is local.
+    pub domain: String,
+}
+
+/// A report that is ready to go.
+struct Report<'a> {
+    kind: Kind,
+    author: Author<'a>,
+    /// When it was due.
+    due: UnixMillis,
+    day: u64,
+    /// Packed.
+    file: Vec<u8>,
+}
+
+/// What a report is made of.
+#[derive(Clone, Copy)]
+enum Counted<'a> {
+    Sessions(&'a BTreeMap<Policy, Sessions>),
+    Messages(&'a Messages),
+}
+
+impl Counted<'_> {
+    fn kind(self) -> Kind {
+        if matches!(self, Counted::Sessions(_)) { Kind::Tls } else { Kind::Dmarc }
+    }
+}
+
+impl Reporter {
+    /// Sends reports whenever this node leads the directory and some are due. Never returns.
+    pub async fn run(self) {
+        let mut sent_until = 0;
+        loop {
+            cluster::runtime::sleep(REPORTS_LOOK_INTERVAL).await;
+            let leads = self.cluster.leads(GroupId::DIRECTORY);
+            sent_until = if leads { self.send_due(self.clock.now(), sent_until).await } else { 0 };
+        }
+    }
+
+    /// Sends what is due and was not sent before. `sent_until` is what the last call returned, 0 at first.
+    pub async fn send_due(&self, now: UnixMillis, sent_until: UnixMillis) -> UnixMillis {
+        let Some(day) = schedule::day(now).checked_sub(1) else { return 0 };
+        let noted = self.directory.setting(SENT_SETTING).ok().flatten().and_then(|text| text.parse().ok());
+        let mut sent_until = sent_until.max(noted.unwrap_or_default());
+        let is_late = now >= schedule::due(day, 0) + REPORTS_PATIENCE.as_millis() as UnixMillis;
+        for slice in 0..REPORTS_SLICES {
+            let due = schedule::due(day, slice);
+            if due <= sent_until {
+                continue;
+            }
+            if due > now {
+                break;
+            }
+            let (counts, missing) = self.gather(day, slice).await;
+            if !missing.is_empty() && !is_late {
+                tracing::debug!(nodes = missing.join(" "), "reports wait for the counts of nodes that do not answer");
+                break;
+            }
+            if self.send(day, due, &counts).await > 0 {
+                self.note(due).await;
+            }
+            sent_until = due;
+        }
+        sent_until
+    }
+
+    /// The counts of all nodes for a slice, and the nodes that did not answer.
+    async fn gather(&self, day: u64, slice: u64) -> (Day, Vec<String>) {
+        let (mut counts, mut missing) = (self.counts.slice(day, slice), Vec::new());
+        for (node, answer) in self.cluster.ask_members(Question::Counts { day, slice }.encode()).await {
+            match answer.ok().and_then(|answer| model::codec::decode(&answer).ok()) {
+                Some(more) => counts.merge(more),
+                None => missing.push(node),
+            }
+        }
+        (counts, missing)
+    }
+
+    /// Returns how many reports went out.
+    async fn send(&self, day: u64, due: UnixMillis, counts: &Day) -> usize {
+        let Some(submitter) = self.submitter() else { return 0 };
+        let sessions = counts.sessions.domains.iter();
+        let sessions = sessions.map(|(domain, (_, policies))| (domain, Counted::Sessions(policies)));
+        let messages = counts.messages.domains.iter();
+        let messages = messages.map(|(domain, (_, messages))| (domain, Counted::Messages(messages)));
+        let reports = sessions.chain(messages);
+        let sent: Vec<BoxFuture<'_, usize>> =
+            reports.map(|(domain, counted)| self.report(&submitter, domain, (day, due), counted).boxed()).collect();
+        iter(sent).buffer_unordered(REPORTS_AT_ONCE_MAX).fold(0, |sum, sent| ready(sum + sent)).await
+    }
+
+    async fn report(
+        &self,
+        submitter: &str,
+        domain: &str,
+        (day, due): (u64, UnixMillis),
+        counted: Counted<'_>,
+    ) -> usize {
+        let unique = hex::encode(&schedule::name(counted.kind(), day, domain, ""));
+        let author = Author { submitter, domain, period: schedule::period(day), unique: &unique };
+        let destinations = match counted {
+            Counted::Sessions(_) => destinations::of_sessions(&*self.dns, author.domain).await,
+            Counted::Messages(all) => destinations::of_messages(&*self.dns, author.domain, &all.destinations).await,
+        };
+        if destinations.is_empty() {
+            return 0;
+        }
+        let file = match counted {
+            Counted::Sessions(policies) => tls::write(&author, policies),
+            Counted::Messages(all) => dmarc::write(&author, &all.published, &all.rows),
+        };
+        let file = gzip(file.as_bytes());
+        self.deliver(&Report { kind: counted.kind(), author, due, day, file }, &destinations).await
+    }
+
+    async fn deliver(&self, report: &Report<'_>, destinations: &[Destination]) -> usize {
+        let (mut sent, domain) = (0, report.author.domain);
+        for destination in destinations {
+            let (to, delivered) = match &destination.way {
+                Way::Mail(address) => (address.to_string(), self.mail(report, address, destination.bytes_max).await),
+                Way::Https(url) => (url.clone(), self.post(report, url).await),
+            };
+            match delivered {
+                Ok(()) => {
+                    tracing::info!(kind = ?report.kind, domain, to, "report sent");
+                    sent += 1;
+                }
+                Err(error) => tracing::info!(kind = ?report.kind, domain, to, %error, "report not sent"),
+            }
+        }
+        sent
+    }
+
+    async fn mail(&self, report: &Report<'_>, to: &Address, bytes_max: Option<u64>) -> io::Result<()> {
+        let address = to.to_string();
+        let id = OperationId::new(report.due, schedule::name(report.kind, report.day, report.author.domain, &address));
+        let time = i64::try_from(self.clock.now() / 1000).unwrap_or_default();
+        let text = compose(report.kind, &report.author, &Envelope { to, time, id: &id.to_hex() }, &report.file);
+        if bytes_max.is_some_and(|max| text.len() as u64 > max) {
+            return Err(io::Error::other("it is longer than its addressee takes"));
+        }
+        let is_local = self.directory.is_local_domain(to.domain()).map_err(io::Error::other)?;
+        let lifetime_ms = REPORT_LIFETIME.as_millis() as UnixMillis;
+        self.delivery.queue_own(OwnMail { id, to: to.clone(), is_local, text, lifetime_ms }).await
+    }
+
+    /// RFC 8460 section 5.4.
+    async fn post(&self, report: &Report<'_>, url: &str) -> io::Result<()> {
+        self.client.post(url, "application/tlsrpt+gzip", report.file.clone().into()).await
+    }
+
+    /// The local domain in whose name reports are sent, in A-labels: its keys sign them. None for a machine without a domain.
+    fn submitter(&self) -> Option<String> {
+        let above = |name: &str| local_domain_above(&self.directory, name).ok().flatten();
+        above(&self.hostname).or_else(|| above(&self.domain)).or_else(|| fallback_domain(&self.directory).ok()?)
+    }
+
+    /// Notes how far reports are sent. Without that a new leader asks for their addresses again, and queues none twice.
+    async fn note(&self, sent_until: UnixMillis) {
+        let value = Some(sent_until.to_string().into());
+        let command = Command::Directory(DirectoryCommand::SetSetting { name: SENT_SETTING.to_owned(), value });
+        let operation = ids::operation(self.clock.now());
+        let noted = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
+        if let Err(error) = noted {
+            tracing::warn!(%error, "how far reports are sent cannot be noted");
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Replaces DKIM keys on a schedule. The node cannot change the DNS, so new keys sign only after their records are found
+//! there: an operator who publishes nothing keeps valid signatures by the old keys.
+
+use crate::dkim::{self, DomainKey, KeyManager, Record, UNPUBLISHED, public_key};
+use crate::dns::Resolver;
+use crate::limits::jobs::{DKIM_OVERLAP_MS, DKIM_ROTATION_INTERVAL};
+use model::{GroupId, UnixMillis};
+use protocols::authentication::{Answer, Question};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The scheduled rotation of the keys of all local domains.
+pub struct Rotation {
+    /// Reads and writes keys.
+    pub keys: KeyManager,
+    /// Where records are looked for.
+    pub dns: Arc<dyn Resolver>,
+    /// Keys that have signed for so long get successors.
+    pub age: Duration,
+}
+
+impl Rotation {
+    /// Rotates keys while this node leads the directory. Never returns.
+    pub async fn run(self) {
+        loop {
+            cluster::runtime::sleep(DKIM_ROTATION_INTERVAL).await;
+            if self.keys.cluster.leads(GroupId::DIRECTORY) {
+                self.round(self.keys.clock.now()).await;
+            }
+        }
+    }
+
+    /// Takes the next step for each domain that is due at `now`.
+    pub async fn round(&self, now: UnixMillis) {
+        let age = self.age;
+        let is_due = move |from| from == UNPUBLISHED || Duration::from_millis(now.saturating_sub(from)) >= age;
+        let due = self.keys.domains(move |keys| keys.iter().map(|key| key.signs_from).max().is_some_and(is_due));
+        for (domain, keys) in due.await {
+            let is_begun = keys.iter().any(|key| key.signs_from == UNPUBLISHED);
+            let step =
+                if is_begun { self.activate(&domain, keys, now).await } else { self.begin(&domain, keys, now).await };
+            if let Err(error) = step {
+                tracing::warn!(domain, error, "DKIM rotation failed, will retry");
+            }
+        }
+    }
+
+    async fn begin(&self, domain: &str, known: Vec<DomainKey>, now: UnixMillis) -> Result<(), String> {
+        let mut keys = dkim::kept(&known, now);
+        keys.extend(self.keys.generated(known.clone(), now, UNPUBLISHED).await?);
+        self.replace(domain, &known, keys).await?;
+        tracing::info!(domain, "DKIM rotation: new keys made; publish their records: mailnode dns {domain}");
+        Ok(())
+    }
+
+    async fn activate(&self, domain: &str, known: Vec<DomainKey>, now: UnixMillis) -> Result<(), String> {
+        let mut keys = known.clone();
+        for key in keys.iter_mut().filter(|key| key.signs_from == UNPUBLISHED) {
+            if !self.is_published(domain, key).await {
+                tracing::warn!(
+                    domain,
+                    selector = key.selector,
+                    "DKIM rotation waits for a record: mailnode dns {domain} --check"
+                );
+                return Ok(());
+            }
+            key.signs_from = now + DKIM_OVERLAP_MS;
+        }
+        self.replace(domain, &known, keys).await?;
+        tracing::info!(domain, "DKIM rotation: records found, the new keys sign after the overlap");
+        Ok(())
+    }
+
+    async fn is_published(&self, domain: &str, key: &DomainKey) -> bool {
+        let Some(Record { name, text }) = Record::of(domain, key) else { return false };
+        let Answer::Texts(found) = self.dns.answer(&Question::Texts(name)).await else { return false };
+        found.iter().any(|found| public_key(&String::from_utf8_lossy(found)) == public_key(&text))
+    }
+
+    /// A round over many domains takes minutes: what an operator has done meanwhile stays.
+    async fn replace(&self, domain: &str, known: &[DomainKey], keys: Vec<DomainKey>) -> Result<(), String> {
+        if self.keys.read(domain)? != known {
+            return Err("the keys have changed meanwhile".to_owned());
+        }
+        self.keys.write(domain, keys).await.map(drop)
+    }
+}

@@ -1,0 +1,26 @@
+//! Bounds of administration.
+
+use std::time::Duration;
+
+/// A node's clock that is off by more, milliseconds, is told in `status`: dates in mail and retries suffer first.
+pub const CLOCK_OFFSET_WARNED_MS: u64 = 5_000;
+/// How often a plan for a shard is made again because somebody else changed its placement meanwhile.
+pub const STALE_PLANS_MAX: usize = 8;
+/// How long an invitation for a node may be good, seconds: it is a secret that lies about.
+pub const TOKEN_VALID_SECONDS_MAX: u64 = 30 * 24 * 3600;
+/// Items in one page of a listing; the client asks for the next.
+pub const ADMIN_PAGE_ITEMS_MAX: usize = 1_000;
+/// Accounts in one request of an import or one page of an export.
+pub const IMPORT_BATCH_ACCOUNTS_MAX: usize = model::limits::IMPORTED_PER_ENTRY_MAX;
+/// Bytes of accounts in one request of an import, and so in one log entry (at most 2 MiB): leaves room for SCRAM keys.
+pub const IMPORT_BATCH_BYTES_MAX: usize = 512 * 1024;
+/// How long the count of accounts per shard is used for placing imported ones before it is made again.
+pub const SHARD_COUNT_LIFETIME: Duration = Duration::from_secs(60);
+/// The format whose entries can disable accounts.
+pub const FORMAT_OF_DISABLED_ACCOUNTS: u32 = 4;
+/// The format whose entries can revoke tokens.
+pub const FORMAT_OF_REVOCATION: u32 = 4;
+/// Messages of a removed account that are counted for the progress of `--wait`.
+pub const LEFT_COUNTED_MAX: usize = 1_000_000;
+/// Bytes of JSON after which a page of a listing ends. The item that crosses the bound is included.
+pub const ADMIN_PAGE_BYTES_MAX: usize = 2 * 1024 * 1024;

@@ -1,0 +1,16 @@
+//! Bounds of the leader's jobs for removed accounts and DKIM keys.
+
+use std::time::Duration;
+
+/// Retries of the search for mail of removed accounts. It follows an election, when other groups may have no leader yet.
+pub const ORPHAN_RETRIES: usize = 10;
+/// The pause before each: about one election.
+pub const ORPHAN_RETRY_WAIT: Duration = Duration::from_secs(1);
+/// Entries that reap one removed account before the rest is left to the next start: a thousand rows each.
+pub const REAP_ENTRIES_MAX: usize = 100_000;
+/// How often the leader of the directory looks for local domains without DKIM keys, which `domain add` makes itself.
+pub const DKIM_LOOK_INTERVAL: Duration = Duration::from_secs(60);
+/// How often it looks for keys to rotate, and for the records of their successors.
+pub const DKIM_ROTATION_INTERVAL: Duration = Duration::from_secs(3600);
+/// A key signs so long after its record was found: secondary name servers and caches have it by then.
+pub const DKIM_OVERLAP_MS: u64 = 2 * 24 * 3600 * 1000;

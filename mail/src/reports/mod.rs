@@ -1,0 +1,12 @@
+//! What daily reports to other domains are made of (RFC 8460, RFC 9990): each node's counts, the schedule, and the
+//! destinations. `jobs` sends them.
+
+mod counts;
+pub(crate) mod destinations;
+mod peer_query;
+pub mod schedule;
+mod tables;
+
+pub use counts::Counts;
+pub use peer_query::{FORMAT as QUESTION_FORMAT, Question};
+pub use tables::{Day, Messages, Table};

@@ -1,0 +1,40 @@
+//! What nodes ask each other about reports.
+
+use bytes::Bytes;
+use model::codec;
+use serde::{Deserialize, Serialize};
+
+/// The format of these questions. Those about messages have another one (`boot/questions.rs`).
+pub const FORMAT: u8 = 2;
+
+/// A question.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Question {
+    /// The counts of a day for the domains of a slice, a [`super::tables::Day`].
+    Counts {
+        /// The day.
+        day: u64,
+        /// The slice.
+        slice: u64,
+    },
+    /// The latest reports of other hosts, as a list of the node's `Arrival`s.
+    Received {
+        /// Only those on this domain.
+        domain: Option<String>,
+    },
+}
+
+impl Question {
+    /// As it is sent.
+    pub fn encode(&self) -> Bytes {
+        codec::encode_as(FORMAT, self).into()
+    }
+
+    /// Reads one.
+    ///
+    /// # Errors
+    /// When it is another kind of question, in words.
+    pub fn decode(question: &[u8]) -> Result<Question, String> {
+        codec::decode_as(FORMAT, question).map_err(|error| error.to_string())
+    }
+}

@@ -1,0 +1,21 @@
+//! Formats times for operators and users.
+
+use chrono::{DateTime, SecondsFormat};
+use model::UnixMillis;
+
+/// RFC 3339 in UTC.
+pub fn rfc3339(at: UnixMillis) -> String {
+    let at = i64::try_from(at).ok().and_then(DateTime::from_timestamp_millis);
+    at.map(|at| at.to_rfc3339_opts(SecondsFormat::Secs, true)).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_in_utc() {
+        assert_eq!(rfc3339(0), "1970-01-01T00:00:00Z");
+        assert_eq!(rfc3339(u64::MAX), "");
+    }
+}
