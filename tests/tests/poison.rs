@@ -106,7 +106,7 @@ fn more_copies_than_a_file_can_have_names_are_made_and_survive_a_kill() {
     let node = Node::start(directory.path()).unwrap();
     assert_eq!(messages(&node, "ann@example.org", "INBOX"), Some(1 << 17));
     let said = status(&node, |_| true);
-    assert!(!said.contains("could not be made") && !said.contains("stopped"), "{said}");
+    assert!(!said.contains("could not be created") && !said.contains("stopped"), "{said}");
 }
 
 #[test]

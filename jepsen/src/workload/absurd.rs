@@ -139,7 +139,7 @@ fn by_cli(worker: &mut Worker) -> Outcome<()> {
 }
 
 fn is_trouble(line: &&str) -> bool {
-    line.contains("has stopped") || line.contains("could not be made")
+    line.contains("has stopped") || line.contains("could not be created")
 }
 
 impl Absurd {

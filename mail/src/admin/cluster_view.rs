@@ -42,7 +42,7 @@ impl ClusterView<'_> {
         let line = |(node, status): (NodeId, &GroupStatus)| {
             let (reason, name) = (failure_of(status)?, self.name(node));
             let command = format!("mailnode shard repair {}", status.group.0);
-            Some(format!("{} has stopped on {name} and is tried again: {reason}; on {name}: {command}", status.group))
+            Some(format!("{} has stopped on {name} and will be retried: {reason}; on {name}: {command}", status.group))
         };
         all.filter_map(line).collect()
     }
@@ -53,7 +53,7 @@ impl ClusterView<'_> {
         let all = others.flat_map(|(node, report)| report.deferred_names.iter().map(move |names| (*node, names)));
         let line = |(node, (group, count)): (NodeId, (&GroupId, &u64))| {
             let (name, command) = (self.name(node), format!("mailnode shard repair {}", group.0));
-            format!("{group}: {count} files of messages could not be made or removed on {name}; on {name}: {command}")
+            format!("{group}: {count} message files could not be created or removed on {name}; on {name}: {command}")
         };
         all.map(line).collect()
     }
@@ -217,7 +217,7 @@ mod tests {
         let reports = BTreeMap::from([report(1, failed(), 5, None, 97), report(2, failed(), 5, None, 97)]);
         let (nodes, groups) = rows();
         let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports };
-        let line = "shard 7 has stopped on b and is tried again: entry 7: no space; on b: mailnode shard repair 7";
+        let line = "shard 7 has stopped on b and will be retried: entry 7: no space; on b: mailnode shard repair 7";
         assert_eq!(picture.stopped_elsewhere(), [line]);
         let stopped: Vec<_> = picture.shards()[0].replicas.iter().map(|at| (at.node.clone(), at.stopped)).collect();
         assert_eq!(stopped, [("a".to_owned(), false), ("b".to_owned(), true), ("c".to_owned(), true)]);
@@ -230,7 +230,7 @@ mod tests {
         reports.values_mut().for_each(|report| report.deferred_names = BTreeMap::from([(GROUP, 4)]));
         let (nodes, groups) = rows();
         let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports };
-        let line = "shard 7: 4 files of messages could not be made or removed on b; on b: mailnode shard repair 7";
+        let line = "shard 7: 4 message files could not be created or removed on b; on b: mailnode shard repair 7";
         assert_eq!(picture.names_elsewhere(), [line]);
     }
 

@@ -27,9 +27,9 @@ pub fn unreadable(error: ReadError) -> AdminError {
 
 pub(super) fn unavailable(error: &ProposeError) -> AdminError {
     AdminError::Unavailable(match error {
-        ProposeError::Unknown => "the outcome is not known: check it, then repeat the command if needed".to_owned(),
+        ProposeError::Unknown => "the outcome is unknown: check the result and repeat the command if needed".to_owned(),
         ProposeError::Unavailable | ProposeError::NotLeader { .. } => {
-            "too few nodes answer, or no leader is elected yet; see: mailnode status".to_owned()
+            "too few nodes are reachable, or no leader is elected yet; see: mailnode status".to_owned()
         }
         other => other.to_string(),
     })
@@ -38,18 +38,18 @@ pub(super) fn unavailable(error: &ProposeError) -> AdminError {
 /// A refusal in words.
 pub(super) fn refusal_words(refusal: Refusal) -> &'static str {
     match refusal {
-        Refusal::Exists => "exists already",
-        Refusal::NotFound => "not found; its domain must be local, see: mailnode domain list",
+        Refusal::Exists => "already exists",
+        Refusal::NotFound => "not found; the domain must be local, see: mailnode domain list",
         Refusal::NoAccount => "no such account",
         Refusal::Invalid => "not valid",
         Refusal::Cannot => "still has accounts or aliases",
-        Refusal::Limit => "over the bound",
+        Refusal::Limit => "limit exceeded",
         Refusal::NoFolder => "no such folder",
         Refusal::NameTooLong => "the name is too long",
-        Refusal::UidsExhausted | Refusal::WrongGroup | Refusal::Gone => "cannot be done",
+        Refusal::UidsExhausted | Refusal::WrongGroup | Refusal::Gone => "operation not possible",
         Refusal::Expired => "the token has expired",
         Refusal::Used => "the token was used by another node",
-        Refusal::Outdated => "the node's release is older than what the cluster uses",
-        Refusal::Stale => "changed by somebody else meanwhile; try again",
+        Refusal::Outdated => "the node's release is too old for the cluster",
+        Refusal::Stale => "modified concurrently; try again",
     }
 }

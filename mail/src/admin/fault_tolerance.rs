@@ -14,7 +14,7 @@ pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
     let lost: Vec<&ShardItem> = shards.iter().filter(|shard| margin(shard).is_none()).collect();
     if !lost.is_empty() {
         said.push(format!(
-            "quorum lost on {}: no writes there until {} again",
+            "quorum lost on {}: writes are blocked until {} again",
             groups(lost.iter().map(|shard| shard.shard)),
             come_back(&lost)
         ));
@@ -26,7 +26,7 @@ pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
     let leaderless: Vec<u32> =
         shards.iter().filter(|shard| margin(shard).is_some() && shard.leader.is_none()).map(|s| s.shard).collect();
     if !leaderless.is_empty() {
-        said.push(format!("no leader on {}: no writes there until one is elected", groups(leaderless.into_iter())));
+        said.push(format!("no leader on {}: writes are blocked until one is elected", groups(leaderless.into_iter())));
     }
     if lost.is_empty() {
         said.push(what_can_be_lost(nodes, shards));
@@ -65,7 +65,7 @@ fn what_can_be_lost(nodes: &[NodeItem], shards: &[ShardItem]) -> String {
     let names: Vec<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
     let all_up = nodes.iter().all(|node| node.reachable);
     if let [_] = names[..] {
-        return "1 node: losing it stops everything, and losing its disk loses the mail".to_owned();
+        return "1 node: no redundancy; losing its disk loses all mail".to_owned();
     }
     if let ([_, _], true) = (&names[..], all_up) {
         let whole = shards.iter().all(|shard| shard.replicas.iter().filter(|replica| replica.voter).count() == 2);
@@ -85,16 +85,16 @@ fn what_can_be_lost(nodes: &[NodeItem], shards: &[ShardItem]) -> String {
     } else {
         format!(" on {}", groups(tight.iter().map(|shard| shard.shard)))
     };
-    format!("cannot lose {} now: that stops writes{of}", one_of(&critical, "or"))
+    format!("cannot lose {} now: that would stop writes{of}", one_of(&critical, "or"))
 }
 
 /// Whose return brings the quorum back.
 fn come_back(lost: &[&ShardItem]) -> String {
     let away = away(lost);
     match away[..] {
-        [] => "its stopped replicas run".to_owned(),
-        [one] => format!("{one} answers"),
-        _ => format!("enough of {} answer", one_of(&away, "and")),
+        [] => "its stopped replicas are running".to_owned(),
+        [one] => format!("{one} is reachable"),
+        _ => format!("enough of {} are reachable", one_of(&away, "and")),
     }
 }
 
@@ -108,13 +108,13 @@ fn away<'a>(lost: &[&'a ShardItem]) -> Vec<&'a str> {
 fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
     let mut said = Vec::new();
     for node in nodes.iter().filter(|node| !node.reachable) {
-        said.push(format!("{} does not answer", node.name));
+        said.push(format!("{} is unreachable", node.name));
     }
     for node in nodes {
         match node.standing {
             NodeStanding::Active => {}
             NodeStanding::Draining => {
-                said.push(format!("{} is draining: it leads nothing that another can", node.name))
+                said.push(format!("{} is draining: its leaderships move to other nodes", node.name))
             }
             NodeStanding::Leaving => {
                 let left = shards.iter().filter(|shard| shard.replicas.iter().any(|at| at.node == node.name)).count();
@@ -124,7 +124,7 @@ fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
         if let Some(offset) = node.clock_offset_ms.filter(|offset| offset.unsigned_abs() > CLOCK_OFFSET_WARNED_MS) {
             let way = if offset > 0 { "ahead" } else { "behind" };
             said.push(format!(
-                "the clock of {} is {} s {way}: set both by NTP",
+                "the clock of {} is {} s {way}: synchronize the nodes with NTP",
                 node.name,
                 offset.unsigned_abs() / 1_000
             ));
@@ -143,10 +143,13 @@ fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
     let newest = nodes.iter().map(|node| node.format).max().unwrap_or(0);
     let old: Vec<&str> = nodes.iter().filter(|node| node.format < newest).map(|node| node.name.as_str()).collect();
     if !old.is_empty() {
-        said.push(format!("still to be upgraded: {}; new features wait for that", one_of(&old, "and")));
+        said.push(format!(
+            "not yet upgraded: {}; new features stay off until all nodes are upgraded",
+            one_of(&old, "and")
+        ));
     } else if releases.len() > 1 {
         let releases: Vec<&str> = releases.into_iter().collect();
-        said.push(format!("the nodes run releases {}", one_of(&releases, "and")));
+        said.push(format!("mixed releases: {}", one_of(&releases, "and")));
     }
     said
 }
@@ -225,7 +228,7 @@ mod tests {
     fn every_size_of_cluster_says_what_it_can_lose() {
         assert_eq!(
             outlook(&nodes("a"), &shards(&["a", "a"])),
-            ["1 node: losing it stops everything, and losing its disk loses the mail"]
+            ["1 node: no redundancy; losing its disk loses all mail"]
         );
         assert_eq!(outlook(&nodes("ab"), &shards(&["ab", "ab"])), ["2 nodes: losing either stops writes"]);
         assert_eq!(outlook(&nodes("abc"), &shards(&["abc", "abc"])), ["can lose any 1 node"]);
@@ -235,23 +238,23 @@ mod tests {
 
     #[test]
     fn with_a_node_away_it_says_whose_loss_would_stop_what() {
-        assert_eq!(first("abC", &["abC", "abC"]), "cannot lose a or b now: that stops writes");
-        assert_eq!(first("abcD", &["abc", "abc", "abD"]), "cannot lose a or b now: that stops writes on shard 2");
-        assert_eq!(first("ab", &["ab", "a"]), "cannot lose a or b now: that stops writes");
-        assert!(outlook(&nodes("abC"), &shards(&["abC"])).contains(&"c does not answer".to_owned()));
+        assert_eq!(first("abC", &["abC", "abC"]), "cannot lose a or b now: that would stop writes");
+        assert_eq!(first("abcD", &["abc", "abc", "abD"]), "cannot lose a or b now: that would stop writes on shard 2");
+        assert_eq!(first("ab", &["ab", "a"]), "cannot lose a or b now: that would stop writes");
+        assert!(outlook(&nodes("abC"), &shards(&["abC"])).contains(&"c is unreachable".to_owned()));
     }
 
     #[test]
     fn a_lost_quorum_is_said_first_and_who_must_come_back() {
         assert_eq!(
             first("abC", &["abC", "abC", "abC", "aC"]),
-            "quorum lost on shard 3: no writes there until c answers again"
+            "quorum lost on shard 3: writes are blocked until c is reachable again"
         );
         let said = outlook(&nodes("aBC"), &shards(&["aBC"]));
-        assert!(said[1].starts_with("start mailnode on b and c and look again: mailnode status"), "{said:?}");
+        assert!(said[1].starts_with("start mailnode on b and c, then check: mailnode status"), "{said:?}");
         assert_eq!(
             first("aBC", &["aBC", "aBC", "aBC"]),
-            "quorum lost on the directory and shards 1-2: no writes there until enough of b and c answer again"
+            "quorum lost on the directory and shards 1-2: writes are blocked until enough of b and c are reachable again"
         );
     }
 
@@ -268,12 +271,12 @@ mod tests {
         assert_eq!(
             outlook(&nodes, &shards),
             [
-                "no leader on shard 1: no writes there until one is elected",
-                "cannot lose a or c now: that stops writes on shard 2",
-                "the clock of b is 90 s behind: set both by NTP",
+                "no leader on shard 1: writes are blocked until one is elected",
+                "cannot lose a or c now: that would stop writes on shard 2",
+                "the clock of b is 90 s behind: synchronize the nodes with NTP",
                 "c is leaving: 3 groups to move",
                 "replicas are catching up on shard 2",
-                "the nodes run releases 0.1.0 and 0.2.0",
+                "mixed releases: 0.1.0 and 0.2.0",
             ]
         );
     }
@@ -283,7 +286,10 @@ mod tests {
         let mut nodes = nodes("abc");
         nodes[1].format = 4;
         let said = outlook(&nodes, &shards(&["abc"]));
-        assert_eq!(said, ["can lose any 1 node", "still to be upgraded: a and c; new features wait for that"]);
+        assert_eq!(
+            said,
+            ["can lose any 1 node", "not yet upgraded: a and c; new features stay off until all nodes are upgraded"]
+        );
     }
 
     #[test]
@@ -291,10 +297,10 @@ mod tests {
         let mut shards = shards(&["abc", "abc", "abc"]);
         shards[2].replicas[1].stopped = true;
         let said = outlook(&nodes("abc"), &shards);
-        assert_eq!(said, ["cannot lose a or c now: that stops writes on shard 2"]);
+        assert_eq!(said, ["cannot lose a or c now: that would stop writes on shard 2"]);
         shards[2].replicas[0].stopped = true;
         let said = outlook(&nodes("abc"), &shards);
-        assert_eq!(said, ["quorum lost on shard 2: no writes there until its stopped replicas run again"]);
+        assert_eq!(said, ["quorum lost on shard 2: writes are blocked until its stopped replicas are running again"]);
     }
 
     #[test]

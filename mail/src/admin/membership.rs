@@ -82,15 +82,15 @@ pub(super) async fn revoke_token(admin: &Admin, text: &str) -> Result<AdminReply
     let token = token.and_then(|bytes| TokenId::try_from(bytes).ok());
     let Some(token) = token else {
         return Err(AdminError::Refused(
-            "no id of a token: 16 hexadecimal digits, see: mailnode token list".to_owned(),
+            "invalid token ID: expected 16 hexadecimal digits, see: mailnode token list".to_owned(),
         ));
     };
-    admin.needs_format(FORMAT_OF_REVOCATION, "tokens can be revoked").await?;
+    admin.needs_format(FORMAT_OF_REVOCATION, "revoking tokens").await?;
     let refused = |reason: &str| AdminError::Refused(format!("{id}: {reason}"));
     match admin.try_to_change_directory(DirectoryCommand::Members(MemberCommand::Revoke { token })).await? {
         Reply::Refused(Refusal::NotFound) => Err(refused("no such token, see: mailnode token list")),
         Reply::Refused(Refusal::Used) => {
-            Err(refused("a node has used it; to take that node out of the cluster: mailnode node remove"))
+            Err(refused("already used by a node; to remove that node from the cluster: mailnode node remove"))
         }
         reply => accepted(reply).map(|_| AdminReply::Done),
     }
@@ -101,8 +101,10 @@ pub(super) async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<
     let (node, _) = find(admin, name)?;
     let cluster = &admin.services.cluster;
     if node == cluster.node() {
-        let reason =
-            format!("{name} is this node; it says where it is by itself, or by --advertise HOST:PORT when it starts");
+        let reason = format!(
+            "{name} is this node; its address is detected automatically or set at startup with --advertise \
+                 HOST:PORT"
+        );
         return Err(AdminError::Refused(reason));
     }
     let found = cluster.find_node(node, address).await;
@@ -123,7 +125,7 @@ pub(super) async fn drain(admin: &Admin, name: &str) -> Result<AdminReply, Admin
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let others = |row: &NodeRow| row.state == NodeState::Active && row.facts.name != name;
     if !nodes.values().any(others) {
-        return Err(AdminError::Refused(format!("{name}: no other node is active and could serve meanwhile")));
+        return Err(AdminError::Refused(format!("{name}: no other active node can take over")));
     }
     set_state(admin, name, NodeState::Draining).await
 }
@@ -133,7 +135,7 @@ pub(super) async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Re
     let command = MemberCommand::SetState { node, state };
     let refused = |error| match (error, state) {
         (AdminError::Refused(_), NodeState::Leaving) => {
-            AdminError::Refused(format!("{name}: no other node could take what it holds"))
+            AdminError::Refused(format!("{name}: no other node can take over its replicas"))
         }
         (error, _) => about(name)(error),
     };
@@ -148,7 +150,7 @@ pub(super) async fn replace(admin: &Admin, old: &str, new: &str) -> Result<Admin
         return Err(AdminError::Refused(format!("{old}: a node cannot replace itself")));
     }
     if successor.state != NodeState::Active {
-        return Err(AdminError::Refused(format!("{new}: must be active to take replicas")));
+        return Err(AdminError::Refused(format!("{new}: must be active to receive replicas")));
     }
     let groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
     for (group, row) in groups {
@@ -187,10 +189,10 @@ async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Resul
         let row = admin.services.directory.with_rows(|rows| view::group(rows, group)).map_err(unreadable)?;
         let Some(row) = row else { return refuse("no such shard, see: mailnode shard list") };
         if row.replica_on(from).is_none() {
-            return refuse("the node it should leave has no replica, see: mailnode shard list");
+            return refuse("the source node has no replica of this shard, see: mailnode shard list");
         }
         if row.replica_on(to).is_some() {
-            return refuse("the node it should go to has a replica already, see: mailnode shard list");
+            return refuse("the destination node already has a replica of this shard, see: mailnode shard list");
         }
         let command = MemberCommand::Place { group, revision: row.revision, add: Some(to), remove: Some(from) };
         match admin.try_to_change_directory(DirectoryCommand::Members(command)).await? {
@@ -198,7 +200,7 @@ async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Resul
             reply => return accepted(reply).map(drop).map_err(about(&name)),
         }
     }
-    Err(AdminError::Unavailable(format!("{name}: others change it all the time; try again")))
+    Err(AdminError::Unavailable(format!("{name}: too many concurrent changes; try again")))
 }
 
 /// A member of the cluster by its name.

@@ -99,19 +99,19 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
     let refused = |reason: &str| Err(AdminError::Refused(format!("{text}: {reason}")));
     let said = format!("{change:?}");
     let command = match change {
-        QueueChange::Retry if is_held(&row) => return refused("it is on hold; see: mailnode queue release"),
-        QueueChange::Release if !is_held(&row) => return refused("it is not on hold"),
+        QueueChange::Retry if is_held(&row) => return refused("the message is on hold; see: mailnode queue release"),
+        QueueChange::Release if !is_held(&row) => return refused("the message is not on hold"),
         QueueChange::Retry | QueueChange::Release => QueueCommand::Retry { message },
         QueueChange::Remove => QueueCommand::Remove { message },
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
         QueueChange::Redirect { from, to } => QueueCommand::Redirect { message, from, to: target(admin, &to)? },
     };
     if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
-        admin.needs_format(FORMAT_OF_HOLDS, "messages are held or redirected").await?;
+        admin.needs_format(FORMAT_OF_HOLDS, "holding or redirecting messages").await?;
     }
     match admin.try_to_propose(shard, Command::Queue(command)).await? {
-        Reply::Refused(Refusal::Cannot) => refused("it is being tried now; try again in a few minutes"),
-        Reply::Refused(Refusal::NotFound) => refused("no such message, or no such pending recipient"),
+        Reply::Refused(Refusal::Cannot) => refused("delivery is in progress; try again in a few minutes"),
+        Reply::Refused(Refusal::NotFound) => refused("no such message or pending recipient"),
         reply => {
             accepted(reply)?;
             tracing::debug!(target: TRACE, id = %message, said, "changed by an operator");
@@ -126,10 +126,10 @@ fn target(admin: &Admin, text: &str) -> Result<String, AdminError> {
     let address = target_address(admin, text)?;
     match admin.services.directory.resolve(&address).map_err(unreadable)? {
         Resolution::Targets(targets) if targets.iter().any(|target| matches!(target, Target::Outside(_))) => {
-            Err(AdminError::Refused(format!("{address} is an alias: name an address that it leads to")))
+            Err(AdminError::Refused(format!("{address} is an alias: specify one of its targets")))
         }
         Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop) => {
-            Err(AdminError::Refused(format!("{address}: no such user here")))
+            Err(AdminError::Refused(format!("{address}: no such local user")))
         }
         Resolution::Targets(_) | Resolution::Nowhere(NoTarget::NotLocal) => Ok(address),
     }
@@ -219,7 +219,7 @@ async fn blocking<T: Send + 'static>(
 
 fn id(text: &str) -> Result<MessageId, AdminError> {
     OperationId::from_hex(text)
-        .ok_or_else(|| AdminError::Refused(format!("{text:?} is not a message id: 32 hexadecimal digits")))
+        .ok_or_else(|| AdminError::Refused(format!("{text:?} is not a message ID: expected 32 hexadecimal digits")))
 }
 
 fn item(message: MessageId, row: QueueRow) -> QueueItem {

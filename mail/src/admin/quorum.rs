@@ -19,20 +19,16 @@ pub fn lost_quorum(cluster: &Cluster, directory: &Directory) -> Option<String> {
 
 fn in_words(lost: impl Iterator<Item = u32>, names: &[String]) -> String {
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    let (who, verb) = (one_of(&names, "and"), if names.len() == 1 { "does" } else { "do" });
-    format!(
-        "quorum lost on {}: {who} {verb} not answer and nothing can be changed there; {}",
-        groups(lost),
-        remedy(&who)
-    )
+    let (who, verb) = (one_of(&names, "and"), if names.len() == 1 { "is" } else { "are" });
+    format!("quorum lost on {}: {who} {verb} unreachable and writes are blocked; {}", groups(lost), remedy(&who))
 }
 
 /// The next command to type when `who` is missing.
 pub fn remedy(who: &str) -> String {
     format!(
-        "start mailnode on {who} and look again: mailnode status (if mailnode runs there, but at another address than \
-         before: mailnode node address NAME HOST:PORT; if the machines are lost for good, stop this node and type: \
-         mailnode cluster recover)"
+        "start mailnode on {who}, then check: mailnode status (if it is running at a new address: mailnode node \
+         address NAME HOST:PORT; if the machines are permanently lost, stop this node and run: mailnode cluster \
+         recover)"
     )
 }
 
@@ -43,14 +39,12 @@ mod tests {
     #[test]
     fn a_lost_quorum_names_groups_nodes_and_the_next_command() {
         let words = in_words([0, 1, 2].into_iter(), &["b".to_owned(), "c".to_owned()]);
-        let start =
-            "quorum lost on the directory and shards 1-2: b and c do not answer and nothing can be changed there; ";
+        let start = "quorum lost on the directory and shards 1-2: b and c are unreachable and writes are blocked; ";
         assert!(words.starts_with(start), "{words}");
-        for command in ["start mailnode on b and c and look again: mailnode status", "node address", "cluster recover"]
-        {
+        for command in ["start mailnode on b and c, then check: mailnode status", "node address", "cluster recover"] {
             assert!(words.contains(command), "{command}: {words}");
         }
         let one = in_words([3].into_iter(), &["b".to_owned()]);
-        assert!(one.starts_with("quorum lost on shard 3: b does not answer"), "{one}");
+        assert!(one.starts_with("quorum lost on shard 3: b is unreachable"), "{one}");
     }
 }

@@ -16,7 +16,7 @@ pub(super) async fn change(admin: &Admin, name: &str, change: SendingLimitChange
     let limit = match change {
         SendingLimitChange::Set { connections: Some(0), .. } => {
             return Err(AdminError::Refused(
-                "a destination has at least one connection; see: mailnode queue hold".into(),
+                "the connection limit must be at least 1; to pause delivery, see: mailnode queue hold".into(),
             ));
         }
         SendingLimitChange::Set { connections, per_minute } => Some(SendingLimit { connections, per_minute }),

@@ -91,7 +91,7 @@ impl Admin {
         if self.services.cluster.active_format().await >= format {
             return Ok(());
         }
-        let reason = format!("every node must run this release before {before}; see: mailnode node list");
+        let reason = format!("upgrade all nodes to this release before {before}; see: mailnode node list");
         Err(AdminError::Refused(reason))
     }
 
@@ -148,7 +148,7 @@ impl Admin {
             AccountImport { accounts } => account_import::import(self, &accounts).await,
             AccountExport { after } => account_import::export(self, after),
             // The admin socket itself takes it over.
-            Transfer { .. } => Err(AdminError::Refused("mail is copied over the admin socket only".to_owned())),
+            Transfer { .. } => Err(AdminError::Refused("mail import and export require the admin socket".to_owned())),
             AliasExport { after } => account_import::export_aliases(self, after.as_deref()),
             AliasAdd { address, targets } => addresses::add_alias(self, &address, &targets).await,
             AliasRemove { address } => addresses::remove_alias(self, &address).await,
@@ -187,7 +187,7 @@ impl mail_api::AdminService for Admin {
             match &result {
                 Ok(_) if changes => tracing::info!(command = said, "admin"),
                 Ok(_) => tracing::debug!(command = said, "admin"),
-                Err(error) => tracing::info!(command = said, %error, "admin: not done"),
+                Err(error) => tracing::info!(command = said, %error, "admin command failed"),
             }
             result
         }

@@ -74,8 +74,8 @@ impl KeyManager {
     pub async fn fill(&self) {
         for (domain, _) in self.domains(<[_]>::is_empty).await {
             match self.ensure(&domain).await {
-                Ok(_) => tracing::info!(domain, "DKIM keys made; publish their records: mailnode dns {domain}"),
-                Err(error) => tracing::warn!(domain, error, "DKIM keys were not made, will retry"),
+                Ok(_) => tracing::info!(domain, "DKIM keys generated; publish their records: mailnode dns {domain}"),
+                Err(error) => tracing::warn!(domain, error, "failed to generate DKIM keys, will retry"),
             }
         }
     }

@@ -193,7 +193,7 @@ impl Reporter {
         let time = i64::try_from(self.clock.now() / 1000).unwrap_or_default();
         let text = compose(report.kind, &report.author, &Envelope { to, time, id: &id.to_hex() }, &report.file);
         if bytes_max.is_some_and(|max| text.len() as u64 > max) {
-            return Err(io::Error::other("it is longer than its addressee takes"));
+            return Err(io::Error::other("the report exceeds the recipient's size limit"));
         }
         let is_local = self.directory.is_local_domain(to.domain()).map_err(io::Error::other)?;
         let lifetime_ms = REPORT_LIFETIME.as_millis() as UnixMillis;
@@ -218,7 +218,7 @@ impl Reporter {
         let operation = ids::operation(self.clock.now());
         let noted = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
         if let Err(error) = noted {
-            tracing::warn!(%error, "how far reports are sent cannot be noted");
+            tracing::warn!(%error, "failed to record report sending progress");
         }
     }
 }

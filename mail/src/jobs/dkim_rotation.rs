@@ -49,7 +49,7 @@ impl Rotation {
         let mut keys = dkim::kept(&known, now);
         keys.extend(self.keys.generated(known.clone(), now, UNPUBLISHED).await?);
         self.replace(domain, &known, keys).await?;
-        tracing::info!(domain, "DKIM rotation: new keys made; publish their records: mailnode dns {domain}");
+        tracing::info!(domain, "DKIM rotation: new keys generated; publish their records: mailnode dns {domain}");
         Ok(())
     }
 
@@ -60,14 +60,14 @@ impl Rotation {
                 tracing::warn!(
                     domain,
                     selector = key.selector,
-                    "DKIM rotation waits for a record: mailnode dns {domain} --check"
+                    "DKIM rotation is waiting for a DNS record: mailnode dns {domain} --check"
                 );
                 return Ok(());
             }
             key.signs_from = now + DKIM_OVERLAP_MS;
         }
         self.replace(domain, &known, keys).await?;
-        tracing::info!(domain, "DKIM rotation: records found, the new keys sign after the overlap");
+        tracing::info!(domain, "DKIM rotation: records found, the new keys will sign after the overlap period");
         Ok(())
     }
 
@@ -80,7 +80,7 @@ impl Rotation {
     /// A round over many domains takes minutes: what an operator has done meanwhile stays.
     async fn replace(&self, domain: &str, known: &[DomainKey], keys: Vec<DomainKey>) -> Result<(), String> {
         if self.keys.read(domain)? != known {
-            return Err("the keys have changed meanwhile".to_owned());
+            return Err("the keys were modified concurrently".to_owned());
         }
         self.keys.write(domain, keys).await.map(drop)
     }

@@ -73,7 +73,7 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     records.extend(helo_records(&ascii, &hosts, |name| services.directory.is_local_domain(name).unwrap_or_default()));
     let published = items(domain, &keys, admin.services.clock.now()).into_iter().map(|key| key.record);
     records.extend(published.enumerate().map(|(place, record)| DnsRecordItem {
-        comment: if place == 0 { "Signatures of outgoing mail (DKIM)".to_owned() } else { String::new() },
+        comment: if place == 0 { "Keys for signing outgoing mail (DKIM)".to_owned() } else { String::new() },
         ..record
     }));
     records.extend(policy_records(&ascii, admin.services.config.report_address.as_deref()));
@@ -117,16 +117,16 @@ fn mail_records(domain: &str, hosts: &[Host], unanswered: &[String]) -> Vec<DnsR
         .iter()
         .enumerate()
         .map(|(place, host)| {
-            let comment = if place == 0 { "Hosts that take mail for the domain" } else { "" };
+            let comment = if place == 0 { "Mail servers for the domain (MX)" } else { "" };
             record(format!("{domain}."), "MX", format!("10 {}.", host.name), comment)
         })
         .collect();
-    let mut comment = "Hosts that send mail of the domain (SPF): add the others that you use".to_owned();
+    let mut comment = "Servers allowed to send mail for the domain (SPF): add any others you use".to_owned();
     if hosts.iter().flat_map(|host| &host.sources).any(|source| !is_public(*source)) {
-        comment.push_str(", and the public address that a private source address is translated to");
+        comment.push_str(", and the public NAT address of any private source address");
     }
     if !unanswered.is_empty() {
-        comment.push_str(&format!(". The source addresses of {} are unknown: no answer", unanswered.join(", ")));
+        comment.push_str(&format!(". The source addresses of {} are unknown: no response", unanswered.join(", ")));
     }
     records.push(record(format!("{domain}."), "TXT", spf(hosts), &comment));
     records
@@ -149,7 +149,7 @@ fn spf(hosts: &[Host]) -> String {
 /// Mail from the null sender is checked by the name in EHLO (RFC 7208 section 10.1.3). A name has one SPF record only, so a host that
 /// is also a local domain has that of the domain.
 fn helo_records(domain: &str, hosts: &[Host], is_local: impl Fn(&str) -> bool) -> Vec<DnsRecordItem> {
-    let mut comment = "Bounces and automatic replies are checked by the name of the host that sends them (SPF)";
+    let mut comment = "SPF for the host name, which is checked for bounces and automatic replies";
     let helo_record = |host: &Host| {
         let senders = if is_local(&host.name) { hosts } else { std::slice::from_ref(host) };
         record(format!("{}.", host.name), "TXT", spf(senders), std::mem::take(&mut comment))
@@ -172,13 +172,14 @@ fn policy_records(domain: &str, address: Option<&str>) -> Vec<DnsRecordItem> {
             format!("_dmarc.{domain}."),
             "TXT",
             strings(&dmarc),
-            "What others do with forged mail (DMARC): p=quarantine or p=reject once the reports show no mail of yours that fails",
+            "Policy for forged mail (DMARC): switch to p=quarantine or p=reject once reports show that all your mail \
+             passes",
         ),
-        record(format!("_smtp._tls.{domain}."), "TXT", strings(&reports), "Reports of failed encryption (TLS-RPT)"),
+        record(format!("_smtp._tls.{domain}."), "TXT", strings(&reports), "Reports of TLS failures (TLS-RPT)"),
     ];
     // RFC 9990 section 4. Where it is not needed it does no harm.
     if !is_at_or_below(&at, domain) {
-        let comment = format!("Lets reports on {domain} go to an address of {at}");
+        let comment = format!("Authorizes sending reports about {domain} to an address at {at}");
         records.push(record(format!("{domain}._report._dmarc.{at}."), "TXT", strings("v=DMARC1"), &comment));
     }
     records
@@ -196,8 +197,8 @@ fn sts_records(domain: &str, hosts: &[Host]) -> Vec<DnsRecordItem> {
     let Some(first) = hosts.first() else { return Vec::new() };
     let names: Vec<String> = hosts.iter().map(|host| host.name.clone()).collect();
     let comment = format!(
-        "Others send mail to these hosts only, and encrypted (MTA-STS): publish it when each has a certificate of a known authority, \
-         valid for mta-sts.{domain} too, and no other host is an MX of the domain"
+        "Require TLS for mail to these hosts (MTA-STS): publish once each has a publicly trusted certificate that \
+         also covers mta-sts.{domain}, and the domain has no other MX"
     );
     vec![
         record(format!("_mta-sts.{domain}."), "TXT", strings(&mta_sts::record(&names)), &comment),
@@ -210,24 +211,24 @@ fn service_records(domain: &str, hosts: &[Host], listeners: &[ListenerItem]) -> 
     let of_hosts = served.flat_map(|(service, port)| {
         hosts.iter().map(move |host| (format!("{service}._tcp.{domain}."), format!("0 1 {port} {}.", host.name)))
     });
-    let mut comment = "Where mail programs find the servers";
+    let mut comment = "Service discovery for mail clients";
     of_hosts.map(|(name, value)| record(name, "SRV", value, std::mem::take(&mut comment))).collect()
 }
 
 fn autoconfig_record(domain: &str, host: &Host) -> DnsRecordItem {
-    let comment = "Where Thunderbird and others find their settings: the certificate must be valid for this name too";
+    let comment = "Autoconfiguration for Thunderbird and other clients: the certificate must also cover this name";
     record(format!("autoconfig.{domain}."), "CNAME", format!("{}.", host.name), comment)
 }
 
 /// RFC 7672 section 2.2.3.
 fn tlsa_records(answers: Result<BTreeSet<(String, String)>, String>, hosts: &[Host]) -> Vec<DnsRecordItem> {
-    let advice =
-        "Optional, for zones with DNSSEC (DANE): publish a new key before a certificate gets it, or no mail arrives";
+    let advice = "Optional, for DNSSEC-signed zones (DANE): publish a new key before the certificate uses it, or incoming \
+         mail will fail";
     let (keys, mut comment) = match answers {
         Ok(keys) => (keys, advice.to_owned()),
         Err(node) => {
             let unknown = hosts.iter().map(|host| (host.name.clone(), String::new()));
-            (unknown.collect(), format!("The keys for DANE are unknown: {node} did not answer"))
+            (unknown.collect(), format!("DANE keys unknown: no response from {node}"))
         }
     };
     let keys = keys.into_iter().filter(|(name, _)| hosts.iter().any(|host| host.name == *name));
@@ -238,7 +239,7 @@ fn tlsa_records(answers: Result<BTreeSet<(String, String)>, String>, hosts: &[Ho
 /// RFC 8659 section 4.2.
 fn caa_record(domain: &str) -> DnsRecordItem {
     let comment =
-        "Optional: one line for each authority that issues certificates in the domain, for web servers too (CAA)";
+        "Optional: one record for each CA that issues certificates for the domain, including for web servers (CAA)";
     record(format!("{domain}."), "CAA", "0 issue \"letsencrypt.org\"".to_owned(), comment)
 }
 
@@ -246,19 +247,17 @@ fn caa_record(domain: &str) -> DnsRecordItem {
 fn host_records(host: &Host) -> Vec<DnsRecordItem> {
     let name = format!("{}.", host.name);
     let public_sources = || host.sources.iter().copied().filter(|source| is_public(*source));
-    let mut comment = "Source addresses of the host: others expect the name of an address to lead back to it";
+    let mut comment = "Source addresses of the host: receivers expect forward-confirmed reverse DNS";
     let forward = |source: IpAddr| {
         let kind = if source.is_ipv4() { "A" } else { "AAAA" };
         record(name.clone(), kind, source.to_string(), std::mem::take(&mut comment))
     };
     let mut records: Vec<DnsRecordItem> = public_sources().map(forward).collect();
     if records.is_empty() && host.addresses.is_empty() {
-        let comment =
-            "No address was found for this host: without an A or AAAA record it can neither take nor send mail";
+        let comment = "No address found for this host: it needs an A or AAAA record to send and receive mail";
         return vec![record(name, "A", String::new(), comment)];
     }
-    let mut comment =
-        "The network's owner names the addresses of each host, which others expect of hosts that send mail";
+    let mut comment = "Reverse DNS, set by your network provider: receivers expect it for hosts that send mail";
     let reverse = host.addresses.iter().copied().chain(public_sources()).map(|address| Name::from(address).to_ascii());
     records.extend(reverse.map(|reverse| record(reverse, "PTR", name.clone(), std::mem::take(&mut comment))));
     records

@@ -24,8 +24,8 @@ pub async fn check(dns: &Dns, addresses: &[IpAddr], records: &mut [DnsRecordItem
 async fn compare(dns: &Dns, addresses: &[IpAddr], record: &DnsRecordItem) -> DnsCheckItem {
     let name = record.name.trim_end_matches('.').to_owned();
     match record.kind.as_str() {
-        "MX" => named(dns.answer(&Question::Exchanges(name)).await, record, "mail for the domain goes to"),
-        "PTR" => named(names_of(dns, &record.name).await, record, "the name of the address is"),
+        "MX" => named(dns.answer(&Question::Exchanges(name)).await, record, "the MX records point to"),
+        "PTR" => named(names_of(dns, &record.name).await, record, "the PTR record points to"),
         "SRV" => service(dns.services(&name).await, &record.value),
         "TLSA" if record.value.is_empty() => item("unknown", &record.comment),
         "TLSA" => optional(dns.unvalidated_tlsa(&name).await, |found| certificate(found, &record.value)),
@@ -88,17 +88,20 @@ fn certificate(found: &[Tlsa], expected: &str) -> DnsCheckItem {
         return item("ok", "");
     }
     if found.iter().all(|record| (record.usage, record.selector, record.matching) == (3, 1, 1)) {
-        return item("wrong", "other keys are published: hosts that use DANE send no mail until this one is added");
+        return item(
+            "wrong",
+            "only other keys are published: servers that enforce DANE cannot deliver until this one is added",
+        );
     }
-    item("unknown", "records of another form than 3 1 1 are published, which are not compared")
+    item("unknown", "the published records are not of type 3 1 1 and were not checked")
 }
 
 fn issuers(found: &[String]) -> DnsCheckItem {
     let allowed: Vec<&str> = found.iter().map(String::as_str).filter(|name| !name.is_empty()).collect();
     if allowed.is_empty() {
-        return item("wrong", "no authority may issue certificates: name yours");
+        return item("wrong", "no CA is allowed to issue certificates: add yours");
     }
-    item("ok", &format!("certificates may come from {}", allowed.join(", ")))
+    item("ok", &format!("allowed CAs: {}", allowed.join(", ")))
 }
 
 /// The version at the start of a text says what it is for; other texts of the name do not matter.
@@ -110,7 +113,7 @@ async fn text(dns: &Dns, name: &str, expected: &str, found: &[Vec<u8>]) -> DnsCh
     match (version, same.as_slice()) {
         // RFC 6376 section 3.6.1: the version may be left out.
         ("v=DKIM1", _) if texts.iter().any(|text| public_key(text) == public_key(expected)) => item("ok", ""),
-        ("v=DKIM1", _) => item("wrong", "another key is published: replace it"),
+        ("v=DKIM1", _) => item("wrong", "a different key is published: replace it"),
         (_, []) => item("missing", ""),
         ("v=spf1", [_]) => sources(dns, name, expected).await,
         // Its id says that the list of hosts has changed.
@@ -118,7 +121,7 @@ async fn text(dns: &Dns, name: &str, expected: &str, found: &[Vec<u8>]) -> DnsCh
             item("wrong", "the policy has changed: replace the record")
         }
         (_, [only]) => item("ok", if version == "v=DMARC1" { only } else { "" }),
-        (_, several) => item("wrong", &format!("{} such records, of which only one may exist", several.len())),
+        (_, several) => item("wrong", &format!("{} records found, but only one is allowed", several.len())),
     }
 }
 
@@ -142,7 +145,7 @@ async fn sources(dns: &Dns, domain: &str, expected: &str) -> DnsCheckItem {
         .map(|(address, _)| spf_term(*address))
         .collect();
     match outcomes.first() {
-        _ if outcomes.contains(&Outcome::PermError) => item("wrong", "the record has an error: replace it"),
+        _ if outcomes.contains(&Outcome::PermError) => item("wrong", "the record is invalid: replace it"),
         _ if !refused.is_empty() => item("wrong", &format!("add to the record: {}", refused.join(" "))),
         None => item("unknown", "the hosts have no addresses"),
         _ if outcomes.contains(&Outcome::TempError) => unknown(),
@@ -182,7 +185,7 @@ fn joined(value: &str) -> String {
 }
 
 fn unknown() -> DnsCheckItem {
-    item("unknown", "the DNS gave no answer: try again later")
+    item("unknown", "no response from DNS: try again later")
 }
 
 fn item(result: &str, remark: &str) -> DnsCheckItem {

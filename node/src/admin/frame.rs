@@ -51,7 +51,7 @@ fn checked(length: [u8; 4]) -> io::Result<usize> {
 }
 
 fn too_long(length: usize) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, format!("a frame of {length} bytes is over the bound"))
+    io::Error::new(io::ErrorKind::InvalidData, format!("frame of {length} bytes exceeds the size limit"))
 }
 
 #[cfg(test)]

@@ -22,16 +22,16 @@ pub(super) async fn repair(
         if let Some(index) = skip_entry {
             let skipped = wait(|done| state.skip(index, done)).await;
             skipped.map_err(|error| AdminError::Refused(format!("{}: {error}", group_name(shard))))?;
-            tracing::warn!(shard, entry = index, "an operator has this replica pass over an entry");
-            done.push(format!("entry {index} is passed over on this node"));
+            tracing::warn!(shard, entry = index, "operator requested skipping a log entry on this replica");
+            done.push(format!("entry {index} will be skipped on this node"));
         }
         match wait(|done| state.retry_deferred(done)).await {
-            Ok(()) => done.push("the files in the Maildir tree were tried again".to_owned()),
-            Err(error) => done.push(format!("the files in the Maildir tree cannot be tried yet: {error}")),
+            Ok(()) => done.push("retried the pending Maildir file operations".to_owned()),
+            Err(error) => done.push(format!("cannot retry the Maildir file operations yet: {error}")),
         }
         admin.services.cluster.rebuild_now(GroupId(shard));
         done.push(format!(
-            "the replica starts again if it had stopped; look in a few seconds: mailnode shard repair {shard}"
+            "the replica will restart if it had stopped; check in a few seconds: mailnode shard repair {shard}"
         ));
     }
     let (state, status) = find(admin, shard)?;
@@ -55,13 +55,13 @@ pub(super) fn notes(admin: &NodeAdmin, groups: &[GroupStatus]) -> Vec<String> {
         let name = status.group;
         if let Some(reason) = failure_of(status) {
             let next = format!("see: mailnode shard repair {}", name.0);
-            notes.push(format!("{name} has stopped on this node and is tried again: {reason}; {next}"));
+            notes.push(format!("{name} has stopped on this node and will be retried: {reason}; {next}"));
         }
         let names = admin.services.cluster.store().state(name).and_then(|state| state.deferred());
         if let Ok(DeferredNames { count: 1.., some }) = &names {
             let reason = some.first().map_or("", |(_, reason)| reason);
             let next = format!("see: mailnode shard repair {}", name.0);
-            notes.push(format!("{name}: files of messages could not be made or removed: {reason}; {next}"));
+            notes.push(format!("{name}: message files could not be created or removed: {reason}; {next}"));
         }
     }
     notes
@@ -72,7 +72,7 @@ fn find(admin: &NodeAdmin, shard: u32) -> Result<(GroupState, GroupStatus), Admi
     let status = admin.services.cluster.status();
     let status = status.groups.into_iter().find(|status| status.group == GroupId(shard));
     let Some(status) = status else {
-        return Err(AdminError::Refused(format!("{}: this node holds no replica of it", group_name(shard))));
+        return Err(AdminError::Refused(format!("{}: no replica on this node", group_name(shard))));
     };
     let state = admin.services.cluster.store().state(GroupId(shard));
     Ok((state.map_err(|error| AdminError::Unavailable(error.to_string()))?, status))

@@ -15,7 +15,7 @@ impl KeyGenerator for SystemKeyGenerator {
         match algorithm {
             Algorithm::Ed25519Sha256 => Ok(mail::ids::random::<32>().to_vec()),
             Algorithm::RsaSha256 => rsa::private_key(&ring::rand::SystemRandom::new())
-                .map_err(|_| "no random numbers for new keys".to_owned()),
+                .map_err(|_| "cannot get random bytes for new keys".to_owned()),
         }
     }
 }

@@ -66,13 +66,13 @@ async fn what_is_missing_or_wrong_is_said_with_the_remedy() {
         .service("_imaps._tcp.x.example", 143, "a.x.example")
         .reverse(HERE, "host-1.network.example");
     let expected = [
-        ("missing", "mail for the domain goes to other.example"),
+        ("missing", "the MX records point to other.example"),
         ("wrong", "add to the record: ip4:192.0.2.1"),
-        ("wrong", "another key is published: replace it"),
-        ("wrong", "2 such records, of which only one may exist"),
-        ("unknown", "the DNS gave no answer: try again later"),
+        ("wrong", "a different key is published: replace it"),
+        ("wrong", "2 records found, but only one is allowed"),
+        ("unknown", "no response from DNS: try again later"),
         ("missing", ""),
-        ("wrong", "the name of the address is host-1.network.example"),
+        ("wrong", "the PTR record points to host-1.network.example"),
     ];
     assert_eq!(compared(zone, &RECORDS).await, expected.map(|(result, remark)| (result.into(), remark.into())));
 }

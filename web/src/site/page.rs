@@ -82,8 +82,7 @@ fn missing() -> Response {
 
 fn respond(files: &'static [File], path: &str, headers: &HeaderMap) -> Response {
     let Some(file) = files.iter().find(|file| file.path == path) else {
-        return (StatusCode::NOT_FOUND, [(header::CACHE_CONTROL, "no-store")], "there is no such file\n")
-            .into_response();
+        return (StatusCode::NOT_FOUND, [(header::CACHE_CONTROL, "no-store")], "file not found\n").into_response();
     };
     let (encoding, bytes) = match (file.brotli, file.gzip) {
         (Some(bytes), _) if accepts(headers, "br") => (Some("br"), bytes),
