@@ -1,7 +1,7 @@
 //! Hostile HTML, by the classes of past vulnerabilities of webmails, and properties that hold for all HTML.
 
-use super::images::tests::images;
 use super::*;
+use crate::message::images::tests::images;
 use proptest::prelude::*;
 use std::fmt::Write as _;
 
