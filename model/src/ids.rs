@@ -94,6 +94,16 @@ impl fmt::Display for OperationId {
 /// An accepted message: the operation id it was accepted under.
 pub type MessageId = OperationId;
 
+/// Names an access within its account; not secret.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct AccessId(pub u64);
+
+impl fmt::Display for AccessId {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(out)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -33,9 +33,7 @@
 //! | `d` `a` `i` `e` `h` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
-use crate::mailbox::email::{EmailId, Location};
-use crate::mailbox::journal::Kind;
-use crate::mailbox::thread::{ThreadId, ThreadKey};
+use crate::mailbox_ids::{EmailId, Kind, Location, ThreadId, ThreadKey};
 
 /// A key under construction.
 #[derive(Clone)]

@@ -1,10 +1,7 @@
 //! What an applied command answers. Kept beside the operation id, so a retry gets the same answer.
 
-use crate::directory::access::AccessId;
-use crate::ids::{AccountId, FolderId, MessageId, ModSeq, NodeId, Uid};
-use crate::mailbox::email_set::EmailResult;
-use crate::mailbox::object::ObjectResult;
-use crate::mailbox::row::MessageState;
+use crate::flags::Flags;
+use crate::ids::{AccessId, AccountId, FolderId, MessageId, ModSeq, NodeId, Uid};
 use crate::uidset::UidSet;
 use serde::{Deserialize, Serialize};
 
@@ -159,4 +156,57 @@ pub enum Refusal {
     NameTooLong,
     /// Messages that the command names do not exist (any more).
     Gone,
+}
+
+/// What changes about a message in a folder.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MessageState {
+    /// Its UID.
+    pub uid: Uid,
+    /// Of its latest change.
+    pub modseq: ModSeq,
+    /// System flags and keywords.
+    pub flags: Flags,
+}
+
+/// What became of one change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EmailResult {
+    /// It was made.
+    Done,
+    /// There is no such Email.
+    NotFound,
+    /// There is no such mailbox.
+    NoMailbox,
+    /// The Email would be in no mailbox.
+    Nowhere,
+    /// An Email with these bytes exists.
+    Exists,
+    /// A mailbox has no room for more keywords, or a keyword cannot be.
+    Keywords,
+    /// A mailbox has no UIDs left.
+    Full,
+}
+
+/// The result of one change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ObjectResult {
+    /// It was applied.
+    Done,
+    /// There is no such object.
+    NotFound,
+    /// An object with this id exists.
+    Exists,
+    /// It changed after the proposer read it; the proposer must decide again.
+    Stale,
+    /// The id is empty or too long.
+    Invalid,
+    /// The value is larger than an object can be.
+    TooLarge,
+    /// The account has the maximum number or bytes of objects of this type.
+    OverQuota,
+    /// Too many were created within the hour.
+    RateLimited,
+    /// What it stands for has happened already, or cannot happen (format 6).
+    TooLate,
 }

@@ -2,7 +2,7 @@
 
 use crate::common::{ANN, Group, body, latest, to};
 use model::Flags;
-use model::apply::Touch;
+use model::Touch;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};

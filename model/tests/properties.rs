@@ -53,7 +53,7 @@ fn check_held_bodies(shard: &Group) {
     assert_eq!(ids(shard, b'Q'), ids(shard, b'q'));
     assert_eq!(ids(shard, b'Y'), ids(shard, b'y'));
     for id in ids(shard, b'Q').into_iter().chain(ids(shard, b'Y')) {
-        assert!(model::queue::body_of(&shard.rows, id).unwrap().is_some());
+        assert!(model::held_body::body_of(&shard.rows, id).unwrap().is_some());
     }
 }
 

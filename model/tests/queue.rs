@@ -1,9 +1,10 @@
 //! The life of a queue message: enqueue, claim, report, done.
 
 use crate::common::{Group, body};
+use model::held_body::body_of;
 use model::queue::deliver_by::{self, ByMode, DeliverBy};
 use model::queue::row::{Content, DsnEnvelope, Lease, Notify, Progress, QueueRecipient, QueueRow};
-use model::queue::{Attempt, HELD, NewQueued, QueueCommand, body_of, small_body, view};
+use model::queue::{Attempt, HELD, NewQueued, QueueCommand, small_body, view};
 use model::{BodyHash, Command, GroupId, MessageId, NodeId, OperationId, Refusal, Reply};
 
 const ID: MessageId = OperationId([1; 16]);

@@ -2,7 +2,7 @@
 
 use crate::common::{ANN, Group, body, latest};
 use model::Flags;
-use model::apply::Touch;
+use model::Touch;
 use model::mailbox::{MailboxCommand, NewMessage, StoreMode, view};
 use model::{FolderId, Refusal, Reply, UidSet, key};
 

@@ -1,5 +1,7 @@
 //! Further ways into an account beside its password: sessions of pages, app passwords, and a second factor. All of format 6.
 
+pub use crate::ids::AccessId;
+
 use super::row::key;
 use super::{next, view};
 use crate::codec;
@@ -11,10 +13,6 @@ use crate::txn::{Read, ReadError, Txn, scan_prefix};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::ControlFlow;
-
-/// Names an access within its account; not secret.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct AccessId(pub u64);
 
 /// What an access is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -249,10 +247,4 @@ pub(super) fn remove_all(txn: &mut dyn Txn, account: AccountId) -> Result<(), Re
     txn.delete(&key::factor(account));
     txn.delete(&key::sha1_keys(account));
     Ok(())
-}
-
-impl fmt::Display for AccessId {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(out)
-    }
 }

@@ -12,11 +12,11 @@ pub mod sending;
 pub mod shared;
 pub mod view;
 
-use crate::apply::{Change, Outcome};
 use crate::codec;
 use crate::format::Feature;
 use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
 use crate::limits::{ADDRESS_BYTES_MAX, ALIAS_TARGETS_MAX, DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX, SHARDS};
+use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use access::AccessCommand;

@@ -120,10 +120,10 @@ impl fmt::Display for Quota {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::apply::Outcome;
     use crate::directory::row::SettingValue;
     use crate::directory::{DirectoryCommand, apply};
     use crate::memory::MemoryTxn;
+    use crate::outcome::Outcome;
 
     fn set(rows: &mut MemoryTxn, scope: Scope<'_>, quota: Option<Quota>) {
         let value = quota.map(|quota| SettingValue(quota.to_string()));

@@ -118,10 +118,10 @@ impl fmt::Display for SendingLimit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::apply::Outcome;
     use crate::directory::row::SettingValue;
     use crate::directory::{DirectoryCommand, apply};
     use crate::memory::MemoryTxn;
+    use crate::outcome::Outcome;
 
     fn set(rows: &mut MemoryTxn, destination: Option<&str>, connections: Option<u32>, per_minute: Option<u32>) {
         let value = Some(SettingValue(SendingLimit { connections, per_minute }.to_string()));

@@ -5,11 +5,11 @@
 use super::copy::{copy, open_live};
 use super::owner::Owner;
 use super::{Place, view};
-use crate::apply::Outcome;
 use crate::codec;
 use crate::ids::{AccountId, FolderId, OperationId, UnixMillis};
 use crate::key;
 use crate::limits::COPIES_UNDONE_PER_ENTRY;
+use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn, scan_prefix};
 use crate::uidset::UidSet;

@@ -2,58 +2,18 @@
 //!
 //! A message that is older than its account's index belongs to no Email until [`super::upgrade`] reaches it.
 
+pub use crate::mailbox_ids::{EmailId, Location};
+
 use super::owner::Owner;
 use super::row::MessageRow;
 use super::thread::{self, Counted, ThreadId, ThreadKey, Weight};
 use crate::body::BodyHash;
 use crate::codec;
 use crate::flags::Flags;
-use crate::hex;
-use crate::ids::{AccountId, FolderId, ModSeq, Uid};
+use crate::ids::{AccountId, ModSeq};
 use crate::key;
 use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
-use std::fmt;
-
-/// An Email within its account: the first 20 bytes of its body's hash, which EMAILID has always shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct EmailId(pub [u8; 20]);
-
-impl EmailId {
-    /// The id of the Email with this body.
-    pub fn of(hash: &BodyHash) -> Self {
-        let mut id = [0; 20];
-        id.iter_mut().zip(hash.0).for_each(|(to, from)| *to = from);
-        EmailId(id)
-    }
-
-    /// Its first eight bytes, by which the full-text index knows it. Two Emails that share them, which takes 2^32 attempts to
-    /// make, are found together.
-    pub fn short(self) -> u64 {
-        self.0.first_chunk().copied().map_or(0, u64::from_be_bytes)
-    }
-
-    /// Reads what `Display` writes.
-    pub fn parse(text: &str) -> Option<Self> {
-        let id = EmailId(hex::decode(text.strip_prefix('M')?)?);
-        (id.to_string() == text).then_some(id)
-    }
-}
-
-impl fmt::Display for EmailId {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "M{}", hex::encode(&self.0))
-    }
-}
-
-/// A place of an Email.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Location {
-    /// The folder.
-    pub folder: FolderId,
-    /// The UID there.
-    pub uid: Uid,
-}
 
 /// An Email's row. Its size does not depend on the number of places.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -1,6 +1,8 @@
 //! Changes of Emails as JMAP makes them (RFC 8621 section 4.6): mailboxes and keywords of an Email change together, in all places
 //! it has. One entry takes all changes of a request, so `ifInState` holds for all of them (I5).
 
+pub use crate::reply::EmailResult;
+
 use super::email::{EmailId, Location};
 use super::folder::client_flags;
 use super::lookup;
@@ -9,10 +11,10 @@ use super::row::{self, MessageRow, MessageState};
 use super::thread::ThreadKeys;
 use super::writer::FolderWriter;
 use super::{NewMessage, Place};
-use crate::apply::Outcome;
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId, ModSeq};
 use crate::limits::EMAILS_PER_ENTRY_MAX;
+use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
@@ -79,25 +81,6 @@ pub struct FlagPatch {
     pub set: Flags,
     /// Those that go.
     pub clear: Flags,
-}
-
-/// What became of one change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum EmailResult {
-    /// It was made.
-    Done,
-    /// There is no such Email.
-    NotFound,
-    /// There is no such mailbox.
-    NoMailbox,
-    /// The Email would be in no mailbox.
-    Nowhere,
-    /// An Email with these bytes exists.
-    Exists,
-    /// A mailbox has no room for more keywords, or a keyword cannot be.
-    Keywords,
-    /// A mailbox has no UIDs left.
-    Full,
 }
 
 /// An account whose Emails are being changed: every folder that is touched, opened before anything changes.

@@ -2,9 +2,9 @@
 
 use super::owner::Owner;
 use super::view;
-use crate::apply::Outcome;
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId};
+use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use crate::uidset::UidSet;

@@ -7,13 +7,13 @@ use super::row::{self, MessageRow};
 use super::thread::ThreadKeys;
 use super::writer::FolderWriter;
 use super::{FilingRecipient, Place};
-use crate::apply::Outcome;
 use crate::body::BodyRef;
 use crate::codec;
 use crate::flags::Flags;
 use crate::ids::{FolderId, MessageId};
 use crate::key;
 use crate::limits::{FILED_COPIES_MAX, RECIPIENTS_MAX};
+use crate::outcome::Outcome;
 use crate::reply::{Delivered, Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 

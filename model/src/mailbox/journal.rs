@@ -1,6 +1,8 @@
 //! The change log of one type of objects in an account: the latest change of each object, by MODSEQ. It is bounded, and a floor
 //! says up to where changes may have been forgotten.
 
+pub use crate::mailbox_ids::Kind;
+
 use crate::codec;
 use crate::ids::{AccountId, ModSeq};
 use crate::key;
@@ -8,55 +10,6 @@ use crate::limits::CHANGES_PER_KIND_MAX;
 use crate::txn::{Read, ReadError, Txn, prefix_end};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
-
-/// A type of objects. Numbers are stored: a type keeps its number, a new type takes a new one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Kind(pub u16);
-
-impl Kind {
-    /// Folders. Their rows record changes of counters.
-    pub const MAILBOX: Kind = Kind(1);
-    /// The first number of a type that [`super::object`] stores.
-    pub const FIRST_OBJECT: Kind = Kind(16);
-    /// Identities (RFC 8621 section 6).
-    pub const IDENTITY: Kind = Kind(16);
-    /// Sieve scripts (RFC 9661).
-    pub const SIEVE_SCRIPT: Kind = Kind(17);
-    /// The vacation response (RFC 8621 section 8).
-    pub const VACATION: Kind = Kind(18);
-    /// Email submissions (RFC 8621 section 7).
-    pub const SUBMISSION: Kind = Kind(19);
-    /// Push subscriptions (RFC 8620 section 7.2).
-    pub const PUSH_SUBSCRIPTION: Kind = Kind(20);
-    /// Saved searches.
-    pub const SEARCH: Kind = Kind(21);
-    /// Settings of the web page.
-    pub const SETTINGS: Kind = Kind(22);
-    /// Address books (RFC 9610).
-    pub const ADDRESS_BOOK: Kind = Kind(23);
-    /// Contact cards (RFC 9610).
-    pub const CONTACT_CARD: Kind = Kind(24);
-    /// Times at which snoozed Emails return, by the Email's id.
-    pub const SNOOZE: Kind = Kind(25);
-    /// Passkeys of the owner.
-    pub const PASSKEY: Kind = Kind(26);
-    /// What Sieve scripts remember: messages seen and senders answered.
-    pub const SIEVE_MEMORY: Kind = Kind(27);
-    /// What clients note about mailboxes (RFC 5464).
-    pub const METADATA: Kind = Kind(28);
-    /// Access control lists of mailboxes (RFC 4314).
-    pub const ACL: Kind = Kind(29);
-    /// Other accounts that share mailboxes with this one.
-    pub const SHARED_BY: Kind = Kind(30);
-    /// The latest error of each Sieve script, by the script's id.
-    pub const SIEVE_FAILURE: Kind = Kind(40);
-    /// Keys of mailboxes for URLs that others may use (RFC 4467), by the folder's id.
-    pub const URL_KEY: Kind = Kind(41);
-    /// Unique ids that imported messages had for POP3 on another server.
-    pub const POP3_IDS: Kind = Kind(42);
-    /// The first of 256 types for what users have read in mailboxes of others ([`super::seen`]).
-    pub const FIRST_SEEN: Kind = Kind(256);
-}
 
 /// State and counters of a type in an account.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -11,11 +11,11 @@
 use super::name::INBOX;
 use super::owner::Owner;
 use super::row;
-use crate::apply::{Change, Outcome};
 use crate::codec;
 use crate::ids::{AccountId, FolderId, Uid};
 use crate::key;
 use crate::limits::{FOLDERS_PER_ACCOUNT_MAX, KEPT_UIDS_RESERVED};
+use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use crate::uidset::UidSet;

@@ -31,11 +31,11 @@ pub mod upload;
 pub mod view;
 mod writer;
 
-use crate::apply::Outcome;
 use crate::body::BodyRef;
 use crate::flags::Flags;
 use crate::format::Feature;
 use crate::ids::{AccountId, FolderId, GroupId, MessageId, ModSeq, OperationId, UnixMillis};
+use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use crate::uidset::UidSet;

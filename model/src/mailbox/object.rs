@@ -1,11 +1,12 @@
 //! Objects: everything an account owns beside its mail (scripts, identities, cards, settings …), in one table by type and id.
 //! Values are opaque here, so a new type is only a new number.
 
+pub use crate::reply::ObjectResult;
+
 use super::Place;
 use super::index::AccountIndex;
 use super::journal::{Journal, Kind, Logged};
 use super::owner::Owner;
-use crate::apply::{Change, Outcome};
 use crate::codec;
 use crate::ids::{AccountId, ModSeq};
 use crate::key;
@@ -13,6 +14,7 @@ use crate::limits::{
     OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECT_ID_BYTES_MAX,
     OBJECTS_CREATED_PER_HOUR_MAX, OBJECTS_PER_ENTRY_MAX, OBJECTS_PER_KIND_MAX,
 };
+use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use bytes::Bytes;
@@ -55,29 +57,6 @@ pub enum ObjectAction {
     },
     /// Removes it.
     Destroy,
-}
-
-/// The result of one change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ObjectResult {
-    /// It was applied.
-    Done,
-    /// There is no such object.
-    NotFound,
-    /// An object with this id exists.
-    Exists,
-    /// It changed after the proposer read it; the proposer must decide again.
-    Stale,
-    /// The id is empty or too long.
-    Invalid,
-    /// The value is larger than an object can be.
-    TooLarge,
-    /// The account has the maximum number or bytes of objects of this type.
-    OverQuota,
-    /// Too many were created within the hour.
-    RateLimited,
-    /// What it stands for has happened already, or cannot happen (format 6).
-    TooLate,
 }
 
 /// An object.

@@ -3,11 +3,11 @@
 use super::email::{self, Location};
 use super::owner::Owner;
 use super::{row, writer};
-use crate::apply::{Outcome, Touch};
 use crate::codec;
 use crate::ids::{AccountId, FolderId, Uid};
 use crate::key;
 use crate::limits::{INDEXED_PER_ENTRY_MAX, REAPED_PER_ENTRY};
+use crate::outcome::{Outcome, Touch};
 use crate::reply::Reply;
 use crate::txn::{ReadError, Txn, prefix_end};
 use std::ops::ControlFlow;

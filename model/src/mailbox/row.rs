@@ -1,5 +1,7 @@
 //! Rows of the mailbox index and how they are read and written.
 
+pub use crate::reply::MessageState;
+
 use super::index::{AccountIndex, FolderIndex};
 use crate::body::BodyHash;
 use crate::codec;
@@ -100,17 +102,6 @@ pub struct MessageRow {
     pub file_index: u64,
     /// Place within that entry.
     pub file_ordinal: u32,
-}
-
-/// What changes about a message in a folder.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MessageState {
-    /// Its UID.
-    pub uid: Uid,
-    /// Of its latest change.
-    pub modseq: ModSeq,
-    /// System flags and keywords.
-    pub flags: Flags,
 }
 
 impl MessageState {

@@ -4,9 +4,9 @@
 use super::Place;
 use super::journal::Kind;
 use super::object::{Changing, ObjectChange, ObjectResult};
-use crate::apply::{Change, Outcome};
 use crate::ids::{AccountId, MessageId, ModSeq};
 use crate::limits::OBJECTS_PER_ENTRY_MAX;
+use crate::outcome::{Change, Outcome};
 use crate::queue::{self, NewQueued};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};

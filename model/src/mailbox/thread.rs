@@ -3,47 +3,18 @@
 //! The proposer parses the header and sends keys; here they are only looked up (I3). An Email's thread never changes, so two
 //! threads that a later message connects stay two.
 
+pub use crate::mailbox_ids::{ThreadId, ThreadKey};
+
 use super::email::{self, EmailId, EmailRow};
 use super::row;
 use crate::codec;
 use crate::flags::Flags;
-use crate::hex;
-use crate::ids::{AccountId, FolderId, ModSeq};
+use crate::ids::{AccountId, FolderId};
 use crate::key;
 use crate::limits::{THREAD_KEYS_PER_EMAIL_MAX, THREAD_KEYS_PER_MESSAGE_MAX};
 use crate::txn::{Read, ReadError, Txn, scan_prefix};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::ops::ControlFlow;
-
-/// A thread within its account, named after the Email that started it. It may outlive that Email.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct ThreadId {
-    /// Its first Email.
-    pub founder: EmailId,
-    /// MODSEQ of its creation, since an Email can be destroyed and created again.
-    pub since: ModSeq,
-}
-
-impl ThreadId {
-    /// Reads what `Display` writes.
-    pub fn parse(text: &str) -> Option<Self> {
-        let (founder, since) = text.strip_prefix('T')?.split_once('-')?;
-        let thread =
-            ThreadId { founder: EmailId(hex::decode(founder)?), since: ModSeq::from_str_radix(since, 16).ok()? };
-        (thread.to_string() == text).then_some(thread)
-    }
-}
-
-impl fmt::Display for ThreadId {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "T{}-{:x}", hex::encode(&self.founder.0), self.since)
-    }
-}
-
-/// A message id together with a base subject, as a hash.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ThreadKey(pub [u8; 8]);
 
 /// The keys of one message, the closest relation first.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -3,7 +3,6 @@
 
 use super::Place;
 use super::owner::Owner;
-use crate::apply::{Outcome, Touch};
 use crate::body::{BodyHash, BodyRef};
 use crate::codec;
 use crate::ids::{AccountId, OperationId, UnixMillis};
@@ -11,6 +10,7 @@ use crate::key;
 use crate::limits::{
     UPLOAD_BYTES_PER_ACCOUNT_MAX, UPLOAD_LIFETIME_MS, UPLOADS_FORGOTTEN_PER_ENTRY, UPLOADS_PER_ACCOUNT_MAX,
 };
+use crate::outcome::{Outcome, Touch};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn, scan_prefix};
 use serde::{Deserialize, Serialize};

@@ -7,14 +7,13 @@ pub mod row;
 pub mod small_body;
 pub mod view;
 
-use crate::apply::{Change, Outcome, Touch};
-use crate::body::{BodyHash, BodyRef};
+use crate::body::BodyRef;
 use crate::codec;
 use crate::format::Feature;
 use crate::ids::{MessageId, NodeId, UnixMillis};
 use crate::key;
 use crate::limits::{RECIPIENTS_MAX, REPLY_TEXT_BYTES_MAX};
-use crate::mailbox::upload;
+use crate::outcome::{Change, Outcome, Touch};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use deliver_by::DeliverBy;
@@ -146,14 +145,6 @@ impl QueueCommand {
             }
             _ => Vec::new(),
         }
-    }
-}
-
-/// The body file that a queue message or an upload holds on to; `None` when it is done, or its body is a row.
-pub fn body_of(from: &dyn Read, message: MessageId) -> Result<Option<(BodyHash, u64)>, ReadError> {
-    match view::message(from, message)? {
-        Some(row) => Ok(small_body::of(from, message)?.is_none().then_some((row.hash, row.size))),
-        None => Ok(upload::by_id(from, message)?.map(|upload| (upload.hash, upload.size))),
     }
 }
 

@@ -177,7 +177,7 @@ fn body_of(rows: &NewRows<'_>, touch: &Touch) -> io::Result<Option<BodyHash>> {
         Touch::Message(account, folder, uid) | Touch::Flags(account, folder, uid) => {
             maildir::message_file(rows, *account, *folder, *uid).map_err(io_error)?.map(|file| file.hash)
         }
-        Touch::Queue(message) => model::queue::body_of(rows, *message).map_err(io_error)?.map(|(hash, _)| hash),
+        Touch::Queue(message) => model::held_body::body_of(rows, *message).map_err(io_error)?.map(|(hash, _)| hash),
         Touch::Account(_) | Touch::Folder(..) => None,
     })
 }

@@ -248,7 +248,7 @@ impl Projection<'_> {
                 Ok((have.into_iter().chain(want).map(|file| file.name).collect(), gone))
             }
             Touch::Queue(message) => {
-                let want = model::queue::body_of(self.desired, *message).map_err(io_error)?.map(|(hash, _)| hash);
+                let want = model::held_body::body_of(self.desired, *message).map_err(io_error)?.map(|(hash, _)| hash);
                 want.as_ref().map(|hash| self.place(hash)).transpose()?;
                 let gone = self.local.queue(*message)?.filter(|have| Some(*have) != want);
                 if let Some(hash) = gone {

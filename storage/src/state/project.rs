@@ -367,7 +367,7 @@ impl<'a> Projection<'a> {
     }
 
     fn queue(&mut self, message: MessageId) -> io::Result<()> {
-        let want = model::queue::body_of(self.desired, message).map_err(io_error)?.map(|(hash, _)| hash);
+        let want = model::held_body::body_of(self.desired, message).map_err(io_error)?.map(|(hash, _)| hash);
         let have = self.local.queue(message)?;
         if !self.thorough && want == have {
             return Ok(());
