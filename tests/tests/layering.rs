@@ -50,7 +50,7 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
         &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
     ),
     ("mail-api", &[], &["tokio", "openraft", "rocksdb", "ractor", "quinn", "axum"]),
-    ("web", &["mail-api"], &["openraft", "rocksdb", "ractor", "quinn"]),
+    ("web", &["mail-api", "protocols-base"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
         "node",
         &["faults", "model", "protocols", "storage", "cluster", "mail", "mail-api", "search", "web"],

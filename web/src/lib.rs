@@ -13,7 +13,6 @@ mod server;
 mod site;
 
 pub use health::{Endpoints, router};
-pub use jmap::mbox;
 pub use server::listener::Incoming;
 pub use server::proxies::Proxies;
 pub use server::tls::SPOKEN;

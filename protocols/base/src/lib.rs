@@ -7,6 +7,7 @@ pub mod casemap;
 pub mod http_request;
 pub mod input;
 pub mod limits;
+pub mod mbox;
 pub mod mime;
 pub mod passkey;
 pub mod sasl;

@@ -9,7 +9,6 @@ mod media_type;
 mod state_change;
 mod websocket;
 
-pub use export::mbox;
 pub use websocket::Stopping;
 
 use crate::auth::login::User;

@@ -5,11 +5,11 @@ use crate::admin::{FolderItem, Labels, MessageItem};
 use chrono::{DateTime, SecondsFormat};
 use model::Flags;
 use model::mailbox::name::SEPARATOR;
+use protocols::mbox::{Quoting, separator, status};
 use serde_json::{Map, Value};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
-use web::mbox::{Quoting, separator, status};
 
 /// See the module.
 pub struct Writer {

@@ -1,7 +1,5 @@
 //! A folder as one mbox file. Messages are read one after the other while the file is sent, so that its size has no bound.
 
-pub mod mbox;
-
 use crate::auth::login::User;
 use crate::handler::{Mail, respond};
 use crate::jmap::download::dispose;
@@ -15,7 +13,7 @@ use axum::routing::get;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
 use mail_api::mail::{Content, MailAccount};
-use mbox::Quoting;
+use protocols_base::mbox::{self, Quoting};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::VecDeque;
