@@ -59,6 +59,8 @@ pub const ACCEPT_PATIENCE: Duration = Duration::from_secs(8);
 pub const LISTED_BYTES_MAX: usize = 2 * 1024;
 /// How long an admin command tries to get a proposal through.
 pub const ADMIN_PROPOSE_TIMEOUT: Duration = Duration::from_secs(20);
+/// Bytes of a vCard file that is imported at once: the largest address book without pictures. The page sends larger ones in parts.
+pub const CONTACTS_FILE_BYTES_MAX: usize = 10_000_000;
 /// How long a mailbox change is proposed again while its outcome is unknown, before the client hears so: two elections,
 /// and within the minute that clients wait.
 pub const PROPOSAL_DEADLINE: Duration = Duration::from_secs(8);

@@ -28,4 +28,3 @@ mod state_file;
 pub mod terminal;
 pub mod tls;
 mod watchers;
-pub mod webmail;

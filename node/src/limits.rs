@@ -30,8 +30,6 @@ pub const CERTIFICATE_POLL_INTERVAL: Duration = Duration::from_secs(10);
 pub const CERTIFICATE_FILE_BYTES_MAX: u64 = 1024 * 1024;
 /// How often a node that receives replicas looks how far it is.
 pub const ARRIVAL_LOOK_INTERVAL: Duration = Duration::from_secs(2);
-/// Bytes of a vCard file that is imported at once: the largest address book without pictures. The page sends larger ones in parts.
-pub const CONTACTS_FILE_BYTES_MAX: usize = 10_000_000;
 /// How often logins are checked for expiry, when the directory does not change.
 pub const DISMISSAL_LOOK_INTERVAL: Duration = Duration::from_secs(30);
 /// The longest pause between two checks of all logins while the directory keeps changing, as in an import.

@@ -79,7 +79,7 @@ const NAMED_IN: [(&str, &str); 5] = [
 ];
 
 /// What `mail` must not name outside of its tests: `cluster::runtime` has all of it, and a simulation runs that.
-const NOT_IN_MAIL: [&str; 11] = [
+const NOT_IN_MAIL: [&str; 13] = [
     "tokio::spawn",
     "tokio::task",
     "tokio::time",
@@ -90,7 +90,9 @@ const NOT_IN_MAIL: [&str; 11] = [
     "std::time::Instant",
     "Duration, Instant",
     "SystemTime",
-    "Socket",
+    "SocketAddr",
+    "TcpSocket",
+    "UdpSocket",
 ];
 
 fn metadata() -> Metadata {

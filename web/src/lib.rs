@@ -13,6 +13,7 @@ mod server;
 mod site;
 
 pub use health::{Endpoints, router};
+pub use router::MailServices;
 pub use server::listener::Incoming;
 pub use server::proxies::Proxies;
 pub use server::tls::SPOKEN;
@@ -23,7 +24,6 @@ use futures::FutureExt;
 use jmap::Stopping;
 use limits::{CHECKS, PEOPLE};
 use mail_api::Health;
-use mail_api::mail::MailService;
 use server::listener::{BoundedListener, Peer};
 use std::io;
 use std::sync::Arc;
@@ -48,7 +48,7 @@ pub async fn serve(
 pub async fn serve_mail(
     incoming: impl Incoming,
     acceptor: TlsAcceptor,
-    mail: Arc<dyn MailService>,
+    services: MailServices,
     proxies: Proxies,
     stop: impl Future<Output = ()> + Send + 'static,
 ) {
@@ -56,7 +56,7 @@ pub async fn serve_mail(
     let listener = BoundedListener::new(incoming, PEOPLE, proxies.clone());
     let (stopping, is_stopping) = watch::channel(());
     tokio::spawn(stop.map(|()| drop(stopping)));
-    let router = router::router(mail)
+    let router = router::router(services)
         .layer(Extension(Stopping(is_stopping.clone())))
         .layer(middleware::from_fn_with_state(proxies, server::proxies::find_client));
     server::tls::serve(listener, acceptor, router, is_stopping).await;

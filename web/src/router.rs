@@ -1,7 +1,6 @@
 //! The router of the HTTPS port: joins the endpoints and adds the headers and limits that hold for all of them.
 
 use crate::auth::{account, login};
-use crate::handler::Mail;
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::request_drain::read_rest;
 use crate::site::{discovery, page};
@@ -11,16 +10,30 @@ use axum::http::{HeaderValue, header};
 use axum::response::Response;
 use axum::routing::get;
 use axum::{Router, middleware};
+use mail_api::mail::{Discovery, MailService, RemoteContent};
+use std::sync::Arc;
+
+/// What answers the requests of the HTTPS port.
+#[derive(Clone)]
+pub struct MailServices {
+    /// Logins and JMAP.
+    pub mail: Arc<dyn MailService>,
+    /// Autoconfig and the MTA-STS policy.
+    pub discovery: Arc<dyn Discovery>,
+    /// Remote images and unsubscribing.
+    pub remote: Arc<dyn RemoteContent>,
+}
 
 /// The routes of the port.
-pub fn router(mail: Mail) -> Router {
+pub fn router(services: MailServices) -> Router {
+    let MailServices { mail, discovery, remote } = services;
     Router::new()
         .route("/healthz", get(|| async { "ok\n" }))
         .merge(jmap::routes())
         .merge(login::routes())
         .merge(account::routes())
-        .merge(message::routes())
-        .merge(discovery::routes())
+        .merge(message::routes(remote))
+        .merge(discovery::routes(discovery))
         .merge(page::routes())
         .layer(DefaultBodyLimit::max(REQUEST_BYTES_MAX))
         .layer(middleware::map_response(harden))
@@ -49,6 +62,7 @@ async fn harden(mut response: Response) -> Response {
 #[cfg(test)]
 pub mod tests {
     use super::*;
+    use crate::handler::Mail;
     use crate::server::listener::Peer;
     use axum::body::Body;
     use axum::extract::ConnectInfo;
@@ -59,7 +73,6 @@ pub mod tests {
     use mail_api::admin::AdminCommand;
     use mail_api::fake::{BLOB, FakeNode, PASSWORD};
     use std::net::IpAddr;
-    use std::sync::Arc;
     use tower_service::Service;
 
     /// One with an account.
@@ -69,6 +82,11 @@ pub mod tests {
         let add = AdminCommand::AccountAdd { address: "ann@example.org".into(), password: None, admin: false };
         node.handle(add).await.unwrap();
         Arc::new(node)
+    }
+
+    /// These accounts, on a fake node.
+    pub fn services(mail: Mail) -> MailServices {
+        MailServices { mail, discovery: Arc::new(FakeNode::default()), remote: Arc::new(FakeNode::default()) }
     }
 
     async fn ask(
@@ -86,7 +104,7 @@ pub mod tests {
             request.headers_mut().insert("authorization", format!("Basic {credentials}").parse().unwrap());
         }
         request.extensions_mut().insert(ConnectInfo(Peer(IpAddr::from([192, 0, 2, 1]))));
-        let response = router(mail).call(request).await.unwrap();
+        let response = router(services(mail)).call(request).await.unwrap();
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
         let body = axum::body::to_bytes(response.into_body(), 1 << 20).await.unwrap();
         (status, headers, String::from_utf8_lossy(&body).into_owned())

@@ -3,8 +3,8 @@
 use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, OwnAccount, PasskeyOffer};
 use crate::admin::{AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, DomainItem, Page};
 use crate::mail::{
-    Answer, Blob, ByteRange, Content, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn, SocketMessage,
-    StateChange, TokenIn,
+    Answer, Blob, ByteRange, Content, Discovery, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn,
+    RemoteContent, SocketMessage, StateChange, TokenIn,
 };
 use crate::{AdminService, Health};
 use futures::future::{self, BoxFuture};
@@ -109,14 +109,6 @@ impl MailService for FakeNode {
         async move { if is_known && password == PASSWORD { Ok(account) } else { Err(LoginError::Wrong) } }.boxed()
     }
 
-    fn sts_policy(&self, host: &str) -> Option<String> {
-        (host == "mail.example.org").then(|| "version: STSv1\r\n".to_owned())
-    }
-
-    fn autoconfig(&self) -> String {
-        "<clientConfig/>".to_owned()
-    }
-
     fn link_key(&self) -> [u8; 32] {
         LINK_KEY
     }
@@ -125,7 +117,19 @@ impl MailService for FakeNode {
         let content = blob_of(blob).map(pieces);
         async { Ok(content) }.boxed()
     }
+}
 
+impl Discovery for FakeNode {
+    fn sts_policy(&self, host: &str) -> Option<String> {
+        (host == "mail.example.org").then(|| "version: STSv1\r\n".to_owned())
+    }
+
+    fn autoconfig(&self) -> String {
+        "<clientConfig/>".to_owned()
+    }
+}
+
+impl RemoteContent for FakeNode {
     fn fetch_image<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<Content, String>> {
         let found = if url == IMAGE_URL { Ok(pieces(IMAGE.1)) } else { Err("not reached".to_owned()) };
         async { found }.boxed()

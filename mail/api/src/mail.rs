@@ -97,12 +97,6 @@ pub trait MailService: Send + Sync + 'static {
         password: &'a str,
     ) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>>;
 
-    /// The MTA-STS policy at this host name (RFC 8461 section 3.2), if one is to be found there.
-    fn sts_policy(&self, host: &str) -> Option<String>;
-
-    /// The settings for mail programs, as the XML document of autoconfig.
-    fn autoconfig(&self) -> String;
-
     /// The key by which addresses are signed that any node honours without a login.
     fn link_key(&self) -> [u8; 32];
 
@@ -112,18 +106,6 @@ pub trait MailService: Send + Sync + 'static {
     /// # Errors
     /// When it cannot be had now.
     fn blob<'a>(&'a self, holder: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>>;
-
-    /// Fetches an image from another server, which learns nothing of the reader. What comes may be no image.
-    ///
-    /// # Errors
-    /// In plain words why there is none.
-    fn fetch_image<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<Content, String>>;
-
-    /// Leaves a mailing list (RFC 8058 section 3.2) whose message has this `https` URL.
-    ///
-    /// # Errors
-    /// In plain words why it is not certain.
-    fn unsubscribe<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<(), String>>;
 }
 
 /// What a response is made of.
@@ -253,6 +235,30 @@ pub trait MailAccount: Send + Sync + 'static {
         peer: IpAddr,
         command: AccountCommand,
     ) -> BoxFuture<'static, Result<AccountReply, AccountError>>;
+}
+
+/// The documents by which mail clients and other servers discover a node. They need no login.
+pub trait Discovery: Send + Sync + 'static {
+    /// The MTA-STS policy at this host name (RFC 8461 section 3.2), if one is to be found there.
+    fn sts_policy(&self, host: &str) -> Option<String>;
+
+    /// The settings for mail programs, as the XML document of autoconfig.
+    fn autoconfig(&self) -> String;
+}
+
+/// Requests to the servers that a message names, made on behalf of its reader.
+pub trait RemoteContent: Send + Sync + 'static {
+    /// Fetches an image from another server, which learns nothing of the reader. What comes may be no image.
+    ///
+    /// # Errors
+    /// In plain words why there is none.
+    fn fetch_image<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<Content, String>>;
+
+    /// Leaves a mailing list (RFC 8058 section 3.2) whose message has this `https` URL.
+    ///
+    /// # Errors
+    /// In plain words why it is not certain.
+    fn unsubscribe<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<(), String>>;
 }
 
 #[cfg(test)]

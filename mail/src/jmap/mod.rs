@@ -6,6 +6,7 @@ mod outbox;
 mod preferences;
 pub mod push;
 mod request;
+mod service;
 mod staging;
 mod state_watch;
 mod store;
@@ -13,5 +14,6 @@ mod submitted;
 mod upload;
 
 pub use outbox::Outbox;
+pub use service::{HostKeys, JmapOptions, JmapService};
 pub use state_watch::StateWatch;
 pub use upload::Uploading;

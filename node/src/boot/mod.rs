@@ -6,6 +6,7 @@ mod error;
 mod first_start;
 mod founding;
 mod health;
+mod https;
 mod jobs;
 mod listeners;
 pub mod privileges;
@@ -21,6 +22,7 @@ pub use sockets::Sockets;
 use crate::admin::{self, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
+use crate::discovery::Documents;
 use crate::discovery::mta_sts::OwnPolicy;
 use crate::gossip::{abuse_sync, broadcast, mta_sts_sync, peer_rpc};
 use crate::limits::STOP_TIMEOUT;
@@ -32,7 +34,6 @@ use crate::reports::{Received, Reports};
 use crate::servers::smtp::Greylist;
 use crate::tls::{self, CertificateFiles, Tls, TlsError};
 use crate::watchers::{node_state, replication_progress, revocation};
-use crate::webmail::WebMail;
 use crate::{http_client, net, runtime};
 use cluster::{Clock, Cluster, StartOptions, SystemClock};
 use futures::FutureExt;
@@ -329,16 +330,7 @@ async fn serve(
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
-    let push_key = push::start(services, &mailboxes)?;
-    let mail = Arc::new(WebMail::new(
-        (services.passwords.clone(), services.tls.clone()),
-        mailboxes,
-        outbox,
-        push_key,
-        push::foreign(services)?,
-        own_policy,
-        autoconfig,
-    ));
+    let mail = https::start(services, mailboxes, outbox, Documents { policy: own_policy, autoconfig })?;
     let acceptor = services.tls.speaking(&web::SPOKEN).acceptor();
     for (service, listener) in web {
         // A scraper asks itself; no balancer stands in front of it.

@@ -4,15 +4,16 @@
 use super::signed_urls::{self, Kind};
 use crate::handler::Mail;
 use crate::limits::IMAGE_HEAD_BYTES;
-use axum::Router;
 use axum::body::Body;
 use axum::extract::{Path, State};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use axum::{Extension, Router};
 use futures::{StreamExt, TryStreamExt, stream};
-use mail_api::mail::Content;
+use mail_api::mail::{Content, RemoteContent};
 use std::io;
+use std::sync::Arc;
 
 /// `/inline/…` and `/remote/…`.
 pub fn routes() -> Router<Mail> {
@@ -34,10 +35,14 @@ async fn inline(
     }
 }
 
-async fn remote(State(mail): State<Mail>, Path((until, signature, url)): Path<(u64, String, String)>) -> Response {
+async fn remote(
+    State(mail): State<Mail>,
+    Extension(remote): Extension<Arc<dyn RemoteContent>>,
+    Path((until, signature, url)): Path<(u64, String, String)>,
+) -> Response {
     let Some(left) = signed_urls::of(&mail).check(Kind::Remote, until, &signature, &url) else { return forbidden() };
     let Some(url) = signed_urls::remote_url(&url) else { return not_found() };
-    match mail.fetch_image(&url).await {
+    match remote.fetch_image(&url).await {
         Ok(content) => image(content, left).await,
         Err(reason) => (StatusCode::BAD_GATEWAY, format!("{reason}\n")).into_response(),
     }

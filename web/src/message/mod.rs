@@ -27,22 +27,24 @@ use axum::http::StatusCode;
 use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
-use axum::{Json, Router};
+use axum::{Extension, Json, Router};
 use document::Look;
 use email::{Body, Part, Text};
 use images::Images;
+use mail_api::mail::RemoteContent;
 use sanitize::{Sanitized, sanitize};
 use serde_json::{Value, json};
 use std::collections::HashMap;
 use std::sync::Arc;
 
 /// `/message/…`.
-pub fn routes() -> Router<Mail> {
+pub fn routes(remote: Arc<dyn RemoteContent>) -> Router<Mail> {
     Router::new()
         .route("/message/{account}/{email}", get(show))
         .route("/message/{account}/{email}/attachments.zip", get(attachments))
         .route("/message/{account}/{email}/unsubscribe", post(unsubscribe))
         .merge(image_proxy::routes())
+        .layer(Extension(remote))
 }
 
 /// An Email's HTML as a document for a frame.
@@ -79,7 +81,7 @@ async fn attachments(User(account): User, Path((owner, id)): Path<(String, Strin
 
 /// Leaves a mailing list in the reader's name (RFC 8058).
 async fn unsubscribe(
-    State(mail): State<Mail>,
+    Extension(remote): Extension<Arc<dyn RemoteContent>>,
     User(account): User,
     Path((owner, id)): Path<(String, String)>,
 ) -> Result<Response, Response> {
@@ -94,7 +96,7 @@ async fn unsubscribe(
     let Some(url) = url.filter(|_| is_one_click) else {
         return Err((StatusCode::NOT_FOUND, "the message has no unsubscribe address\n").into_response());
     };
-    Ok(match mail.unsubscribe(url).await {
+    Ok(match remote.unsubscribe(url).await {
         Ok(()) => StatusCode::NO_CONTENT.into_response(),
         Err(reason) => (StatusCode::BAD_GATEWAY, Json(json!({ "error": reason }))).into_response(),
     })

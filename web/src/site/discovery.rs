@@ -7,23 +7,26 @@ use axum::http::request::Parts;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use mail_api::mail::Discovery;
+use std::sync::Arc;
 
 /// At their well-known paths.
-pub fn routes() -> Router<Mail> {
+pub fn routes(discovery: Arc<dyn Discovery>) -> Router<Mail> {
     Router::new()
         .route("/.well-known/mta-sts.txt", get(sts_policy))
         .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig))
         .route("/mail/config-v1.1.xml", get(autoconfig))
+        .with_state(discovery)
 }
 
 /// RFC 8461 section 3.3: mail hosts ask for it without a login.
-async fn sts_policy(State(mail): State<Mail>, parts: Parts) -> Response {
+async fn sts_policy(State(discovery): State<Arc<dyn Discovery>>, parts: Parts) -> Response {
     let server = server(&parts).unwrap_or_default();
     let host = server.trim_start_matches("https://").split(':').next().unwrap_or_default();
-    mail.sts_policy(host).map_or_else(|| StatusCode::NOT_FOUND.into_response(), IntoResponse::into_response)
+    discovery.sts_policy(host).map_or_else(|| StatusCode::NOT_FOUND.into_response(), IntoResponse::into_response)
 }
 
 /// Mail programs ask for it before they have a password.
-async fn autoconfig(State(mail): State<Mail>) -> Response {
-    ([(header::CONTENT_TYPE, "text/xml; charset=utf-8")], mail.autoconfig()).into_response()
+async fn autoconfig(State(discovery): State<Arc<dyn Discovery>>) -> Response {
+    ([(header::CONTENT_TYPE, "text/xml; charset=utf-8")], discovery.autoconfig()).into_response()
 }

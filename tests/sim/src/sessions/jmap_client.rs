@@ -1,4 +1,4 @@
-//! Somebody who speaks JMAP: requests and uploads go to the application layer of a machine, as `node/src/webmail.rs` gives them.
+//! Somebody who speaks JMAP: requests and uploads go to the application layer of a machine, as `mail/src/jmap/service/` gives them.
 //! There is no HTTP.
 
 use super::here::{outbox, owner};

@@ -3,6 +3,7 @@
 use super::*;
 use crate::limits::{Bounds, PEOPLE};
 use crate::router::router;
+use crate::router::tests::services;
 use crate::server::listener::{BoundedListener, Peer};
 use crate::server::proxies::Proxies;
 use base64::Engine as _;
@@ -28,7 +29,7 @@ async fn node(bounds: Bounds) -> (String, watch::Sender<()>) {
     let socket = Arc::new(TcpListener::bind("127.0.0.1:0").await.unwrap());
     let address = socket.local_addr().unwrap().to_string();
     let (stopping, is_stopping) = watch::channel(());
-    let service = router(Arc::new(node)).layer(Extension(Stopping(is_stopping)));
+    let service = router(services(Arc::new(node))).layer(Extension(Stopping(is_stopping)));
     let service = service.into_make_service_with_connect_info::<Peer>();
     tokio::spawn(async move { axum::serve(BoundedListener::new(socket, bounds, Proxies::default()), service).await });
     (address, stopping)

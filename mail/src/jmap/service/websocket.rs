@@ -1,14 +1,15 @@
 //! What the messages of a JMAP WebSocket (RFC 8887) ask of an account. `web` carries them.
 
+use super::UserMail;
+use super::answers::{details, status_of};
 use super::revocation::UNAUTHORIZED;
-use super::{UserMail, details, status_of};
 use futures::FutureExt;
 use mail_api::mail::SocketMessage;
 use protocols::jmap::websocket::{self, Message};
 use std::sync::Arc;
 
 /// Parses a message; a request in it is carried out when its future is polled.
-pub fn message(account: Arc<UserMail>, text: &str) -> SocketMessage {
+pub(super) fn message(account: Arc<UserMail>, text: &str) -> SocketMessage {
     let (id, request) = match Message::parse(text) {
         Message::Request { id, request } => (id, request),
         Message::PushEnable { types, since } => return SocketMessage::PushEnable { types, since },

@@ -1,7 +1,8 @@
 //! Ends what an HTTP client has under way when the credential that it logged in with is revoked (I18). A request is authenticated by
 //! its header, and its body, its response or the messages of its WebSocket may take any time after that.
 
-use super::{UserMail, problem};
+use super::UserMail;
+use super::answers::problem;
 use futures::future::ready;
 use futures::{StreamExt, stream};
 use mail_api::mail::{Answer, Content};
@@ -14,7 +15,7 @@ pub const UNAUTHORIZED: u16 = 401;
 impl UserMail {
     /// Why the login has ended, by this node's copy of the directory.
     pub(super) fn revocation(&self) -> Option<Revocation> {
-        self.passwords.revocation(&self.grant)
+        self.backend.passwords.revocation(&self.grant)
     }
 
     /// The response to any request once the login has ended.
@@ -24,7 +25,7 @@ impl UserMail {
 
     /// Bytes in either direction. They end with an error when the login does, so that a part is never taken for the whole.
     pub(super) fn until_revoked(&self, content: Content) -> Content {
-        let watch = self.passwords.watch(&self.grant);
+        let watch = self.backend.passwords.watch(&self.grant);
         let content = content.take_until(watch.clone().revoked());
         let end = stream::once(async move { watch.revocation() }).filter_map(ready);
         content.chain(end.map(|reason| Err(io::Error::new(io::ErrorKind::PermissionDenied, reason.text())))).boxed()

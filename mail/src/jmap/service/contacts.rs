@@ -1,6 +1,7 @@
 //! Contacts from and to vCard files, for pages and programs that ask by HTTP.
 
-use super::{IntoAnswer, JSON, UserMail, problem, unavailable};
+use super::UserMail;
+use super::answers::{IntoAnswer, JSON, problem, unavailable};
 use crate::limits::CONTACTS_FILE_BYTES_MAX;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_api::mail::{Answer, Content};
@@ -18,6 +19,7 @@ impl UserMail {
         let part = move |mail: Arc<Self>, after: Option<Vec<u8>>| async move {
             let account = mail.owner.id;
             let read = mail
+                .backend
                 .mailboxes
                 .read(mail.owner.shard, move |rows| export::part(rows, account, after.as_deref(), is_version_4));
             let Some(part) = read.await.map_err(io::Error::other)? else { return Ok(None) };
@@ -33,7 +35,7 @@ impl UserMail {
     }
 
     pub(super) async fn import_file(&self, file: Content) -> Answer {
-        let Some(_place) = self.uploads.begin(self.owner.id) else {
+        let Some(_place) = self.backend.uploads.begin(self.owner.id) else {
             return RequestError::Limit("maxConcurrentUpload").into_answer();
         };
         let limited = file.try_fold(Vec::new(), |mut file, piece| async move {
@@ -74,5 +76,5 @@ impl UserMail {
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, StoreError> {
-    tokio::task::spawn_blocking(work).await.map_err(|_| StoreError::Internal)
+    cluster::runtime::blocking(work).await.map_err(|_| StoreError::Internal)
 }

@@ -1,18 +1,18 @@
-//! Passkeys of pages, in the words of `mail-api`.
+//! Passkey login and management, translated between `mail-api` and [`crate::auth::passkeys`].
 
-use super::owner::{not_stored, read, refused};
-use super::{UserMail, WebMail, login_error};
-use mail::auth::logins::Client;
-use mail::auth::passkeys::{Assertion, Created};
-use mail::auth::passwords::{Owner, PAGE};
-use mail::time::rfc3339;
+use super::account_settings::{not_stored, read, refused};
+use super::{JmapService, UserMail, login_error};
+use crate::auth::logins::Client;
+use crate::auth::passkeys::{Assertion, Created};
+use crate::auth::passwords::{Owner, PAGE};
+use crate::time::rfc3339;
 use mail_api::account::{AccountError, NewPasskey, OwnPasskey, PasskeyOffer};
 use mail_api::mail::{LoginError, PasskeyLogIn};
 use protocols::jmap::ids;
 use protocols::passkey::{ALGORITHMS, Site};
 use std::net::IpAddr;
 
-impl WebMail {
+impl JmapService {
     pub(super) async fn log_in_by_passkey(
         &self,
         peer: IpAddr,
@@ -25,7 +25,7 @@ impl WebMail {
         let PasskeyLogIn { credential, client_data, authenticator_data, signature, .. } = login;
         let assertion = Assertion { account, credential, client_data, authenticator_data, signature };
         let client = self.client(PAGE, peer);
-        self.passkeys.log_in(&client, &site, &assertion, agent).await.map_err(login_error)
+        self.backend.passkeys.log_in(&client, &site, &assertion, agent).await.map_err(login_error)
     }
 }
 
@@ -36,7 +36,7 @@ impl UserMail {
         owner: &Owner,
         present: &str,
     ) -> Result<PasskeyOffer, AccountError> {
-        let offer = self.passkeys.offer(client, owner, &read(present)?).await.map_err(refused)?;
+        let offer = self.backend.passkeys.offer(client, owner, &read(present)?).await.map_err(refused)?;
         Ok(PasskeyOffer {
             challenge: offer.challenge,
             user: ids::account(self.owner.id).into_bytes(),
@@ -52,16 +52,17 @@ impl UserMail {
             site.ok_or_else(|| AccountError::Passkey("the host name in the URL is not known to this server".into()))?;
         let NewPasskey { name, client_data, authenticator_data, algorithm, public_key, .. } = new;
         let created = Created { name, client_data, authenticator_data, algorithm, public_key };
-        self.passkeys.add(owner, &site, created).await.map_err(refused)
+        self.backend.passkeys.add(owner, &site, created).await.map_err(refused)
     }
 
     pub(super) async fn remove_passkey(&self, id: u64) -> Result<(), AccountError> {
-        let is_removed = self.passkeys.remove(&self.owner, id, self.grant.session()).await.map_err(not_stored)?;
+        let is_removed =
+            self.backend.passkeys.remove(&self.owner, id, self.grant.session()).await.map_err(not_stored)?;
         is_removed.then_some(()).ok_or(AccountError::NotFound)
     }
 
     pub(super) async fn own_passkeys(&self) -> Result<Vec<OwnPasskey>, AccountError> {
-        let all = self.passkeys.list(&self.owner).await.map_err(not_stored)?;
+        let all = self.backend.passkeys.list(&self.owner).await.map_err(not_stored)?;
         let shown = all.into_iter().map(|(id, passkey)| OwnPasskey {
             id: id.to_string(),
             name: passkey.name,
@@ -75,8 +76,10 @@ impl UserMail {
     /// Whether the certificate has this host name, or it is a local domain or below one. A page that somebody else has put in front
     /// of this server gets no passkey.
     fn is_own_name(&self, host: &str) -> bool {
-        let is_local = |domain: &str| self.outbox.directory.is_local_domain(domain).unwrap_or_default();
+        let is_local = |domain: &str| self.backend.outbox.directory.is_local_domain(domain).unwrap_or_default();
         let parents = host.match_indices('.').filter_map(|(at, _)| host.get(at + 1..));
-        host == self.outbox.hostname || self.tls.is_for(host) || std::iter::once(host).chain(parents).any(is_local)
+        host == self.backend.outbox.hostname
+            || self.backend.keys.has_certificate_for(host)
+            || std::iter::once(host).chain(parents).any(is_local)
     }
 }

@@ -1,9 +1,9 @@
-//! What the frame of a message gets without a login: parts of the message, by signed addresses. They end with the credential
-//! for which they were made (I18).
+//! Serves message parts by signed URL, without a login, to the frame that displays a message. A URL expires with the
+//! credential that it was signed for (I18).
 
-use super::{AuthError, WebMail};
+use super::{AuthError, JmapService};
+use crate::auth::passwords::Grant;
 use futures::{StreamExt, stream};
-use mail::auth::passwords::Grant;
 use mail_api::mail::Content;
 use model::AccountId;
 use protocols::jmap::ids::{self, BlobId};
@@ -14,22 +14,23 @@ pub fn holder(account: AccountId, grant: &Grant) -> String {
     format!("{}.{}", ids::account(account), grant.name())
 }
 
-impl WebMail {
+impl JmapService {
     pub(super) async fn signed_blob(&self, holder: &str, blob: &str) -> io::Result<Option<Content>> {
         // A node of an earlier release names no credential.
         let (account, credential) = holder.split_once('.').map_or((holder, None), |(id, name)| (id, Some(name)));
         let found = ids::parse_account(account).and_then(|id| BlobId::parse(blob).map(|blob| (id, blob)));
         let Some((id, blob)) = found else { return Ok(None) };
         let owner = match credential {
-            Some(name) => self.passwords.by_credential_name(id, name).await,
-            None => self.passwords.enabled(id),
+            Some(name) => self.backend.passwords.by_credential_name(id, name).await,
+            None => self.backend.passwords.enabled(id),
         };
         let owner = match owner {
             Ok(owner) => owner,
             Err(AuthError::Unavailable) => return Err(io::ErrorKind::NotConnected.into()),
             Err(_) => return Ok(None),
         };
-        let download = self.mailboxes.download(&owner, &self.outbox, blob).await.map_err(io::Error::other)?;
-        Ok(download.map(|download| stream::try_unfold(download, mail::mailbox::Download::next).boxed()))
+        let download =
+            self.backend.mailboxes.download(&owner, &self.backend.outbox, blob).await.map_err(io::Error::other)?;
+        Ok(download.map(|download| stream::try_unfold(download, crate::mailbox::Download::next).boxed()))
     }
 }

@@ -1,10 +1,10 @@
-//! What owners do with their own account on a page: the commands of `mail-api` in the words of the password service.
+//! Runs the commands with which users manage their own account: password, sessions, second factor and preferences.
 
 use super::{UserMail, login_error};
+use crate::auth::logins::Client;
+use crate::auth::passwords::{self, Owner, OwnerError, PAGE, otpauth};
+use crate::time::rfc3339;
 use data_encoding::{BASE32_NOPAD, BASE64};
-use mail::auth::logins::Client;
-use mail::auth::passwords::{self, Owner, OwnerError, PAGE, otpauth};
-use mail::time::rfc3339;
 use mail_api::account::{
     AccountCommand, AccountError, AccountReply, NewPassword, NewSecret, OwnAccount, OwnAppPassword, OwnSession,
 };
@@ -23,7 +23,7 @@ impl UserMail {
         let session = self.grant.session().filter(|_| self.revocation().is_none()).ok_or(LoginError::Wrong)?;
         let owner = Owner { account: self.owner.clone(), session };
         let client = Client { protocol: PAGE, mechanism: Mechanism::Plain, session: self.login, peer };
-        let passwords = &self.passwords;
+        let passwords = &self.backend.passwords;
         Ok(match command {
             AccountCommand::Show => AccountReply::Account(self.show_own(&owner).await?),
             AccountCommand::SetPassword { present, new, revokes_app_passwords, agent } => {
@@ -47,7 +47,7 @@ impl UserMail {
             AccountCommand::PrepareSecondFactor { present } => {
                 let secret = passwords.prepare_second_factor(&client, &owner, &read(&present)?).await;
                 let secret = BASE32_NOPAD.encode(&secret.map_err(refused)?);
-                AccountReply::Secret(shown(&self.outbox.hostname, &self.owner.address, secret))
+                AccountReply::Secret(shown(&self.backend.outbox.hostname, &self.owner.address, secret))
             }
             AccountCommand::ActivateSecondFactor { code } => {
                 let codes = passwords.activate_second_factor(&client, &owner, &code).await;
@@ -63,18 +63,18 @@ impl UserMail {
             AccountCommand::AddPasskey(new) => self.add_passkey(&owner, new).await.map(|()| AccountReply::Done)?,
             AccountCommand::RemovePasskey(id) => self.remove_passkey(id).await.map(|()| AccountReply::Done)?,
             AccountCommand::Preferences => {
-                let value = self.mailboxes.preferences(&self.owner).await.map_err(not_stored)?;
+                let value = self.backend.mailboxes.preferences(&self.owner).await.map_err(not_stored)?;
                 AccountReply::Preferences(value.unwrap_or_else(|| b"{}".to_vec()))
             }
             AccountCommand::SetPreferences(value) => {
-                self.mailboxes.set_preferences(&self.owner, value).await.map_err(not_stored)?;
+                self.backend.mailboxes.set_preferences(&self.owner, value).await.map_err(not_stored)?;
                 AccountReply::Done
             }
         })
     }
 
     async fn show_own(&self, owner: &Owner) -> Result<OwnAccount, AccountError> {
-        let ways = self.passwords.ways(owner).await.map_err(refused)?;
+        let ways = self.backend.passwords.ways(owner).await.map_err(refused)?;
         let mut shown = OwnAccount {
             name: self.owner.address.clone(),
             second_factor: ways.has_second_factor,

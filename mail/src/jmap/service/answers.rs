@@ -1,0 +1,37 @@
+//! The HTTP answers of the service: media types and problem details (RFC 7807).
+
+use mail_api::mail::Answer;
+use protocols::imap::store::StoreError;
+use protocols::jmap::RequestError;
+use serde_json::{Value, json};
+
+pub const JSON: &str = "application/json";
+const PROBLEM: &str = "application/problem+json";
+
+pub trait IntoAnswer {
+    fn into_answer(self) -> Answer;
+}
+
+impl IntoAnswer for RequestError {
+    fn into_answer(self) -> Answer {
+        Answer { status: 400, media_type: PROBLEM, body: self.to_problem().to_string().into_bytes() }
+    }
+}
+
+pub fn problem(status: u16, kind: &str, detail: &str) -> Answer {
+    Answer { status, media_type: PROBLEM, body: details(status, kind, detail).to_string().into_bytes() }
+}
+
+/// RFC 7807.
+pub fn details(status: u16, kind: &str, detail: &str) -> Value {
+    json!({ "type": kind, "status": status, "detail": detail })
+}
+
+/// I10: without a quorum a client hears so within seconds.
+pub fn unavailable(error: StoreError) -> Answer {
+    problem(status_of(error), "about:blank", &error.to_string())
+}
+
+pub fn status_of(error: StoreError) -> u16 {
+    if error == StoreError::Internal { 500 } else { 503 }
+}

@@ -1,0 +1,182 @@
+//! The service behind the HTTPS endpoints of `web`: logs users in and runs their JMAP requests, uploads and downloads.
+//! Implements the traits of `mail-api`; knows nothing of HTTP but its status codes.
+
+mod account_settings;
+mod answers;
+mod contacts;
+mod passkeys;
+mod revocation;
+mod signed_urls;
+mod upload_limit;
+mod user;
+mod websocket;
+
+use super::Outbox;
+use crate::accounts::Account;
+use crate::auth::logins::Client;
+use crate::auth::passkeys::Passkeys;
+use crate::auth::passwords::{AuthError, Grant, LogInError, Origin, PAGE, Passwords};
+use crate::ids::SessionId;
+use crate::mailbox::Mailboxes;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail_api::mail::{Content, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn, TokenIn};
+use protocols::sasl::{Mechanism, prepare_password};
+use std::io;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use upload_limit::Uploads;
+use user::UserMail;
+
+/// The public side of the keys that a node holds.
+pub trait HostKeys: Send + Sync + 'static {
+    /// Whether the node's TLS certificate covers this host name.
+    fn has_certificate_for(&self, host: &str) -> bool;
+
+    /// The cluster's public VAPID key (RFC 9749) in base64url; `None` until the key is generated.
+    fn push_key(&self) -> Option<String>;
+}
+
+/// What a [`JmapService`] is built from.
+pub struct JmapOptions {
+    /// Checks passwords and sessions.
+    pub passwords: Passwords,
+    /// The mailboxes that requests read and change.
+    pub mailboxes: Mailboxes,
+    /// Queues submitted messages.
+    pub outbox: Outbox,
+    /// For passkeys and the session resource.
+    pub keys: Box<dyn HostKeys>,
+}
+
+/// Authenticates HTTP clients and hands out their accounts.
+pub struct JmapService {
+    backend: Arc<Backend>,
+    /// Numbers logins in the log.
+    logins: AtomicU64,
+}
+
+/// What all logins share.
+struct Backend {
+    passwords: Passwords,
+    passkeys: Passkeys,
+    mailboxes: Mailboxes,
+    outbox: Outbox,
+    uploads: Uploads,
+    keys: Box<dyn HostKeys>,
+}
+
+impl JmapService {
+    /// One for a node: it counts the concurrent uploads of each account.
+    pub fn new(options: JmapOptions) -> JmapService {
+        let JmapOptions { passwords, mailboxes, outbox, keys } = options;
+        let passkeys = Passkeys::new(passwords.clone(), mailboxes.clone());
+        let backend = Backend { passwords, passkeys, mailboxes, outbox, uploads: Uploads::default(), keys };
+        JmapService { backend: Arc::new(backend), logins: AtomicU64::new(1 << 48) }
+    }
+
+    fn client(&self, protocol: &'static str, peer: IpAddr) -> Client {
+        Client { protocol, mechanism: Mechanism::Plain, session: self.next_login(), peer }
+    }
+
+    fn next_login(&self) -> SessionId {
+        SessionId(self.logins.fetch_add(1, Ordering::Relaxed))
+    }
+
+    /// The mail of somebody who has logged in.
+    fn mail_of(&self, owner: Account, grant: Grant) -> Arc<dyn MailAccount> {
+        Arc::new(UserMail { owner, grant, login: self.next_login(), backend: self.backend.clone() })
+    }
+}
+
+impl MailService for JmapService {
+    fn open<'a>(&'a self, peer: IpAddr, login: LogIn, agent: &'a str) -> BoxFuture<'a, Result<String, LoginError>> {
+        async move {
+            let LogIn { name, password, code, bearer } = login;
+            let origin = if bearer { Origin::Bearer } else { Origin::Page };
+            let password = prepare_password(&password).map_err(|_| LoginError::Wrong)?;
+            let client = self.client(PAGE, peer);
+            let code = code.as_deref().filter(|code| !code.is_empty());
+            let opened = self.backend.passwords.log_in(&client, &name, &password, code, agent, origin).await;
+            opened.map_err(|error| match error {
+                LogInError::Auth(error) => login_error(error),
+                LogInError::CodeNeeded => LoginError::CodeNeeded,
+                LogInError::WrongCode => LoginError::WrongCode,
+            })
+        }
+        .boxed()
+    }
+
+    fn passkey_challenge(&self) -> Vec<u8> {
+        self.backend.passkeys.challenge()
+    }
+
+    fn open_by_passkey<'a>(
+        &'a self,
+        peer: IpAddr,
+        server: &'a str,
+        login: PasskeyLogIn,
+        agent: &'a str,
+    ) -> BoxFuture<'a, Result<String, LoginError>> {
+        self.log_in_by_passkey(peer, server, login, agent).boxed()
+    }
+
+    fn resume<'a>(&'a self, token: &'a str, place: TokenIn) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
+        async move {
+            let (owner, grant) = self.backend.passwords.resume(token).await.map_err(login_error)?;
+            if place == TokenIn::Cookie && grant.is_bearer() {
+                return Err(LoginError::Wrong);
+            }
+            Ok(self.mail_of(owner, grant))
+        }
+        .boxed()
+    }
+
+    fn close<'a>(&'a self, token: &'a str) -> BoxFuture<'a, Result<(), LoginError>> {
+        async move {
+            match self.backend.passwords.resume(token).await {
+                Ok((owner, grant)) => {
+                    let session = grant.session().ok_or(LoginError::Wrong)?;
+                    self.backend.passwords.end_session(owner.id, session).await.map_err(login_error)
+                }
+                Err(AuthError::Unavailable) => Err(LoginError::Unavailable),
+                Err(_) => Ok(()),
+            }
+        }
+        .boxed()
+    }
+
+    fn login<'a>(
+        &'a self,
+        peer: IpAddr,
+        name: &'a str,
+        password: &'a str,
+    ) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
+        async move {
+            let password = prepare_password(password).map_err(|_| LoginError::Wrong)?;
+            let client = self.client("jmap", peer);
+            let (owner, grant) =
+                self.backend.passwords.identify(&client, name, &password).await.map_err(login_error)?;
+            Ok(self.mail_of(owner, grant))
+        }
+        .boxed()
+    }
+
+    fn link_key(&self) -> [u8; 32] {
+        self.backend.passwords.derived_key(b"signed addresses")
+    }
+
+    fn blob<'a>(&'a self, holder: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>> {
+        self.signed_blob(holder, blob).boxed()
+    }
+}
+
+fn login_error(error: AuthError) -> LoginError {
+    match error {
+        AuthError::BadCredentials => LoginError::Wrong,
+        AuthError::Disabled => LoginError::Disabled,
+        AuthError::AppPassword => LoginError::AppPassword,
+        AuthError::Unavailable => LoginError::Unavailable,
+    }
+}

@@ -1,0 +1,55 @@
+//! Builds the services behind the HTTPS port, and adapts the node's keys and HTTP client to their traits.
+
+use super::{BootError, push};
+use crate::context::Services;
+use crate::discovery::Documents;
+use crate::http_client::Foreign;
+use crate::outbound::push::PushKey;
+use crate::tls::Tls;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail::jmap::{HostKeys, JmapOptions, JmapService, Outbox};
+use mail::mailbox::Mailboxes;
+use mail_api::mail::{Content, RemoteContent};
+use std::sync::Arc;
+use web::MailServices;
+
+/// Also starts Web Push, whose key the JMAP session announces.
+pub fn start(
+    services: &Services,
+    mailboxes: Mailboxes,
+    outbox: Outbox,
+    documents: Documents,
+) -> Result<MailServices, BootError> {
+    let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
+    let jmap = JmapService::new(JmapOptions { passwords: services.passwords.clone(), mailboxes, outbox, keys });
+    let remote = Remote(push::foreign(services)?);
+    Ok(MailServices { mail: Arc::new(jmap), discovery: Arc::new(documents), remote: Arc::new(remote) })
+}
+
+struct NodeKeys {
+    tls: Tls,
+    push: PushKey,
+}
+
+impl HostKeys for NodeKeys {
+    fn has_certificate_for(&self, host: &str) -> bool {
+        self.tls.is_for(host)
+    }
+
+    fn push_key(&self) -> Option<String> {
+        self.push.public()
+    }
+}
+
+struct Remote(Foreign);
+
+impl RemoteContent for Remote {
+    fn fetch_image<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<Content, String>> {
+        async move { self.0.image(url).await.map_err(|error| error.to_string()) }.boxed()
+    }
+
+    fn unsubscribe<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<(), String>> {
+        async move { self.0.unsubscribe(url).await.map_err(|error| error.to_string()) }.boxed()
+    }
+}
