@@ -59,7 +59,7 @@ unset "${!MAILNODE_@}"
 mailnode --ephemeral-ports --bind 127.0.0.1 --domain example.org --dns 127.0.0.1:9 --relay 127.0.0.1:9 >"$folder/node.log" 2>&1 &
 node=$!
 end=$((SECONDS + START_SECONDS_MAX))
-until mailnode status >/dev/null 2>&1; do
+until [[ $(mailnode status --json 2>/dev/null) =~ \"available\":\ *true ]]; do
   kill -0 "$node" 2>/dev/null || fail "the node has exited"
   ((SECONDS < end)) || fail "the node is not ready after $START_SECONDS_MAX s"
   sleep 0.2

@@ -29,7 +29,7 @@ mail() {
   shift 3
   python3 "$here/mail.py" "$verb" "$tls" 127.0.0.1 "$(port "$inner")" "$user" "$@"
 }
-takes_mail() { [[ $(inside mailnode status) == *'takes mail'* ]]; }
+takes_mail() { [[ $(inside mailnode status --json) =~ \"available\":\ *true ]]; }
 process() { inside systemctl show --property MainPID --value mailnode; }
 
 # Debian with systemd running, and both packages in /packages.

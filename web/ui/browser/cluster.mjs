@@ -89,7 +89,11 @@ export class Cluster {
     const names = ["--name", `n${index + 1}`, "--proxy-protocol-from", BALANCER_ADDRESS];
     const node = new NodeProcess(this.#data(index), ...names, ...more);
     this.#started.push(node);
-    const isReady = async () => (node.assertRunning(), !(await this.#command(index, ["status"])).error);
+    const isReady = async () => {
+      node.assertRunning();
+      const { error, stdout } = await this.#command(index, ["status", "--json"]);
+      return !error && JSON.parse(stdout).available;
+    };
     await until(`n${index + 1} is ready`, isReady, WAIT_MS_MAX);
     this.#processes[index] = node;
   }

@@ -57,7 +57,11 @@ export async function startNode() {
   };
   const stop = () => node.stop("SIGTERM").finally(() => rmSync(data, { recursive: true }));
   try {
-    await until("the node is ready", () => (node.assertRunning(), attempt("status").status === 0));
+    await until("the node is ready", () => {
+      node.assertRunning();
+      const { status, stdout } = attempt("status", "--json");
+      return status === 0 && JSON.parse(stdout).available;
+    });
     for (const name of ["ann", "bob"]) run("account", "add", `${name}@example.org`, "--password-stdin");
   } catch (error) {
     await stop();
