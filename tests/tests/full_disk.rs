@@ -108,7 +108,7 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
     imap.ok("SELECT INBOX").unwrap();
     for command in ["STORE 1 +FLAGS (\\Flagged)", "CREATE Work"] {
         let refused = imap.command(command).unwrap();
-        assert!(refused.status.starts_with("NO [UNAVAILABLE] The disk"), "{command}: {}", refused.status);
+        assert!(refused.status.starts_with("NO [UNAVAILABLE] Server disk is full"), "{command}: {}", refused.status);
     }
     assert!(imap.ok("FETCH 1 BODY.PEEK[]").unwrap().text().contains("Subject: "));
 

@@ -91,6 +91,7 @@ fn local_parts_that_mean_the_same_are_one_account_and_aliases_reach_folders() {
 }
 
 #[test]
+#[ignore = "131,072 files: .ci/full runs it"]
 fn more_copies_than_a_file_can_have_names_are_made_and_survive_a_kill() {
     let directory = tempfile::tempdir().unwrap();
     let mut node = Node::start(directory.path()).unwrap();

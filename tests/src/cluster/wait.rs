@@ -4,8 +4,8 @@ use super::{Cluster, PATIENCE};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// Between two looks at a condition.
-const LOOK_INTERVAL: Duration = Duration::from_millis(20);
+/// Between two looks at a condition. Most start a process, which takes processor time from the nodes.
+const LOOK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Looks again and again until it is so.
 ///

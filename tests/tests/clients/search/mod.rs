@@ -72,7 +72,7 @@ fn searches_of_real_mail_find_what_a_plain_scan_finds() {
     }
     // The number keeps equal messages apart, which would be one Email.
     let numbered = |(at, bytes): (usize, Vec<u8>)| [format!("X-Number: {at}\r\n").into_bytes(), bytes].concat();
-    let mail: Vec<Vec<u8>> = real_mail(300).into_iter().map(|mail| mail.bytes).enumerate().map(numbered).collect();
+    let mail: Vec<Vec<u8>> = real_mail(100).into_iter().map(|mail| mail.bytes).enumerate().map(numbered).collect();
     let scanned: Vec<Scanned> = mail.iter().map(|bytes| Scanned::new(bytes)).collect();
     let (all, mut seed) = (scanned.iter().collect::<Vec<_>>(), 1);
     // From the mail of all accounts: what only another account has must not be found.

@@ -1,0 +1,4 @@
+//! A sample of seeds. `.ci/full` runs a thousand, optimised.
+
+mod imap_and_jmap;
+mod seeds;
