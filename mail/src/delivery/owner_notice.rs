@@ -63,7 +63,7 @@ mod tests {
     fn the_warning_names_the_limits_and_is_7_bit() {
         let quota = Quota { bytes: Some(5 << 30), messages: Some(1000) };
         let text = warning("ren\u{e9}@b\u{fc}cher.example", quota, (MessageId::new(1, [1; 10]), 1_000_000_000_000));
-        assert!(text.contains("It can store 5 GiB and 1000 messages."), "{text}");
+        assert!(text.contains("Its limit is 5 GiB and 1000 messages."), "{text}");
         assert!(text.contains("postmaster@xn--bcher-kva.example"), "{text}");
         assert!(text.is_ascii());
     }

@@ -227,7 +227,7 @@ mod tests {
         let sender = "\u{1b}]0;x\u{7}".into();
         let item = QueueItem { sender, recipients: vec![recipient], ..QueueItem::default() };
         let shown = message_shown(&[item]);
-        assert!(shown.contains("by mx.test:25 (pending) 450 x \\u{1b}[31m\\u{7}\\r\\nto"), "{shown}");
+        assert!(shown.contains("via mx.test:25 (pending) 450 x \\u{1b}[31m\\u{7}\\r\\nto"), "{shown}");
         assert!(shown.contains("from      \\u{1b}]0;x"), "{shown}");
         let lines = table(&[vec!["\u{1b}[2J".into(), "b".into()]]);
         assert_eq!(lines, "\\u{1b}[2J  b\n");

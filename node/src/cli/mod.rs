@@ -16,6 +16,8 @@ mod password;
 mod queue;
 mod quota;
 mod recover;
+#[cfg(test)]
+mod reference;
 mod run;
 mod sieve;
 mod sieve_global;
