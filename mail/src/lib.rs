@@ -18,6 +18,8 @@ pub mod dkim;
 pub mod dns;
 pub mod ids;
 pub mod imap;
+pub mod inbound;
+pub mod ip;
 pub mod jmap;
 pub mod jobs;
 pub mod limits;

@@ -4,11 +4,11 @@
 use crate::config::Config;
 use crate::net::Gate;
 use crate::reports::Reports;
-use crate::servers::smtp::Greylist;
 use crate::tls::Tls;
 use cluster::{Clock, Cluster};
 use mail::auth::passwords::Passwords;
 use mail::directory::Directory;
+use mail::inbound::Greylist;
 use mail::metrics::Metrics;
 use mail::sending_rate::SendingRate;
 use std::sync::Arc;

@@ -275,30 +275,6 @@ pub const IMAP_WRITE_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 pub const IMAP_SLOW_WRITE: Duration = Duration::from_secs(1);
 /// How long messages that were read ahead for a POP3 client are kept while it asks for none.
 pub const POP3_READ_AHEAD_LIFETIME: Duration = Duration::from_secs(5);
-/// How long the DNS is asked about one incoming message (RFC 7208 section 4.6.4 asks for at least 20 s). What is not known then is a
-/// temporary error, and the message is taken.
-pub const AUTHENTICATION_PATIENCE: Duration = Duration::from_secs(20);
-/// How long a DNS list may take to answer about a host, before it counts as not listed: the host is asked to wait
-/// meanwhile.
-pub const DNS_LIST_PATIENCE: Duration = Duration::from_secs(10);
-/// How often the test entries of a DNS list are looked at (RFC 5782 section 5).
-pub const DNS_LIST_CHECK_INTERVAL: Duration = Duration::from_secs(3600);
-/// Names of one address that are looked at: a host has one, a balancer perhaps some.
-pub const HOST_NAMES_MAX: usize = 10;
-/// How soon a host that is greylisted may come back, and how late: the range of RFC 6647 section 5.
-pub const GREYLIST_EARLIEST_MS: u64 = 60_000;
-/// See [`GREYLIST_EARLIEST_MS`].
-pub const GREYLIST_LATEST_MS: u64 = 24 * 3_600_000;
-/// How long a host that came back is known after its last message: monthly newsletters are not delayed again.
-pub const GREYLIST_ORIGIN_LIFETIME_MS: u64 = 35 * 24 * 3_600_000;
-/// How often the other nodes are told that a known host is in use.
-pub const GREYLIST_TOLD_AGAIN_MS: u64 = 24 * 3_600_000;
-/// Messages and hosts that are remembered: 50 bytes each.
-pub const GREYLIST_TRIES_MAX: usize = 200_000;
-/// See [`GREYLIST_TRIES_MAX`].
-pub const GREYLIST_ORIGINS_MAX: usize = 100_000;
-/// Messages and hosts in one notice to the other nodes: 100 kB. In a flood the rest is not told.
-pub const GREYLIST_NEWS_MAX: usize = 4_000;
 /// How long the greeting may be held back: clients wait for five minutes (RFC 5321 section 4.5.3.2.1), and a place is
 /// taken.
 pub const GREETING_DELAY_SECONDS_MAX: u64 = 30;

@@ -31,7 +31,6 @@ use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkO
 use crate::observe::trace;
 use crate::outbound::queue::Queue;
 use crate::reports::{Received, Reports};
-use crate::servers::smtp::Greylist;
 use crate::tls::{self, CertificateFiles, Tls, TlsError};
 use crate::watchers::{node_state, replication_progress, revocation};
 use crate::{http_client, net, runtime};
@@ -43,6 +42,7 @@ use mail::auth::logins::Logins;
 use mail::auth::passkeys::Passkeys;
 use mail::auth::passwords::Passwords;
 use mail::directory::{Directory, LocalDirectory};
+use mail::inbound::Greylist;
 use mail::jmap::Outbox;
 use mail::metrics::Metrics;
 use mail::reports::Counts;

@@ -24,11 +24,12 @@ use crate::search::SearchIndex;
 use crate::servers::imap::Imap;
 use crate::servers::managesieve::ManageSieve;
 use crate::servers::pop3::Pop3;
-use crate::servers::smtp::{Authenticator, DnsList, Screening, Smtp, SmtpServices, Thresholds};
+use crate::servers::smtp::{Smtp, SmtpServices};
 use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
 use mail::dkim::SigningKeys;
+use mail::inbound::{Authenticator, DnsList, Inbound, Screening, Thresholds};
 use mail::mailbox::{Mailboxes, Trainer};
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
@@ -101,15 +102,13 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
 fn smtp(services: &Services, delivery: Delivery, pieces: Pieces) -> Result<SmtpServices, BootError> {
     let store = services.cluster.store().clone();
     // A resolver of its own: senders choose what is asked, and outgoing mail must not wait for that.
-    let dns = resolver(&services.config)?;
+    let dns = Arc::new(resolver(&services.config)?);
     let block_list = |list: &BlockList| DnsList::new(list.zone.clone()).counting(list.points);
-    Ok(SmtpServices {
+    let inbound = Arc::new(Inbound {
         hostname: services.config.hostname.clone(),
         directory: services.directory.clone(),
-        passwords: services.passwords.clone(),
         delivery,
         bodies: services.cluster.bodies(),
-        tls: services.tls.speaking(&["smtp", "esmtp", "lmtp"]),
         clock: Arc::clone(&services.clock),
         metrics: Arc::clone(&services.metrics),
         pieces,
@@ -134,10 +133,15 @@ fn smtp(services: &Services, delivery: Delivery, pieces: Pieces) -> Result<SmtpS
             trusted_forwarders: services.config.trusted_forwarders.clone(),
         },
         counts: services.config.dmarc_reports.then(|| services.reports.counts.clone()),
-        received: services.reports.received.clone(),
-        filters: services.config.filters.clone(),
+        reports: Arc::new(services.reports.received.clone()),
         sending: services.sending.clone(),
         is_full: Arc::new(move || store.space().full),
+    });
+    Ok(SmtpServices {
+        inbound,
+        passwords: services.passwords.clone(),
+        tls: services.tls.speaking(&["smtp", "esmtp", "lmtp"]),
+        filters: services.config.filters.clone(),
     })
 }
 

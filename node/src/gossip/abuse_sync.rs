@@ -3,8 +3,8 @@
 
 use super::broadcast;
 use crate::context::Services;
-use crate::servers::smtp::Greylist;
 use mail::auth::logins::Logins;
+use mail::inbound::Greylist;
 use mail::limits::logins::{KNOWN_SAVE_INTERVAL, NEWS_INTERVAL};
 use std::path::Path;
 use tokio::time::Instant;

@@ -3,8 +3,8 @@
 
 use crate::context::Services;
 use crate::outbound::queue::sts::{self, Policies};
-use crate::servers::smtp;
 use mail::auth::logins::News;
+use mail::inbound::greylist;
 use mail::sending_rate;
 use model::Feature;
 use std::sync::Arc;
@@ -25,7 +25,9 @@ pub fn hear(services: &Services, policies: Policies) {
         let heard = match notice.first() {
             Some(&sts::FORMAT) => policies.hear(notice),
             Some(&sending_rate::NEWS_FORMAT) => sending.hear(notice, clock.now()),
-            Some(&smtp::NEWS_FORMAT) => greylist.as_ref().map_or(Ok(()), |greylist| greylist.hear(notice, clock.now())),
+            Some(&greylist::NEWS_FORMAT) => {
+                greylist.as_ref().map_or(Ok(()), |greylist| greylist.hear(notice, clock.now()))
+            }
             _ => model::codec::decode::<News>(notice).map(|news| logins.hear(&news)),
         };
         if let Err(error) = heard {

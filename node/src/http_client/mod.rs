@@ -9,6 +9,6 @@ mod foreign;
 mod request;
 mod text;
 
-pub use destination::{Destinations, NoAddress, is_public};
+pub use destination::{Destinations, NoAddress};
 pub use foreign::{Failure, Foreign};
 pub use request::{Response, authorities, connect, send, tls, tls_trusting};

@@ -110,8 +110,3 @@ pub const CONNECTIONS_RULE: Rule = Rule { failures_max: 600, forgiven_every: Dur
 pub const CONNECTIONS_COUNTED_MAX: usize = 16 * 1024;
 /// How often a listener that refuses connections says so in the log, and how many it were.
 pub const REFUSALS_LOG_INTERVAL: Duration = Duration::from_secs(10);
-
-/// Protocol errors and refused recipients that a foreign host may cause without delay; Postfix's `smtpd_soft_error_limit`.
-pub const TARPIT_AFTER_MISTAKES: u32 = 10;
-/// The delay for each further one. A session ends after 120 at the latest, so a reply stays within the client's 5 minutes.
-pub const TARPIT_DELAY: Duration = Duration::from_secs(1);

@@ -1,7 +1,7 @@
 //! The SMTP client as filters see it: its host name, and the macros of each step, with the names and values that Postfix
 //! gives them (`MILTER_README`, "Sendmail macro emulation").
 
-use crate::servers::smtp::HostName;
+use mail::inbound::HostName;
 use std::net::SocketAddr;
 
 /// The value of a macro for a name that was not found.

@@ -8,4 +8,4 @@ mod session;
 pub mod training;
 
 pub use client::Client;
-pub use session::{Filters, Findings};
+pub use session::Filters;

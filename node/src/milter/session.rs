@@ -4,26 +4,13 @@
 use super::client::Client;
 use super::filter::Filter;
 use crate::config::FilterAddress;
-use crate::dns::Dns;
-use crate::servers::smtp::HostName;
+use mail::dns::Resolver;
+use mail::inbound::{ContentFilter, Findings, HostName};
 use protocols::limits::milter::BODY_CHUNK_BYTES_MAX;
 use protocols::milter::{Change, HeaderFields, Step};
 use protocols::smtp::Reply;
 use std::net::IpAddr;
 use std::sync::Arc;
-
-/// What all filters found in a message that they let pass.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Findings {
-    /// Changes of the header section.
-    pub changes: Vec<Change>,
-    /// It belongs in Junk.
-    pub is_junk: bool,
-    /// Why it waits for an operator.
-    pub quarantine: Option<String>,
-    /// It is accepted and thrown away.
-    pub is_discarded: bool,
-}
 
 /// The filters of a session.
 pub struct Filters {
@@ -50,16 +37,11 @@ impl Filters {
     }
 
     /// The reverse name of the session's client, looked up once.
-    pub async fn client_name(&mut self, dns: &Dns, address: IpAddr) -> HostName {
+    pub async fn client_name(&mut self, dns: &dyn Resolver, address: IpAddr) -> HostName {
         match &self.client_name {
             Some(name) => name.clone(),
             None => self.client_name.insert(HostName::look_up(dns, address).await).clone(),
         }
-    }
-
-    /// Whether there are any.
-    pub fn is_empty(&self) -> bool {
-        self.filters.is_empty()
     }
 
     /// A sender, without angle brackets.
@@ -71,73 +53,6 @@ impl Filters {
             filter.mail(client, sender).await?;
         }
         Ok(())
-    }
-
-    /// A recipient, without angle brackets.
-    ///
-    /// # Errors
-    /// The reply of a filter that refuses it.
-    pub async fn recipient(&mut self, recipient: &str) -> Result<(), Reply> {
-        for filter in &mut self.filters {
-            filter.ask(Step::Recipient(recipient), &[("{rcpt_addr}", recipient.to_owned())]).await?;
-        }
-        Ok(())
-    }
-
-    /// A message with this id is about to come.
-    ///
-    /// # Errors
-    /// The reply of a filter that refuses it.
-    pub async fn begin(&mut self, message: String) -> Result<(), Reply> {
-        (self.message, self.empty_line, self.refusal) = ([("i", message)], None, None);
-        self.ask_all(Step::Data).await
-    }
-
-    /// The next bytes of the message. Those of its header section come by [`Self::end_header`].
-    pub async fn take(&mut self, bytes: &[u8]) {
-        if self.is_empty() || self.refusal.is_some() {
-            return;
-        }
-        let Some(empty_line) = &mut self.empty_line else { return };
-        let (skipped, body) = bytes.split_at((*empty_line).min(bytes.len()));
-        *empty_line -= skipped.len();
-        for chunk in body.chunks(BODY_CHUNK_BYTES_MAX) {
-            if let Err(refusal) = self.ask_all(Step::Body(chunk)).await {
-                self.refusal = Some(refusal);
-                return;
-            }
-        }
-    }
-
-    /// The header section is complete, as it will be changed; `has_empty_line` says whether one follows.
-    pub async fn end_header(&mut self, section: &[u8], has_empty_line: bool) {
-        self.empty_line = Some(if has_empty_line { "\r\n".len() } else { 0 });
-        for (name, value) in HeaderFields(section) {
-            if self.refusal.is_some() {
-                return;
-            }
-            self.refusal = self.ask_all(Step::Field(name, &value)).await.err();
-        }
-        if self.refusal.is_none() {
-            self.refusal = self.ask_all(Step::HeaderEnd).await.err();
-        }
-    }
-
-    /// The message is complete.
-    ///
-    /// # Errors
-    /// The reply of a filter that refuses it.
-    pub async fn end(&mut self) -> Result<Findings, Reply> {
-        if let Some(refusal) = self.refusal.take() {
-            return Err(refusal);
-        }
-        self.ask_all(Step::End).await?;
-        let mut findings = Findings::default();
-        for filter in &mut self.filters {
-            findings.is_discarded |= filter.discards();
-            filter.take_changes().into_iter().for_each(|change| findings.add(change, &filter.address));
-        }
-        Ok(findings)
     }
 
     /// The session ends.
@@ -155,22 +70,79 @@ impl Filters {
     }
 }
 
-impl Findings {
-    fn add(&mut self, change: Change, milter: &FilterAddress) {
-        match change {
-            Change::AddField { ref name, ref value } | Change::ChangeField { ref name, ref value, .. } => {
-                // What rspamd and SpamAssassin write on spam. rspamd sends it as a change of the first such field.
-                let says_spam = ["X-Spam", "X-Spam-Flag"].iter().any(|field| name.eq_ignore_ascii_case(field));
-                self.is_junk |= says_spam && value.get(..3).is_some_and(|yes| yes.eq_ignore_ascii_case("yes"));
-                self.changes.push(change);
+impl ContentFilter for Filters {
+    fn is_empty(&self) -> bool {
+        self.filters.is_empty()
+    }
+
+    async fn recipient(&mut self, recipient: &str) -> Result<(), Reply> {
+        for filter in &mut self.filters {
+            filter.ask(Step::Recipient(recipient), &[("{rcpt_addr}", recipient.to_owned())]).await?;
+        }
+        Ok(())
+    }
+
+    async fn begin(&mut self, message: String) -> Result<(), Reply> {
+        (self.message, self.empty_line, self.refusal) = ([("i", message)], None, None);
+        self.ask_all(Step::Data).await
+    }
+
+    async fn take(&mut self, bytes: &[u8]) {
+        if self.is_empty() || self.refusal.is_some() {
+            return;
+        }
+        let Some(empty_line) = &mut self.empty_line else { return };
+        let (skipped, body) = bytes.split_at((*empty_line).min(bytes.len()));
+        *empty_line -= skipped.len();
+        for chunk in body.chunks(BODY_CHUNK_BYTES_MAX) {
+            if let Err(refusal) = self.ask_all(Step::Body(chunk)).await {
+                self.refusal = Some(refusal);
+                return;
             }
-            Change::Quarantine(reason) => {
-                tracing::info!(%milter, reason, "quarantined");
-                self.quarantine = Some(reason);
+        }
+    }
+
+    async fn end_header(&mut self, section: &[u8], has_empty_line: bool) {
+        self.empty_line = Some(if has_empty_line { "\r\n".len() } else { 0 });
+        for (name, value) in HeaderFields(section) {
+            if self.refusal.is_some() {
+                return;
             }
-            Change::Other(change) => {
-                tracing::warn!(%milter, %change, "milter requested an unsupported modification");
-            }
+            self.refusal = self.ask_all(Step::Field(name, &value)).await.err();
+        }
+        if self.refusal.is_none() {
+            self.refusal = self.ask_all(Step::HeaderEnd).await.err();
+        }
+    }
+
+    async fn end(&mut self) -> Result<Findings, Reply> {
+        if let Some(refusal) = self.refusal.take() {
+            return Err(refusal);
+        }
+        self.ask_all(Step::End).await?;
+        let mut findings = Findings::default();
+        for filter in &mut self.filters {
+            findings.is_discarded |= filter.discards();
+            filter.take_changes().into_iter().for_each(|change| add_change(&mut findings, change, &filter.address));
+        }
+        Ok(findings)
+    }
+}
+
+fn add_change(findings: &mut Findings, change: Change, milter: &FilterAddress) {
+    match change {
+        Change::AddField { ref name, ref value } | Change::ChangeField { ref name, ref value, .. } => {
+            // What rspamd and SpamAssassin write on spam. rspamd sends it as a change of the first such field.
+            let says_spam = ["X-Spam", "X-Spam-Flag"].iter().any(|field| name.eq_ignore_ascii_case(field));
+            findings.is_junk |= says_spam && value.get(..3).is_some_and(|yes| yes.eq_ignore_ascii_case("yes"));
+            findings.changes.push(change);
+        }
+        Change::Quarantine(reason) => {
+            tracing::info!(%milter, reason, "quarantined");
+            findings.quarantine = Some(reason);
+        }
+        Change::Other(change) => {
+            tracing::warn!(%milter, %change, "milter requested an unsupported modification");
         }
     }
 }

@@ -9,6 +9,7 @@ use crate::observe::journal::{Bounds, Journal, lines};
 use cluster::Bodies;
 use mail::body::beginning;
 use mail::directory::normalise_address;
+use mail::inbound::ReportIntake;
 use mail::optional::Step;
 use model::{BodyRef, MessageId, UnixMillis};
 use protocols::address::Address;
@@ -62,19 +63,30 @@ impl Received {
         }
     }
 
-    /// Who answers for a mail that may be a report, and an empty text when that was not checked; `None` for other mail.
-    pub fn reporter(&self, envelope: &Envelope, results: Option<&Results>) -> Option<String> {
-        envelope.recipients.iter().find(|to| self.is_for(&to.address))?;
-        results.map_or(Some(""), reporter).map(str::to_owned)
-    }
-
     fn is_for(&self, recipient: &Address) -> bool {
         let Some(address) = &self.address else { return false };
         normalise_address(&recipient.to_string()).is_ok_and(|recipient| *recipient == **address)
     }
 
+    /// The latest reports here, the earliest first; those on one domain if it is given.
+    ///
+    /// # Errors
+    /// As the system says.
+    pub async fn list(&self, domain: Option<String>) -> io::Result<Vec<Arrival>> {
+        let folder = self.folder.clone();
+        tokio::task::spawn_blocking(move || latest(&folder, domain.as_deref())).await.map_err(io::Error::other)?
+    }
+}
+
+impl ReportIntake for Received {
+    /// Who answers for a mail that may be a report, and an empty text when that was not checked; `None` for other mail.
+    fn reporter(&self, envelope: &Envelope, results: Option<&Results>) -> Option<String> {
+        envelope.recipients.iter().find(|to| self.is_for(&to.address))?;
+        results.map_or(Some(""), reporter).map(str::to_owned)
+    }
+
     /// Reads the report in a mail that was accepted, in the background. `from` is who answers for it.
-    pub fn take(&self, bodies: Arc<Bodies>, id: MessageId, at: UnixMillis, from: String, mail: BodyRef) {
+    fn take(&self, bodies: Arc<Bodies>, id: MessageId, at: UnixMillis, from: String, mail: BodyRef) {
         let Ok(place) = self.waiting.clone().try_acquire_owned() else {
             return tracing::warn!(%id, "too many incoming reports, skipping one");
         };
@@ -103,15 +115,6 @@ impl Received {
                 }
             }
         });
-    }
-
-    /// The latest reports here, the earliest first; those on one domain if it is given.
-    ///
-    /// # Errors
-    /// As the system says.
-    pub async fn list(&self, domain: Option<String>) -> io::Result<Vec<Arrival>> {
-        let folder = self.folder.clone();
-        tokio::task::spawn_blocking(move || latest(&folder, domain.as_deref())).await.map_err(io::Error::other)?
     }
 }
 

@@ -9,12 +9,13 @@ use cluster::SystemClock;
 use hickory_resolver::proto::rr::RecordType;
 use mail::auth::passwords::Passwords;
 use mail::body::Pieces;
+use mail::inbound::{Authenticator, DnsList, Greylist, Inbound, Screening};
 use mail::sending_rate::SendingRate;
 use node::dns::Dns;
 use node::net::{ListenerSpec, Network, NetworkOptions, Permits, Security};
 use node::outbound::queue::connection::{Connector, Stream};
 use node::outbound::queue::tls_policy::Demand;
-use node::servers::smtp::{Authenticator, DnsList, Greylist, Screening, Smtp, SmtpServices};
+use node::servers::smtp::{Smtp, SmtpServices};
 use node::tls::{CertificateFiles, Tls, write_self_signed};
 use protocols::smtp::server::Service;
 use rustls::RootCertStore;
@@ -41,7 +42,7 @@ impl Node {
         let enforces = plan.enforces;
         let filters = plan.filters.iter().map(|filter| Arc::new(filter.parse().unwrap())).collect();
         // A closed port.
-        let dns = Dns::at(plan.dns.unwrap_or(([127, 0, 0, 1], 9).into())).unwrap();
+        let dns = Arc::new(Dns::at(plan.dns.unwrap_or(([127, 0, 0, 1], 9).into())).unwrap());
         let Plan { dnsbl, dnswl, requires_name, greylists, thresholds, greeting_delay, .. } = plan.clone();
         let world = World::start(plan).await;
         let certificate = tempfile::tempdir().unwrap();
@@ -53,13 +54,11 @@ impl Node {
         let tls = Tls::load(&files).unwrap();
         let full = Arc::new(AtomicBool::new(false));
         let is_full = full.clone();
-        let shared = Arc::new(SmtpServices {
+        let inbound = Arc::new(Inbound {
             hostname: "node.example.org".into(),
             directory: world.directory.clone(),
-            passwords: Passwords::new(world.directory.clone(), [7; 32], 1).unwrap(),
             delivery: world.delivery.clone(),
             bodies: world.cluster.bodies(),
-            tls: tls.clone(),
             clock: Arc::new(SystemClock),
             metrics: Arc::default(),
             pieces: Pieces::default(),
@@ -80,10 +79,15 @@ impl Node {
                 greeting_delay,
             },
             counts: Some(world.counts.clone()),
-            received: world.received.clone(),
-            filters,
+            reports: Arc::new(world.received.clone()),
             sending: SendingRate::new(RECIPIENTS_PER_HOUR),
             is_full: Arc::new(move || is_full.load(Ordering::Relaxed)),
+        });
+        let shared = Arc::new(SmtpServices {
+            inbound,
+            passwords: Passwords::new(world.directory.clone(), [7; 32], 1).unwrap(),
+            tls: tls.clone(),
+            filters,
         });
         let everywhere = ["127.0.0.0/8".parse().unwrap()];
         let spec = |name, service| ListenerSpec {

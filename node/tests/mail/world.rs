@@ -89,7 +89,7 @@ pub struct Plan {
     pub requires_name: bool,
     pub greylists: bool,
     /// Points from which a message is junk.
-    pub thresholds: Option<node::servers::smtp::Thresholds>,
+    pub thresholds: Option<mail::inbound::Thresholds>,
     /// How long hosts wait for the greeting.
     pub greeting_delay: Duration,
     /// Where policy hosts listen, if policies of other domains are to be heeded.

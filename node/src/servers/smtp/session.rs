@@ -1,34 +1,27 @@
 //! One session: owns the socket and the machine, does what the machine asks, answers it, and reads when it wants input.
 //! Back-pressure is that nothing is read while something is done.
 
-mod content;
-mod envelope;
 mod greeting;
 mod login;
 
+use super::SmtpServices;
 use super::pace::Pace;
-use super::reception::Reception;
-use super::screening::Host;
-use super::tarpit::Tarpit;
-use super::{SmtpServices, policy};
 use crate::limits::{SMTP_READ_BYTES, SMTP_WRITE_TIMEOUT};
-use crate::milter::Filters;
+use crate::milter::{self, Filters};
 use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, TlsInfo as Negotiated};
 use mail::accounts::Account;
 use mail::auth::logins::Attempt;
 use mail::auth::passwords::Grant;
-use mail::delivery::{Answers, listed};
 use mail::ids;
+use mail::inbound::{ContentFilter as _, InboundSession};
 use mail::limits::MESSAGE_BYTES_MAX;
-use mail::recipients::Resolved;
-use model::MessageId;
-use model::limits::RECIPIENTS_MAX;
+use mail::metrics::Refusal;
 use protocols::limits::smtp::SERVER_TIMEOUT;
-use protocols::smtp::header_peek::HeaderFacts;
+use protocols::sasl::Mechanism;
 use protocols::smtp::server::{
     AuthMaterial, CloseReason, Config, Event, Fact, NotAwaited, Server, Service, Tls, Verdict,
 };
-use protocols::smtp::{EnhancedCode, Envelope, Reply, TlsInfo};
+use protocols::smtp::{Envelope, Mail, Reply, TlsInfo};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,13 +31,11 @@ use tokio_util::sync::WaitForCancellationFutureOwned;
 
 /// A session from greeting to close.
 pub(super) struct Session {
-    service: Service,
     shared: Arc<SmtpServices>,
     context: SessionContext,
     connection: Connection,
     machine: Server,
-    /// A host of others that brings mail.
-    host: Option<Host>,
+    inbound: InboundSession<Filters>,
     /// Who logged in, and who is about to.
     user: Option<Account>,
     candidate: Option<Grant>,
@@ -53,18 +44,7 @@ pub(super) struct Session {
     /// The failure that the machine is about to state is logged already.
     failure_noted: bool,
     pace: Pace,
-    tarpit: Tarpit,
-    /// Recipients of the transaction that were accepted, and what all their addresses lead to.
-    recipients: Vec<Resolved>,
-    targets: usize,
-    /// What the client announced for the message (RFC 1870).
-    announced_bytes: Option<u64>,
-    reception: Option<Reception>,
-    filters: Filters,
-    /// Why the message under way is not taken although it is still coming.
-    failure: Option<Reply>,
     commands: u64,
-    messages: u64,
 }
 
 /// What goes on after an event.
@@ -81,7 +61,7 @@ impl Session {
         context: SessionContext,
     ) -> Session {
         let config = Config {
-            hostname: shared.hostname.clone(),
+            hostname: shared.inbound.hostname.clone(),
             service,
             message_bytes_max: MESSAGE_BYTES_MAX,
             tls: connection.tls().map_or(Tls::Offered, |info| Tls::Active(told(info))),
@@ -92,10 +72,9 @@ impl Session {
         };
         // What a local agent brings was filtered before.
         let filters = Filters::new(if service == Service::Lmtp { &[] } else { &shared.filters });
-        let host = (service == Service::Mx).then(|| Host::meet(&shared, context.peer.ip())).flatten();
+        let inbound = InboundSession::new(Arc::clone(&shared.inbound), service, context.id, context.peer.ip(), filters);
         Session {
-            service,
-            host,
+            inbound,
             shared,
             context,
             connection,
@@ -105,15 +84,7 @@ impl Session {
             attempt: None,
             failure_noted: false,
             pace: Pace::new(service != Service::Lmtp),
-            tarpit: Tarpit::default(),
-            recipients: Vec::new(),
-            targets: 0,
-            announced_bytes: None,
-            reception: None,
-            filters,
-            failure: None,
             commands: 0,
-            messages: 0,
         }
     }
 
@@ -200,27 +171,27 @@ impl Session {
             }
             Event::NeedScram { username } => self.scram_keys(&username).await,
             Event::CheckMail(mail) => self.check_mail(&mail).await,
-            Event::CheckRecipient(recipient) => self.check_recipient(&recipient).await,
+            Event::CheckRecipient(recipient) => {
+                self.commands += 1;
+                let checked = self.inbound.check_recipient(self.user.as_ref(), &recipient).await;
+                self.machine.answer_recipient(verdict(checked))
+            }
             Event::DataStart(envelope) => self.begin_message(*envelope).await,
             Event::DataChunk(bytes) => {
-                self.store(&bytes).await;
-                self.filters.take(&bytes).await;
+                self.inbound.push(&bytes).await;
                 Ok(())
             }
             Event::HeaderEnd(facts) => {
-                self.complete_header(&facts).await;
-                let header = self.reception.as_ref().map(Reception::kept_header).unwrap_or_default();
-                self.filters.end_header(header, facts.ended_by_empty_line).await;
+                self.inbound.end_header(self.user.as_ref(), &facts).await;
                 Ok(())
             }
             Event::DataEnd { bytes } => self.end_message(bytes).await,
             Event::DataAbort(reason) => {
                 self.end_data();
-                if let Some(reception) = self.reception.take() {
-                    let (message, session) = (reception.id(), self.context.id);
+                if let Some(message) = self.inbound.abort_message() {
+                    let session = self.context.id;
                     tracing::info!(id = %message, %session, ?reason, "message aborted");
                 }
-                self.recipients.clear();
                 Ok(())
             }
             Event::Fact(Fact::Authenticated { username }) => match self.logged_in(&username).await {
@@ -252,9 +223,7 @@ impl Session {
     }
 
     async fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
-        if self.host.is_some()
-            && let Some(delay) = self.tarpit.delay(self.machine.mistakes())
-        {
+        if let Some(delay) = self.inbound.reply_delay(self.machine.mistakes()) {
             let (session, peer) = (self.context.id, self.context.peer);
             tracing::debug!(%session, %peer, ?delay, "tarpit: reply delayed after many errors");
             self.context.stop.run_until_cancelled(sleep(delay)).await;
@@ -274,7 +243,7 @@ impl Session {
                 session.connection = connection;
                 // RFC 3207 section 4.2: what was said before is forgotten.
                 (session.user, session.candidate) = (None, None);
-                session.recipients.clear();
+                session.inbound.reset();
                 match negotiated.map(|info| session.machine.tls_started(told(info), binding)) {
                     Some(Ok(())) => Next::Go(Box::new(session)),
                     _ => Next::End(session.summary(SessionEnd::Refused("unexpected TLS handshake"))),
@@ -283,66 +252,51 @@ impl Session {
             Err(error) => Next::End(SessionSummary {
                 traffic,
                 commands: session.commands,
-                messages: session.messages,
+                messages: session.inbound.accepted(),
                 end: SessionEnd::Broken(format!("TLS handshake: {error}")),
                 ..SessionSummary::default()
             }),
         }
     }
 
+    async fn check_mail(&mut self, mail: &Mail) -> Result<(), NotAwaited> {
+        self.commands += 1;
+        let helo = self.machine.helo().unwrap_or_default();
+        let mut checked = self.inbound.check_mail(helo, self.user.as_ref(), mail).await;
+        if checked.is_ok() && !self.inbound.filter.is_empty() {
+            let client = self.filters_client().await;
+            let sender = mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+            checked =
+                self.shared.inbound.metrics.count(Refusal::Filter, self.inbound.filter.mail(&client, &sender).await);
+        }
+        self.machine.answer_mail(verdict(checked))
+    }
+
+    /// Who sends, as content filters hear it.
+    async fn filters_client(&mut self) -> milter::Client {
+        let name = self.inbound.filter.client_name(&*self.shared.inbound.screening.dns, self.context.peer.ip()).await;
+        let user = self.user.as_ref().map(|user| user.address.clone());
+        milter::Client {
+            peer: self.context.peer,
+            name,
+            local: self.connection.local(),
+            helo: self.machine.helo().unwrap_or_default().to_owned(),
+            hostname: self.shared.inbound.hostname.clone(),
+            login: user.zip(self.machine.mechanism().map(Mechanism::name)),
+            tls: self.connection.tls().map(|tls| (tls.version.to_owned(), tls.cipher.to_owned())),
+        }
+    }
+
     async fn begin_message(&mut self, envelope: Envelope) -> Result<(), NotAwaited> {
         self.commands += 1;
-        self.failure = None;
         self.pace.begin_data();
         // What comes in may be accepted any moment: the session must not lose its place then.
         self.context.permit.keep(true);
-        let now = self.shared.clock.now();
-        let recipients = std::mem::take(&mut self.recipients);
-        let (peer, id) = ((self.context.peer.ip(), self.service), ids::operation(now));
-        let begun = match self.filters.begin(id.to_string()).await {
-            Ok(()) => {
-                let begun = Reception::begin(&self.shared, id, envelope, recipients, peer, now).await;
-                begun.map_err(|error| not_stored(&error)).map(|reception| self.reception = Some(reception))
-            }
-            Err(refusal) => Err(refusal),
-        };
+        let begun = self.inbound.begin_message(envelope).await;
         if begun.is_err() {
             self.end_data();
         }
         self.machine.answer_data_start(verdict(begun))
-    }
-
-    async fn store(&mut self, bytes: &[u8]) {
-        if let Some(reception) = &mut self.reception
-            && let Err(error) = reception.take(bytes).await
-        {
-            self.lose_message(not_stored(&error));
-        }
-    }
-
-    async fn complete_header(&mut self, facts: &HeaderFacts) {
-        let Some(reception) = &mut self.reception else { return };
-        if let Some(host) = &mut self.host {
-            host.note_header(facts);
-        }
-        if let Some(user) = &self.user {
-            let header = reception.take_header();
-            if let Err(reply) = policy::check_authors(&self.shared, user, &header).await {
-                tracing::info!(id = %reception.id(), session = %self.context.id, %reply, "message refused");
-                return self.lose_message(reply);
-            }
-            let now = self.shared.clock.now();
-            if let Err(error) = reception.complete_header(&header, facts, &self.shared.hostname, now).await {
-                return self.lose_message(not_stored(&error));
-            }
-        }
-        reception.end_header();
-    }
-
-    /// The rest of the message is read, or the conversation would be out of step.
-    fn lose_message(&mut self, reply: Reply) {
-        self.failure = Some(reply);
-        self.reception = None;
     }
 
     fn end_data(&mut self) {
@@ -352,61 +306,10 @@ impl Session {
 
     async fn end_message(&mut self, bytes: u64) -> Result<(), NotAwaited> {
         let began = Instant::now();
-        let answered = self.take_message(bytes).await;
-        self.shared.metrics.accept.observe(began.elapsed());
+        let answered = self.machine.answer_data_end(self.inbound.end_message(bytes).await);
+        self.shared.inbound.metrics.accept.observe(began.elapsed());
         self.end_data();
         answered
-    }
-
-    async fn take_message(&mut self, bytes: u64) -> Result<(), NotAwaited> {
-        let answers = if self.service == Service::Lmtp { Answers::Each } else { Answers::One };
-        let Some(mut reception) = self.reception.take() else {
-            let reply = self
-                .failure
-                .take()
-                .unwrap_or_else(|| Reply::try_later("The message was not stored, please send it again"));
-            return self.machine.answer_data_end(vec![Verdict::Refuse(reply); RECIPIENTS_MAX]);
-        };
-        let id = reception.id();
-        let sender = reception.envelope().mail.sender.clone();
-        let findings = match self.judge(&mut reception).await {
-            Ok(findings) if findings.is_discarded => {
-                tracing::info!(%id, session = %self.context.id, "message discarded by a milter");
-                return self.machine.answer_data_end(vec![accepted(id)]);
-            }
-            Ok(findings) => findings,
-            Err(reply) => {
-                tracing::info!(%id, session = %self.context.id, %reply, "message refused");
-                self.shared.metrics.messages_refused.increment();
-                return self.machine.answer_data_end(vec![Verdict::Refuse(reply)]);
-            }
-        };
-        let reporter = self.shared.received.reporter(reception.envelope(), reception.results());
-        let message = match reception.finish(&self.shared.hostname, findings, self.shared.clock.now()).await {
-            Ok(message) => message,
-            Err(error) => {
-                return self.machine.answer_data_end(vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX]);
-            }
-        };
-        let results = self.shared.delivery.accept(&message, answers).await;
-        let refused = results.iter().find_map(|result| result.as_ref().err());
-        let (session, recipients) = (self.context.id, message.recipients.len());
-        let from = sender.as_ref().map(ToString::to_string).unwrap_or_default();
-        match refused {
-            None => {
-                let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
-                tracing::info!(%id, %session, from, to, recipients, bytes, "message accepted");
-            }
-            Some(reply) => tracing::info!(%id, %session, from, recipients, bytes, %reply, "message refused"),
-        }
-        let is_taken = results.iter().any(Result::is_ok);
-        if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {
-            self.shared.received.take(self.shared.bodies.clone(), id, message.accepted_at, from, mail.clone());
-        }
-        self.messages += u64::from(is_taken);
-        let verdicts = results.into_iter().map(|result| result.map_or_else(Verdict::Refuse, |()| accepted(id)));
-        let verdicts = verdicts.collect();
-        self.machine.answer_data_end(verdicts)
     }
 
     fn note(&self, fact: &Fact) {
@@ -424,7 +327,7 @@ impl Session {
     async fn close(mut self: Box<Self>, reason: CloseReason) -> SessionSummary {
         // The peer may be gone; nothing depends on its hearing of the end.
         let _ = timeout(CLOSE_TIMEOUT, self.connection.shutdown()).await;
-        let _ = timeout(CLOSE_TIMEOUT, self.filters.quit()).await;
+        let _ = timeout(CLOSE_TIMEOUT, self.inbound.filter.quit()).await;
         self.summary(match reason {
             CloseReason::Quit => SessionEnd::Quit,
             CloseReason::EndOfInput => SessionEnd::Closed,
@@ -444,7 +347,7 @@ impl Session {
             tls: self.connection.tls(),
             traffic: self.connection.traffic(),
             commands: self.commands,
-            messages: self.messages,
+            messages: self.inbound.accepted(),
             end,
         }
     }
@@ -457,18 +360,6 @@ fn verdict(checked: Result<(), Reply>) -> Verdict {
     checked.map_or_else(Verdict::Refuse, |()| Verdict::Accept)
 }
 
-fn accepted(id: MessageId) -> Verdict {
-    Verdict::AcceptWith(format!("Ok, message {id}").into())
-}
-
 fn told(info: Negotiated) -> TlsInfo {
     TlsInfo { version: info.version.to_owned(), cipher: info.cipher.to_owned() }
-}
-
-fn not_stored(error: &io::Error) -> Reply {
-    tracing::error!(%error, "failed to stage a message");
-    if error.kind() == io::ErrorKind::StorageFull {
-        return Reply::new(452, EnhancedCode::new(4, 3, 1), "Insufficient storage, try again later");
-    }
-    Reply::try_later("The message cannot be stored now, try again later")
 }

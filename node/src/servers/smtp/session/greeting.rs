@@ -11,10 +11,8 @@ impl Session {
     /// Holds the greeting back for the configured time, which may be none. Whether a host of others has said something
     /// by then.
     pub(super) async fn is_interrupted(&mut self, buffer: &mut [u8]) -> bool {
-        if self.host.is_none() {
-            return false;
-        }
-        let read = timeout(self.shared.screening.greeting_delay, self.connection.read(buffer));
+        let Some(delay) = self.inbound.greeting_delay() else { return false };
+        let read = timeout(delay, self.connection.read(buffer));
         match self.context.stop.run_until_cancelled(read).await {
             Some(Ok(Ok(0))) => {
                 self.machine.handle_end_of_input();
@@ -28,7 +26,7 @@ impl Session {
 
     /// Says 554 in place of the greeting.
     pub(super) async fn refuse_interruption(mut self: Box<Self>) -> SessionSummary {
-        self.shared.metrics.refused_by(Refusal::Greeting).into_iter().for_each(Counter::increment);
+        self.shared.inbound.metrics.refused_by(Refusal::Greeting).into_iter().for_each(Counter::increment);
         let reply = Reply::new(554, EnhancedCode::new(5, 5, 1), "Protocol error: command sent before the greeting");
         let mut line = Vec::new();
         reply.encode(&mut line);

@@ -1,16 +1,16 @@
 //! One message while it arrives: trace fields first, then its bytes, into one body or two (mailboxes here get a
 //! Return-Path, hosts outside do not). What is found out about its sender stands above all.
 
-use super::SmtpServices;
+use super::Findings;
+use super::Inbound;
 use super::authentication::{Arriving, Authenticator};
-use super::top::{Header, Top};
-use crate::milter::Findings;
+use super::trace_fields::{Header, Top};
+use crate::body::{BodyWriter, Head, Pieces};
+use crate::delivery::{Delivery, Message};
+use crate::optional::Step;
+use crate::recipients::Resolved;
+use crate::scripts::JUNK;
 use cluster::{Bodies, HEAD_BYTES, Push};
-use mail::body::{BodyWriter, Head, Pieces};
-use mail::delivery::{Delivery, Message};
-use mail::optional::Step;
-use mail::recipients::Resolved;
-use mail::scripts::JUNK;
 use model::directory::view::Target;
 use model::{BodyRef, MessageId, UnixMillis};
 use protocols::authentication::{self, Policy, Results};
@@ -24,7 +24,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 /// A message that is arriving. Dropped it leaves nothing.
-pub struct Reception {
+pub struct Spool {
     id: MessageId,
     envelope: Envelope,
     recipients: Vec<Resolved>,
@@ -45,26 +45,27 @@ pub struct Reception {
     score: String,
 }
 
-impl Reception {
+impl Spool {
     /// Begins with the trace fields. `recipients` are those of the envelope, in its order. The sender is looked into when the
-    /// peer is a host of others.
+    /// peer is a host of others. With `keeps_header` the header section stays in memory, for content filters.
     ///
     /// # Errors
     /// When the bodies cannot be staged.
     pub async fn begin(
-        services: &SmtpServices,
+        services: &Inbound,
         id: MessageId,
         envelope: Envelope,
         recipients: Vec<Resolved>,
         (peer, service): (IpAddr, Service),
+        keeps_header: bool,
         now: UnixMillis,
-    ) -> io::Result<Reception> {
+    ) -> io::Result<Spool> {
         let mut targets = recipients.iter().flat_map(|to| &to.targets);
         let (any_local, any_outside) = (targets.clone().any(is_local), targets.any(|target| !is_local(target)));
         let received = received_field(services, id, &envelope, peer, now);
         let arriving = services.authenticator.begin(service, peer, &envelope);
         let (bodies, pieces) = (&services.bodies, &services.pieces);
-        let (top, new_body): (_, fn(_, _) -> _) = if service != Service::Lmtp && !services.filters.is_empty() {
+        let (top, new_body): (_, fn(_, _) -> _) = if keeps_header {
             let header = Header { received: received.clone(), section: Vec::new(), is_complete: false };
             (Top::Header(header), BodyWriter::new)
         } else if arriving.as_ref().is_some_and(Arriving::is_checked) {
@@ -72,7 +73,7 @@ impl Reception {
         } else {
             (Top::Nothing, BodyWriter::new)
         };
-        let mut reception = Reception {
+        let mut spool = Spool {
             staging: (Arc::clone(bodies), pieces.clone()),
             local: any_local.then(|| new_body(bodies, pieces)),
             outside: any_outside.then(|| new_body(bodies, pieces)),
@@ -86,15 +87,15 @@ impl Reception {
             results: None,
             score: String::new(),
         };
-        if let (Top::Nothing, Some(local)) = (&reception.top, &mut reception.local) {
-            let top = delivery_fields(&reception.envelope, &reception.recipients);
-            let push = || reception.delivery.push(id, &reception.envelope.mail, &reception.recipients);
+        if let (Top::Nothing, Some(local)) = (&spool.top, &mut spool.local) {
+            let top = delivery_fields(&spool.envelope, &spool.recipients);
+            let push = || spool.delivery.push(id, &spool.envelope.mail, &spool.recipients);
             local.write(top.as_bytes(), push).await?;
         }
-        if !matches!(reception.top, Top::Header(_)) {
-            reception.write(received.as_bytes()).await?;
+        if !matches!(spool.top, Top::Header(_)) {
+            spool.write(received.as_bytes()).await?;
         }
-        Ok(reception)
+        Ok(spool)
     }
 
     /// Its id.
@@ -305,13 +306,7 @@ fn head(top: &str, hostname: &str, results: Option<&Results>) -> io::Result<Head
     }
 }
 
-fn received_field(
-    services: &SmtpServices,
-    id: MessageId,
-    envelope: &Envelope,
-    peer: IpAddr,
-    now: UnixMillis,
-) -> String {
+fn received_field(services: &Inbound, id: MessageId, envelope: &Envelope, peer: IpAddr, now: UnixMillis) -> String {
     let only = match envelope.recipients.as_slice() {
         [only] => Some(&only.address),
         _ => None,

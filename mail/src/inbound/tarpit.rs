@@ -1,11 +1,11 @@
 //! Slows down a host that makes many mistakes, such as one that guesses addresses. Pure.
 
-use crate::limits::sessions::{TARPIT_AFTER_MISTAKES, TARPIT_DELAY};
+use crate::limits::inbound::{TARPIT_AFTER_MISTAKES, TARPIT_DELAY};
 use std::time::Duration;
 
 /// The tarpit of one session.
 #[derive(Default)]
-pub(super) struct Tarpit {
+pub struct Tarpit {
     /// Mistakes that have delayed a reply already.
     delayed: u32,
 }
@@ -13,7 +13,7 @@ pub(super) struct Tarpit {
 impl Tarpit {
     /// How long the next reply waits when the session has made `mistakes` so far. Each mistake costs the same with
     /// and without pipelining.
-    pub(super) fn delay(&mut self, mistakes: u32) -> Option<Duration> {
+    pub fn delay(&mut self, mistakes: u32) -> Option<Duration> {
         let counted = mistakes.saturating_sub(TARPIT_AFTER_MISTAKES);
         let new = counted.saturating_sub(std::mem::replace(&mut self.delayed, counted));
         (new > 0).then(|| TARPIT_DELAY * new)

@@ -1,13 +1,13 @@
 //! Lists of addresses in the DNS (RFC 5782), which say whether a host is known to send unwanted mail, or good mail. A
 //! list that does not work is ignored.
 
-use crate::dns::Dns;
-use crate::limits::{DNS_LIST_CHECK_INTERVAL, DNS_LIST_PATIENCE};
+use crate::dns::Resolver;
+use crate::limits::inbound::{DNS_LIST_CHECK_INTERVAL, DNS_LIST_PATIENCE};
+use cluster::runtime::{Instant, timeout};
 use futures::join;
 use parking_lot::Mutex;
 use protocols::authentication::{Answer, Question};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
-use tokio::time::{Instant, timeout};
 
 /// RFC 5782 section 5: every list has an entry for this address, and none for the other.
 const ALWAYS: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
@@ -67,7 +67,7 @@ impl DnsList {
     }
 
     /// Whether it lists an address. Without an answer in time it does not.
-    pub async fn has(&self, dns: &Dns, purpose: Purpose, address: IpAddr) -> bool {
+    pub async fn has(&self, dns: &dyn Resolver, purpose: Purpose, address: IpAddr) -> bool {
         let asked = async { join!(self.entry(dns, purpose, address), self.works(dns, purpose, address.is_ipv6())) };
         let answer = timeout(DNS_LIST_PATIENCE, asked).await;
         if matches!(answer, Ok((Some(Entry::QueryRefused), true))) {
@@ -88,7 +88,7 @@ impl DnsList {
     }
 
     /// Why it lists an address, in its own words.
-    pub async fn reason(&self, dns: &Dns, address: IpAddr) -> Option<String> {
+    pub async fn reason(&self, dns: &dyn Resolver, address: IpAddr) -> Option<String> {
         let question = Question::Texts(entry_name(address, &self.zone));
         match timeout(DNS_LIST_PATIENCE, dns.answer(&question)).await {
             Ok(Answer::Texts(texts)) => texts.first().map(|text| String::from_utf8_lossy(text).into_owned()),
@@ -97,7 +97,7 @@ impl DnsList {
     }
 
     /// `None` when the DNS gives no answer now.
-    async fn entry(&self, dns: &Dns, purpose: Purpose, address: IpAddr) -> Option<Entry> {
+    async fn entry(&self, dns: &dyn Resolver, purpose: Purpose, address: IpAddr) -> Option<Entry> {
         match dns.answer(&Question::Addresses4(entry_name(address, &self.zone))).await {
             Answer::Trouble => None,
             Answer::Addresses(found) => Some(entry(&found, purpose)),
@@ -106,7 +106,7 @@ impl DnsList {
     }
 
     /// Whether its test entries are as they must be, tested now and then.
-    async fn works(&self, dns: &Dns, purpose: Purpose, is_ipv6: bool) -> bool {
+    async fn works(&self, dns: &dyn Resolver, purpose: Purpose, is_ipv6: bool) -> bool {
         let known = self.tested.lock()[usize::from(is_ipv6)];
         if let Some((_, works)) = known.filter(|(at, _)| at.elapsed() < DNS_LIST_CHECK_INTERVAL) {
             return works;

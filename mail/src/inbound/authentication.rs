@@ -1,22 +1,23 @@
 //! Finds out whether a message of another host comes from where it says, while it arrives and when it is complete, and what follows for it.
 //! The rules are in `protocols::authentication`; this asks the DNS, within its time.
 
-use crate::dns::Dns;
-use crate::http_client::is_public;
-use crate::limits::AUTHENTICATION_PATIENCE;
+use crate::directory::Directory;
+use crate::dns::Resolver;
+use crate::ip::is_public;
+use crate::limits::inbound::AUTHENTICATION_PATIENCE;
+use cluster::runtime::{Instant, timeout_at};
 use futures::future::join_all;
-use mail::directory::Directory;
 use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
 use protocols::dkim::Verifier;
 use protocols::smtp::server::Service;
 use protocols::smtp::{EnhancedCode, Envelope, Reply};
 use std::net::IpAddr;
-use tokio::time::{Instant, timeout_at};
+use std::sync::Arc;
 
 /// What it takes.
 pub struct Authenticator {
     /// Asked about senders.
-    pub dns: Dns,
+    pub dns: Arc<dyn Resolver>,
     /// Knows the nodes, whose results are ours.
     pub directory: Directory,
     /// This host's name.

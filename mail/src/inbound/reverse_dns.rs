@@ -1,11 +1,11 @@
 //! The reverse name of a client's address, and whether its address records confirm it (RFC 8601 section 3).
 
-use crate::dns::Dns;
-use crate::limits::{DNS_LIST_PATIENCE, HOST_NAMES_MAX};
+use crate::dns::Resolver;
+use crate::limits::inbound::{DNS_LIST_PATIENCE, HOST_NAMES_MAX};
+use cluster::runtime::timeout;
 use futures::future::join_all;
 use protocols::authentication::{Answer, Question};
 use std::net::IpAddr;
-use tokio::time::timeout;
 
 /// The result of the look-up.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub enum HostName {
 
 impl HostName {
     /// Looks it up within [`DNS_LIST_PATIENCE`].
-    pub async fn look_up(dns: &Dns, address: IpAddr) -> HostName {
+    pub async fn look_up(dns: &dyn Resolver, address: IpAddr) -> HostName {
         if address.is_loopback() {
             return HostName::Confirmed("localhost".to_owned());
         }
@@ -35,7 +35,7 @@ impl HostName {
     }
 }
 
-async fn resolve(dns: &Dns, address: IpAddr) -> HostName {
+async fn resolve(dns: &dyn Resolver, address: IpAddr) -> HostName {
     let mut names = match dns.answer(&Question::Names(address)).await {
         Answer::Names(names) => names,
         Answer::Trouble => return HostName::Unknown,

@@ -1,22 +1,16 @@
 //! What is found out about a host of others while it introduces itself, and whether its mail is taken at all. What a
 //! message contains is looked at later (`super::authentication`).
 
-mod dns_list;
-mod greylist;
-mod host_name;
-
-pub use dns_list::DnsList;
-pub use greylist::{Greylist, NEWS_FORMAT};
-pub use host_name::HostName;
-
-use super::SmtpServices;
+use super::Inbound;
+use super::dns_list::{DnsList, Purpose};
+use super::greylist::{Greylist, Origin};
+use super::reverse_dns::HostName;
 use super::score::{Score, Thresholds};
-use crate::dns::Dns;
-use crate::http_client::is_public;
-use dns_list::Purpose;
+use crate::dns::Resolver;
+use crate::ip::is_public;
+use cluster::runtime::{JoinHandle, spawn};
 use futures::future::join_all;
 use futures::join;
-use greylist::Origin;
 use protocols::authentication::{Client, Results};
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::srs::is_rewritten;
@@ -24,12 +18,12 @@ use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio_util::task::AbortOnDropHandle;
+use tokio_util::sync::{CancellationToken, DropGuard};
 
 /// What it takes, and what is asked of hosts.
 pub struct Screening {
     /// Asked about hosts.
-    pub dns: Dns,
+    pub dns: Arc<dyn Resolver>,
     /// A host on one of these is refused, or gets its points.
     pub block_lists: Vec<DnsList>,
     /// A host on one of these is neither refused nor delayed, whatever else is known.
@@ -69,7 +63,7 @@ pub struct Host {
 }
 
 enum Asked {
-    UnderWay(AbortOnDropHandle<Standing>),
+    UnderWay { task: JoinHandle<Option<Standing>>, _cancel_on_drop: DropGuard },
     Known(Standing),
 }
 
@@ -84,7 +78,7 @@ impl Screening {
 
     /// The lists that have an address.
     async fn listing<'a>(&self, lists: &'a [DnsList], purpose: Purpose, address: IpAddr) -> Vec<&'a DnsList> {
-        let answers = join_all(lists.iter().map(|list| list.has(&self.dns, purpose, address))).await;
+        let answers = join_all(lists.iter().map(|list| list.has(&*self.dns, purpose, address))).await;
         lists.iter().zip(answers).filter(|(_, is_listed)| *is_listed).map(|(list, _)| list).collect()
     }
 
@@ -114,7 +108,7 @@ impl Screening {
     }
 
     async fn refusal(&self, list: &DnsList, address: IpAddr) -> Reply {
-        let reason = list.reason(&self.dns, address).await.map(|reason| format!(": {reason}")).unwrap_or_default();
+        let reason = list.reason(&*self.dns, address).await.map(|reason| format!(": {reason}")).unwrap_or_default();
         let text = format!("{address} is listed by {}{reason}", list.name());
         let text: String = text.chars().map(|one| if one.is_ascii_graphic() { one } else { ' ' }).collect();
         Reply::new(550, EnhancedCode::new(5, 7, 1), text)
@@ -123,22 +117,24 @@ impl Screening {
     /// Whether a name of the address has this address, where that matters. Trouble with the DNS is no fault of the
     /// host.
     async fn is_named(&self, address: IpAddr) -> bool {
-        !self.needs_name() || !HostName::look_up(&self.dns, address).await.has_failed()
+        !self.needs_name() || !HostName::look_up(&*self.dns, address).await.has_failed()
     }
 }
 
 impl Host {
     /// Begins to ask about the host at this address. `None` for one that is not public: it is one's own host, or a
     /// proxy that hides the real one.
-    pub fn meet(services: &Arc<SmtpServices>, address: IpAddr) -> Option<Host> {
+    pub fn meet(services: &Arc<Inbound>, address: IpAddr) -> Option<Host> {
         let address = address.to_canonical();
         if !is_public(address) {
             return None;
         }
         let standing = if services.screening.has_questions() {
             let services = Arc::clone(services);
-            let asking = tokio::spawn(async move { services.screening.standing(address).await });
-            Asked::UnderWay(AbortOnDropHandle::new(asking))
+            let cancel = CancellationToken::new();
+            let guard = cancel.clone().drop_guard();
+            let task = spawn(async move { cancel.run_until_cancelled(services.screening.standing(address)).await });
+            Asked::UnderWay { task, _cancel_on_drop: guard }
         } else {
             Asked::Known(Standing::Unknown(Score::default()))
         };
@@ -189,7 +185,7 @@ impl Host {
     ///
     /// # Errors
     /// The reply that asks it to come back.
-    pub async fn check_familiarity(&mut self, services: &SmtpServices, recipient: &Recipient) -> Result<(), Reply> {
+    pub async fn check_familiarity(&mut self, services: &Inbound, recipient: &Recipient) -> Result<(), Reply> {
         let (Some(greylist), Some(client)) = (&services.screening.greylist, self.client.clone()) else { return Ok(()) };
         let (network, now) = (Origin::Network(self.address), services.clock.now());
         if *self.standing().await == Standing::Trusted || greylist.knows(network, now) {
@@ -228,9 +224,9 @@ impl Host {
     }
 
     async fn standing(&mut self) -> &Standing {
-        if let Asked::UnderWay(asking) = &mut self.standing {
+        if let Asked::UnderWay { task, .. } = &mut self.standing {
             // A panic there was logged by the runtime.
-            let standing = asking.await.unwrap_or_else(|_| NOTHING_KNOWN.clone());
+            let standing = task.await.ok().flatten().unwrap_or_else(|| NOTHING_KNOWN.clone());
             if let Standing::Refused(reply) = &standing {
                 tracing::info!(address = %self.address, %reply, "client host rejected");
             }
@@ -238,7 +234,7 @@ impl Host {
         }
         match &self.standing {
             Asked::Known(standing) => standing,
-            Asked::UnderWay(_) => &NOTHING_KNOWN,
+            Asked::UnderWay { .. } => &NOTHING_KNOWN,
         }
     }
 }

@@ -2,15 +2,16 @@
 //! most spam programs do not. Pure but for its lock: the time is an argument. What it learns is told to the other nodes
 //! in notices and forgotten at a restart.
 
-use crate::limits::{
+use crate::auth::logins::{Key, address_of, network_of};
+use crate::limits::inbound::{
     GREYLIST_EARLIEST_MS, GREYLIST_LATEST_MS, GREYLIST_NEWS_MAX, GREYLIST_ORIGIN_LIFETIME_MS, GREYLIST_ORIGINS_MAX,
     GREYLIST_TOLD_AGAIN_MS, GREYLIST_TRIES_MAX,
 };
-use mail::auth::logins::{Key, address_of, network_of};
+use hmac::{Hmac, Mac as _};
 use model::{ReadError, UnixMillis, codec};
 use parking_lot::Mutex;
-use ring::hmac;
 use serde::{Deserialize, Serialize};
+use sha2::Sha256;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -21,7 +22,7 @@ pub const NEWS_FORMAT: u8 = 3;
 /// The memory of a node. Clones share it.
 #[derive(Clone)]
 pub struct Greylist {
-    key: hmac::Key,
+    key: Hmac<Sha256>,
     earliest_ms: u64,
     state: Arc<Mutex<State>>,
 }
@@ -58,7 +59,7 @@ impl Greylist {
             origins: Times::new(GREYLIST_ORIGINS_MAX),
             news: News::default(),
         };
-        let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
+        let key = Hmac::new_from_slice(secret).expect("HMAC takes keys of any length");
         Greylist { key, earliest_ms: GREYLIST_EARLIEST_MS, state: Arc::new(Mutex::new(state)) }
     }
 
@@ -137,13 +138,13 @@ impl Greylist {
 
     /// Neither memory nor notices name people.
     fn name(&self, parts: &[&[u8]]) -> Key {
-        let mut context = hmac::Context::with_key(&self.key);
+        let mut context = self.key.clone();
         for part in parts {
             context.update(&(part.len() as u64).to_be_bytes());
             context.update(part);
         }
         let mut name = [0; 16];
-        name.iter_mut().zip(context.sign().as_ref()).for_each(|(to, from)| *to = *from);
+        name.iter_mut().zip(context.finalize().into_bytes()).for_each(|(to, from)| *to = from);
         Key::from_bytes(name)
     }
 }
@@ -237,6 +238,12 @@ mod tests {
         one.hear(&other.take_news().unwrap(), NOW).unwrap();
         assert!(one.knows(domain, NOW) && !one.knows(Origin::Domain("y.test"), NOW));
         assert!(one.hear(b"\x03garbage", NOW).is_err());
+    }
+
+    #[test]
+    fn keys_are_the_same_in_every_release() {
+        let key = Greylist::new(&[1; 32]).origin(Origin::Domain("x.test"));
+        assert_eq!(model::hex::encode(&key.bytes()), "283a58010e657a769f0934147321a183");
     }
 
     #[test]

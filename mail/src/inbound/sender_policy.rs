@@ -1,7 +1,7 @@
 //! Who may send in whose name: senders at MAIL, and the authors of messages of users.
 
-use super::SmtpServices;
-use mail::accounts::Account;
+use super::Inbound;
+use crate::accounts::Account;
 use protocols::smtp::server::Service;
 use protocols::smtp::submission::authors;
 use protocols::smtp::{EnhancedCode, Mail, Reply};
@@ -11,7 +11,7 @@ use protocols::smtp::{EnhancedCode, Mail, Reply};
 /// # Errors
 /// The reply that refuses it.
 pub async fn check_sender(
-    services: &SmtpServices,
+    services: &Inbound,
     service: Service,
     user: Option<&Account>,
     mail: &Mail,
@@ -39,7 +39,7 @@ pub async fn check_sender(
 ///
 /// # Errors
 /// The reply that refuses the message.
-pub async fn check_authors(services: &SmtpServices, user: &Account, header: &[u8]) -> Result<(), Reply> {
+pub async fn check_authors(services: &Inbound, user: &Account, header: &[u8]) -> Result<(), Reply> {
     match services.policy().find_foreign(user.id, &authors(header)).await? {
         Some(foreign) => Err(Reply::new(550, EnhancedCode::new(5, 7, 1), not_yours(user, foreign))),
         None => Ok(()),

@@ -1,0 +1,60 @@
+//! The envelope of a transaction: what MAIL and RCPT are answered.
+
+use super::{ContentFilter, InboundSession, sender_policy};
+use crate::accounts::Account;
+use crate::metrics::Refusal;
+use protocols::limits::smtp::{RECIPIENTS_MAX, SUBMITTED_RECIPIENTS_MAX};
+use protocols::smtp::server::Service;
+use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
+
+impl<F: ContentFilter> InboundSession<F> {
+    /// Begins a transaction. `user` is the account that has logged in. The driver asks content filters afterwards:
+    /// they need details of the connection.
+    ///
+    /// # Errors
+    /// The reply that refuses the sender.
+    pub async fn check_mail(&mut self, helo: &str, user: Option<&Account>, mail: &Mail) -> Result<(), Reply> {
+        self.recipients.clear();
+        self.targets = 0;
+        self.announced_bytes = mail.size;
+        sender_policy::check_sender(&self.services, self.service, user, mail).await?;
+        let Some(host) = &mut self.host else { return Ok(()) };
+        self.services.metrics.count(Refusal::Host, host.check_sender(helo, &self.services.hostname, mail))
+    }
+
+    /// Adds a recipient to the transaction.
+    ///
+    /// # Errors
+    /// The reply of the first check that refuses it.
+    pub async fn check_recipient(&mut self, user: Option<&Account>, recipient: &Recipient) -> Result<(), Reply> {
+        let metrics = &self.services.metrics;
+        if let Some(host) = &mut self.host {
+            metrics.count(Refusal::Host, host.check_recipient(recipient, self.recipients.len()).await)?;
+        }
+        let resolved = self.services.policy().check_recipient(self.service == Service::Submission, recipient).await?;
+        if self.service != Service::Submission {
+            // A user's message to several people goes to the others at once; the queue tries this one again.
+            metrics.count(Refusal::Quota, self.services.delivery.check_room(&resolved, self.announced_bytes))?;
+        }
+        let targets = self.targets + resolved.targets.len();
+        let most = if user.is_some() { SUBMITTED_RECIPIENTS_MAX } else { RECIPIENTS_MAX };
+        // A large alias counts with all it leads to (RFC 5321 section 4.5.3.1.10).
+        if targets > most {
+            return Err(Reply::new(452, EnhancedCode::new(4, 5, 3), "Too many recipients"));
+        }
+        if let Some(user) = user
+            && !self.services.sending.take(user.id, 1, self.services.clock.now())
+        {
+            tracing::warn!(account = user.address, session = %self.id, "rate limit: too many recipients within an hour");
+            let text = "Too many recipients within an hour, try again later";
+            return metrics.count(Refusal::SendingRate, Err(Reply::new(450, EnhancedCode::new(4, 7, 1), text)));
+        }
+        if let Some(host) = &mut self.host {
+            metrics.count(Refusal::Greylist, host.check_familiarity(&self.services, recipient).await)?;
+        }
+        metrics.count(Refusal::Filter, self.filter.recipient(&recipient.address.to_string()).await)?;
+        self.targets = targets;
+        self.recipients.push(resolved);
+        Ok(())
+    }
+}

@@ -1,0 +1,92 @@
+//! Incoming mail: which hosts, senders, recipients and messages are accepted, and in which order that is checked.
+//!
+//! ```text
+//! connect  DNS lists and reverse DNS, in the background                         screening
+//! MAIL     disk, quorum, the sender of a user, HELO                             envelope, sender_policy
+//! RCPT     DNS lists, directory, quota, sending rate, greylist, content filter  envelope
+//! DATA     authors, SPF, DKIM, DMARC, score, content filter, delivery           session, content, spool
+//! ```
+//! The DNS and content filters are behind traits; the greylist takes and gives the bytes that nodes exchange.
+
+mod authentication;
+mod content;
+mod content_filter;
+mod dns_list;
+mod envelope;
+pub mod greylist;
+mod reverse_dns;
+mod score;
+mod screening;
+mod sender_policy;
+mod session;
+mod spool;
+mod tarpit;
+mod trace_fields;
+
+pub use authentication::Authenticator;
+pub use content_filter::{ContentFilter, Findings};
+pub use dns_list::DnsList;
+pub use greylist::Greylist;
+pub use reverse_dns::HostName;
+pub use score::Thresholds;
+pub use screening::Screening;
+pub use session::InboundSession;
+
+use crate::body::Pieces;
+use crate::delivery::Delivery;
+use crate::directory::Directory;
+use crate::metrics::Metrics;
+use crate::recipients::Policy;
+use crate::reports::Counts;
+use crate::sending_rate::SendingRate;
+use cluster::{Bodies, Clock};
+use model::{BodyRef, MessageId, UnixMillis};
+use protocols::authentication::Results;
+use protocols::smtp::Envelope;
+use std::sync::Arc;
+
+/// What all inbound sessions of a node share.
+pub struct Inbound {
+    /// This host's name in greetings and trace fields.
+    pub hostname: String,
+    /// Where addresses lead.
+    pub directory: Directory,
+    /// Takes complete messages.
+    pub delivery: Delivery,
+    /// Where large messages are staged.
+    pub bodies: Arc<Bodies>,
+    /// Stamps messages.
+    pub clock: Arc<dyn Clock>,
+    /// Times acceptance.
+    pub metrics: Arc<Metrics>,
+    /// Memory for large messages.
+    pub pieces: Pieces,
+    /// Finds out where mail of other hosts comes from.
+    pub authenticator: Authenticator,
+    /// Finds out about hosts that bring mail.
+    pub screening: Screening,
+    /// Where results are counted for reports to the domains of authors, if they are.
+    pub counts: Option<Counts>,
+    /// Takes reports of other hosts.
+    pub reports: Arc<dyn ReportIntake>,
+    /// Bounds what users send.
+    pub sending: SendingRate,
+    /// Says whether the disk is too full to take mail.
+    pub is_full: Arc<dyn Fn() -> bool + Send + Sync>,
+}
+
+impl Inbound {
+    /// Who may send as whom, and where recipients lead.
+    pub fn policy(&self) -> Policy<'_> {
+        Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() }
+    }
+}
+
+/// Reads the DMARC and TLS reports that arrive as mail.
+pub trait ReportIntake: Send + Sync {
+    /// The authenticated source of a message to the address for reports; `None` when it is not to be read.
+    fn reporter(&self, envelope: &Envelope, results: Option<&Results>) -> Option<String>;
+
+    /// Reads the report in an accepted message, in the background. `from` is the result of [`Self::reporter`].
+    fn take(&self, bodies: Arc<Bodies>, id: MessageId, at: UnixMillis, from: String, mail: BodyRef);
+}

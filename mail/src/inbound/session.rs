@@ -1,0 +1,213 @@
+//! The policy side of one SMTP, submission or LMTP session: the state of its transaction, and the way of a message from
+//! DATA to delivery. The driver owns the connection and the protocol machine, and calls this for the machine's events.
+
+use super::screening::Host;
+use super::spool::Spool;
+use super::tarpit::Tarpit;
+use super::{ContentFilter, Inbound, sender_policy};
+use crate::accounts::Account;
+use crate::delivery::{Answers, listed};
+use crate::ids::{self, SessionId};
+use crate::recipients::Resolved;
+use model::MessageId;
+use model::limits::RECIPIENTS_MAX;
+use protocols::smtp::header_peek::HeaderFacts;
+use protocols::smtp::server::{Service, Verdict};
+use protocols::smtp::{EnhancedCode, Envelope, Reply};
+use std::io;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Decides on the senders, recipients and messages of one connection.
+pub struct InboundSession<F> {
+    /// The content filters of this session.
+    pub filter: F,
+    pub(super) services: Arc<Inbound>,
+    pub(super) service: Service,
+    pub(super) id: SessionId,
+    pub(super) peer: IpAddr,
+    /// Set for a public host that connects to the MX service.
+    pub(super) host: Option<Host>,
+    /// The accepted recipients of the transaction, and the number of targets that they resolve to.
+    pub(super) recipients: Vec<Resolved>,
+    pub(super) targets: usize,
+    /// What the client announced for the message (RFC 1870).
+    pub(super) announced_bytes: Option<u64>,
+    tarpit: Tarpit,
+    spool: Option<Spool>,
+    /// Why the message under way is not taken although it is still coming.
+    failure: Option<Reply>,
+    accepted: u64,
+}
+
+impl<F: ContentFilter> InboundSession<F> {
+    /// Starts the DNS lookups about `peer` in the background.
+    pub fn new(services: Arc<Inbound>, service: Service, id: SessionId, peer: IpAddr, filter: F) -> Self {
+        let host = (service == Service::Mx).then(|| Host::meet(&services, peer)).flatten();
+        InboundSession {
+            filter,
+            services,
+            service,
+            id,
+            peer,
+            host,
+            recipients: Vec::new(),
+            targets: 0,
+            announced_bytes: None,
+            tarpit: Tarpit::default(),
+            spool: None,
+            failure: None,
+            accepted: 0,
+        }
+    }
+
+    /// How long the client must stay silent before the greeting; `None` when it is not screened.
+    pub fn greeting_delay(&self) -> Option<Duration> {
+        self.host.as_ref().map(|_| self.services.screening.greeting_delay)
+    }
+
+    /// How long the tarpit delays the next reply, after `mistakes` errors of the client in all.
+    pub fn reply_delay(&mut self, mistakes: u32) -> Option<Duration> {
+        self.host.as_ref().and_then(|_| self.tarpit.delay(mistakes))
+    }
+
+    /// The number of messages accepted so far.
+    pub fn accepted(&self) -> u64 {
+        self.accepted
+    }
+
+    /// Forgets the recipients of the transaction.
+    pub fn reset(&mut self) {
+        self.recipients.clear();
+    }
+
+    /// DATA or the first BDAT.
+    ///
+    /// # Errors
+    /// The reply when a content filter refuses, or the message cannot be staged.
+    pub async fn begin_message(&mut self, envelope: Envelope) -> Result<(), Reply> {
+        self.failure = None;
+        let now = self.services.clock.now();
+        let recipients = std::mem::take(&mut self.recipients);
+        let (peer, id) = ((self.peer, self.service), ids::operation(now));
+        self.filter.begin(id.to_string()).await?;
+        let begun = Spool::begin(&self.services, id, envelope, recipients, peer, !self.filter.is_empty(), now).await;
+        self.spool = Some(begun.map_err(|error| not_stored(&error))?);
+        Ok(())
+    }
+
+    /// The next bytes of the message. A failure is reported by [`Self::end_message`].
+    pub async fn push(&mut self, bytes: &[u8]) {
+        self.store(bytes).await;
+        self.filter.take(bytes).await;
+    }
+
+    /// The header section has ended. `user` is the account that has logged in.
+    pub async fn end_header(&mut self, user: Option<&Account>, facts: &HeaderFacts) {
+        self.complete_header(user, facts).await;
+        let header = self.spool.as_ref().map(Spool::kept_header).unwrap_or_default();
+        self.filter.end_header(header, facts.ended_by_empty_line).await;
+    }
+
+    /// Drops the message under way, and returns its id.
+    pub fn abort_message(&mut self) -> Option<MessageId> {
+        self.reset();
+        self.spool.take().map(|spool| spool.id())
+    }
+
+    /// The message of `bytes` bytes is complete: checks and delivers it. An accepted message is durable (I1).
+    pub async fn end_message(&mut self, bytes: u64) -> Vec<Verdict> {
+        let answers = if self.service == Service::Lmtp { Answers::Each } else { Answers::One };
+        let Some(mut spool) = self.spool.take() else {
+            let reply = self
+                .failure
+                .take()
+                .unwrap_or_else(|| Reply::try_later("The message was not stored, please send it again"));
+            return vec![Verdict::Refuse(reply); RECIPIENTS_MAX];
+        };
+        let id = spool.id();
+        let sender = spool.envelope().mail.sender.clone();
+        let findings = match self.judge(&mut spool).await {
+            Ok(findings) if findings.is_discarded => {
+                tracing::info!(%id, session = %self.id, "message discarded by a milter");
+                return vec![accepted(id)];
+            }
+            Ok(findings) => findings,
+            Err(reply) => {
+                tracing::info!(%id, session = %self.id, %reply, "message refused");
+                self.services.metrics.messages_refused.increment();
+                return vec![Verdict::Refuse(reply)];
+            }
+        };
+        let reporter = self.services.reports.reporter(spool.envelope(), spool.results());
+        let message = match spool.finish(&self.services.hostname, findings, self.services.clock.now()).await {
+            Ok(message) => message,
+            Err(error) => {
+                return vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX];
+            }
+        };
+        let results = self.services.delivery.accept(&message, answers).await;
+        let refused = results.iter().find_map(|result| result.as_ref().err());
+        let (session, recipients) = (self.id, message.recipients.len());
+        let from = sender.as_ref().map(ToString::to_string).unwrap_or_default();
+        match refused {
+            None => {
+                let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
+                tracing::info!(%id, %session, from, to, recipients, bytes, "message accepted");
+            }
+            Some(reply) => tracing::info!(%id, %session, from, recipients, bytes, %reply, "message refused"),
+        }
+        let is_taken = results.iter().any(Result::is_ok);
+        if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {
+            self.services.reports.take(self.services.bodies.clone(), id, message.accepted_at, from, mail.clone());
+        }
+        self.accepted += u64::from(is_taken);
+        results.into_iter().map(|result| result.map_or_else(Verdict::Refuse, |()| accepted(id))).collect()
+    }
+
+    async fn store(&mut self, bytes: &[u8]) {
+        if let Some(spool) = &mut self.spool
+            && let Err(error) = spool.take(bytes).await
+        {
+            self.lose_message(not_stored(&error));
+        }
+    }
+
+    async fn complete_header(&mut self, user: Option<&Account>, facts: &HeaderFacts) {
+        let Some(spool) = &mut self.spool else { return };
+        if let Some(host) = &mut self.host {
+            host.note_header(facts);
+        }
+        if let Some(user) = user {
+            let header = spool.take_header();
+            if let Err(reply) = sender_policy::check_authors(&self.services, user, &header).await {
+                tracing::info!(id = %spool.id(), session = %self.id, %reply, "message refused");
+                return self.lose_message(reply);
+            }
+            let now = self.services.clock.now();
+            if let Err(error) = spool.complete_header(&header, facts, &self.services.hostname, now).await {
+                return self.lose_message(not_stored(&error));
+            }
+        }
+        spool.end_header();
+    }
+
+    /// The rest of the message is read, or the conversation would be out of step.
+    fn lose_message(&mut self, reply: Reply) {
+        self.failure = Some(reply);
+        self.spool = None;
+    }
+}
+
+fn accepted(id: MessageId) -> Verdict {
+    Verdict::AcceptWith(format!("Ok, message {id}").into())
+}
+
+pub(super) fn not_stored(error: &io::Error) -> Reply {
+    tracing::error!(%error, "failed to stage a message");
+    if error.kind() == io::ErrorKind::StorageFull {
+        return Reply::new(452, EnhancedCode::new(4, 3, 1), "Insufficient storage, try again later");
+    }
+    Reply::try_later("The message cannot be stored now, try again later")
+}
