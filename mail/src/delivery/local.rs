@@ -47,11 +47,11 @@ impl Delivery {
 
     /// The shard of a mailbox.
     pub(super) async fn shard_of(&self, target: &LocalTarget) -> Result<GroupId, Reply> {
-        match self.cluster.placement(target.account).await {
-            Ok(Some(shard)) => Ok(shard),
-            Ok(None) => Err(gone()),
-            Err(_) => Err(unavailable()),
-        }
+        let shard = match &self.placements {
+            Some(directory) => directory.account_by_id(target.account).map(|row| row.map(|row| row.shard)).ok(),
+            None => self.cluster.placement(target.account).await.ok(),
+        };
+        shard.ok_or_else(unavailable)?.ok_or_else(gone)
     }
 
     /// As [`Self::deliver_in`], to mailboxes that have room.

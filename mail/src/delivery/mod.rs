@@ -15,6 +15,7 @@ pub use enqueue::bounded;
 pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};
 
+use crate::directory::Directory;
 use crate::limits::queue::QUEUE_SHARD_TURN_MS;
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::metrics::Metrics;
@@ -68,17 +69,23 @@ pub struct Delivery {
     metrics: Arc<Metrics>,
     filters: Option<Arc<Filters>>,
     unlimited: Unlimited,
+    placements: Option<Directory>,
 }
 
 impl Delivery {
     /// `retry` says for how long queued messages are tried.
     pub fn new(cluster: Cluster, clock: Arc<dyn Clock>, retry: Retry, metrics: Arc<Metrics>) -> Self {
-        Delivery { cluster, clock, retry, metrics, filters: None, unlimited: Unlimited::default() }
+        Delivery { cluster, clock, retry, metrics, filters: None, unlimited: Unlimited::default(), placements: None }
     }
 
     /// Has the scripts of accounts decide about their mail.
     pub fn filtered_by(self, filters: Filters) -> Self {
         Delivery { filters: Some(Arc::new(filters)), ..self }
+    }
+
+    /// Looks up the shards of accounts in `directory` instead of the cluster's own.
+    pub fn placed_by(self, directory: Directory) -> Self {
+        Delivery { placements: Some(directory), ..self }
     }
 
     /// Takes responsibility. When this returns `Ok` for a recipient the message is durable (I1).

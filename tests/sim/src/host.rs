@@ -7,6 +7,7 @@ use super::random::Random;
 use cluster::runtime::simulation::Simulation;
 use cluster::runtime::{sleep, spawn};
 use cluster::{Clock, Cluster, Join, LogBounds, StartOptions};
+use mail::inbound::Inbound;
 use mail::mailbox::Mailboxes;
 use model::UnixMillis;
 use parking_lot::Mutex;
@@ -55,6 +56,8 @@ pub struct Life {
     pub cluster: Arc<Mutex<Started>>,
     /// What its mail sessions use, once the node has started.
     pub mailboxes: Arc<Mutex<Option<Mailboxes>>>,
+    /// What its SMTP sessions use, once the node has started.
+    pub inbound: Arc<Mutex<Option<Arc<Inbound>>>>,
 }
 
 /// How a node's start went.
@@ -196,6 +199,7 @@ impl Host {
             disk: self.flawed.clone(),
             cluster: started.clone(),
             mailboxes: Arc::default(),
+            inbound: Arc::default(),
         });
         let executor = executor::current();
         let start = async move {

@@ -198,6 +198,7 @@ async fn live(
     liveness::clients_end(world, || running.load(Relaxed)).await;
     if has_sessions {
         sessions::read_everywhere(world).await;
+        sessions::screening::check(world).await;
     }
     if has_jmap {
         snoozes::check(world, snoozer::ACCOUNT).await;

@@ -6,7 +6,7 @@ use super::host::{Host, Life, Started};
 use super::network::{Links, Machine, Weather};
 use super::queue::{self, Elsewhere};
 use super::random::Random;
-use super::sessions::here;
+use super::sessions::{here, inbound};
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
 use model::{AccountId, GroupId};
@@ -134,7 +134,9 @@ impl World {
                     }
                 };
                 queue::run(&world, machine, &cluster, &clock);
-                *life.mailboxes.lock() = Some(here::start(cluster, clock));
+                let mailboxes = here::start(cluster, clock);
+                *life.inbound.lock() = Some(inbound::start(mailboxes.proposer()));
+                *life.mailboxes.lock() = Some(mailboxes);
             };
             executor::current().spawn_for(life.owner, Box::pin(tending));
         }
@@ -159,6 +161,7 @@ impl World {
         let stop = async move {
             let running = life.cluster.lock().clone();
             life.mailboxes.lock().take();
+            life.inbound.lock().take();
             if let Started::Running(cluster) = running {
                 cluster.shutdown().await;
                 *life.cluster.lock() = Started::Starting;

@@ -5,7 +5,7 @@
 //! ```text
 //! user → imap_client → line ⇄ imap → mail::imap::MailboxSession → cluster
 //! jmap_user, snoozer → jmap_client → mail::mailbox::Mailboxes::exchange → cluster
-//! sender → line ⇄ smtp → mail::delivery::Delivery → cluster
+//! sender → line ⇄ smtp → mail::inbound::InboundSession → cluster
 //! pop3_user → line ⇄ pop3 → mail::pop3::Inbox → cluster
 //! filed_mail → mail::delivery::Delivery → cluster
 //! ```
@@ -15,6 +15,7 @@ pub mod guest;
 pub mod here;
 mod imap;
 pub mod imap_client;
+pub mod inbound;
 pub mod jmap_client;
 mod jmap_user;
 mod last;
@@ -22,6 +23,7 @@ mod line;
 mod pop3;
 pub mod pop3_user;
 pub mod reader;
+pub mod screening;
 mod sender;
 pub mod sharer;
 mod smtp;
@@ -38,13 +40,15 @@ use super::network::Machine;
 use super::world::{SHARDS, World};
 use line::Line;
 use model::AccountId;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// What a session speaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Service {
     Imap,
-    Smtp,
+    /// With the address of the client.
+    Smtp(IpAddr),
     Pop3,
 }
 
@@ -62,7 +66,7 @@ fn connect(world: &World, machine: Machine, service: Service) -> Option<Line> {
     let (near, far) = Line::between(&world.links, machine);
     let session: futures::future::BoxFuture<'static, ()> = match service {
         Service::Imap => Box::pin(imap::serve(far, mailboxes)),
-        Service::Smtp => Box::pin(smtp::serve(far, mailboxes.proposer().clone())),
+        Service::Smtp(peer) => Box::pin(smtp::serve(far, life.inbound.lock().clone()?, peer)),
         Service::Pop3 => Box::pin(pop3::serve(far, mailboxes)),
     };
     executor::current().spawn_for(life.owner, session);

@@ -2,6 +2,7 @@
 //! is taken: what comes after an unknown outcome is another message, which may be the second copy.
 
 use super::here::owner;
+use super::inbound::{ALLOWED, GREYLIST_DELAY_MS, unlisted};
 use super::line::Line;
 use super::user::write;
 use super::{Service, accounts, connect, name_of};
@@ -84,16 +85,17 @@ impl Sender {
 
     async fn send(&mut self, to: &[AccountId]) {
         let (number, bytes) = write(&self.world, &mut self.random, self.number);
+        let peer = if self.random.chance(25) { unlisted(0) } else { ALLOWED };
         for _ in 0..TRIES_MAX {
             let machine = self.world.any_machine();
-            let Some(line) = connect(&self.world, machine, Service::Smtp) else {
+            let Some(line) = connect(&self.world, machine, Service::Smtp(peer)) else {
                 sleep(Duration::from_millis(self.random.range(5, 200))).await;
                 continue;
             };
             to.iter().for_each(|account| self.world.book.lock().letters.begin(*account, number, &bytes));
             let before = Alone::now(&self.world, machine);
             let patience = Duration::from_millis(self.random.range(800, 9_500));
-            let mut conversation = Conversation { line, come: Vec::new(), has_sent: false };
+            let mut conversation = Conversation::new(line);
             let sent = timeout(patience, conversation.send(to, &bytes)).await.unwrap_or(None);
             match sent.unwrap_or(if conversation.has_sent { Sent::Unknown } else { Sent::Refused }) {
                 Sent::Taken => {
@@ -104,6 +106,9 @@ impl Sender {
                 Sent::Unknown => self.world.book.lock().unknown += 1,
                 Sent::Refused => {
                     to.iter().for_each(|account| self.world.book.lock().letters.refused(*account, number));
+                    if peer != ALLOWED {
+                        sleep(Duration::from_millis(GREYLIST_DELAY_MS)).await;
+                    }
                 }
             }
         }
@@ -118,7 +123,7 @@ impl Sender {
 }
 
 /// One connection.
-struct Conversation {
+pub(super) struct Conversation {
     line: Line,
     come: Vec<u8>,
     /// The whole message has left, with its last dot.
@@ -126,10 +131,26 @@ struct Conversation {
 }
 
 impl Conversation {
+    pub(super) fn new(line: Line) -> Self {
+        Conversation { line, come: Vec::new(), has_sent: false }
+    }
+
+    /// Sends an envelope without a message, and returns the code of the reply to RCPT; `None` when an earlier step fails.
+    pub(super) async fn offer(&mut self, to: AccountId) -> Option<u16> {
+        let mut code = self.reply().await?;
+        for command in envelope(&[to]) {
+            if code >= 400 {
+                return None;
+            }
+            self.say(format!("{command}\r\n").into_bytes()).await?;
+            code = self.reply().await?;
+        }
+        Some(code)
+    }
+
     /// Sends one message; `None` when the connection is lost.
     async fn send(&mut self, to: &[AccountId], bytes: &[u8]) -> Option<Sent> {
-        let mut commands = vec!["EHLO client.example.net".to_owned(), "MAIL FROM:<somebody@example.net>".to_owned()];
-        commands.extend(to.iter().map(|account| format!("RCPT TO:<{}@example.org>", name_of(*account))));
+        let mut commands = envelope(to);
         commands.push("DATA".to_owned());
         self.reply().await?;
         for command in commands {
@@ -165,4 +186,11 @@ impl Conversation {
             self.come.extend_from_slice(&self.line.receive().await?);
         }
     }
+}
+
+/// The commands before DATA.
+fn envelope(to: &[AccountId]) -> Vec<String> {
+    let mut commands = vec!["EHLO client.example.net".to_owned(), "MAIL FROM:<somebody@example.net>".to_owned()];
+    commands.extend(to.iter().map(|account| format!("RCPT TO:<{}@example.org>", name_of(*account))));
+    commands
 }

@@ -1,31 +1,21 @@
-//! The machine's side of an SMTP connection: feeds `protocols::smtp::server` and answers what it asks, as
-//! `node/src/servers/smtp/session.rs` and `reception.rs` do. All recipients of a message live in one shard, so its delivery is one
-//! entry; what `node` gives to several shards goes through the queue, which is simulated elsewhere.
+//! The machine's side of an SMTP connection: passes the events of `protocols::smtp::server` to `mail::inbound`, as the
+//! node's driver does. All recipients of a message live in one shard, so its delivery is one entry.
 
-use super::account_of;
-use super::here::{delivery, owner, pieces};
 use super::line::Line;
-use crate::world::shard_of;
-use mail::accounts::Proposer;
-use mail::body::BodyWriter;
-use mail::recipients::LocalTarget;
-use mail::scripts::Arrival;
-use model::{AccountId, BodyRef, GroupId, MessageId};
-use protocols::address::Address;
+use mail::ids::SessionId;
+use mail::inbound::{ContentFilter, Findings, Inbound, InboundSession};
+use protocols::smtp::Reply;
 use protocols::smtp::server::{Config, Event, NotAwaited, Server, Service, Tls, Verdict};
-use protocols::smtp::{EnhancedCode, Envelope, Mail, Reply, received};
-use std::collections::BTreeSet;
-use std::io;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
+use std::sync::Arc;
 
-const HOSTNAME: &str = "mx.example.org";
 /// More than any message here has.
 const MESSAGE_BYTES_MAX: u64 = 1 << 20;
 
-/// Talks until the client is gone.
-pub async fn serve(line: Line, proposer: Proposer) {
+/// Serves a client at `peer` until it is gone.
+pub async fn serve(line: Line, services: Arc<Inbound>, peer: IpAddr) {
     let config = Config {
-        hostname: HOSTNAME.into(),
+        hostname: services.hostname.clone(),
         service: Service::Mx,
         message_bytes_max: MESSAGE_BYTES_MAX,
         tls: Tls::Absent,
@@ -33,15 +23,14 @@ pub async fn serve(line: Line, proposer: Proposer) {
         channel_binding: None,
         auth: None,
     };
-    Driver { line, proposer, machine: Server::new(config), recipients: BTreeSet::new(), coming: None }.run().await;
+    let inbound = InboundSession::new(services, Service::Mx, SessionId(0), peer, NoFilter);
+    Driver { line, machine: Server::new(config), inbound }.run().await;
 }
 
 struct Driver {
     line: Line,
-    proposer: Proposer,
     machine: Server,
-    recipients: BTreeSet<AccountId>,
-    coming: Option<(MessageId, GroupId, io::Result<BodyWriter>)>,
+    inbound: InboundSession<NoFilter>,
 }
 
 impl Driver {
@@ -68,109 +57,65 @@ impl Driver {
         }
     }
 
-    /// Does one thing; false when the session is over.
+    /// Handles one event; false when the session is over.
     async fn act(&mut self, event: Event) -> bool {
         let answered = match event {
             Event::Write(bytes) => return self.line.send(bytes).await,
-            Event::CheckMail(_) => {
-                self.recipients.clear();
-                self.machine.answer_mail(Verdict::Accept)
+            Event::CheckMail(mail) => {
+                let checked = self.inbound.check_mail(self.machine.helo().unwrap_or_default(), None, &mail).await;
+                self.machine.answer_mail(verdict(checked))
             }
-            Event::CheckRecipient(recipient) => match account_of(recipient.address.local_part()) {
-                Some(account) => {
-                    self.recipients.insert(account);
-                    self.machine.answer_recipient(Verdict::Accept)
-                }
-                None => {
-                    let refusal = Reply::new(550, EnhancedCode::new(5, 1, 1), "No such user here");
-                    self.machine.answer_recipient(Verdict::Refuse(refusal))
-                }
-            },
-            Event::DataStart(envelope) => self.begin(&envelope).await,
+            Event::CheckRecipient(recipient) => {
+                self.machine.answer_recipient(verdict(self.inbound.check_recipient(None, &recipient).await))
+            }
+            Event::DataStart(envelope) => {
+                self.machine.answer_data_start(verdict(self.inbound.begin_message(*envelope).await))
+            }
             Event::DataChunk(bytes) => {
-                if let Some((_, shard, coming)) = &mut self.coming
-                    && let Ok(body) = coming
-                    && let Err(error) = body.write(&bytes, || self.proposer.cluster.push(*shard)).await
-                {
-                    *coming = Err(error);
-                }
+                self.inbound.push(&bytes).await;
                 Ok(())
             }
-            Event::DataEnd { .. } => {
-                let verdict = self.end().await;
-                self.machine.answer_data_end(vec![verdict])
+            Event::HeaderEnd(facts) => {
+                self.inbound.end_header(None, &facts).await;
+                Ok(())
             }
+            Event::DataEnd { bytes } => self.machine.answer_data_end(self.inbound.end_message(bytes).await),
             Event::DataAbort(_) => {
-                self.coming = None;
+                self.inbound.abort_message();
                 Ok(())
             }
-            Event::HeaderEnd(_) | Event::Fact(_) => Ok(()),
+            Event::Fact(_) => Ok(()),
             Event::StartTls | Event::CheckPassword { .. } | Event::NeedScram { .. } => Err(NotAwaited),
             Event::Close(_) => return false,
         };
         answered.is_ok()
     }
-
-    /// Puts the trace fields in front.
-    async fn begin(&mut self, envelope: &Envelope) -> Result<(), NotAwaited> {
-        let Some(first) = self.recipients.first() else { return Err(NotAwaited) };
-        let id = self.proposer.operation();
-        let received = received::header(&received::Received {
-            helo: &envelope.helo,
-            peer: IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)),
-            peer_name: None,
-            by: HOSTNAME,
-            transport: envelope.transport,
-            tls: None,
-            id: &id.to_hex(),
-            recipient: None,
-            time: i64::try_from(self.proposer.clock.now() / 1000).unwrap_or_default(),
-        });
-        let (cluster, shard) = (&self.proposer.cluster, shard_of(*first));
-        let mut body = BodyWriter::new(&cluster.bodies(), &pieces());
-        let fields = received::return_path(envelope.mail.sender.as_ref()) + &received;
-        let begun = body.write(fields.as_bytes(), || cluster.push(shard)).await.map(|()| body);
-        self.coming = Some((id, shard, begun));
-        self.machine.answer_data_start(Verdict::Accept)
-    }
-
-    /// All bytes are here.
-    async fn end(&mut self) -> Verdict {
-        let finished = match self.coming.take() {
-            Some((id, shard, Ok(body))) => {
-                body.finish(|| self.proposer.cluster.push(shard)).await.map(|body| (id, body))
-            }
-            Some((.., Err(error))) => Err(error),
-            None => Err(io::Error::other("no message has come")),
-        };
-        match finished {
-            Ok((id, body)) => self.deliver(id, body).await,
-            Err(_) => Verdict::Refuse(Reply::try_later("The message cannot be stored now, try again later")),
-        }
-    }
-
-    /// The message's id is that of its delivery, so that no mailbox gets it twice (I7).
-    async fn deliver(&mut self, message: MessageId, body: BodyRef) -> Verdict {
-        let accounts: Vec<AccountId> = std::mem::take(&mut self.recipients).into_iter().collect();
-        let Some(first) = accounts.first().copied() else {
-            return Verdict::Refuse(Reply::try_later("The recipients are lost"));
-        };
-        let mut targets: Vec<LocalTarget> = accounts.iter().copied().filter_map(target).collect();
-        let arrival = Arrival { id: message, mail: Mail::default(), body };
-        let delivery = delivery(&self.proposer);
-        delivery.add_delivered_to(&arrival, &mut targets).await;
-        let delivered = delivery
-            .deliver_in(shard_of(first), self.proposer.operation(), &arrival, &targets)
-            .await
-            .and_then(|each| each.into_iter().collect::<Result<Vec<()>, Reply>>());
-        match delivered {
-            Ok(_) => Verdict::AcceptWith(format!("Ok, message {}", message.to_hex()).into()),
-            Err(reply) => Verdict::Refuse(reply),
-        }
-    }
 }
 
-fn target(account: AccountId) -> Option<LocalTarget> {
-    let address = owner(account).address;
-    Some(LocalTarget { account, recipient: Address::parse(&address).ok()?, address, folder: None, body: None })
+fn verdict(checked: Result<(), Reply>) -> Verdict {
+    checked.map_or_else(Verdict::Refuse, |()| Verdict::Accept)
+}
+
+struct NoFilter;
+
+impl ContentFilter for NoFilter {
+    fn is_empty(&self) -> bool {
+        true
+    }
+
+    async fn recipient(&mut self, _: &str) -> Result<(), Reply> {
+        Ok(())
+    }
+
+    async fn begin(&mut self, _: String) -> Result<(), Reply> {
+        Ok(())
+    }
+
+    async fn take(&mut self, _: &[u8]) {}
+
+    async fn end_header(&mut self, _: &[u8], _: bool) {}
+
+    async fn end(&mut self) -> Result<Findings, Reply> {
+        Ok(Findings::default())
+    }
 }

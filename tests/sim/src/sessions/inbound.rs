@@ -1,0 +1,116 @@
+//! The inbound policy of a simulated machine: two DNS lists, a junk score, and a greylist that the nodes share.
+
+use super::here::{Owners, delivery, pieces};
+use cluster::Bodies;
+use cluster::runtime::{sleep, spawn};
+use futures::future::BoxFuture;
+use mail::accounts::Proposer;
+use mail::directory::Directory;
+use mail::dns::Resolver;
+use mail::inbound::{Authenticator, DnsList, Greylist, Inbound, ReportIntake, Screening, Thresholds};
+use mail::sending_rate::SendingRate;
+use model::{BodyRef, MessageId, UnixMillis};
+use protocols::authentication::{Answer, Question, Results};
+use protocols::smtp::Envelope;
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// A host on the allow list. These addresses are only names within the simulation; private ones are not screened.
+pub const ALLOWED: IpAddr = IpAddr::V4(Ipv4Addr::new(11, 0, 0, 1));
+/// A host on the block list.
+pub const BLOCKED: IpAddr = IpAddr::V4(Ipv4Addr::new(11, 0, 0, 2));
+/// How soon a greylisted host may retry: short, as a run is.
+pub const GREYLIST_DELAY_MS: u64 = 400;
+/// How often a node sends what its greylist has learned.
+const SYNC_INTERVAL: Duration = Duration::from_millis(250);
+const DNS_LATENCY: Duration = Duration::from_millis(3);
+const HOSTNAME: &str = "mx.example.org";
+
+/// A host on no list, in a network of its own.
+pub fn unlisted(network: u8) -> IpAddr {
+    IpAddr::V4(Ipv4Addr::new(12, 0, network, 1))
+}
+
+/// Starts the inbound policy of a node, with an empty greylist.
+pub fn start(proposer: &Proposer) -> Arc<Inbound> {
+    let greylist = Greylist::new(&[7; 32]).waiting(GREYLIST_DELAY_MS);
+    share(&greylist, proposer);
+    let directory = Directory::new(Owners);
+    Arc::new(Inbound {
+        hostname: HOSTNAME.into(),
+        directory: directory.clone(),
+        delivery: delivery(proposer).placed_by(directory.clone()),
+        bodies: proposer.cluster.bodies(),
+        clock: proposer.clock.clone(),
+        metrics: Arc::default(),
+        pieces: pieces(),
+        authenticator: Authenticator {
+            dns: Arc::new(Lists),
+            directory,
+            hostname: HOSTNAME.into(),
+            enforces: true,
+            trusted_forwarders: Vec::new(),
+        },
+        screening: Screening {
+            dns: Arc::new(Lists),
+            block_lists: vec![DnsList::new("block.example".into())],
+            allow_lists: vec![DnsList::new("allow.example".into())],
+            requires_name: false,
+            greylist: Some(greylist),
+            // Out of reach: the checks expect every message in the inbox.
+            thresholds: Some(Thresholds { junk: 100, quarantine: None, reject: None }),
+            greeting_delay: Duration::ZERO,
+        },
+        counts: None,
+        reports: Arc::new(NoReports),
+        sending: SendingRate::new(0),
+        is_full: Arc::new(|| false),
+    })
+}
+
+/// Exchanges the greylist's updates with the other nodes.
+fn share(greylist: &Greylist, proposer: &Proposer) {
+    let (receiver, clock) = (greylist.clone(), proposer.clock.clone());
+    proposer.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
+        receiver.hear(notice, clock.now()).expect("nodes send no other notices here");
+    }));
+    let (greylist, cluster) = (greylist.clone(), proposer.cluster.clone());
+    spawn(async move {
+        loop {
+            sleep(SYNC_INTERVAL).await;
+            if let Some(notice) = greylist.take_news() {
+                cluster.notify_members(notice.into()).await;
+            }
+        }
+    });
+}
+
+/// A DNS that has the two lists, with their test entries, and nothing else.
+struct Lists;
+
+impl Resolver for Lists {
+    fn answer<'a>(&'a self, question: &'a Question) -> BoxFuture<'a, Answer> {
+        const ENTRIES: [&str; 4] =
+            ["2.0.0.127.allow.example", "2.0.0.127.block.example", "1.0.0.11.allow.example", "2.0.0.11.block.example"];
+        Box::pin(async move {
+            sleep(DNS_LATENCY).await;
+            match question {
+                Question::Addresses4(name) if ENTRIES.contains(&name.as_str()) => {
+                    Answer::Addresses(vec![Ipv4Addr::new(127, 0, 0, 2).into()])
+                }
+                _ => Answer::Nothing { name_exists: false },
+            }
+        })
+    }
+}
+
+struct NoReports;
+
+impl ReportIntake for NoReports {
+    fn reporter(&self, _: &Envelope, _: Option<&Results>) -> Option<String> {
+        None
+    }
+
+    fn take(&self, _: Arc<Bodies>, _: MessageId, _: UnixMillis, _: String, _: BodyRef) {}
+}
