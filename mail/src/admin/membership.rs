@@ -77,10 +77,7 @@ pub(super) async fn list_tokens(admin: &Admin) -> Result<AdminReply, AdminError>
 /// Takes the id, or the whole token, whose third part it is.
 pub(super) async fn revoke_token(admin: &Admin, text: &str) -> Result<AdminReply, AdminError> {
     let id = text.trim().split('.').nth(2).unwrap_or(text.trim());
-    let digits = |at: usize| id.get(at..at + 2).and_then(|pair| u8::from_str_radix(pair, 16).ok());
-    let token: Option<Vec<u8>> = (0..id.len()).step_by(2).map(digits).collect();
-    let token = token.and_then(|bytes| TokenId::try_from(bytes).ok());
-    let Some(token) = token else {
+    let Some(token) = hex::decode(id) else {
         return Err(AdminError::Refused(
             "invalid token ID: expected 16 hexadecimal digits, see: mailnode token list".to_owned(),
         ));

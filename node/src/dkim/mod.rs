@@ -14,8 +14,9 @@ impl KeyGenerator for SystemKeyGenerator {
     fn private_key(&self, algorithm: Algorithm) -> Result<Vec<u8>, String> {
         match algorithm {
             Algorithm::Ed25519Sha256 => Ok(mail::ids::random::<32>().to_vec()),
-            Algorithm::RsaSha256 => rsa::private_key(&ring::rand::SystemRandom::new())
-                .map_err(|_| "cannot get random bytes for new keys".to_owned()),
+            Algorithm::RsaSha256 => {
+                rsa::private_key().map_err(|error| format!("failed to generate an RSA key: {error}"))
+            }
         }
     }
 }

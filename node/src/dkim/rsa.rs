@@ -1,20 +1,14 @@
 //! Generates RSA keys. Nothing else is done with the crate `rsa`: ring checks each key when it is parsed, and signs.
 
-use rand::SeedableRng as _;
-use rand::rngs::StdRng;
-use ring::error::Unspecified;
-use ring::rand::SecureRandom;
+use rand::rngs::SysRng;
 use rsa::pkcs1::EncodeRsaPrivateKey as _;
 
 /// Bits of a key: RFC 8301 section 3.2 asks for 2,048, and longer records do not fit into one string of a TXT record twice over.
 const BITS: usize = 2048;
 
 /// A new `RSAPrivateKey` in DER (RFC 8017 appendix A.1.2). Takes some tenths of a second.
-pub fn private_key(random: &dyn SecureRandom) -> Result<Vec<u8>, Unspecified> {
-    let mut seed = [0; 32];
-    random.fill(&mut seed)?;
-    let key = rsa::PrivateKey::new(&mut StdRng::from_seed(seed), BITS).map_err(|_| Unspecified)?;
-    Ok(key.to_pkcs1_der().map_err(|_| Unspecified)?.as_bytes().to_vec())
+pub fn private_key() -> rsa::Result<Vec<u8>> {
+    Ok(rsa::PrivateKey::new(&mut SysRng, BITS)?.to_pkcs1_der()?.as_bytes().to_vec())
 }
 
 #[cfg(test)]
@@ -22,13 +16,12 @@ mod tests {
     use super::*;
     use num_bigint::BigUint;
     use protocols::dkim::{Algorithm, SigningKey};
-    use ring::rand::SystemRandom;
     use rsa::pkcs1::RsaPrivateKeyRef;
     use rsa::pkcs1::der::Decode as _;
 
     #[test]
     fn ring_takes_the_keys_and_their_factors_are_prime() {
-        let secret = private_key(&SystemRandom::new()).unwrap();
+        let secret = private_key().unwrap();
         let key = SigningKey::new(Algorithm::RsaSha256, &secret).unwrap();
         assert!(key.record().starts_with("v=DKIM1; k=rsa; p=MIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEA"));
         // ring does not test primality; this is Fermat's test.
