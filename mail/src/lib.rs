@@ -26,6 +26,7 @@ pub mod limits;
 pub mod mailbox;
 pub mod metrics;
 pub mod optional;
+pub mod peer_messages;
 pub mod pop3;
 pub mod queue;
 pub mod quota;

@@ -3,14 +3,12 @@
 
 use crate::auth::logins::{Counters, Key};
 use crate::limits::logins::Rule;
+use crate::peer_messages::Broadcast;
 use model::{AccountId, ReadError, UnixMillis, codec};
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// The format of news: the first byte of a notice, by which nodes know it from others (`boot/notices.rs` of the node).
-pub const NEWS_FORMAT: u8 = 4;
 
 const HOUR_MS: u64 = 3_600_000;
 /// Accounts that are counted at a time.
@@ -56,7 +54,7 @@ impl SendingRate {
     /// What the other nodes have not been told, as a notice.
     pub fn take_news(&self) -> Option<Vec<u8>> {
         let news: Vec<(Key, u32)> = std::mem::take(&mut self.0.as_ref()?.lock().news).into_iter().collect();
-        (!news.is_empty()).then(|| codec::encode_as(NEWS_FORMAT, &news))
+        (!news.is_empty()).then(|| codec::encode_as(Broadcast::SendingRate.tag(), &news))
     }
 
     /// A notice of another node.
@@ -64,7 +62,7 @@ impl SendingRate {
     /// # Errors
     /// When the bytes are of another kind.
     pub fn hear(&self, notice: &[u8], now: UnixMillis) -> Result<(), ReadError> {
-        let news: Vec<(Key, u32)> = codec::decode_as(NEWS_FORMAT, notice)?;
+        let news: Vec<(Key, u32)> = codec::decode_as(Broadcast::SendingRate.tag(), notice)?;
         if let Some(state) = &self.0 {
             let mut state = state.lock();
             news.into_iter().take(ACCOUNTS_MAX).for_each(|(key, recipients)| state.counters.add(key, recipients, now));

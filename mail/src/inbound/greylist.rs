@@ -7,6 +7,7 @@ use crate::limits::inbound::{
     GREYLIST_EARLIEST_MS, GREYLIST_LATEST_MS, GREYLIST_NEWS_MAX, GREYLIST_ORIGIN_LIFETIME_MS, GREYLIST_ORIGINS_MAX,
     GREYLIST_TOLD_AGAIN_MS, GREYLIST_TRIES_MAX,
 };
+use crate::peer_messages::Broadcast;
 use hmac::{Hmac, Mac as _};
 use model::{ReadError, UnixMillis, codec};
 use parking_lot::Mutex;
@@ -15,9 +16,6 @@ use sha2::Sha256;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
-
-/// The format of news: the first byte of a notice, by which nodes know it from others (`boot/notices.rs`).
-pub const NEWS_FORMAT: u8 = 3;
 
 /// The memory of a node. Clones share it.
 #[derive(Clone)]
@@ -104,7 +102,7 @@ impl Greylist {
     /// What the other nodes have not been told, as a notice.
     pub fn take_news(&self) -> Option<Vec<u8>> {
         let news = std::mem::take(&mut self.state.lock().news);
-        (news != News::default()).then(|| codec::encode_as(NEWS_FORMAT, &news))
+        (news != News::default()).then(|| codec::encode_as(Broadcast::Greylist.tag(), &news))
     }
 
     /// A notice of another node, whose clock may differ.
@@ -112,7 +110,7 @@ impl Greylist {
     /// # Errors
     /// When the bytes are of another kind.
     pub fn hear(&self, notice: &[u8], now: UnixMillis) -> Result<(), ReadError> {
-        let news: News = codec::decode_as(NEWS_FORMAT, notice)?;
+        let news: News = codec::decode_as(Broadcast::Greylist.tag(), notice)?;
         let mut state = self.state.lock();
         for (message, first) in news.tries.into_iter().take(GREYLIST_NEWS_MAX) {
             let known = state.tries.get(message).filter(|known| now.saturating_sub(*known) <= GREYLIST_LATEST_MS);

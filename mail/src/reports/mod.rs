@@ -8,5 +8,5 @@ pub mod schedule;
 mod tables;
 
 pub use counts::Counts;
-pub use peer_query::{FORMAT as QUESTION_FORMAT, Question};
+pub use peer_query::Question;
 pub use tables::{Day, Messages, Table};

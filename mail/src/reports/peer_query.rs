@@ -1,11 +1,9 @@
 //! What nodes ask each other about reports.
 
+use crate::peer_messages::Query;
 use bytes::Bytes;
 use model::codec;
 use serde::{Deserialize, Serialize};
-
-/// The format of these questions. Those about messages have another one (`boot/questions.rs`).
-pub const FORMAT: u8 = 2;
 
 /// A question.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -27,7 +25,7 @@ pub enum Question {
 impl Question {
     /// As it is sent.
     pub fn encode(&self) -> Bytes {
-        codec::encode_as(FORMAT, self).into()
+        codec::encode_as(Query::Reports.tag(), self).into()
     }
 
     /// Reads one.
@@ -35,6 +33,6 @@ impl Question {
     /// # Errors
     /// When it is another kind of question, in words.
     pub fn decode(question: &[u8]) -> Result<Question, String> {
-        codec::decode_as(FORMAT, question).map_err(|error| error.to_string())
+        codec::decode_as(Query::Reports.tag(), question).map_err(|error| error.to_string())
     }
 }

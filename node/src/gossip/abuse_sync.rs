@@ -6,6 +6,7 @@ use crate::context::Services;
 use mail::auth::logins::Logins;
 use mail::inbound::Greylist;
 use mail::limits::logins::{KNOWN_SAVE_INTERVAL, NEWS_INTERVAL};
+use mail::peer_messages::Broadcast;
 use std::path::Path;
 use tokio::time::Instant;
 
@@ -36,7 +37,7 @@ async fn tell(services: &Services, logins: &Logins) {
         broadcast::tell(services, notice).await;
     }
     if let Some(news) = logins.take_news() {
-        broadcast::tell(services, model::codec::encode(&news)).await;
+        broadcast::tell(services, model::codec::encode_as(Broadcast::Logins.tag(), &news)).await;
     }
 }
 

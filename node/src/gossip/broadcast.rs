@@ -1,12 +1,11 @@
-//! Hands notices of other nodes to those they are for, by their format: news of logins, of greylisted hosts, of what users send, and MTA-STS
-//! policies. A node of an earlier release knows news of logins only and ignores the others.
+//! Sends broadcasts to the other nodes, and dispatches theirs by kind.
 
 use crate::context::Services;
-use crate::outbound::queue::sts::{self, Policies};
+use crate::outbound::queue::sts::Policies;
 use mail::auth::logins::News;
-use mail::inbound::greylist;
-use mail::sending_rate;
-use model::Feature;
+use mail::peer_messages::Broadcast;
+use model::codec::decode_as;
+use model::{Feature, ReadError};
 use std::sync::Arc;
 
 /// Sends a notice to the other nodes, once: those that are out of reach do without it.
@@ -22,13 +21,12 @@ pub fn hear(services: &Services, policies: Policies) {
     let sending = services.sending.clone();
     let (greylist, clock) = (services.greylist.clone(), Arc::clone(&services.clock));
     services.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
-        let heard = match notice.first() {
-            Some(&sts::FORMAT) => policies.hear(notice),
-            Some(&sending_rate::NEWS_FORMAT) => sending.hear(notice, clock.now()),
-            Some(&greylist::NEWS_FORMAT) => {
-                greylist.as_ref().map_or(Ok(()), |greylist| greylist.hear(notice, clock.now()))
-            }
-            _ => model::codec::decode::<News>(notice).map(|news| logins.hear(&news)),
+        let heard = match Broadcast::of(notice) {
+            Some(Broadcast::Logins) => decode_as(Broadcast::Logins.tag(), notice).map(|news: News| logins.hear(&news)),
+            Some(Broadcast::MtaStsPolicies) => policies.hear(notice),
+            Some(Broadcast::Greylist) => greylist.as_ref().map_or(Ok(()), |list| list.hear(notice, clock.now())),
+            Some(Broadcast::SendingRate) => sending.hear(notice, clock.now()),
+            None => Err(ReadError("unknown kind of broadcast".into())),
         };
         if let Err(error) = heard {
             tracing::debug!(%error, "a notice of another node cannot be read");

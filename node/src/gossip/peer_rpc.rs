@@ -1,5 +1,4 @@
-//! Hands questions of other nodes to those who answer them, by their format: what happened to messages, what is known for reports, the
-//! key of the certificate, the source addresses. A node of an earlier release answers the first alone.
+//! Answers the queries of other nodes, each by the module that has the state.
 
 use crate::context::Services;
 use crate::observe::trace;
@@ -7,7 +6,7 @@ use crate::outbound::queue::sources;
 use crate::tls::tlsa;
 use bytes::Bytes;
 use futures::FutureExt;
-use mail::reports;
+use mail::peer_messages::Query;
 use std::sync::Arc;
 
 /// From now on questions are answered.
@@ -15,10 +14,11 @@ pub fn answer(services: &Services) {
     let (data, reports) = (services.config.data.clone(), services.reports.clone());
     let (hostname, tls) = (services.config.hostname.clone(), services.tls.clone());
     let source_addresses = sources::answer(&hostname, &services.config.source_addresses);
-    services.cluster.set_question_handler(Arc::new(move |question: Bytes| match question.first() {
-        Some(&reports::QUESTION_FORMAT) => reports.clone().answer(question).boxed(),
-        Some(&tlsa::QUESTION_FORMAT) => std::future::ready(tlsa::answer(&hostname, &tls)).boxed(),
-        Some(&sources::QUESTION_FORMAT) => std::future::ready(Ok(source_addresses.clone())).boxed(),
-        _ => trace::answer(data.clone(), question).boxed(),
+    services.cluster.set_question_handler(Arc::new(move |question: Bytes| match Query::of(&question) {
+        Some(Query::Reports) => reports.clone().answer(question).boxed(),
+        Some(Query::Tlsa) => std::future::ready(tlsa::answer(&hostname, &tls)).boxed(),
+        Some(Query::SourceAddresses) => std::future::ready(Ok(source_addresses.clone())).boxed(),
+        Some(Query::Trace) => trace::answer(data.clone(), question).boxed(),
+        None => std::future::ready(Err("unknown kind of query".to_owned())).boxed(),
     }));
 }

@@ -3,11 +3,9 @@
 use super::Tls;
 use bytes::Bytes;
 use cluster::Cluster;
+use mail::peer_messages::Query;
 use model::codec;
 use std::collections::BTreeSet;
-
-/// The question for a node's record consists of this byte.
-pub const QUESTION_FORMAT: u8 = b'K';
 
 /// This node's answer: its host name and the value of its record.
 ///
@@ -23,7 +21,7 @@ pub fn answer(hostname: &str, tls: &Tls) -> Result<Bytes, String> {
 /// # Errors
 /// The node that gave no answer. An incomplete set of records would make others refuse its certificate.
 pub async fn of_all_nodes(cluster: &Cluster, hostname: &str, tls: &Tls) -> Result<BTreeSet<(String, String)>, String> {
-    let mut answers = cluster.ask_members(Bytes::from_static(&[QUESTION_FORMAT])).await;
+    let mut answers = cluster.ask_members(Bytes::copy_from_slice(&[Query::Tlsa.tag()])).await;
     answers.push((hostname.to_owned(), answer(hostname, tls)));
     answers
         .into_iter()

@@ -10,6 +10,7 @@ pub use question::way;
 use super::journal::{Bounds, Journal};
 use crate::limits::{TRACE_BYTES_MAX, TRACE_LIFETIME, TRACE_SEGMENT_BYTES};
 use bytes::Bytes;
+use mail::peer_messages::Query;
 use model::codec;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -32,7 +33,7 @@ pub fn start(data: &Path) -> io::Result<()> {
 /// # Errors
 /// Why there is no answer, in words.
 pub async fn answer(data: PathBuf, question: Bytes) -> Result<Bytes, String> {
-    let question = codec::decode(&question).map_err(|error| error.to_string())?;
+    let question = codec::decode_as(Query::Trace.tag(), &question).map_err(|error| error.to_string())?;
     let read = tokio::task::spawn_blocking(move || question::answer(&folder(&data), &question));
     let lines = read.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
     Ok(codec::encode(&lines).into())

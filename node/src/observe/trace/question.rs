@@ -6,6 +6,7 @@ use crate::limits::{TRACE_ANSWER_BYTES_MAX, TRACED_MESSAGES_MAX};
 use crate::observe::journal::lines;
 use cluster::Cluster;
 use futures::future::join;
+use mail::peer_messages::Query;
 use model::{OperationId, codec};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -60,7 +61,7 @@ type Answers = Vec<(String, Result<Vec<String>, String>)>;
 /// Every node's answer, this one's first.
 async fn ask(cluster: &Cluster, config: &Config, question: Question) -> io::Result<Answers> {
     let here = folder(&config.data);
-    let asked = codec::encode(&question);
+    let asked = codec::encode_as(Query::Trace.tag(), &question);
     let read = tokio::task::spawn_blocking(move || answer(&here, &question));
     let (read, others) = join(read, cluster.ask_members(asked.into())).await;
     let mut answers = vec![(config.name.clone(), Ok(read.map_err(io::Error::other)??))];

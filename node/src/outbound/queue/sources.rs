@@ -3,12 +3,10 @@
 
 use bytes::Bytes;
 use cluster::Cluster;
+use mail::peer_messages::Query;
 use model::codec;
 use protocols::smtp::client::Outcome;
 use std::net::{IpAddr, Ipv6Addr};
-
-/// The question for a node's source addresses consists of this byte.
-pub const QUESTION_FORMAT: u8 = b'S';
 
 /// What refusals without a specific status code say when they concern the client's address.
 const ADDRESS_WORDS: [&str; 6] = ["ipv6", "ptr", "rdns", "reverse", "spf", "hostname"];
@@ -76,7 +74,7 @@ pub struct ClusterSources {
 
 /// Asks the other nodes; `hostname` and `sources` are this node's.
 pub async fn of_all_nodes(cluster: &Cluster, hostname: &str, sources: &[IpAddr]) -> ClusterSources {
-    let mut answers = cluster.ask_members(Bytes::from_static(&[QUESTION_FORMAT])).await;
+    let mut answers = cluster.ask_members(Bytes::copy_from_slice(&[Query::SourceAddresses.tag()])).await;
     answers.push((hostname.to_owned(), Ok(answer(hostname, sources))));
     let mut all = ClusterSources::default();
     for (node, answer) in answers {

@@ -14,6 +14,7 @@ use crate::limits::{
 };
 use cache::{Cache, Known};
 use cluster::Clock;
+use mail::peer_messages::Broadcast;
 use model::ReadError;
 use parking_lot::Mutex;
 use protocols::authentication::{Answer, Question};
@@ -23,8 +24,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::time::{Instant, timeout};
 
-/// The format of policies between nodes and in the file. Other notices between nodes have others (`boot/notices.rs`).
-pub const FORMAT: u8 = 2;
 const HTTPS_PORT: u16 = 443;
 
 /// The policies of other domains. Clones share them.
@@ -110,13 +109,13 @@ impl Policies {
     /// The policies that other nodes do not know yet, as bytes for [`Self::hear`].
     pub fn take_news(&self) -> Option<Vec<u8>> {
         let news = std::mem::take(&mut *self.shared.news.lock());
-        (!news.is_empty()).then(|| model::codec::encode_as(FORMAT, &news))
+        (!news.is_empty()).then(|| model::codec::encode_as(Broadcast::MtaStsPolicies.tag(), &news))
     }
 
     /// All policies, if there are new ones since the last call.
     pub fn changes(&self) -> Option<Vec<u8>> {
         let changes = self.shared.cache.lock().changes(self.shared.clock.now());
-        changes.map(|policies| model::codec::encode_as(FORMAT, &policies))
+        changes.map(|policies| model::codec::encode_as(Broadcast::MtaStsPolicies.tag(), &policies))
     }
 
     /// Learns policies from another node or the file.
@@ -125,7 +124,7 @@ impl Policies {
     /// When the bytes are of another kind.
     pub fn hear(&self, bytes: &[u8]) -> Result<(), ReadError> {
         let (now, mut cache) = (self.shared.clock.now(), self.shared.cache.lock());
-        for fetched in model::codec::decode_as::<Vec<Fetched>>(FORMAT, bytes)? {
+        for fetched in model::codec::decode_as::<Vec<Fetched>>(Broadcast::MtaStsPolicies.tag(), bytes)? {
             // A clock that is ahead makes no policy live longer; a text that this release cannot read is fetched again.
             let _ = cache.put(Fetched { at: fetched.at.min(now), ..fetched });
         }
