@@ -62,7 +62,7 @@ mod tests {
         let (_, _, text) = ask_as(node().await, Some(PASSWORD), get("/contacts.vcf?version=4.0")).await;
         assert!(text.contains("VERSION:4.0"), "{text}");
         for (media_type, expected) in
-            [("text/vcard; charset=utf-8", (201, "4 cards")), ("text/plain", (415, "contacts"))]
+            [("text/vcard; charset=utf-8", (201, "4 cards")), ("text/plain", (415, "Content-Type"))]
         {
             let request = Request::post("/contacts.vcf").header("content-type", media_type).body(Body::from("card"));
             let (status, _, text) = ask_as(node().await, Some(PASSWORD), request.unwrap()).await;
