@@ -18,7 +18,7 @@ use crate::replication::propose::propose_until;
 use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail_api::admin::{AdminCommand, AdminError, AdminReply};
+use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply};
 use model::directory::DirectoryCommand;
 use model::directory::row::NodeState;
 use model::{Command, GroupId, Read, ReadError, Reply};
@@ -119,6 +119,10 @@ impl Admin {
 
     async fn run(&self, command: AdminCommand) -> Result<AdminReply, AdminError> {
         use AdminCommand::*;
+        if changes_directory(&command) {
+            let Services { directory, cluster, .. } = &self.services;
+            directory.catch_up_for_change(cluster).await.map_err(|error| unavailable(&error))?;
+        }
         let local = |command| self.services.local_node.execute(self, command);
         match command {
             Status => local(LocalCommand::Status).await,
@@ -177,6 +181,23 @@ impl Admin {
             ShardRebalance { dry_run } => membership::rebalance(self, dry_run).await,
         }
     }
+}
+
+/// Whether a command changes the directory. It must see every acknowledged change first, or it would refuse an account that
+/// another node has just created, or miss its alias. The other commands also work while the directory has no quorum.
+fn changes_directory(command: &AdminCommand) -> bool {
+    use AdminCommand::*;
+    let leaves_directory_alone = matches!(
+        command,
+        AccountAccess { .. }
+            | Access { change: AccessChange::ListPasskeys | AccessChange::RemovePasskey { .. }, .. }
+            | Transfer { .. }
+            | QueueChange { .. }
+            | NodeAddress { .. }
+            | ShardRepair { .. }
+            | ShardRebalance { .. }
+    );
+    command.changes() && !leaves_directory_alone
 }
 
 impl mail_api::AdminService for Admin {

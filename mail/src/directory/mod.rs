@@ -16,15 +16,16 @@ pub use names::{
     normalise_target, unquoted,
 };
 
-use crate::limits::{DIRECTORY_CATCH_UP_TIMEOUT, RESOLUTIONS_REMEMBERED_MAX};
-use cluster::DirectoryState;
+use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_CATCH_UP_TIMEOUT, READ_AGAIN_WAIT, RESOLUTIONS_REMEMBERED_MAX};
+use cluster::runtime::{Instant, sleep};
+use cluster::{Cluster, DirectoryState, ProposeError};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use known::Known;
 use model::directory::domain_of;
 use model::directory::row::AccountRow;
 use model::directory::view::{self, NoTarget, Target};
-use model::{AccountId, ReadError};
+use model::{AccountId, GroupId, ReadError};
 use names::older_form;
 use parking_lot::Mutex;
 use std::collections::HashMap;
@@ -202,6 +203,21 @@ impl Directory {
         caught_up.await.unwrap_or(false)
     }
 
+    /// As [`Self::catch_up`], before a change that depends on what is read here: waits through elections as a proposal does.
+    ///
+    /// # Errors
+    /// `Unavailable` when the directory has no quorum, or no leader in time.
+    pub async fn catch_up_for_change(&self, cluster: &Cluster) -> Result<(), ProposeError> {
+        let deadline = Instant::now() + ADMIN_PROPOSE_TIMEOUT;
+        while !self.catch_up().await {
+            if cluster.has_lost_quorum(GroupId::DIRECTORY) || Instant::now() >= deadline {
+                return Err(ProposeError::Unavailable);
+            }
+            sleep(READ_AGAIN_WAIT).await;
+        }
+        Ok(())
+    }
+
     /// Reads more than these narrow questions allow; for the admin service. `read` must be quick.
     ///
     /// # Errors
@@ -221,10 +237,10 @@ impl Directory {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use model::Outcome;
     use model::directory::row::{Credentials, ScramKeys};
     use model::directory::{DirectoryCommand, apply};
     use model::memory::MemoryTxn;
-    use model::{GroupId, Outcome};
 
     struct Rows(Arc<Mutex<MemoryTxn>>);
 
