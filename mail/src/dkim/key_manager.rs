@@ -3,11 +3,12 @@
 use super::{DomainKey, KeyGenerator, generate};
 use crate::directory::Directory;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::limits::jobs::{DKIM_WRITE_ID_PERIOD_MS, DKIM_WRITE_IDS_MAX};
 use crate::replication::propose::propose_until;
 use crate::{dkim, ids};
 use cluster::{Clock, Cluster};
 use model::directory::view;
-use model::{Command, GroupId, UnixMillis};
+use model::{Command, GroupId, OperationId, UnixMillis};
 use std::sync::Arc;
 
 /// Reads and writes the keys in the directory. Cheap to clone.
@@ -42,11 +43,7 @@ impl KeyManager {
         let now = self.clock.now();
         let made = self.generated(known, now, now).await?;
         // Another node may have made some meanwhile, and somebody may have seen them.
-        self.directory.catch_up().await;
-        match self.read(domain)? {
-            known if known.is_empty() => self.write(domain, made).await,
-            known => Ok(known),
-        }
+        self.compare_and_set(domain, &[], &made).await
     }
 
     /// Adds keys that sign after so many seconds; forgets those that still wait, and those whose records are not needed any more.
@@ -54,12 +51,12 @@ impl KeyManager {
     /// # Errors
     /// Why it was not done, in words.
     pub async fn rotate(&self, domain: &str, overlap_seconds: u64) -> Result<Vec<DomainKey>, String> {
-        self.directory.catch_up().await;
+        self.catch_up().await?;
         let (known, now) = (self.read(domain)?, self.clock.now());
         let signs_from = now.saturating_add(overlap_seconds.saturating_mul(1000));
         let mut keys = dkim::kept(&known, now);
-        keys.extend(self.generated(known, now, signs_from).await?);
-        self.write(domain, keys).await
+        keys.extend(self.generated(known.clone(), now, signs_from).await?);
+        self.replace(domain, &known, &keys).await.map(|()| keys)
     }
 
     /// Forgets the keys of a domain that is not local any more.
@@ -67,7 +64,10 @@ impl KeyManager {
     /// # Errors
     /// Why it was not done, in words.
     pub async fn forget(&self, domain: &str) -> Result<(), String> {
-        if self.read(domain)?.is_empty() { Ok(()) } else { self.write(domain, Vec::new()).await.map(drop) }
+        if self.read(domain)?.is_empty() {
+            return Ok(());
+        }
+        self.write(domain, &[], ids::operation(self.clock.now())).await
     }
 
     /// Gives keys to all local domains that have none.
@@ -106,18 +106,58 @@ impl KeyManager {
         made.map_err(|error| error.to_string())?
     }
 
-    pub(crate) fn read(&self, domain: &str) -> Result<Vec<DomainKey>, String> {
+    fn read(&self, domain: &str) -> Result<Vec<DomainKey>, String> {
         dkim::read(&self.directory, domain).map_err(|error| error.to_string())
     }
 
-    pub(crate) async fn write(&self, domain: &str, keys: Vec<DomainKey>) -> Result<Vec<DomainKey>, String> {
-        let command = dkim::store(domain, &keys).map_err(|error| error.to_string())?;
-        let (operation, command) = (ids::operation(self.clock.now()), Command::Directory(command));
-        let patience = ADMIN_PROPOSE_TIMEOUT;
-        let written = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, patience).await;
-        written.map_err(|error| error.to_string())?;
-        // Another node may have written others at the same time: the last ones count.
-        self.directory.catch_up().await;
-        self.read(domain)
+    /// Replaces the keys `known` by `keys`. Fails if somebody else has replaced them first.
+    pub(crate) async fn replace(&self, domain: &str, known: &[DomainKey], keys: &[DomainKey]) -> Result<(), String> {
+        let stored = self.compare_and_set(domain, known, keys).await?;
+        if stored == keys { Ok(()) } else { Err("the keys were changed concurrently; try again".to_owned()) }
     }
+
+    /// Stores `keys` unless the domain's keys are no longer `known`. Returns the keys that it has then.
+    ///
+    /// The directory has no conditional write. So all writers that start from the same keys use the same operation id, and
+    /// only the first is applied (I8), however late the others arrive.
+    async fn compare_and_set(
+        &self,
+        domain: &str,
+        known: &[DomainKey],
+        keys: &[DomainKey],
+    ) -> Result<Vec<DomainKey>, String> {
+        self.catch_up().await?;
+        let (now, mut stored) = (self.clock.now(), self.read(domain)?);
+        // An id is used up if the domain was removed and added again since.
+        let shared_ids = (0..DKIM_WRITE_IDS_MAX).map(|attempt| write_id(domain, known, now, attempt));
+        let operations: Vec<OperationId> = shared_ids.chain([ids::operation(now)]).collect();
+        for operation in operations {
+            if stored != known {
+                break;
+            }
+            self.write(domain, keys, operation).await?;
+            self.catch_up().await?;
+            stored = self.read(domain)?;
+        }
+        Ok(stored)
+    }
+
+    async fn write(&self, domain: &str, keys: &[DomainKey], operation: OperationId) -> Result<(), String> {
+        let command = Command::Directory(dkim::store(domain, keys).map_err(|error| error.to_string())?);
+        let written = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
+        written.map(drop).map_err(|error| error.to_string())
+    }
+
+    async fn catch_up(&self) -> Result<(), String> {
+        self.directory.catch_up_for_change(&self.cluster).await.map_err(|error| error.to_string())
+    }
+}
+
+/// The operation id of a write that replaces `known`: the same on every node, except across the end of a period.
+fn write_id(domain: &str, known: &[DomainKey], now: UnixMillis, attempt: u8) -> OperationId {
+    let mut hasher = blake3::Hasher::new_derive_key("mailnode DKIM key write id");
+    hasher.update(&model::codec::encode(&(domain, known, attempt)));
+    let mut name = [0; 10];
+    hasher.finalize_xof().fill(&mut name);
+    OperationId::new(now - now % DKIM_WRITE_ID_PERIOD_MS, name)
 }

@@ -48,7 +48,7 @@ impl Rotation {
     async fn begin(&self, domain: &str, known: Vec<DomainKey>, now: UnixMillis) -> Result<(), String> {
         let mut keys = dkim::kept(&known, now);
         keys.extend(self.keys.generated(known.clone(), now, UNPUBLISHED).await?);
-        self.replace(domain, &known, keys).await?;
+        self.keys.replace(domain, &known, &keys).await?;
         tracing::info!(domain, "DKIM rotation: new keys generated; publish their records: mailnode dns {domain}");
         Ok(())
     }
@@ -66,7 +66,7 @@ impl Rotation {
             }
             key.signs_from = now + DKIM_OVERLAP_MS;
         }
-        self.replace(domain, &known, keys).await?;
+        self.keys.replace(domain, &known, &keys).await?;
         tracing::info!(domain, "DKIM rotation: records found, the new keys will sign after the overlap period");
         Ok(())
     }
@@ -75,13 +75,5 @@ impl Rotation {
         let Some(Record { name, text }) = Record::of(domain, key) else { return false };
         let Answer::Texts(found) = self.dns.answer(&Question::Texts(name)).await else { return false };
         found.iter().any(|found| public_key(&String::from_utf8_lossy(found)) == public_key(&text))
-    }
-
-    /// A round over many domains takes minutes: what an operator has done meanwhile stays.
-    async fn replace(&self, domain: &str, known: &[DomainKey], keys: Vec<DomainKey>) -> Result<(), String> {
-        if self.keys.read(domain)? != known {
-            return Err("the keys were modified concurrently".to_owned());
-        }
-        self.keys.write(domain, keys).await.map(drop)
     }
 }

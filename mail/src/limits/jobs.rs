@@ -14,3 +14,7 @@ pub const DKIM_LOOK_INTERVAL: Duration = Duration::from_secs(60);
 pub const DKIM_ROTATION_INTERVAL: Duration = Duration::from_secs(3600);
 /// A key signs so long after its record was found: secondary name servers and caches have it by then.
 pub const DKIM_OVERLAP_MS: u64 = 2 * 24 * 3600 * 1000;
+/// Writes that replace the same DKIM keys within one such period share an operation id. Ids are remembered for a week.
+pub const DKIM_WRITE_ID_PERIOD_MS: u64 = 24 * 3600 * 1000;
+/// How often a domain can be removed and added again in that period before its first keys are written unconditionally.
+pub const DKIM_WRITE_IDS_MAX: u8 = 8;
