@@ -69,6 +69,33 @@ struct Report<'a> {
     file: Vec<u8>,
 }
 
+/// What became of the reports of a slice.
+#[derive(Default)]
+struct Sent {
+    /// Mails in the queue.
+    queued: usize,
+    /// Whether the queue was unavailable for some mail.
+    must_retry: bool,
+    /// What is still to be posted.
+    uploads: Vec<Upload>,
+}
+
+/// A packed TLS report for a URL.
+struct Upload {
+    domain: String,
+    url: String,
+    file: Bytes,
+}
+
+impl Sent {
+    fn merge(mut self, other: Sent) -> Sent {
+        self.queued += other.queued;
+        self.must_retry |= other.must_retry;
+        self.uploads.extend(other.uploads);
+        self
+    }
+}
+
 /// What a report is made of.
 #[derive(Clone, Copy)]
 enum Counted<'a> {
@@ -112,7 +139,12 @@ impl Reporter {
                 tracing::debug!(nodes = missing.join(" "), "reports wait for the counts of nodes that do not answer");
                 break;
             }
-            if self.send(day, due, &counts).await > 0 {
+            let sent = self.queue_mail(day, due, &counts).await;
+            if sent.must_retry && !is_late {
+                break;
+            }
+            // Last, since an upload that is repeated arrives again.
+            if sent.queued + self.upload(sent.uploads).await > 0 {
                 self.note(due).await;
             }
             sent_until = due;
@@ -132,26 +164,19 @@ impl Reporter {
         (counts, missing)
     }
 
-    /// Returns how many reports went out.
-    async fn send(&self, day: u64, due: UnixMillis, counts: &Day) -> usize {
-        let Some(submitter) = self.submitter() else { return 0 };
+    async fn queue_mail(&self, day: u64, due: UnixMillis, counts: &Day) -> Sent {
+        let Some(submitter) = self.submitter() else { return Sent::default() };
         let sessions = counts.sessions.domains.iter();
         let sessions = sessions.map(|(domain, (_, policies))| (domain, Counted::Sessions(policies)));
         let messages = counts.messages.domains.iter();
         let messages = messages.map(|(domain, (_, messages))| (domain, Counted::Messages(messages)));
         let reports = sessions.chain(messages);
-        let sent: Vec<BoxFuture<'_, usize>> =
+        let sent: Vec<BoxFuture<'_, Sent>> =
             reports.map(|(domain, counted)| self.report(&submitter, domain, (day, due), counted).boxed()).collect();
-        iter(sent).buffer_unordered(REPORTS_AT_ONCE_MAX).fold(0, |sum, sent| ready(sum + sent)).await
+        iter(sent).buffer_unordered(REPORTS_AT_ONCE_MAX).fold(Sent::default(), |all, sent| ready(all.merge(sent))).await
     }
 
-    async fn report(
-        &self,
-        submitter: &str,
-        domain: &str,
-        (day, due): (u64, UnixMillis),
-        counted: Counted<'_>,
-    ) -> usize {
+    async fn report(&self, submitter: &str, domain: &str, (day, due): (u64, UnixMillis), counted: Counted<'_>) -> Sent {
         let unique = hex::encode(&schedule::name(counted.kind(), day, domain, ""));
         let author = Author { submitter, domain, period: schedule::period(day), unique: &unique };
         let destinations = match counted {
@@ -159,7 +184,7 @@ impl Reporter {
             Counted::Messages(all) => destinations::of_messages(&*self.dns, author.domain, &all.destinations).await,
         };
         if destinations.is_empty() {
-            return 0;
+            return Sent::default();
         }
         let file = match counted {
             Counted::Sessions(policies) => tls::write(&author, policies),
@@ -169,19 +194,22 @@ impl Reporter {
         self.deliver(&Report { kind: counted.kind(), author, due, day, file }, &destinations).await
     }
 
-    async fn deliver(&self, report: &Report<'_>, destinations: &[Destination]) -> usize {
-        let (mut sent, domain) = (0, report.author.domain);
+    async fn deliver(&self, report: &Report<'_>, destinations: &[Destination]) -> Sent {
+        let (mut sent, domain) = (Sent::default(), report.author.domain);
         for destination in destinations {
-            let (to, delivered) = match &destination.way {
-                Way::Mail(address) => (address.to_string(), self.mail(report, address, destination.bytes_max).await),
-                Way::Https(url) => (url.clone(), self.post(report, url).await),
-            };
-            match delivered {
-                Ok(()) => {
-                    tracing::info!(kind = ?report.kind, domain, to, "report sent");
-                    sent += 1;
+            match &destination.way {
+                Way::Mail(address) => {
+                    let queued = self.mail(report, address, destination.bytes_max).await;
+                    sent.must_retry |= queued.as_ref().is_err_and(|error| error.kind() != io::ErrorKind::FileTooLarge);
+                    sent.queued += usize::from(log_outcome(report.kind, domain, &address.to_string(), queued));
                 }
-                Err(error) => tracing::info!(kind = ?report.kind, domain, to, %error, "report not sent"),
+                Way::Https(url) => {
+                    sent.uploads.push(Upload {
+                        domain: domain.to_owned(),
+                        url: url.clone(),
+                        file: report.file.clone().into(),
+                    });
+                }
             }
         }
         sent
@@ -193,16 +221,25 @@ impl Reporter {
         let time = i64::try_from(self.clock.now() / 1000).unwrap_or_default();
         let text = compose(report.kind, &report.author, &Envelope { to, time, id: &id.to_hex() }, &report.file);
         if bytes_max.is_some_and(|max| text.len() as u64 > max) {
-            return Err(io::Error::other("the report exceeds the recipient's size limit"));
+            return Err(io::Error::new(io::ErrorKind::FileTooLarge, "the report exceeds the recipient's size limit"));
         }
         let is_local = self.directory.is_local_domain(to.domain()).map_err(io::Error::other)?;
         let lifetime_ms = REPORT_LIFETIME.as_millis() as UnixMillis;
         self.delivery.queue_own(OwnMail { id, to: to.clone(), is_local, text, lifetime_ms }).await
     }
 
+    /// Returns how many reports were accepted.
+    async fn upload(&self, uploads: Vec<Upload>) -> usize {
+        let posts: Vec<BoxFuture<'_, bool>> = uploads.into_iter().map(|upload| self.post(upload).boxed()).collect();
+        iter(posts)
+            .buffer_unordered(REPORTS_AT_ONCE_MAX)
+            .fold(0, |sum, is_sent| ready(sum + usize::from(is_sent)))
+            .await
+    }
+
     /// RFC 8460 section 5.4.
-    async fn post(&self, report: &Report<'_>, url: &str) -> io::Result<()> {
-        self.client.post(url, "application/tlsrpt+gzip", report.file.clone().into()).await
+    async fn post(&self, Upload { domain, url, file }: Upload) -> bool {
+        log_outcome(Kind::Tls, &domain, &url, self.client.post(&url, "application/tlsrpt+gzip", file).await)
     }
 
     /// The local domain in whose name reports are sent, in A-labels: its keys sign them. None for a machine without a domain.
@@ -221,4 +258,13 @@ impl Reporter {
             tracing::warn!(%error, "failed to record report sending progress");
         }
     }
+}
+
+/// Returns whether the report was sent.
+fn log_outcome(kind: Kind, domain: &str, to: &str, outcome: io::Result<()>) -> bool {
+    match &outcome {
+        Ok(()) => tracing::info!(?kind, domain, to, "report sent"),
+        Err(error) => tracing::info!(?kind, domain, to, %error, "report not sent"),
+    }
+    outcome.is_ok()
 }

@@ -8,7 +8,7 @@ pub const REPORTS_DELAY: Duration = Duration::from_secs(15 * 60);
 pub const REPORTS_SLICES: u64 = 48;
 /// The time from one slice to the next.
 pub const REPORTS_SLICE: Duration = Duration::from_secs(5 * 60);
-/// How long after the end of a day reports wait for the counts of a node that does not answer.
+/// How long after the end of a day reports wait for the counts of a node that does not answer, or for an unavailable queue.
 pub const REPORTS_PATIENCE: Duration = Duration::from_secs(6 * 3600);
 /// How often a node looks whether reports are due.
 pub const REPORTS_LOOK_INTERVAL: Duration = Duration::from_secs(60);
