@@ -30,7 +30,7 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
     let (cluster, clock) = (services.cluster.clone(), Arc::clone(&services.clock));
     let removing = async move {
         if let Err(error) = remove_mailboxes(&cluster, &*clock, shard, account).await {
-            tracing::warn!(?account, %error, "mail of a removed account stays until its shard has another leader");
+            tracing::warn!(?account, %error, "failed to delete the mail of a removed account, will retry within an hour");
         }
     };
     cluster::runtime::spawn(services.stop.clone().run_until_cancelled_owned(removing));

@@ -8,9 +8,7 @@ use crate::dkim::{fallback_domain, local_domain_above};
 use crate::dns::Resolver;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
-use crate::limits::reports::{
-    REPORT_LIFETIME, REPORTS_AT_ONCE_MAX, REPORTS_LOOK_INTERVAL, REPORTS_PATIENCE, REPORTS_SLICES,
-};
+use crate::limits::reports::{REPORT_LIFETIME, REPORTS_AT_ONCE_MAX, REPORTS_PATIENCE, REPORTS_SLICES};
 use crate::replication::propose::propose_until;
 use crate::reports::{Counts, Day, Messages, Question, destinations, schedule};
 use bytes::Bytes;
@@ -26,6 +24,7 @@ use protocols::reports::{Author, Destination, Envelope, Kind, Way, compose, dmar
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// The setting of the directory that says until when reports were due that are sent, in UTC milliseconds.
 const SENT_SETTING: &str = "reports-sent-until";
@@ -111,10 +110,10 @@ impl Counted<'_> {
 
 impl Reporter {
     /// Sends reports whenever this node leads the directory and some are due. Never returns.
-    pub async fn run(self) {
+    pub(super) async fn run(self, interval: Duration) {
         let mut sent_until = 0;
         loop {
-            cluster::runtime::sleep(REPORTS_LOOK_INTERVAL).await;
+            cluster::runtime::sleep(interval).await;
             let leads = self.cluster.leads(GroupId::DIRECTORY);
             sent_until = if leads { self.send_due(self.clock.now(), sent_until).await } else { 0 };
         }

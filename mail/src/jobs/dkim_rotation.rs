@@ -3,7 +3,7 @@
 
 use crate::dkim::{self, DomainKey, KeyManager, Record, UNPUBLISHED, public_key};
 use crate::dns::Resolver;
-use crate::limits::jobs::{DKIM_OVERLAP_MS, DKIM_ROTATION_INTERVAL};
+use crate::limits::jobs::DKIM_OVERLAP_MS;
 use model::{GroupId, UnixMillis};
 use protocols::authentication::{Answer, Question};
 use std::sync::Arc;
@@ -21,9 +21,9 @@ pub struct Rotation {
 
 impl Rotation {
     /// Rotates keys while this node leads the directory. Never returns.
-    pub async fn run(self) {
+    pub(super) async fn run(self, interval: Duration) {
         loop {
-            cluster::runtime::sleep(DKIM_ROTATION_INTERVAL).await;
+            cluster::runtime::sleep(interval).await;
             if self.keys.cluster.leads(GroupId::DIRECTORY) {
                 self.round(self.keys.clock.now()).await;
             }

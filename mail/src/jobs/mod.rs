@@ -14,8 +14,11 @@ pub(crate) use removed_accounts::remove_mailboxes;
 
 use crate::accounts::Proposer;
 use crate::dkim::KeyManager;
+use crate::limits::jobs::{DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL};
+use crate::limits::reports::REPORTS_LOOK_INTERVAL;
 use crate::mailbox::Mailboxes;
 use cluster::runtime::spawn;
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// What the jobs work with.
@@ -28,19 +31,45 @@ pub struct Jobs {
     pub dkim_rotation: Option<Rotation>,
     /// Sends the daily reports.
     pub reporter: Reporter,
+    /// How often they look for work.
+    pub intervals: Intervals,
+}
+
+/// The pauses of the periodic jobs. The default is that of a node; the simulation has shorter ones.
+#[derive(Clone, Copy, Debug)]
+pub struct Intervals {
+    /// Between scans of the led shards for mailboxes of removed accounts.
+    pub orphan_scan: Duration,
+    /// Between scans for domains without DKIM keys.
+    pub missing_dkim_keys: Duration,
+    /// Between steps of DKIM rotation.
+    pub dkim_rotation: Duration,
+    /// Between checks whether reports are due.
+    pub reports: Duration,
+}
+
+impl Default for Intervals {
+    fn default() -> Self {
+        Intervals {
+            orphan_scan: ORPHAN_SCAN_INTERVAL,
+            missing_dkim_keys: DKIM_LOOK_INTERVAL,
+            dkim_rotation: DKIM_ROTATION_INTERVAL,
+            reports: REPORTS_LOOK_INTERVAL,
+        }
+    }
 }
 
 impl Jobs {
     /// Starts a task for each job. Those of [`start`] end as it says, the others when `stop` is cancelled.
     pub fn start(self, stop: &CancellationToken) {
-        let Jobs { mailboxes, dkim_keys, dkim_rotation, reporter } = self;
+        let Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals } = self;
         let Proposer { cluster, clock } = mailboxes.proposer().clone();
         start(&mailboxes);
-        spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock)));
-        spawn(stop.clone().run_until_cancelled_owned(missing_dkim_keys::run(dkim_keys)));
-        spawn(stop.clone().run_until_cancelled_owned(reporter.run()));
+        spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock, intervals.orphan_scan)));
+        spawn(stop.clone().run_until_cancelled_owned(missing_dkim_keys::run(dkim_keys, intervals.missing_dkim_keys)));
+        spawn(stop.clone().run_until_cancelled_owned(reporter.run(intervals.reports)));
         if let Some(rotation) = dkim_rotation {
-            spawn(stop.clone().run_until_cancelled_owned(rotation.run()));
+            spawn(stop.clone().run_until_cancelled_owned(rotation.run(intervals.dkim_rotation)));
         }
     }
 }

@@ -1,11 +1,12 @@
 //! Deletes the mailboxes of accounts that the directory no longer has. The node that removes an account does so at once;
-//! if it is interrupted, the next leader of the shard finds the orphaned mailboxes.
+//! if it is interrupted, or a late delivery creates them again, the leader of the shard finds the orphaned mailboxes.
 
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{ORPHAN_RETRIES, ORPHAN_RETRY_WAIT, REAP_ENTRIES_MAX};
 use crate::replication::leadership::Gains;
 use crate::replication::propose::propose_until;
+use cluster::runtime::{Instant, timeout_at};
 use cluster::{Clock, Cluster, ProposeError};
 use model::directory::view;
 use model::mailbox::MailboxCommand;
@@ -13,12 +14,17 @@ use model::txn::scan_prefix;
 use model::{AccountId, Command, GroupId, ReadError, Reply, key};
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use std::time::Duration;
 
-/// Takes away the mail of accounts whose removal was cut short, whenever this node begins to lead a shard.
-pub(super) async fn run(cluster: Cluster, clock: Arc<dyn Clock>) {
+/// Takes away the mail of accounts whose removal was cut short: when this node begins to lead a shard, and then at each interval.
+pub(super) async fn run(cluster: Cluster, clock: Arc<dyn Clock>, interval: Duration) {
     let mut gains = Gains::new(cluster.clone());
+    let mut next_scan = Instant::now() + interval;
     loop {
-        let shards = gains.next().await;
+        let shards = timeout_at(next_scan, gains.next()).await.unwrap_or_else(|_| {
+            next_scan = Instant::now() + interval;
+            cluster.leaderships().into_iter().map(|(group, _)| group).collect()
+        });
         let reap = || reap_orphans(&cluster, &*clock, shards.iter().copied());
         let mut reaped = reap().await;
         for _ in 0..ORPHAN_RETRIES {

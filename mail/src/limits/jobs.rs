@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+/// How often a leader scans its shards for mailboxes of removed accounts: one lookup in the directory per account.
+pub const ORPHAN_SCAN_INTERVAL: Duration = Duration::from_secs(3600);
 /// Retries of the search for mail of removed accounts. It follows an election, when other groups may have no leader yet.
 pub const ORPHAN_RETRIES: usize = 10;
 /// The pause before each: about one election.

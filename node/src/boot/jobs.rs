@@ -7,7 +7,7 @@ use crate::context::Services;
 use crate::dkim::key_manager;
 use crate::reports::HttpsPoster;
 use mail::delivery::Delivery;
-use mail::jobs::{Jobs, Reporter, Rotation};
+use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
 use mail::mailbox::Mailboxes;
 use std::sync::Arc;
 
@@ -27,6 +27,6 @@ pub fn start(services: &Services, mailboxes: Mailboxes, delivery: Delivery) -> R
         hostname: config.hostname.clone(),
         domain: config.domain.clone(),
     };
-    Jobs { mailboxes, dkim_keys, dkim_rotation, reporter }.start(&services.stop);
+    Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals: Intervals::default() }.start(&services.stop);
     Ok(())
 }
