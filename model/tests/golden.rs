@@ -268,6 +268,21 @@ fn so_has_the_frozen_log_of_accesses() {
     assert_eq!(frozen(&mut directory, log), "f9bccee1449b300a b43e1f99c7403474");
 }
 
+/// The samples of [`frozen`] in their order, which is chosen so that few are refused.
+#[test]
+fn so_has_every_command_of_format_11() {
+    let mut shard = Group::new(GroupId(1));
+    shard.mailbox_at(11, MailboxCommand::CreateAccount { account: ANN, address: "ann@x".into() });
+    shard.mailbox_at(11, MailboxCommand::CreateFolder { account: ANN, name: "a/b".into(), special_use: None });
+    let mailbox = frozen::up_to(11, frozen::mailbox_commands()).map(|command| crate::common::at_format(11, command));
+    let log = mailbox.chain(frozen::up_to(11, frozen::queue_commands()).map(Command::Queue));
+    let mut directory = Group::new(GroupId::DIRECTORY);
+    assert_eq!(
+        [every_state(&mut shard, log), every_state(&mut directory, directory_log(11))],
+        ["ad91d8bf81b5e528", "40b9de2b3c118481"]
+    );
+}
+
 #[test]
 fn so_has_every_directory_command_of_format_12() {
     let mut directory = Group::new(GroupId::DIRECTORY);
