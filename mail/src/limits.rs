@@ -84,8 +84,6 @@ pub const READ_AGAIN_WAIT: Duration = Duration::from_millis(50);
 pub const LEADERSHIP_LOOK_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause before changes of a group are listened for again when its replica went away.
 pub const WATCH_AGAIN_WAIT: Duration = Duration::from_secs(1);
-/// The format whose accounts have uploads and submissions, and whose directory has sessions and app passwords.
-pub const FORMAT_OF_UPLOADS: u32 = 6;
 
 // Sieve scripts.
 

@@ -6,7 +6,8 @@ use clients::smtp::Smtp;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
-use tests::node::Node;
+use tests::node::{Node, binary};
+use tests::programs::{Program, installed};
 
 /// A leader looks for such accounts every ten seconds.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -87,4 +88,30 @@ fn every_earlier_format_opens_and_goes_on() {
         let (status, log) = again.stop();
         assert!(status.success(), "{log}");
     }
+}
+
+/// `tests/formats/release.py` filled a node of each release, and checks all of it from outside.
+fn check_release(format: u32) {
+    if !installed(&["python3", "openssl", "xz"]) {
+        return;
+    }
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("formats/release.py");
+    let home = tempfile::tempdir().unwrap();
+    let check = Program::new("python3", home.path()).args([script]).args(["check"]).args([binary()]);
+    check.args([format.to_string()]).patience(5 * PATIENCE).run().ok();
+}
+
+#[test]
+fn the_release_of_format_2_opens_whole() {
+    check_release(2);
+}
+
+#[test]
+fn the_release_of_format_11_opens_whole() {
+    check_release(11);
+}
+
+#[test]
+fn the_release_of_format_12_opens_whole() {
+    check_release(12);
 }

@@ -5,25 +5,22 @@
 
 use super::Admin;
 use super::errors::{accepted, refusal_words, unreadable};
+use super::paging::fitting;
+use super::send_as::parse_grants;
 use crate::auth::passwords::foreign::{self, Given};
 use crate::auth::passwords::{Passwords, prepared, strength};
 use crate::directory::{Directory, normalise_new_address, unquoted};
-use crate::limits::admin::{
-    FORMAT_OF_DISABLED_ACCOUNTS, IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, SHARD_COUNT_LIFETIME,
-};
+use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, SHARD_COUNT_LIFETIME};
 use cluster::runtime::Instant;
 use futures::StreamExt;
 use mail_api::admin::{AdminError, AdminReply, AliasItem, ImportItem, ImportOutcome};
 use model::directory::import::NewAccount;
 use model::directory::row::Credentials;
-use model::directory::{DirectoryCommand, domain_of, view};
+use model::directory::{DirectoryCommand, domain_of, send_as, view};
 use model::limits::{ACCOUNT_NAME_BYTES_MAX, ALIASES_PER_IMPORTED_MAX};
-use model::{AccountId, GroupId, Imported, Read, ReadError, Refusal, Reply};
+use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use protocols::sasl::Password;
-use std::collections::BTreeMap;
-
-/// The first format whose nodes can read an import.
-const FORMAT: u32 = 3;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Accounts per shard, so that a batch need not count all of them.
 #[derive(Default)]
@@ -37,6 +34,7 @@ pub struct Checked {
     admin: bool,
     disabled: bool,
     aliases: Vec<String>,
+    send_as: BTreeSet<String>,
 }
 
 enum Secret {
@@ -94,7 +92,8 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
         }
     }
     let (name, admin, disabled) = (item.name.clone(), item.admin, item.disabled);
-    Ok(Checked { address, name, secret, admin, disabled, aliases })
+    let send_as = parse_grants(&item.send_as).map_err(|reason| format!("send_as: {reason}"))?;
+    Ok(Checked { address, name, secret, admin, disabled, aliases, send_as })
 }
 
 /// A password that may be given to an account today.
@@ -135,8 +134,13 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
     if items.len() > IMPORT_BATCH_ACCOUNTS_MAX || bytes > IMPORT_BATCH_BYTES_MAX {
         return Err(AdminError::Refused("too many accounts in one request".to_owned()));
     }
-    let needed = if items.iter().any(|item| item.disabled) { FORMAT_OF_DISABLED_ACCOUNTS } else { FORMAT };
-    admin.needs_format(needed, "accounts can be imported").await?;
+    admin.needs_format(Feature::AccountImport, "importing accounts").await?;
+    if items.iter().any(|item| item.disabled) {
+        admin.needs_format(Feature::DisabledAccounts, "importing disabled accounts").await?;
+    }
+    if items.iter().any(|item| !item.send_as.is_empty()) {
+        admin.needs_format(Feature::SendAs, "importing send-as addresses").await?;
+    }
     let directory = &admin.services.directory;
     if !directory.catch_up().await {
         return Err(AdminError::Unavailable("a majority of the nodes is out of reach".to_owned()));
@@ -194,11 +198,16 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
     let disabled = fresh.iter().any(|new| new.disabled);
     let shards = admin.shard_counts.place(&admin.services.directory, fresh.len()).await?;
     let passwords = &admin.services.passwords;
+    let grants: Vec<_> = fresh.iter().map(|new| new.send_as.clone()).collect();
     let derived = fresh.into_iter().zip(shards).map(|(new, shard)| account(passwords, new, shard));
     let derived: Vec<_> = futures::stream::iter(derived).buffered(admin.services.processors).collect().await;
     let accounts: Vec<NewAccount> = derived.into_iter().collect::<Result<_, AdminError>>()?;
     let addresses: Vec<String> = accounts.iter().map(|account| account.address.clone()).collect();
     let command = match disabled {
+        _ if grants.iter().any(|grants| !grants.is_empty()) => {
+            let accounts = accounts.into_iter().zip(grants).collect();
+            DirectoryCommand::ImportAccountsWithSendAs { accounts, enabled: !disabled }
+        }
         true => DirectoryCommand::ImportDisabledAccounts { accounts },
         false => DirectoryCommand::ImportAccounts { accounts },
     };
@@ -219,7 +228,7 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
 }
 
 async fn account(passwords: &Passwords, new: Checked, shard: GroupId) -> Result<NewAccount, AdminError> {
-    let Checked { address, name, secret, admin, aliases, disabled: _ } = new;
+    let Checked { address, name, secret, admin, aliases, disabled: _, send_as: _ } = new;
     let credentials = match secret {
         Secret::Hash(hash) => Credentials::foreign(hash),
         Secret::Password(password) => passwords
@@ -267,13 +276,15 @@ fn emptiest(counts: &mut BTreeMap<GroupId, u64>) -> GroupId {
 
 /// Accounts with ids above `after`, in the form in which they can be imported; without their aliases.
 pub(super) fn export(admin: &Admin, after: u64) -> Result<AdminReply, AdminError> {
-    let page = |rows: &dyn Read| view::accounts_after(rows, AccountId(after), IMPORT_BATCH_ACCOUNTS_MAX);
+    let page = |rows: &dyn Read| {
+        let accounts = view::accounts_after(rows, AccountId(after), IMPORT_BATCH_ACCOUNTS_MAX)?.into_iter();
+        accounts.map(|(id, row)| Ok((id, row, send_as::grants(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
+    };
     let page = admin.services.directory.with_rows(page).map_err(unreadable)?;
-    let next = page.last().map(|(id, _)| id.0);
-    let items = page.into_iter().map(|(_, row)| {
+    let page = fitting(page.into_iter().map(|(id, row, grants)| {
         let foreign = row.credentials.is_foreign();
         let hash = row.credentials.argon2;
-        ImportItem {
+        let item = ImportItem {
             address: row.address,
             name: row.name,
             password: None,
@@ -281,9 +292,12 @@ pub(super) fn export(admin: &Admin, after: u64) -> Result<AdminReply, AdminError
             aliases: Vec::new(),
             admin: row.admin,
             disabled: !row.enabled,
-        }
-    });
-    Ok(AdminReply::Exported { items: items.collect(), next })
+            send_as: Vec::from_iter(grants),
+        };
+        (id.0, item)
+    }));
+    let next = page.last().map(|(id, _)| *id);
+    Ok(AdminReply::Exported { items: page.into_iter().map(|(_, item)| item).collect(), next })
 }
 
 /// A page of aliases, behind `after`. Those with several targets come without targets: no account can take them along.
@@ -310,6 +324,7 @@ mod tests {
             aliases: vec!["A@example.org".into(), "a@EXAMPLE.org".into(), "ann@example.org".into()],
             admin: false,
             disabled: false,
+            send_as: Vec::new(),
         }
     }
 

@@ -7,12 +7,12 @@ use super::errors::{about, unreadable};
 use crate::accounts::Account;
 use crate::auth::passwords::{Passwords, TooMany, generated, strength};
 use crate::directory::unquoted;
-use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, FORMAT_OF_DISABLED_ACCOUNTS, TOKEN_VALID_SECONDS_MAX};
+use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
-use mail_api::admin::{AccountItem, AdminError, AdminReply, Page};
-use model::directory::row::Credentials;
-use model::directory::{DirectoryCommand, shared, view};
-use model::{GroupId, Read, ReadError, Reply};
+use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Page};
+use model::directory::row::{AccountRow, Credentials};
+use model::directory::{DirectoryCommand, send_as, shared, view};
+use model::{AccountId, Feature, GroupId, Read, ReadError, Reply};
 use std::time::Duration;
 
 pub(super) async fn add(
@@ -71,7 +71,7 @@ pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<Admi
 
 pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
     let address = existing_address(admin, name)?;
-    admin.needs_format(FORMAT_OF_DISABLED_ACCOUNTS, "accounts can be disabled").await?;
+    admin.needs_format(Feature::DisabledAccounts, "accounts can be disabled").await?;
     admin.change_directory(DirectoryCommand::SetEnabled { address, enabled }).await.map_err(about(name))?;
     Ok(AdminReply::Done)
 }
@@ -91,7 +91,19 @@ pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError>
         accounts.map(|(id, row)| Ok((id, row, shared::is_shared(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
     };
     let rows = admin.services.directory.with_rows(look).map_err(unreadable)?;
-    let items = rows.into_iter().map(|(id, row, shared)| AccountItem {
+    let items = rows.into_iter().map(|(id, row, shared)| item(id, row, shared));
+    Ok(AdminReply::Accounts(items.collect()))
+}
+
+pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let (id, row) = existing(admin, name)?;
+    let read = |rows: &dyn Read| Ok((shared::is_shared(rows, id)?, send_as::grants(rows, id)?));
+    let (shared, grants) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+    Ok(AdminReply::Account(AccountDetails { item: item(id, row, shared), send_as: Vec::from_iter(grants) }))
+}
+
+fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
+    AccountItem {
         address: row.address,
         id: id.0,
         shard: row.shard.0,
@@ -100,8 +112,13 @@ pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError>
         created: rfc3339(row.created_at),
         name: row.name,
         shared,
-    });
-    Ok(AdminReply::Accounts(items.collect()))
+    }
+}
+
+/// An account by its address as typed.
+pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
+    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    known.ok_or_else(|| AdminError::Refused(format!("{name}: no such account, see: mailnode account list")))
 }
 
 /// The address of an account as the directory has it: earlier releases kept other forms of some characters.

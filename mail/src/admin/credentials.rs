@@ -5,14 +5,13 @@ use super::errors::{about, unreadable};
 use crate::accounts::Account;
 use crate::auth::passwords::{PAGE, app_password, otpauth, second_factor};
 use crate::directory::unquoted;
-use crate::limits::FORMAT_OF_UPLOADS;
 use crate::time::rfc3339;
 use data_encoding::BASE32_NOPAD;
 use futures::FutureExt;
 use mail_api::admin::{AccessChange, AccessItem, AdminError, AdminReply, SecondFactorItem};
-use model::AccountId;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
+use model::{AccountId, Feature};
 use protocols::imap::store::StoreError;
 use protocols::passkey::Passkey;
 
@@ -31,7 +30,7 @@ pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> R
         let all = admin.services.directory.with_rows(|rows| access::accesses(rows, account)).map_err(unreadable)?;
         return Ok(AdminReply::Accesses(all.into_iter().map(item).collect()));
     }
-    admin.needs_format(FORMAT_OF_UPLOADS, "accounts can have sessions and app passwords").await?;
+    admin.needs_format(Feature::AppPasswords, "accounts can have sessions and app passwords").await?;
     let (command, reply) = match change {
         AccessChange::AddAppPassword { name, protocols } => {
             if let Some(unknown) = protocols.iter().find(|name| !PROTOCOLS.contains(&name.as_str())) {

@@ -4,14 +4,14 @@
 use super::Admin;
 use super::cluster_view::ClusterView;
 use super::errors::{about, accepted, unreadable};
-use crate::limits::admin::{FORMAT_OF_REVOCATION, STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
+use crate::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
 use cluster::{Step, TokenError};
 use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, NodeItem, ShardItem, TokenItem};
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::{DirectoryCommand, view};
-use model::{GroupId, NodeId, Refusal, Reply, hex};
+use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
 use std::time::Duration;
 
 /// Nodes and groups as they stand, from every node that answers.
@@ -82,7 +82,7 @@ pub(super) async fn revoke_token(admin: &Admin, text: &str) -> Result<AdminReply
             "invalid token ID: expected 16 hexadecimal digits, see: mailnode token list".to_owned(),
         ));
     };
-    admin.needs_format(FORMAT_OF_REVOCATION, "revoking tokens").await?;
+    admin.needs_format(Feature::TokenRevocation, "revoking tokens").await?;
     let refused = |reason: &str| AdminError::Refused(format!("{id}: {reason}"));
     match admin.try_to_change_directory(DirectoryCommand::Members(MemberCommand::Revoke { token })).await? {
         Reply::Refused(Refusal::NotFound) => Err(refused("no such token, see: mailnode token list")),

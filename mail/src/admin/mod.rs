@@ -20,6 +20,7 @@ mod paging;
 mod queue;
 mod quorum;
 mod quota;
+mod send_as;
 mod sending_limits;
 mod service;
 mod sieve;

@@ -15,11 +15,8 @@ use mail_api::admin::{AdminError, AdminReply, Page, QueueChange, QueueFilter, Qu
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::{Progress, QueueRow};
 use model::queue::{HELD, QueueCommand, view};
-use model::{Command, GroupId, MessageId, OperationId, ReadError, Refusal, Reply};
+use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply};
 use std::collections::BTreeSet;
-
-/// The first format whose nodes know messages on hold.
-const FORMAT_OF_HOLDS: u32 = 7;
 
 pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<AdminReply, AdminError> {
     let after = page.after.as_deref().map(id).transpose()?;
@@ -107,7 +104,7 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
         QueueChange::Redirect { from, to } => QueueCommand::Redirect { message, from, to: target(admin, &to)? },
     };
     if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
-        admin.needs_format(FORMAT_OF_HOLDS, "holding or redirecting messages").await?;
+        admin.needs_format(Feature::QueueHolds, "holding or redirecting messages").await?;
     }
     match admin.try_to_propose(shard, Command::Queue(command)).await? {
         Reply::Refused(Refusal::Cannot) => refused("delivery is in progress; try again in a few minutes"),

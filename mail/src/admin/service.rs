@@ -5,7 +5,8 @@ use super::errors::{accepted, unavailable, unreadable};
 use super::quorum::lost_quorum;
 use super::{LocalCommand, LocalNode};
 use super::{
-    account_removal, accounts, addresses, credentials, dkim, groups, membership, queue, quota, sending_limits, sieve,
+    account_removal, accounts, addresses, credentials, dkim, groups, membership, queue, quota, send_as, sending_limits,
+    sieve,
 };
 use crate::accounts::Account;
 use crate::auth::passkeys::Passkeys;
@@ -21,7 +22,7 @@ use futures::future::BoxFuture;
 use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply};
 use model::directory::DirectoryCommand;
 use model::directory::row::NodeState;
-use model::{Command, GroupId, Read, ReadError, Reply};
+use model::{Command, Feature, GroupId, Read, ReadError, Reply};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -87,8 +88,8 @@ impl Admin {
     }
 
     /// Refuses what nodes of earlier releases could not read.
-    pub(super) async fn needs_format(&self, format: u32, before: &str) -> Result<(), AdminError> {
-        if self.services.cluster.active_format().await >= format {
+    pub(super) async fn needs_format(&self, feature: Feature, before: &str) -> Result<(), AdminError> {
+        if self.services.cluster.supports(feature).await {
             return Ok(());
         }
         let reason = format!("upgrade all nodes to this release before {before}; see: mailnode node list");
@@ -141,6 +142,9 @@ impl Admin {
             AccountEnable { address, enabled } => accounts::set_enabled(self, &address, enabled).await,
             AccountShare { address, shared } => accounts::set_shared(self, &address, shared).await,
             Group { name, members, add } => groups::change(self, &name, &members, add).await,
+            AccountShow { address } => accounts::show(self, &address),
+            AccountSendAs { address, senders, add } => send_as::change(self, &address, &senders, add).await,
+            FromCheck { enforce } => send_as::from_check(self, enforce).await,
             GroupList => groups::list(self).await,
             Quota { of, change } => quota::change(self, &of, change).await,
             SieveSet { name, text } => sieve::set(self, &name, text).await,

@@ -10,6 +10,7 @@ use protocols::dkim::Signer;
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::mime::{addresses, fields};
 use protocols::smtp::received::is_from_owner;
+use protocols::smtp::submission::has_unverified_author;
 use std::io;
 use std::sync::Arc;
 use tokio::sync::OnceCell;
@@ -95,6 +96,8 @@ impl By {
         match &self.sender {
             _ if is_written_here(header) => of_author(true),
             _ if !is_from_owner(header) => None,
+            // Only the envelope was verified: the domain of From must not vouch for it.
+            sender if has_unverified_author(header) => self.find(sender.as_deref()?, false),
             // Envelope and From were both compared with the login; DMARC wants the domain of From.
             Some(sender) => self.find(sender, false).map(|of_sender| of_author(false).unwrap_or(of_sender)),
             None => of_author(false),

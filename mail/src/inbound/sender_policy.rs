@@ -2,6 +2,7 @@
 
 use super::Inbound;
 use crate::accounts::Account;
+use model::directory::send_as::FromCheck;
 use protocols::smtp::server::Service;
 use protocols::smtp::submission::authors;
 use protocols::smtp::{EnhancedCode, Mail, Reply};
@@ -35,14 +36,16 @@ pub async fn check_sender(
 }
 
 /// Whether everybody named in From is the user: the same rule that JMAP has for an EmailSubmission. `header` is the
-/// header section.
+/// header section. Returns an author who is not, if the cluster only logs those.
 ///
 /// # Errors
 /// The reply that refuses the message.
-pub async fn check_authors(services: &Inbound, user: &Account, header: &[u8]) -> Result<(), Reply> {
-    match services.policy().find_foreign(user.id, &authors(header)).await? {
-        Some(foreign) => Err(Reply::new(550, EnhancedCode::new(5, 7, 1), not_yours(user, foreign))),
-        None => Ok(()),
+pub async fn check_authors(services: &Inbound, user: &Account, header: &[u8]) -> Result<Option<String>, Reply> {
+    let (policy, authors) = (services.policy(), authors(header));
+    let Some(foreign) = policy.find_foreign(user.id, &authors).await? else { return Ok(None) };
+    match policy.author_check()? {
+        FromCheck::Enforce => Err(Reply::new(550, EnhancedCode::new(5, 7, 1), not_yours(user, foreign))),
+        FromCheck::Log => Ok(Some(foreign.clone())),
     }
 }
 
@@ -51,5 +54,10 @@ fn not_yours(user: &Account, address: &str) -> String {
     let shown = |text: &str| {
         text.chars().map(|one| if one.is_ascii_graphic() { one } else { '?' }).take(150).collect::<String>()
     };
-    format!("You cannot send as {}: the account {} has no such address", shown(address), shown(&user.address))
+    format!(
+        "You cannot send as {}: the account {} has no such address. \
+         An administrator can allow it with: mailnode account send-as add",
+        shown(address),
+        shown(&user.address)
+    )
 }

@@ -181,12 +181,25 @@ impl<F: ContentFilter> InboundSession<F> {
         }
         if let Some(user) = user {
             let header = spool.take_header();
-            if let Err(reply) = sender_policy::check_authors(&self.services, user, &header).await {
-                tracing::info!(id = %spool.id(), session = %self.id, %reply, "message refused");
-                return self.lose_message(reply);
+            let unverified = match sender_policy::check_authors(&self.services, user, &header).await {
+                Ok(unverified) => unverified,
+                Err(reply) => {
+                    tracing::info!(id = %spool.id(), session = %self.id, %reply, "message refused");
+                    return self.lose_message(reply);
+                }
+            };
+            if let Some(from) = &unverified {
+                tracing::warn!(
+                    id = %spool.id(),
+                    account = user.address,
+                    from,
+                    "From address not allowed for this account; accepted because from-check is set to log"
+                );
             }
             let now = self.services.clock.now();
-            if let Err(error) = spool.complete_header(&header, facts, &self.services.hostname, now).await {
+            if let Err(error) =
+                spool.complete_header(&header, facts, unverified.is_none(), &self.services.hostname, now).await
+            {
                 return self.lose_message(not_stored(&error));
             }
         }

@@ -218,9 +218,13 @@ impl Spool {
         &mut self,
         header: &[u8],
         facts: &HeaderFacts,
+        is_author_verified: bool,
         hostname: &str,
         now: UnixMillis,
     ) -> io::Result<()> {
+        if !is_author_verified {
+            self.take(submission::UNVERIFIED_AUTHOR.as_bytes()).await?;
+        }
         self.take(&submission::without_blind_copies(header)).await?;
         let fields = submission::missing_fields(
             facts,

@@ -94,7 +94,7 @@ impl Store for AccountStore {
 
     fn may_send_as(&self, address: &str) -> bool {
         let policy = Policy { directory: &self.outbox.directory, hostname: &self.outbox.hostname, now: self.now };
-        policy.owns_text(self.account, address).unwrap_or(false)
+        policy.may_send_as(self.account, address).unwrap_or(false)
     }
 
     fn now(&self) -> UnixMillis {

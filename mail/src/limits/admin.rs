@@ -16,10 +16,6 @@ pub const IMPORT_BATCH_ACCOUNTS_MAX: usize = model::limits::IMPORTED_PER_ENTRY_M
 pub const IMPORT_BATCH_BYTES_MAX: usize = 512 * 1024;
 /// How long the count of accounts per shard is used for placing imported ones before it is made again.
 pub const SHARD_COUNT_LIFETIME: Duration = Duration::from_secs(60);
-/// The format whose entries can disable accounts.
-pub const FORMAT_OF_DISABLED_ACCOUNTS: u32 = 4;
-/// The format whose entries can revoke tokens.
-pub const FORMAT_OF_REVOCATION: u32 = 4;
 /// Messages of a removed account that are counted for the progress of `--wait`.
 pub const LEFT_COUNTED_MAX: usize = 1_000_000;
 /// Bytes of JSON after which a page of a listing ends. The item that crosses the bound is included.

@@ -2,7 +2,8 @@
 
 use super::srs::first_sender;
 use super::{Resolved, as_written};
-use crate::directory::{Directory, Resolution};
+use crate::directory::{Directory, Resolution, normalise_address};
+use model::directory::send_as::{self, FromCheck};
 use model::directory::view::{NoTarget, Target};
 use model::{AccountId, UnixMillis};
 use protocols::address::Address;
@@ -49,15 +50,32 @@ impl Policy<'_> {
         Ok(targets.windows(2).any(|pair| mailbox(&pair[0]) != mailbox(&pair[1])))
     }
 
-    /// As [`Self::owns`], for an address as it is written. Text that is no address belongs to no account.
+    /// Whether an account may use an address, as it is written, as sender or author: one that it owns, or one that a
+    /// send-as grant covers. Text that is no address belongs to no account.
     ///
     /// # Errors
     /// As [`Self::owns`].
-    pub fn owns_text(&self, account: AccountId, address: &str) -> Result<bool, Reply> {
-        Address::parse(address).map_or(Ok(false), |address| self.owns(account, &address))
+    pub fn may_send_as(&self, account: AccountId, address: &str) -> Result<bool, Reply> {
+        let Ok(address) = Address::parse(address) else { return Ok(false) };
+        if self.owns(account, &address)? {
+            return Ok(true);
+        }
+        let Ok(plain) = normalise_address(&format!("{}@{}", address.local_part(), address.domain())) else {
+            return Ok(false);
+        };
+        let granted = self.directory.with_rows(|rows| send_as::is_granted(rows, account, &plain));
+        granted.map_err(|error| unreadable(&error))
     }
 
-    /// The first of these addresses that is not the account's own. Before one is named, this node's copy of the
+    /// What submission does with an author that [`Self::find_foreign`] returns.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn author_check(&self) -> Result<FromCheck, Reply> {
+        self.directory.with_rows(FromCheck::read).map_err(|error| unreadable(&error))
+    }
+
+    /// The first of these addresses that the account may not send as. Before one is named, this node's copy of the
     /// directory is brought up to date.
     ///
     /// # Errors
@@ -69,7 +87,7 @@ impl Policy<'_> {
     ) -> Result<Option<&'b String>, Reply> {
         let foreign = || {
             for address in addresses {
-                if !self.owns_text(account, address)? {
+                if !self.may_send_as(account, address)? {
                     return Ok(Some(address));
                 }
             }

@@ -12,8 +12,12 @@ use mail::admin::fault_tolerance::{groups, outlook, some_of};
 use mail::admin::{Admin, ClusterOverview, QueueSummary, cluster_overview, queue_summary};
 use mail::time::rfc3339;
 use model::Read;
+use model::directory::send_as::FromCheck;
 use model::directory::view;
 use storage::{RewriteStatus, SpaceStatus};
+
+const FROM_CHECK_ONLY_LOGS: &str = "accounts can submit mail with any From address, which is only logged; allow \
+    the ones in use (mailnode account send-as add), then run: mailnode account from-check enforce";
 
 /// Queued messages are counted up to here.
 const QUEUE_COUNTED_MAX: u64 = 10_000;
@@ -25,6 +29,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         Ok((view::domains(rows)?.len() as u64, view::count_accounts(rows, None)?, view::count_aliases(rows)?))
     };
     let (domains, accounts, aliases) = cluster_admin.read_directory(counts).await?;
+    let from_check = cluster_admin.read_directory(FromCheck::read).await?;
     let space = services.cluster.store().space();
     let ClusterOverview { nodes, shards, elsewhere } = cluster_overview(cluster_admin).await?;
     let obstacle = obstacle(services);
@@ -48,6 +53,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .chain(notes(&cluster, space))
             .chain(repair::notes(admin, &cluster.groups))
             .chain(elsewhere)
+            .chain((from_check == FromCheck::Log).then(|| FROM_CHECK_ONLY_LOGS.to_owned()))
             .chain(relay_fault(&queued))
             .chain(rewriting(services.cluster.store().rewrite_status()))
             .chain(indexing(admin.facts.search.backlog()))

@@ -6,6 +6,7 @@ mod group;
 mod mail;
 mod queue;
 mod quota;
+mod send_as;
 mod sieve;
 
 pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
@@ -14,6 +15,7 @@ pub use group::GroupCommand;
 pub use mail::{ExportArguments, ImapArguments, ImportCommand, ImportOptions, PlaceOptions};
 pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
+pub use send_as::{FromCheckMode, SendAsCommand};
 pub use sieve::{GlobalCommand, SieveCommand};
 
 use crate::config::Settings;
@@ -52,9 +54,9 @@ Exit codes:
   6  node was removed from the cluster";
 
 const IMPORT_HELP: &str = "\
-CSV needs a header line. Columns, in any order: address, name, password or hash, aliases, admin, disabled.
+CSV needs a header line. Columns, in any order: address, name, password or hash, aliases, admin, disabled, send_as.
 JSON Lines uses the same field names. Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
-Aliases are separated by spaces or semicolons in CSV, and are an array in JSON.
+Aliases and send-as entries are separated by spaces or semicolons in CSV, and are arrays in JSON.
 
 The whole file is validated first. Invalid lines are reported and skipped. Existing accounts are not changed,
 so you can run the command again to resume an interrupted import.
@@ -293,6 +295,28 @@ pub enum AccountCommand {
     },
     /// List accounts
     List(Listing),
+    /// Show one account
+    Show {
+        /// Account address
+        address: String,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Manage additional sender addresses of an account
+    #[command(subcommand)]
+    SendAs(SendAsCommand),
+    /// Show or set how SMTP submission treats a From address that the account may not use
+    #[command(
+        after_help = "The mode applies to the whole cluster. Envelope senders and JMAP are always checked.\nExample:\n  mailnode account from-check enforce"
+    )]
+    FromCheck {
+        /// New mode; without it, the current mode is printed
+        mode: Option<FromCheckMode>,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
     /// Disable logins and close the account's sessions; it still receives mail
     Disable {
         /// Account address

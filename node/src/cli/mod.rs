@@ -19,6 +19,7 @@ mod recover;
 #[cfg(test)]
 mod reference;
 mod run;
+mod send_as;
 mod sieve;
 mod sieve_global;
 mod status;

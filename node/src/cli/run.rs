@@ -149,6 +149,9 @@ fn account(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
             consent::ask(consent, &format!("{address} and all its mail will be removed."))?;
             remove_account(client, address, wait)
         }
+        AccountCommand::Show { address, listing } => super::send_as::show_account(client, address, listing),
+        AccountCommand::SendAs(command) => super::send_as::run(client, command),
+        AccountCommand::FromCheck { mode, listing } => super::send_as::from_check(client, mode, listing),
         AccountCommand::List(how) => {
             let take = |reply| if let AdminReply::Accounts(items) = reply { Some(items) } else { None };
             let items = client.list(AdminCommand::AccountList, take, |item| item.address.clone())?;

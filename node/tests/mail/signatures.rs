@@ -8,6 +8,9 @@ use crate::world::{ANN, BEN, PASSWORD, Plan, World};
 use cluster::{Clock, SystemClock};
 use mail::dkim::{DomainKey, KeyManager, KeyState, Record, read, states, store};
 use mail::jobs::Rotation;
+use model::AccountId;
+use model::directory::DirectoryCommand;
+use model::directory::send_as::FromCheck;
 use node::dkim::SystemKeyGenerator;
 use node::dns::Dns;
 use protocols::dkim::{KeyRecord, SigningKey, Verifier, Word};
@@ -39,6 +42,39 @@ pub fn published(key: &DomainKey) -> String {
     let algorithms = [protocols::dkim::Algorithm::RsaSha256, protocols::dkim::Algorithm::Ed25519Sha256];
     let algorithm = algorithms.into_iter().find(|one| one.key_type() == key.kind).unwrap();
     SigningKey::new(algorithm, &secret).unwrap().record()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_domain_signs_for_a_granted_author_and_not_for_one_that_was_only_logged() {
+    use base64::Engine as _;
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    node.world.change_directory(DirectoryCommand::AddDomain { name: "shop.example".into() }).await;
+    let keys = mail::dkim::generate(&SystemKeyGenerator, &[], SystemClock.now(), 0).unwrap();
+    for domain in ["example.org", "shop.example"] {
+        node.world.change_directory(store(domain, &keys).unwrap()).await;
+    }
+    let (name, value) = (FromCheck::SETTING.into(), Some("log".to_owned().into()));
+    node.world.change_directory(DirectoryCommand::SetSetting { name, value }).await;
+    let (add, remove) = (vec!["orders@shop.example".into()], Vec::new());
+    node.world.change_directory(DirectoryCommand::SendAs { account: AccountId(2), add, remove }).await;
+    let mut client = node.connect("submission").await;
+    client.expect("EHLO laptop", "250-").await;
+    let plain = base64::engine::general_purpose::STANDARD.encode(format!("\0{}\0{PASSWORD}", BEN.0));
+    client.expect(&format!("AUTH PLAIN {plain}"), "235").await;
+    for (sender, author, signer) in
+        [(BEN.0, "orders", Some("shop.example")), (BEN.0, "boss", Some("example.org")), ("", "boss", None)]
+    {
+        client.expect(&format!("MAIL FROM:<{sender}>"), "250").await;
+        client.expect("RCPT TO:<bob@example.net>", "250").await;
+        client.expect("DATA", "354").await;
+        client.expect(&format!("From: {author}@shop.example\r\n\r\ntext\r\n."), "250").await;
+        node.world.drained().await;
+        let sent = sink.taken.lock().pop().unwrap().data;
+        let found = ["example.org", "shop.example"].into_iter().find(|domain| sent.contains(&format!("d={domain};")));
+        assert_eq!(found, signer, "{sent}");
+    }
+    node.stop().await;
 }
 
 /// Ben sends a message by submission.

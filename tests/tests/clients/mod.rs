@@ -19,6 +19,7 @@ mod python;
 mod scheduled;
 mod search;
 mod second_opinion;
+mod send_as;
 mod swaks;
 mod tokens;
 mod webmail;

@@ -103,6 +103,25 @@ pub enum AdminCommand {
         /// Whether it does.
         shared: bool,
     },
+    /// One account with its send-as grants.
+    AccountShow {
+        /// The account's address.
+        address: String,
+    },
+    /// Changes the addresses and domains that an account may send as besides its own: all or nothing.
+    AccountSendAs {
+        /// The account's address.
+        address: String,
+        /// Addresses, and domains with or without a leading `@`.
+        senders: Vec<String>,
+        /// Whether they are added or removed.
+        add: bool,
+    },
+    /// Shows or sets what submission does with a `From` address that the account may not use.
+    FromCheck {
+        /// Whether such mail is rejected or only logged; `None` changes nothing.
+        enforce: Option<bool>,
+    },
     /// Adds accounts to a group, or removes them from it.
     Group {
         /// Its name.
@@ -300,6 +319,8 @@ impl AdminCommand {
                 | Quota { change: QuotaChange::Show, .. }
                 | QuotaList
                 | GroupList
+                | AccountShow { .. }
+                | FromCheck { enforce: None }
                 | SieveList
                 | SieveFailures { .. }
                 | AccountList(_)
@@ -347,6 +368,9 @@ impl std::fmt::Debug for AdminCommand {
             AccountEnable { address, enabled } => write!(out, "AccountEnable({address}, {enabled})"),
             AccountShare { address, shared } => write!(out, "AccountShare({address}, {shared})"),
             Group { name, members, add } => write!(out, "Group({name}, {members:?}, add: {add})"),
+            AccountShow { address } => write!(out, "AccountShow({address})"),
+            AccountSendAs { address, senders, add } => write!(out, "AccountSendAs({address}, {senders:?}, add: {add})"),
+            FromCheck { enforce } => write!(out, "FromCheck(enforce: {enforce:?})"),
             GroupList => out.write_str("GroupList"),
             Quota { of, change } => write!(out, "Quota({of}, {change:?})"),
             SieveSet { name, text } => write!(out, "Sieve({name}, {} bytes)", text.as_ref().map_or(0, String::len)),

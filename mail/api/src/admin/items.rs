@@ -37,6 +37,16 @@ pub struct AccountItem {
     pub shared: bool,
 }
 
+/// An account, with what listings leave out.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AccountDetails {
+    /// As in listings.
+    #[serde(flatten)]
+    pub item: AccountItem,
+    /// Addresses, and domains as `@domain`, that it may send as besides its own; sorted.
+    pub send_as: Vec<String>,
+}
+
 /// An account that comes from another server, as a line of a file gives it.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ImportItem {
@@ -60,14 +70,17 @@ pub struct ImportItem {
     /// Whether it may not log in.
     #[serde(default)]
     pub disabled: bool,
+    /// Addresses and domains that it may send as besides its own.
+    #[serde(default)]
+    pub send_as: Vec<String>,
 }
 
 impl ImportItem {
     /// Bytes of its text.
     pub fn bytes(&self) -> usize {
         let optional = |text: &Option<String>| text.as_ref().map_or(0, String::len);
-        let aliases: usize = self.aliases.iter().map(String::len).sum();
-        self.address.len() + self.name.len() + optional(&self.password) + optional(&self.hash) + aliases
+        let addresses: usize = self.aliases.iter().chain(&self.send_as).map(String::len).sum();
+        self.address.len() + self.name.len() + optional(&self.password) + optional(&self.hash) + addresses
     }
 }
 

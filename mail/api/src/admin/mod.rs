@@ -19,7 +19,7 @@ pub use access::{AccessChange, AccessItem, SecondFactorItem};
 pub use command::{AdminCommand, Page};
 pub use group::GroupItem;
 pub use identity::{DkimChange, DkimKeyItem, DnsCheckItem, DnsRecordItem};
-pub use items::{AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
+pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
 pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
 pub use quota::{QuotaChange, QuotaItem};
 pub use repair::RepairReport;

@@ -3,7 +3,7 @@
 use super::access::{AccessItem, SecondFactorItem};
 use super::group::GroupItem;
 use super::identity::{DkimKeyItem, DnsRecordItem};
-use super::items::{AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
+use super::items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
 use super::queue::{QueueItem, SendingLimitItem};
 use super::quota::QuotaItem;
 use super::repair::RepairReport;
@@ -38,6 +38,10 @@ pub enum AdminReply {
     Groups(Vec<GroupItem>),
     /// A page.
     Accounts(Vec<AccountItem>),
+    /// One account.
+    Account(AccountDetails),
+    /// The mode of the `From` check: `enforce` or `log`.
+    FromCheck(String),
     /// One outcome per account of a check or an import, in its order.
     Imported(Vec<ImportOutcome>),
     /// A page of an export.

@@ -11,7 +11,7 @@ use super::Wrong;
 use crate::admin::ImportItem;
 
 /// The header of a file that is written here.
-pub const HEADER: &str = "address,name,hash,aliases,admin,disabled\n";
+pub const HEADER: &str = "address,name,hash,aliases,admin,disabled,send_as\n";
 
 /// What a column holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +23,7 @@ pub enum Column {
     Aliases,
     Admin,
     Disabled,
+    SendAs,
 }
 
 /// The columns of a header line.
@@ -35,8 +36,10 @@ pub fn columns(header: &str) -> Result<Vec<Column>, String> {
         "aliases" => Ok(Column::Aliases),
         "admin" => Ok(Column::Admin),
         "disabled" => Ok(Column::Disabled),
+        "send_as" => Ok(Column::SendAs),
         _ => Err(format!(
-            "unknown column {name:?}; valid columns are address, name, password, hash, aliases, admin, disabled"
+            "unknown column {name:?}; valid columns are address, name, password, hash, aliases, admin, disabled, \
+             send_as"
         )),
     };
     let columns: Vec<Column> = fields(header)?.iter().map(column).collect::<Result<_, _>>()?;
@@ -64,10 +67,8 @@ pub fn parse(columns: &[Column], line: &str) -> Result<ImportItem, Wrong> {
             Column::Name => item.name = field,
             Column::Password => item.password = Some(field).filter(|field| !field.is_empty()),
             Column::Hash => item.hash = Some(field).filter(|field| !field.is_empty()),
-            Column::Aliases => {
-                let aliases = field.split(|c: char| c == ';' || c.is_whitespace());
-                item.aliases = aliases.filter(|alias| !alias.is_empty()).map(str::to_owned).collect();
-            }
+            Column::Aliases => item.aliases = list(&field),
+            Column::SendAs => item.send_as = list(&field),
             Column::Admin => match flag(&field) {
                 Some(flag) => item.admin = flag,
                 None => wrong = Some("column admin must be true or false"),
@@ -84,6 +85,10 @@ pub fn parse(columns: &[Column], line: &str) -> Result<ImportItem, Wrong> {
     }
 }
 
+fn list(field: &str) -> Vec<String> {
+    field.split(|c: char| c == ';' || c.is_whitespace()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+}
+
 fn flag(field: &str) -> Option<bool> {
     match field.trim().to_ascii_lowercase().as_str() {
         "true" | "yes" | "1" => Some(true),
@@ -97,7 +102,8 @@ pub fn write(item: &ImportItem) -> String {
     let hash = item.hash.as_deref().unwrap_or_default();
     let flag = |is_set| if is_set { "true" } else { "" };
     let (admin, disabled) = (flag(item.admin), flag(item.disabled));
-    let fields = [&item.address, &item.name, hash, &item.aliases.join(" "), admin, disabled].map(quoted);
+    let fields = [&item.address, &item.name, hash, &item.aliases.join(" "), admin, disabled, &item.send_as.join(" ")]
+        .map(quoted);
     format!("{}\n", fields.join(","))
 }
 

@@ -32,26 +32,33 @@ fn fill(item: &mut ImportItem, object: Map<String, Value>) -> Result<(), String>
             ("hash", Value::String(hash)) => item.hash = Some(hash),
             ("admin", Value::Bool(admin)) => item.admin = admin,
             ("disabled", Value::Bool(disabled)) => item.disabled = disabled,
-            ("aliases", Value::Array(aliases)) => {
-                let alias = |alias| if let Value::String(alias) = alias { Some(alias) } else { None };
-                let aliases: Option<Vec<String>> = aliases.into_iter().map(alias).collect();
-                item.aliases = aliases.ok_or("field aliases must be an array of strings")?;
-            }
-            ("name" | "password" | "hash" | "admin" | "disabled" | "aliases", Value::Null) => {}
+            ("aliases", Value::Array(values)) => item.aliases = strings(&name, values)?,
+            ("send_as", Value::Array(values)) => item.send_as = strings(&name, values)?,
+            ("name" | "password" | "hash" | "admin" | "disabled" | "aliases" | "send_as", Value::Null) => {}
             ("address" | "name" | "password" | "hash", _) => return Err(format!("field {name} must be a string")),
             ("admin" | "disabled", _) => return Err(format!("field {name} must be true or false")),
-            ("aliases", _) => return Err("field aliases must be an array of strings".to_owned()),
+            ("aliases" | "send_as", _) => return Err(not_strings(&name)),
             _ => return Err(format!("unknown field {:?}", name.chars().take(40).collect::<String>())),
         }
     }
     Ok(())
 }
 
+fn strings(name: &str, values: Vec<Value>) -> Result<Vec<String>, String> {
+    let string = |value| if let Value::String(text) = value { Ok(text) } else { Err(not_strings(name)) };
+    values.into_iter().map(string).collect()
+}
+
+fn not_strings(name: &str) -> String {
+    format!("field {name} must be an array of strings")
+}
+
 /// The line of an account.
 pub fn write(item: &ImportItem) -> String {
-    let ImportItem { address, name, hash, aliases, admin, disabled, .. } = item;
+    let ImportItem { address, name, hash, aliases, admin, disabled, send_as, .. } = item;
     let line = json!({
-        "address": address, "name": name, "hash": hash, "aliases": aliases, "admin": admin, "disabled": disabled
+        "address": address, "name": name, "hash": hash, "aliases": aliases, "admin": admin, "disabled": disabled,
+        "send_as": send_as
     });
     format!("{line}\n")
 }

@@ -148,7 +148,8 @@ mod tests {
         )
             .prop_map(|(address, name, hash, aliases, (admin, disabled))| {
                 let address = format!("a{address}");
-                ImportItem { address, name, password: None, hash, aliases, admin, disabled }
+                let send_as = aliases.iter().map(|alias| format!("@{alias}")).collect();
+                ImportItem { address, name, password: None, hash, aliases, admin, disabled, send_as }
             })
     }
 

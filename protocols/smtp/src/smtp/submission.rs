@@ -12,6 +12,14 @@ pub fn authors(header: &[u8]) -> Vec<String> {
     from.flat_map(|field| addresses(field.value)).filter_map(|author: Address| author.address()).collect()
 }
 
+/// Marks a message that was accepted although its sender may not use its From address. The field's name is Sendmail's.
+pub const UNVERIFIED_AUTHOR: &str = "X-Authentication-Warning: From address not verified\r\n";
+
+/// Whether a header section has [`UNVERIFIED_AUTHOR`].
+pub fn has_unverified_author(header: &[u8]) -> bool {
+    fields(header).any(|field| field.whole.starts_with(UNVERIFIED_AUTHOR.trim_end().as_bytes()))
+}
+
 /// A header section without the fields that name blind copies (RFC 5322 section 3.6.3): scripts leave them in.
 pub fn without_blind_copies(header: &[u8]) -> Vec<u8> {
     let kept = fields(header).filter(|field| !field.is("Bcc") && !field.is("Resent-Bcc"));

@@ -1,0 +1,62 @@
+//! `account send-as …`, `account from-check`, and `account show`, which includes the send-as entries.
+
+use super::arguments::{FromCheckMode, Listing, SendAsCommand};
+use super::exit::{Exit, Failure};
+use super::listing;
+use super::run::{done, unexpected};
+use crate::admin::{AdminCommand, AdminReply, Client};
+use crate::terminal::table;
+use mail_api::admin::AccountDetails;
+
+pub fn run(client: &mut Client, command: SendAsCommand) -> Result<Exit, Failure> {
+    match command {
+        SendAsCommand::Add { address, senders } => {
+            done(client, AdminCommand::AccountSendAs { address, senders, add: true })
+        }
+        SendAsCommand::Remove { address, senders } => {
+            done(client, AdminCommand::AccountSendAs { address, senders, add: false })
+        }
+        SendAsCommand::List { address, listing: how } => {
+            let senders = details(client, address)?.send_as;
+            if how.json {
+                return listing::json(&senders);
+            }
+            listing::print(&senders.into_iter().map(|sender| sender + "\n").collect::<String>())
+        }
+    }
+}
+
+pub fn from_check(client: &mut Client, mode: Option<FromCheckMode>, how: Listing) -> Result<Exit, Failure> {
+    let enforce = mode.map(|mode| mode == FromCheckMode::Enforce);
+    let AdminReply::FromCheck(mode) = client.call(AdminCommand::FromCheck { enforce })? else {
+        return Err(unexpected());
+    };
+    if how.json { listing::json(&serde_json::json!({ "mode": mode })) } else { listing::print(&(mode + "\n")) }
+}
+
+pub fn show_account(client: &mut Client, address: String, how: Listing) -> Result<Exit, Failure> {
+    let account = details(client, address)?;
+    if how.json {
+        return listing::json(&account);
+    }
+    let AccountDetails { item, send_as } = account;
+    let yes_no = |is_so| if is_so { "yes" } else { "no" }.to_owned();
+    let rows = [
+        ("address", item.address),
+        ("name", item.name),
+        ("shard", item.shard.to_string()),
+        ("created", item.created),
+        ("admin", yes_no(item.admin)),
+        ("enabled", yes_no(item.enabled)),
+        ("shared", yes_no(item.shared)),
+        ("send-as", send_as.join(" ")),
+    ];
+    listing::print(&table(&rows.map(|(label, value)| vec![label.to_owned(), value])))
+}
+
+fn details(client: &mut Client, address: String) -> Result<AccountDetails, Failure> {
+    match client.call(AdminCommand::AccountShow { address })? {
+        AdminReply::Account(details) => Ok(details),
+        _ => Err(unexpected()),
+    }
+}
