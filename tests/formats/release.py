@@ -1,0 +1,494 @@
+#!/usr/bin/env python3
+"""A full data directory for each released format, and the check that a later binary finds all of it.
+
+  release.py make BINARY FORMAT    fills a node of that release and writes release-FORMAT.tar.xz beside this file
+  release.py check BINARY FORMAT   opens that archive with BINARY
+
+The archive holds the data directory and expected.json: the generated secrets, and what the release itself showed
+through its protocols and commands. An archive of a released format is never replaced. Needs openssl.
+"""
+
+import base64
+import hashlib
+import hmac
+import http.client
+import imaplib
+import json
+import os
+import re
+import smtplib
+import socket
+import socketserver
+import ssl
+import subprocess
+import sys
+import tarfile
+import tempfile
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+HOST = "mail.example.org"
+ANN, BEN, ODD = "ann@example.org", "ben@example.org", '"odd two"@example.org'
+IMPORTED, DISABLED, GUARDED = "imported@example.org", "disabled@example.org", "guarded@example.org"
+PASSWORD = "correct-horse-battery"
+SCRIPT = 'require "fileinto"; if header :contains "subject" "invoice" { fileinto "Projects/2026"; }\r\n'
+GLOBAL_SCRIPT = 'require "fileinto"; if header :contains "subject" "lottery" { fileinto "Junk"; stop; }\n'
+TIMEOUT_SECONDS = 120
+TLS = ssl.create_default_context()
+TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
+
+
+class Relay(socketserver.ThreadingTCPServer):
+    """The next hop. It defers every session until `accepts` is set."""
+
+    daemon_threads = True
+    accepts = False
+    received = b""
+
+    def has(self, text: bytes) -> bool:
+        return text in self.received
+
+
+class RelaySession(socketserver.StreamRequestHandler):
+    server: Relay
+
+    def handle(self) -> None:
+        self.wfile.write(b"220 relay\r\n" if self.server.accepts else b"421 later\r\n")
+        while self.server.accepts and (line := self.rfile.readline()):
+            if line.upper().startswith(b"DATA"):
+                self.wfile.write(b"354 go on\r\n")
+                while (line := self.rfile.readline()) not in (b".\r\n", b""):
+                    self.server.received += line
+            self.wfile.write(b"250 ok\r\n")
+
+
+class NoSuchName(socketserver.BaseRequestHandler):
+    """A name server that answers NXDOMAIN."""
+
+    def handle(self) -> None:
+        query, sender = self.request
+        sender.sendto(query[:2] + b"\x81\x83" + query[4:], self.client_address)
+
+
+class Node:
+    """A running node, seen from outside."""
+
+    def __init__(self, binary: str, work: Path, relay: Relay) -> None:
+        self.binary, self.work, self.relay = binary, work, relay
+        self.ports: dict[str, int] = {}
+
+    def run(self, *arguments: str, text: str = "") -> str:
+        command = [self.binary, "--data", "data", *arguments]
+        done = subprocess.run(command, cwd=self.work, input=text, text=True, capture_output=True, check=False)
+        assert done.returncode == 0, (arguments, done.stderr)
+        return done.stdout
+
+    def listing(self, *arguments: str) -> Any:
+        return json.loads(self.run(*arguments, "--json"))
+
+    def imap(self, user: str, password: str = PASSWORD) -> imaplib.IMAP4:
+        imap = imaplib.IMAP4_SSL("127.0.0.1", self.ports["imaps"], ssl_context=TLS, timeout=TIMEOUT_SECONDS)
+        imap.login('"' + user.replace('"', '\\"') + '"', password)
+        return imap
+
+    def deliver(self, recipient: str, text: bytes) -> None:
+        with smtplib.SMTP("127.0.0.1", self.ports["smtp"], "client.example.net", TIMEOUT_SECONDS) as smtp:
+            smtp.sendmail("bob@example.net", [recipient], text)
+
+    def submit(self, recipient: str, text: bytes) -> None:
+        port = self.ports["submissions"]
+        with smtplib.SMTP_SSL("127.0.0.1", port, "laptop", timeout=TIMEOUT_SECONDS, context=TLS) as smtp:
+            smtp.login(ANN, PASSWORD)
+            smtp.sendmail(ANN, [recipient], text)
+
+    def http(self, path: str, body: Any = None, cookie: str = "") -> tuple[int, str, Any]:
+        """The status, the cookie that was set, and the JSON of the response. Without a cookie ann's password is sent."""
+        client = http.client.HTTPSConnection("127.0.0.1", self.ports["https"], context=TLS, timeout=TIMEOUT_SECONDS)
+        login = {"Cookie": cookie} if cookie else {"Authorization": "Basic " + encode(f"{ANN}:{PASSWORD}".encode())}
+        headers = {"Host": HOST, "Content-Type": "application/json", **login}
+        client.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body), headers)
+        response = client.getresponse()
+        content = response.read()
+        is_json = "json" in response.getheader("Content-Type", "")
+        return response.status, response.getheader("Set-Cookie", "").split(";")[0], is_json and json.loads(content)
+
+    def jmap(self, method: str, **arguments: Any) -> Any:
+        session = self.http("/jmap/session")[2]
+        account = session["primaryAccounts"]["urn:ietf:params:jmap:mail"]
+        calls = [[method, {"accountId": account, **arguments}, "0"]]
+        name, result, _ = self.http("/jmap/api", {"using": list(session["capabilities"]), "methodCalls": calls})[2][
+            "methodResponses"
+        ][0]
+        assert name == method and not result.get("notCreated") and not result.get("notUpdated"), result
+        return result
+
+    def manage_sieve(self, *commands: str) -> str:
+        """The responses to the commands, as ann."""
+        with socket.create_connection(("127.0.0.1", self.ports["managesieve"]), TIMEOUT_SECONDS) as plain:
+            sieve_response(plain, "")
+            sieve_response(plain, "STARTTLS\r\n")
+            with TLS.wrap_socket(plain) as secure:
+                sieve_response(secure, "")
+                login = encode(f"\0{ANN}\0{PASSWORD}".encode())
+                sieve_response(secure, f'AUTHENTICATE "PLAIN" "{login}"\r\n')
+                return "".join(sieve_response(secure, command + "\r\n") for command in commands)
+
+
+def sieve_response(stream: socket.socket, command: str) -> str:
+    stream.sendall(command.encode())
+    text = ""
+    while not (end := re.search(r"^(OK|NO|BYE).*\n", text, re.MULTILINE)):
+        piece = stream.recv(65536)
+        assert piece, text
+        text += piece.decode()
+    assert end[1] == "OK", text
+    return text[: end.start()]
+
+
+@contextmanager
+def running(binary: str, work: Path, format: int, relay_accepts: bool) -> Iterator[Node]:
+    relay, dns = Relay(("127.0.0.1", 0), RelaySession), socketserver.UDPServer(("127.0.0.1", 0), NoSuchName)
+    relay.accepts = relay_accepts
+    for server in relay, dns:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+    flags = ["--data", "data", "--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", HOST, "--name", "one"]
+    flags += ["--relay", f"127.0.0.1:{relay.server_address[1]}", "--dns", f"127.0.0.1:{dns.server_address[1]}"]
+    flags += ["--scram-sha1"] if format >= 9 else []
+    banner, log = work / "banner", work / "log"
+    with banner.open("w") as output, log.open("w") as errors:
+        process = subprocess.Popen([binary, *flags], cwd=work, stdout=output, stderr=errors)
+    try:
+        wait_until("the node is ready", lambda: process.poll() is not None or "imaps" in banner.read_text())
+        assert process.poll() is None, "the node has not started"
+        node = Node(binary, work, relay)
+        node.ports = {item["name"]: int(item["address"].split(":")[1]) for item in node.listing("status")["listeners"]}
+        yield node
+        process.terminate()
+        assert process.wait(TIMEOUT_SECONDS) == 0 and "panicked" not in log.read_text()
+    except BaseException:
+        print(log.read_text()[-4000:], file=sys.stderr)
+        raise
+    finally:
+        process.kill()
+
+
+def wait_until(what: str, is_so: Callable[[], object]) -> None:
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not is_so():
+        assert time.monotonic() < deadline, f"timed out waiting until {what}"
+        time.sleep(0.05)
+
+
+def encode(data: bytes) -> str:
+    return base64.b64encode(data).decode()
+
+
+def url_encode(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+def message(subject: str, lines: int = 1, author: str = "bob@example.net") -> bytes:
+    """With 1,000 lines it is too large to be stored inside a log entry."""
+    header = f"From: {author}\r\nSubject: {subject}\r\nMessage-ID: <{subject.replace(' ', '.')}@example.net>\r\n\r\n"
+    return (header + ("x" * 60 + "\r\n") * lines + f"end of {subject}\r\n").encode()
+
+
+def ok(response: tuple[str, list[Any]]) -> list[Any]:
+    assert response[0] == "OK", response
+    return response[1]
+
+
+def openssl(*arguments: str, data: bytes = b"") -> bytes:
+    return subprocess.run(["openssl", *arguments], input=data, capture_output=True, check=True).stdout
+
+
+def scram(node: Node, algorithm: str) -> None:
+    """Logs ann in by SCRAM (RFC 5802)."""
+    first = f"n={ANN},r=nonce-of-the-client"
+
+    def respond(challenge: bytes) -> bytes:
+        if not challenge:
+            return f"n,,{first}".encode()
+        if challenge.startswith(b"v="):
+            return b""
+        server = dict(field.split("=", 1) for field in challenge.decode().split(","))
+        salted = hashlib.pbkdf2_hmac(algorithm, PASSWORD.encode(), base64.b64decode(server["s"]), int(server["i"]))
+        key, last = hmac.digest(salted, b"Client Key", algorithm), f"c=biws,r={server['r']}"
+        signed = f"{first},{challenge.decode()},{last}".encode()
+        signature = hmac.digest(hashlib.new(algorithm, key).digest(), signed, algorithm)
+        return f"{last},p={encode(bytes(a ^ b for a, b in zip(key, signature, strict=True)))}".encode()
+
+    imap = imaplib.IMAP4_SSL("127.0.0.1", node.ports["imaps"], ssl_context=TLS, timeout=TIMEOUT_SECONDS)
+    imap.authenticate("SCRAM-SHA-" + algorithm.removeprefix("sha"), respond)
+
+
+def one_time_password(secret: str) -> str:
+    """RFC 6238."""
+    step = int(time.time() // 30).to_bytes(8, "big")
+    digest = hmac.digest(base64.b32decode(secret + "=" * (-len(secret) % 8)), step, "sha1")
+    return f"{int.from_bytes(digest[digest[-1] & 15 :][:4], 'big') % 2**31 % 10**6:06}"
+
+
+def ceremony(kind: str, challenge: str, flags: int) -> tuple[bytes, bytes]:
+    """The client data and the start of the authenticator data (WebAuthn sections 5.8.1 and 6.1)."""
+    client = json.dumps({"type": f"webauthn.{kind}", "challenge": challenge, "origin": f"https://{HOST}"})
+    return client.encode(), hashlib.sha256(HOST.encode()).digest() + bytes([flags, 0, 0, 0, 0])
+
+
+def add_passkey(node: Node, cookie: str) -> dict[str, str]:
+    key, credential = openssl("ecparam", "-name", "prime256v1", "-genkey", "-noout"), b"id-of-the-passkey"
+    offer = node.http("/account/passkeys/offer", {"password": PASSWORD}, cookie)[2]
+    client, authenticator = ceremony("create", offer["challenge"], 0x45)
+    created = {
+        "name": "laptop",
+        "clientDataJSON": url_encode(client),
+        "authenticatorData": url_encode(authenticator + bytes(16) + len(credential).to_bytes(2, "big") + credential),
+        "publicKey": url_encode(openssl("pkey", "-pubout", "-outform", "DER", data=key)),
+        "algorithm": -7,
+    }
+    response = node.http("/account/passkeys", created, cookie)
+    assert response[0] < 300, response
+    return {"key": key.decode(), "id": url_encode(credential), "userHandle": offer["user"]["id"]}
+
+
+def use_passkey(node: Node, passkey: dict[str, str]) -> None:
+    client, authenticator = ceremony("get", node.http("/login/passkey")[2]["challenge"], 0x05)
+    key = node.work / "passkey.pem"
+    key.write_text(passkey["key"])
+    signature = openssl("dgst", "-sha256", "-sign", str(key), data=authenticator + hashlib.sha256(client).digest())
+    parts = {"clientDataJSON": client, "authenticatorData": authenticator, "signature": signature}
+    login = {"id": passkey["id"], "userHandle": passkey["userHandle"]} | {k: url_encode(v) for k, v in parts.items()}
+    assert node.http("/login/passkey", login)[1], "the passkey logs in"
+
+
+def fill_format_2(node: Node) -> None:
+    node.run("domain", "add", "shop.example")
+    for account in ANN, BEN, ODD:
+        node.run("account", "add", account, "--password-stdin", text=PASSWORD)
+    node.run("alias", "add", "sales@example.org", ANN, BEN)
+    node.run("alias", "add", "away@example.org", "carl@example.net")
+    node.run("catch-all", "shop.example", BEN)
+    for number in range(5):
+        node.deliver(ANN, message(f"number {number}", 1000 if number == 4 else 1))
+    for recipient in "sales@example.org", "any@shop.example":
+        node.deliver(recipient, message("to an alias"))
+    # Format 2 cannot deliver to this account.
+    ok(node.imap(ODD).append("INBOX", "", "", message("to an odd name")))
+    imap = node.imap(ANN)
+    for folder in "Projects/2026", "Entw&APw-rfe", "Gone":
+        ok(imap.create(folder))
+    ok(imap.subscribe("Projects/2026"))
+    ok(imap.unsubscribe("Junk"))
+    ok(imap.append("Entw&APw-rfe", r"(\Draft $Label1)", '"01-Feb-2020 10:00:00 +0100"', message("draft")))
+    ok(imap.select("INBOX"))
+    ok(imap.store("1", "+FLAGS", r"(\Seen \Answered work)"))
+    ok(imap.store("5", "+FLAGS", r"(\Flagged)"))
+    for folder in "Archive", "Projects/2026", "Gone":
+        ok(imap.copy("1,5", folder))
+    ok(imap.store("3", "+FLAGS", r"(\Deleted)"))
+    ok(imap.expunge())
+    ok(imap.store("2", "+FLAGS", r"(\Deleted)"))
+    ok(imap.delete("Gone"))
+    node.submit("carl@example.net", message("queued small", 1, ANN))
+    node.submit("carl@example.net", message("queued large", 1000, ANN))
+
+
+def fill_format_11(node: Node) -> dict[str, Any]:
+    salt = b"salt"
+    foreign = "{SSHA}" + encode(hashlib.sha1(PASSWORD.encode() + salt).digest() + salt)
+    accounts = [
+        {"address": IMPORTED, "name": "Im Ported", "hash": foreign, "aliases": ["ip@example.org"]},
+        {"address": DISABLED, "password": PASSWORD, "disabled": True},
+        {"address": GUARDED, "password": PASSWORD},
+    ]
+    node.run("account", "import", "-", text="\n".join(map(json.dumps, accounts)))
+    node.run("account", "share", BEN)
+    node.run("group", "add", "board", BEN, GUARDED)
+    for scope, size in ("default", "5G"), ("shop.example", "1G"), (ANN, "50M"):
+        node.run("quota", "set", scope, size, "--messages", "1000")
+    node.run("queue", "limit", "example.com", "--connections", "3")
+    (node.work / "global.sieve").write_text(GLOBAL_SCRIPT)
+    node.run("sieve", "global", "set", "before", "global.sieve")
+    node.manage_sieve(
+        f'PUTSCRIPT "sort" {{{len(SCRIPT)}+}}\r\n{SCRIPT}', 'PUTSCRIPT "spare" "keep;"', 'SETACTIVE "sort"'
+    )
+    imap = node.imap(ANN)
+    ok(imap.setacl("Projects/2026", BEN, "lrs"))
+    ok(imap.setacl("Archive", "$board", "lr"))
+    ok(imap.xatom("SETMETADATA", 'Archive (/private/comment "old mail")'))
+    ok(imap.append("Sent", "(" + " ".join(f"k{n}" for n in range(100)) + ")", "", message("many keywords")))
+    book = node.jmap("AddressBook/get")["list"][0]["id"]
+    card = {"addressBookIds": {book: True}, "name": {"full": "Carl"}, "emails": {"e": {"address": "carl@example.net"}}}
+    node.jmap("ContactCard/set", create={"c": card})
+    node.jmap("Identity/set", create={"i": {"name": "Sales", "email": "sales@example.org", "textSignature": "Ann"}})
+    node.jmap("VacationResponse/set", update={"singleton": {"subject": "Away", "textBody": "Back soon"}})
+    node.submit("held@example.net", message("held", 1, ANN))
+    node.run("queue", "hold", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
+    cookie = node.http("/login", {"name": ANN, "password": PASSWORD})[1]
+    assert cookie
+    factor = re.search(r"secret=(\w+)", node.run("second-factor", "on", GUARDED))
+    assert factor
+    wait_until("DKIM keys exist", lambda: len(node.listing("domain", "dkim", "list", "example.org")) >= 2)
+    return {
+        "cookie": cookie,
+        "cookie_expires": node.listing("session", "list", ANN)[0]["expires"],
+        "passkey": add_passkey(node, cookie),
+        "factor": factor[1],
+        "app_password": node.run("app-password", "add", GUARDED, "phone").split()[-1],
+    }
+
+
+def fill_format_12(node: Node) -> None:
+    node.run("account", "send-as", "add", ANN, "scanner@example.org", "@shop.example")
+
+
+def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
+    """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
+    folders = {}
+    subscribed = [line.decode().split(' "/" ')[1] for line in ok(imap.lsub())]
+    for attributes, name in (line.decode().split(' "/" ') for line in ok(imap.list())):
+        if "Noselect" in attributes or "NonExistent" in attributes or name.strip('"').startswith(("Other", "Shared")):
+            continue
+        status = ok(imap.status(name, "(MESSAGES UNSEEN UIDNEXT UIDVALIDITY HIGHESTMODSEQ)"))[0].decode()
+        folder: dict[str, Any] = dict(re.findall(r"([A-Z]+) (\d+)", status))
+        folder |= {"subscribed": name in subscribed, "messages": []}
+        ok(imap.select(name, readonly=True))
+        for uid in ok(imap.uid("SEARCH", "ALL"))[0].decode().split():
+            facts = ok(imap.uid("FETCH", uid, "(FLAGS INTERNALDATE)"))[0]
+            flags = sorted(flag.decode() for flag in imaplib.ParseFlags(facts) if flag != rb"\Recent")
+            date = re.findall(r'INTERNALDATE "(.*?)"', facts.decode())[0]
+            body = ok(imap.uid("FETCH", uid, "(BODY.PEEK[])"))[0][1]
+            folder["messages"].append([uid, " ".join(flags), date, hashlib.sha256(body).hexdigest()])
+        folders[name.strip('"')] = folder
+    return folders
+
+
+def observe(node: Node, format: int) -> dict[str, Any]:
+    """Everything that can be read without changing it."""
+    seen: dict[str, Any] = {user: mailbox(node.imap(user)) for user in (ANN, BEN, ODD)}
+    commands = ["domain list", "account list", "alias list"]
+    if format >= 11:
+        commands += ["group list", "quota list", "queue limits", "domain dkim list example.org"]
+        commands += [f"app-password list {GUARDED}", f"passkey list {ANN}"]
+        imap = node.imap(ANN)
+        seen["rights"] = [ok(imap.getacl(folder))[0].decode() for folder in ("Projects/2026", "Archive")]
+        ok(imap.xatom("GETMETADATA", "Archive /private/comment"))
+        seen["metadata"] = str(imap.response("METADATA")[1])
+        seen["scripts"] = node.manage_sieve("LISTSCRIPTS", 'GETSCRIPT "sort"', 'GETSCRIPT "spare"')
+        seen["global script"] = node.run("sieve", "global", "show", "before")
+        seen |= {kind: node.jmap(f"{kind}/get")["list"] for kind in ("ContactCard", "Identity", "VacationResponse")}
+        emails = node.jmap("Email/query", sort=[{"property": "size"}])["ids"]
+        seen["Email"] = node.jmap("Email/get", ids=sorted(emails), properties=["threadId", "mailboxIds"])["list"]
+    if format >= 12:
+        commands += [f"account send-as list {ANN}"]
+    return seen | {command: node.listing(*command.split()) for command in commands}
+
+
+def assert_kept(old: Any, new: Any, where: str) -> None:
+    """JSON objects may have gained fields."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        for name, value in old.items():
+            assert name in new, f"{where}: {name} is missing"
+            assert_kept(value, new[name], f"{where}/{name}")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, value in enumerate(old):
+            assert_kept(value, new[index], f"{where}/{index}")
+    else:
+        assert old == new, f"{where}: {old!r} has become {new!r}"
+
+
+def has_mail(node: Node, user: str, folder: str, subject: str) -> bool:
+    imap = node.imap(user)
+    ok(imap.select(folder, readonly=True))
+    return bool(ok(imap.search(None, "SUBJECT", f'"{subject}"'))[0])
+
+
+def is_refused(action: Callable[[], object]) -> bool:
+    try:
+        action()
+    except (imaplib.IMAP4.error, smtplib.SMTPDataError):
+        return True
+    return False
+
+
+def use_format_2(node: Node, format: int) -> None:
+    scram(node, "sha256")
+    for item in node.listing("queue", "list"):
+        if "held@" not in str(item):
+            # It may have left since it was listed.
+            command = [node.binary, "--data", "data", "queue", "retry", item["id"]]
+            subprocess.run(command, cwd=node.work, capture_output=True, check=False)
+    for subject, lines in ("queued small", 1), ("queued large", 1000):
+        body = message(subject, lines).split(b"\r\n\r\n")[1]
+        wait_until(f"{subject} is sent", partial(node.relay.has, body))
+    for recipient, user in ("sales@example.org", ANN), ("new@shop.example", BEN), (ODD, ODD):
+        node.deliver(recipient, message(f"later {len(recipient)}"))
+        wait_until(f"{user} has new mail", partial(has_mail, node, user, "INBOX", f"later {len(recipient)}"))
+    only_logs = any("from-check enforce" in note for note in node.listing("status")["notes"])
+    assert only_logs == (format == 2), "only a release without the From check is upgraded into the mode that logs"
+    assert is_refused(lambda: node.submit(ANN, message("forged", 1, BEN))) != only_logs
+
+
+def use_format_11(node: Node, secrets: dict[str, Any]) -> None:
+    scram(node, "sha1")
+    node.imap(IMPORTED)
+    node.imap(GUARDED, secrets["app_password"])
+    assert is_refused(lambda: node.imap(DISABLED)) and is_refused(lambda: node.imap(GUARDED))
+    login = {"name": GUARDED, "password": PASSWORD}
+    assert not node.http("/login", login)[1]
+    assert node.http("/login", login | {"code": one_time_password(secrets["factor"])})[1]
+    use_passkey(node, secrets["passkey"])
+    if datetime.now(UTC) < datetime.fromisoformat(secrets["cookie_expires"]):
+        assert node.http("/account", cookie=secrets["cookie"])[0] == 200
+    ok(node.imap(BEN).select(f'"Other Users/{ANN}/Archive"', readonly=True))
+    for subject, folder in ("invoice", "Projects/2026"), ("lottery", "Junk"):
+        node.deliver(ANN, message(subject))
+        assert has_mail(node, ANN, folder, subject)
+    assert b"end of held" not in node.relay.received
+    node.run("queue", "release", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
+    wait_until("the held message is sent", lambda: b"end of held" in node.relay.received)
+
+
+def archive_of(format: int) -> Path:
+    return Path(__file__).with_name(f"release-{format}.tar.xz")
+
+
+def make(binary: str, format: int, work: Path) -> None:
+    with running(binary, work, format, relay_accepts=False) as node:
+        fill_format_2(node)
+        secrets = fill_format_11(node) if format >= 11 else {}
+        if format >= 12:
+            fill_format_12(node)
+    # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
+    with running(binary, work, format, relay_accepts=False) as node:
+        node.deliver(ANN, message("after a restart"))
+        expected = {"secrets": secrets, "seen": observe(node, format)}
+    (work / "expected.json").write_text(json.dumps(expected, indent=1))
+    with tarfile.open(archive_of(format), "w:xz") as archive:
+        for name in "data", "expected.json":
+            archive.add(work / name, name)
+
+
+def check(binary: str, format: int, work: Path) -> None:
+    subprocess.run(["tar", "--no-same-owner", "-xf", archive_of(format), "-C", work], check=True)
+    expected = json.loads((work / "expected.json").read_text())
+    with running(binary, work, format, relay_accepts=True) as node:
+        assert_kept(expected["seen"], observe(node, format), f"format {format}")
+        use_format_2(node, format)
+        if format >= 11:
+            use_format_11(node, expected["secrets"])
+        if format >= 12:
+            node.submit(ANN, message("granted", 1, "scanner@example.org"))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 4 or sys.argv[1] not in ("make", "check"):
+        sys.exit(__doc__)
+    with tempfile.TemporaryDirectory() as directory:
+        (make if sys.argv[1] == "make" else check)(os.path.abspath(sys.argv[2]), int(sys.argv[3]), Path(directory))
