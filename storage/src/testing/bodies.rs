@@ -1,11 +1,11 @@
 //! Bodies that a crash tore or that are nowhere, over a start, on a real directory.
 
 use super::driver::{Driver, GROUP, decode};
-use super::workload::{Step, body, body_bytes, script};
+use super::workload::{Step, at_format, body, body_bytes, script};
 use crate::{Options, Store, bodies};
 use model::Flags;
 use model::mailbox::{MailboxCommand, NewMessage};
-use model::{AccountId, BodyRef, Command, Entry, FolderId, OperationId};
+use model::{AccountId, BodyRef, Entry, FORMAT, FolderId, OperationId};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ fn reopened(driver: Driver, data: &Path) -> Driver {
 fn append(body: BodyRef) -> Step {
     let message = NewMessage { body, flags: Flags::NONE, keywords: Vec::new(), internal_date: None, internal_zone: 0 };
     let (account, folder, messages) = (AccountId(1), FolderId(1), vec![message]);
-    let command = Command::Mailbox(MailboxCommand::Append { account, folder, messages });
+    let command = at_format(FORMAT, MailboxCommand::Append { account, folder, messages });
     Step::Propose(Box::new(Entry { operation: OperationId::new(1_800_000_000_000, [7; 10]), proposed_at: 1, command }))
 }
 

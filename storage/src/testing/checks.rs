@@ -4,7 +4,7 @@ use super::driver::{GROUP, Witness};
 use crate::Store;
 use model::mailbox::{maildir, view};
 use model::memory::MemoryTxn;
-use model::{AccountId, BodyHash, Entry, Read, Reply, codec};
+use model::{AccountId, BodyHash, Entry, OperationId, Read, Reply, codec, key};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
@@ -96,7 +96,22 @@ pub fn expected_files(view: &dyn Read) -> BTreeMap<String, BodyHash> {
             None => drop(files.insert(format!("queue/{}", message.to_hex()), row.hash)),
         }
     }
+    for upload in keys_with(view, &key::upload_owners()) {
+        let upload = OperationId(*upload.last_chunk().unwrap());
+        let (hash, _) = model::held_body::body_of(view, upload).unwrap().unwrap();
+        files.insert(format!("queue/{}", upload.to_hex()), hash);
+    }
     files
+}
+
+fn keys_with(view: &dyn Read, prefix: &[u8]) -> Vec<Vec<u8>> {
+    let mut keys = Vec::new();
+    model::txn::scan_prefix(view, prefix, &mut |key, _| {
+        keys.push(key.to_vec());
+        ControlFlow::Continue(())
+    })
+    .unwrap();
+    keys
 }
 
 fn expected_folders(view: &dyn Read) -> Vec<(AccountId, model::FolderId, String)> {

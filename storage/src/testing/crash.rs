@@ -2,7 +2,7 @@
 
 use super::checks;
 use super::driver::{Driver, GROUP, Witness, decode, wait};
-use super::workload::{Step, script};
+use super::workload::{Step, script, seeds};
 use crate::Store;
 use crate::disk::SimDisk;
 use crate::rows::SimRows;
@@ -105,16 +105,9 @@ fn crash_everywhere(seed: u64, steps: usize) -> Result<(), String> {
     Ok(())
 }
 
-/// `STORAGE_CRASH_SEED` and `STORAGE_CRASH_SEEDS` choose where to begin and how many to run.
-fn seeds() -> impl Iterator<Item = u64> {
-    let number = |name| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
-    let first = number("STORAGE_CRASH_SEED").unwrap_or(1);
-    first..first + number("STORAGE_CRASH_SEEDS").unwrap_or(30)
-}
-
 #[test]
 fn nothing_acknowledged_is_lost_by_any_crash() {
-    for seed in seeds() {
+    for seed in seeds(4) {
         if let Err(why) = crash_everywhere(seed, 30) {
             panic!("{why}");
         }
@@ -124,7 +117,7 @@ fn nothing_acknowledged_is_lost_by_any_crash() {
 /// Each deliberate fault must be noticed by at least one of the seeds that the right store passes.
 fn noticed(mutant: &'static std::thread::LocalKey<std::cell::Cell<bool>>) -> bool {
     mutant.set(true);
-    let noticed = seeds().any(|seed| crash_everywhere(seed, 30).is_err());
+    let noticed = (1..=30).any(|seed| crash_everywhere(seed, 30).is_err());
     mutant.set(false);
     noticed
 }

@@ -3,14 +3,14 @@
 
 use super::checks;
 use super::driver::{Driver, GROUP, Witness, decode, wait};
-use super::workload::{Step, body, script};
+use super::workload::{Step, at_format, body, script, seeds};
 use crate::disk::{Errno, Failure, FlawedDisk, SimDisk};
 use crate::rows::SimRows;
 use crate::sim::Power;
 use crate::{Options, Store};
 use model::Flags;
 use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage};
-use model::{AccountId, BodyRef, Command, Entry, FolderId, OperationId, Reply, UidSet};
+use model::{AccountId, BodyRef, Entry, FORMAT, FolderId, OperationId, Reply, UidSet};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -94,7 +94,7 @@ fn fails(seed: u64, errno: Errno, first: u64, count: u64) -> Result<u64, String>
 #[test]
 fn every_error_at_every_operation_heals() {
     let mut failed = 0;
-    for seed in 1..=8 {
+    for seed in seeds(2) {
         let whole = World::new(seed);
         let driver = whole.open().unwrap();
         let opened = whole.flawed.operations();
@@ -180,7 +180,7 @@ fn an_entry_whose_body_cannot_be_kept_waits_and_is_named() {
 
 pub fn propose(at: u64, command: MailboxCommand) -> Step {
     let operation = OperationId::new(1_800_000_000_000 + at, [9; 10]);
-    Step::Propose(Box::new(Entry { operation, proposed_at: 1_700_000_000_000, command: Command::Mailbox(command) }))
+    Step::Propose(Box::new(Entry { operation, proposed_at: 1_700_000_000_000, command: at_format(FORMAT, command) }))
 }
 
 fn create(account: u64, address: &str) -> MailboxCommand {

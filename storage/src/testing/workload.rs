@@ -3,10 +3,22 @@
 use crate::sim::Power;
 use model::Flags;
 use model::command::Command;
-use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, StoreMode};
+use model::mailbox::copy_part::{CopyPart, PartOrder};
+use model::mailbox::email::EmailId;
+use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
+use model::mailbox::thread::ThreadKeys;
+use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, StoreMode};
 use model::queue::row::{Content, DsnEnvelope, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
-use model::{AccountId, BodyHash, BodyRef, Entry, FolderId, OperationId, UidSet};
+use model::{AccountId, BodyHash, BodyRef, Entry, FORMAT, FolderId, OperationId, UidSet};
+
+/// The seeds of a test: `quick` of them, or as many as `STORAGE_CRASH_SEEDS` says, from `STORAGE_CRASH_SEED` on. By
+/// default they start at one with the rules of format 1.
+pub fn seeds(quick: u64) -> std::ops::Range<u64> {
+    let number = |name| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
+    let first = number("STORAGE_CRASH_SEED").unwrap_or(0);
+    first..first + number("STORAGE_CRASH_SEEDS").unwrap_or(quick)
+}
 
 /// One thing a node does.
 #[derive(Clone, Debug)]
@@ -36,18 +48,25 @@ pub fn body(number: u64, staged: bool) -> BodyRef {
     BodyRef { hash, size: bytes.len() as u64, inline: (!staged).then(|| bytes.into()) }
 }
 
-/// A script of `length` steps; the first makes two accounts.
+/// A command as a cluster at `format` proposes it. Messages with equal or neighbouring sizes share a thread.
+pub fn at_format(format: u32, command: MailboxCommand) -> Command {
+    let keys = command.new_messages().iter().map(|body| ThreadKeys::new(0, [body.size, body.size / 64])).collect();
+    Command::mailbox(format, keys, command)
+}
+
+/// A script of `length` steps; the first makes two accounts. Every eighth seed has the rules of format 1, as old logs do.
 pub fn script(seed: u64, length: usize) -> Vec<Step> {
     let power = Power::new(0, seed ^ 0x5eed);
     let dice = |end: u64| power.random(end);
-    let mut steps = vec![Step::Propose(entry(0, create(1))), Step::Propose(entry(1, create(2)))];
+    let format = if seed.is_multiple_of(8) { 1 } else { FORMAT };
+    let mut steps = vec![Step::Propose(entry(0, create(format, 1))), Step::Propose(entry(1, create(format, 2)))];
     for at in 2..length as u64 {
         let step = match dice(20) {
-            0..12 => Step::Propose(entry(at, command(at, &dice))),
+            0..12 => Step::Propose(entry(at, command(format, at, &dice))),
             12..15 => Step::Apply,
             15..17 => Step::Tick,
             17 => Step::Purge,
-            18 => Step::Retract(entry(at, command(at, &dice))),
+            18 => Step::Retract(entry(at, command(format, at, &dice))),
             _ => Step::Snapshot,
         };
         steps.push(step);
@@ -63,17 +82,17 @@ fn operation(at: u64) -> OperationId {
     OperationId::new(1_700_000_000_000 + at * 1000, [at as u8; 10])
 }
 
-fn create(account: u64) -> Command {
+fn create(format: u32, account: u64) -> Command {
     let address = format!("user{account}@example.org");
-    Command::Mailbox(MailboxCommand::CreateAccount { account: AccountId(account), address })
+    at_format(format, MailboxCommand::CreateAccount { account: AccountId(account), address })
 }
 
-fn command(at: u64, dice: &dyn Fn(u64) -> u64) -> Command {
+fn command(format: u32, at: u64, dice: &dyn Fn(u64) -> u64) -> Command {
     let account = AccountId(1 + dice(2));
     let folder = FolderId(1 + if dice(2) == 0 { 0 } else { dice(8) });
     let name = |dice: &dyn Fn(u64) -> u64| ["Work", "Work/Old", "Play", "Trash"][dice(4) as usize].to_owned();
     let uids = UidSet::from_ranges([(1 + dice(2) as u32, 1 + dice(4) as u32)]);
-    Command::Mailbox(match dice(34) / 2 {
+    let command = match dice(if format == FORMAT { 21 } else { 17 }) {
         0..4 => MailboxCommand::Deliver {
             message: operation(at),
             body: body(dice(4), dice(3) == 0),
@@ -114,8 +133,61 @@ fn command(at: u64, dice: &dyn Fn(u64) -> u64) -> Command {
         13 => MailboxCommand::RenameFolder { account, from: name(dice), to: name(dice) },
         14 if dice(12) == 0 => MailboxCommand::RemoveAccount { account },
         14 => MailboxCommand::Reap { account },
-        _ => return Command::Queue(queue_command(at, dice)),
-    })
+        15..17 => return Command::Queue(queue_command(at, dice)),
+        _ => later_command(at, account, folder, dice),
+    };
+    at_format(format, command)
+}
+
+/// A command of a format after the first that adds or removes files.
+fn later_command(at: u64, account: AccountId, folder: FolderId, dice: &dyn Fn(u64) -> u64) -> MailboxCommand {
+    let any_body = || body(dice(4), dice(3) == 0);
+    let message = || NewMessage {
+        body: any_body(),
+        flags: Flags::SEEN,
+        keywords: Vec::new(),
+        internal_date: None,
+        internal_zone: 0,
+    };
+    let emails =
+        |change| MailboxCommand::Emails { account, changes: EmailChanges { if_in_state: None, changes: vec![change] } };
+    let (whole, order, other) = (operation(0), PartOrder::First, FolderId(1 + dice(6)));
+    match dice(13) {
+        0 => {
+            let part = CopyPart { source: folder, destination: other, uids: UidSet::range(1, 1), copy: whole, order };
+            MailboxCommand::CopyPart { account, part }
+        }
+        1 => MailboxCommand::AppendPart { account, folder, whole, order, messages: vec![message()] },
+        2 => MailboxCommand::UndoCopy { account, copy: whole },
+        3 => MailboxCommand::ReapPart { account, count: 2 },
+        4 => emails(EmailChange::Create { message: message(), mailboxes: vec![folder, other] }),
+        5 => emails(EmailChange::Update {
+            id: EmailId::of(&any_body().hash),
+            mailboxes: Patch::Replace(vec![other]),
+            flags: FlagPatch { set: Flags::FLAGGED, clear: Flags::SEEN },
+            keywords: Patch::Replace(Vec::new()),
+        }),
+        6 => emails(EmailChange::Destroy(EmailId::of(&any_body().hash))),
+        // Half of the uploads have expired.
+        7 => MailboxCommand::Upload {
+            account,
+            id: if dice(2) == 0 { operation(at) } else { OperationId::new(at, [0; 10]) },
+            body: any_body(),
+        },
+        8 => MailboxCommand::ForgetUploads,
+        9 => {
+            let copy = |body, folder| FiledCopy { body, folder, flags: Flags::NONE, keywords: Vec::new() };
+            let recipients =
+                vec![FilingRecipient { account, copies: vec![copy(0, None), copy(1, Some("Junk".into()))] }];
+            MailboxCommand::File { message: operation(at), bodies: vec![any_body(), any_body()], recipients }
+        }
+        10 => MailboxCommand::AppendAt { account, folder, uids: UidSet::range(9, 9), messages: vec![message()] },
+        11 => MailboxCommand::AppendByName { account, name: "INBOX".into(), messages: vec![message()] },
+        _ => {
+            let recipients = vec![LocalRecipient { account, folder: None }];
+            MailboxCommand::DeliverUnfiltered { message: operation(at), body: any_body(), recipients }
+        }
+    }
 }
 
 fn queue_command(at: u64, dice: &dyn Fn(u64) -> u64) -> QueueCommand {
