@@ -18,6 +18,8 @@ pub struct NodeFacts {
     pub started: Instant,
     /// Where it listens.
     pub listeners: Vec<ListenerItem>,
+    /// Optional listeners that it runs without.
+    pub unavailable_listeners: Vec<mail_api::admin::UnavailableListener>,
     /// Counts sessions.
     pub permits: Permits,
     /// Knows how much is still to be indexed.

@@ -52,6 +52,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .into_iter()
             .chain(notes(&cluster, space))
             .chain(repair::notes(admin, &cluster.groups))
+            .chain(admin.facts.unavailable_listeners.iter().map(ToString::to_string))
             .chain(elsewhere)
             .chain((from_check == FromCheck::Log).then(|| FROM_CHECK_ONLY_LOGS.to_owned()))
             .chain(relay_fault(&queued))
@@ -72,6 +73,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         disk_full: space.full,
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),
+        unavailable_listeners: admin.facts.unavailable_listeners.clone(),
     };
     Ok(AdminReply::Status(Box::new(report)))
 }

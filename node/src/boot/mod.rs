@@ -324,7 +324,13 @@ async fn serve(
     let autoconfig = crate::discovery::autoconfig::document(&services.config.hostname, &listeners);
     let last = CancellationToken::new();
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
-    let facts = NodeFacts { started, listeners: listeners.clone(), permits: permits.clone(), search };
+    let facts = NodeFacts {
+        started,
+        listeners: listeners.clone(),
+        unavailable_listeners: sockets.unavailable.clone(),
+        permits: permits.clone(),
+        search,
+    };
     let transfers = Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone() };
     let commands = Arc::new(admin::commands(services, facts, passkeys));
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));

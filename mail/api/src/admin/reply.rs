@@ -145,6 +145,9 @@ pub struct StatusReport {
     pub cluster: String,
     /// Where it listens.
     pub listeners: Vec<ListenerItem>,
+    /// Optional listeners whose addresses could not be bound; each also has a note.
+    #[serde(default)]
+    pub unavailable_listeners: Vec<UnavailableListener>,
     /// What the cluster can lose right now, in plain words.
     #[serde(default)]
     pub outlook: Vec<String>,
