@@ -94,8 +94,6 @@ fn file() -> String {
         ",GIVEN@example.org,,secret-word,",
         ",alias@example.org,,secret-word,given@example.org",
         ",none@example.org,,,",
-        ",weak@example.org,,secret,",
-        ",weak2@example.org,{PLAIN}Weak2@example.org,,",
         ",few@example.org",
     ] {
         lines.push(wrong.to_owned());
@@ -116,13 +114,13 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
     assert_eq!(code(&tried), 1);
     assert_eq!(accounts(&node).len(), 1, "a dry run writes nothing");
     assert!(
-        text(&tried.stdout).contains(&format!("{good} would be created, 0 already present, 9 invalid")),
+        text(&tried.stdout).contains(&format!("{good} would be created, 0 already present, 7 invalid")),
         "{tried:?}"
     );
 
     let done = import(&node, &path, &[]);
     assert_eq!(code(&done), 1);
-    assert!(text(&done.stdout).contains(&format!("{good} created, 0 already present, 9 invalid")), "{done:?}");
+    assert!(text(&done.stdout).contains(&format!("{good} created, 0 already present, 7 invalid")), "{done:?}");
     let named = text(&done.stderr);
     let first_wrong = HASHES.len() + 3;
     let expected = [
@@ -132,8 +130,6 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
         "GIVEN@example.org: given@example.org already appears on line",
         "alias@example.org: given@example.org already appears on line",
         "none@example.org: there is neither a password nor a hash",
-        "weak@example.org: the password is too short: at least 8 characters are required",
-        "weak2@example.org: the password is based on the account name",
         "found 2 fields, but the header has 5",
     ];
     assert_eq!(named.lines().count(), expected.len(), "{named}");
@@ -163,7 +159,7 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
     let again = import(&node, &path, &["--json"]);
     let report: Value = serde_json::from_slice(&again.stdout).unwrap();
     assert_eq!((&report["made"], &report["already_there"]), (&Value::from(0), &Value::from(good)));
-    assert_eq!(report["wrong"].as_array().unwrap().len(), 9);
+    assert_eq!(report["wrong"].as_array().unwrap().len(), 7);
     moves_on(&node, directory.path());
     passwords_and_removal_work(&node);
     let (status, log) = node.stop();
@@ -218,4 +214,22 @@ fn passwords_and_removal_work(node: &Node) {
     assert_eq!(messages(node, "idle@example.org", "new password life").unwrap(), 0);
     assert_eq!(code(&node.cli(&["account", "remove", "gone@example.org"])), 0);
     assert!(messages(node, "gone@example.org", "Geheim-ä 1").is_err());
+}
+
+#[test]
+fn weak_passwords_are_imported_with_a_warning() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::start(&directory.path().join("data")).unwrap();
+    let path = directory.path().join("accounts.csv");
+    fs::write(&path, "address,password,hash\nann@example.org,secret,\nbob@example.org,,{PLAIN}Bob@example.org\n")
+        .unwrap();
+    let done = import(&node, &path, &["--json"]);
+    let report: Value = serde_json::from_slice(&done.stdout).unwrap();
+    assert!(code(&done) == 0 && report["made"] == 2 && report["weak_passwords"][1]["line"] == 3, "{done:?}");
+    let warnings = text(&done.stderr);
+    assert!(
+        warnings.contains(":2: ann@example.org: warning: weak password") && !warnings.contains("secret"),
+        "{warnings}"
+    );
+    assert_eq!(messages(&node, "ann@example.org", "secret").unwrap(), 0);
 }

@@ -69,18 +69,16 @@ fn the_cli_changes_the_directory_and_its_exit_codes_tell() {
         0
     );
     assert_eq!(messages(&node, "ann@example.org", "second of all"), 0);
-    for weak in ["xyz 12", "password123", "Ann-1984", "12345678"] {
-        for command in [
-            ["account", "password", "ann@example.org", "--password-stdin"],
-            ["account", "add", "ann-@example.org", "--password-stdin"],
-        ] {
-            let refused = node.cli_with_input(&command, &format!("{weak}\n"));
-            let text = String::from_utf8_lossy(&refused.stderr);
-            assert!(code(&refused) == 1 && text.contains("the password is"), "{refused:?}");
-            assert!(!text.contains(weak), "{text}");
+    for (number, weak) in ["secret", "password123", "12345678"].into_iter().enumerate() {
+        let address = format!("weak{number}@example.org");
+        for command in ["add", "password"] {
+            let done = node.cli_with_input(&["account", command, &address, "--password-stdin"], &format!("{weak}\n"));
+            let text = String::from_utf8_lossy(&done.stderr);
+            assert!(code(&done) == 0 && text.contains("warning: weak password") && !text.contains(weak), "{done:?}");
         }
+        assert_eq!(messages(&node, &address, weak), 0);
+        assert_eq!(code(&node.cli(&["account", "remove", &address])), 0);
     }
-    assert_eq!(messages(&node, "ann@example.org", "second of all"), 0, "the old one stays");
 
     assert_eq!(code(&node.cli(&["domain", "add", "Example.NET"])), 0);
     assert_eq!(code(&node.cli(&["alias", "add", "sales@example.net", "ann@example.org"])), 0);

@@ -90,3 +90,47 @@ fn what_is_no_domain_is_refused_with_the_reason() {
     }
     assert!(node.stop().0.success());
 }
+
+#[test]
+fn an_account_stored_with_its_quotes_logs_in_takes_mail_and_is_administered() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::start(directory.path()).unwrap();
+    let ok = |arguments: &[&str]| assert!(node.cli(arguments).status.success(), "{arguments:?}");
+    // Quoted twice, it is stored as the release of format 2 stored it.
+    node.add_account(r#""\"odd two\""@example.org"#, PASSWORD);
+    let quoted = "\"odd two\"@example.org";
+    refused(&node, &["account", "add", quoted, "--generate"], "exists");
+    ok(&["catch-all", "example.org", "admin@example.org"]);
+    ok(&["alias", "add", "odd@example.org", quoted]);
+    ok(&["quota", "set", quoted, "1G"]);
+    for recipient in [quoted, "\"Odd two+x\"@example.org", "odd@example.org"] {
+        deliver(&node, recipient);
+    }
+    for name in [quoted, "odd two@example.org"] {
+        assert_eq!(messages(&node, name, "INBOX"), 3, "{name}");
+    }
+    let mut smtp = Smtp::connect(node.address("submission")).unwrap();
+    smtp.command("EHLO client.example.net").unwrap().expect(250).unwrap();
+    let credentials = STANDARD.encode(format!("\0{quoted}\0{PASSWORD}"));
+    smtp.command(&format!("AUTH PLAIN {credentials}")).unwrap().expect(235).unwrap();
+    for (author, code) in [(quoted, 250), ("\"odd three\"@example.org", 550)] {
+        let message = format!("From: <{author}>\r\n\r\ntext\r\n");
+        smtp.deliver(quoted, &["admin@example.org"], message.as_bytes()).unwrap().expect(code).unwrap();
+    }
+    refused(&node, &["account", "remove", "odd two@example.org"], quoted);
+    ok(&["account", "remove", quoted]);
+}
+
+#[test]
+fn an_alias_that_went_with_its_account_can_still_be_removed_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::start(directory.path()).unwrap();
+    let code = |arguments: &[&str]| node.cli(arguments).status.code();
+    node.add_account("ann@example.org", PASSWORD);
+    assert_eq!(code(&["alias", "add", "sales@example.org", "ann@example.org"]), Some(0));
+    assert_eq!(code(&["account", "remove", "ann@example.org"]), Some(0));
+    assert!(!String::from_utf8_lossy(&node.cli(&["alias", "list"]).stdout).contains("sales"));
+    assert_eq!(code(&["alias", "remove", "Sales@example.org"]), Some(0));
+    assert_eq!(code(&["alias", "remove", "sales@example.org"]), Some(1));
+    assert_eq!(code(&["alias", "remove", "sails@example.org"]), Some(1));
+}

@@ -31,6 +31,7 @@ pub struct Checked {
     address: String,
     name: String,
     secret: Secret,
+    weakness: Option<strength::Weak>,
     admin: bool,
     disabled: bool,
     aliases: Vec<String>,
@@ -53,6 +54,11 @@ impl Checked {
         &self.aliases
     }
 
+    /// Why its password is easy to guess; it is imported all the same.
+    pub fn weakness(&self) -> Option<strength::Weak> {
+        self.weakness
+    }
+
     /// Whether a password is to be hashed.
     pub fn has_password(&self) -> bool {
         matches!(self.secret, Secret::Password(_))
@@ -69,12 +75,17 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
     if item.name.len() > ACCOUNT_NAME_BYTES_MAX || item.name.chars().any(char::is_control) {
         return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or has control characters"));
     }
+    let mut weakness = None;
+    let mut plain = |password: &str| {
+        weakness = strength::check(&address, password).err();
+        prepared(password).map(Secret::Password).map_err(|error| error.to_string())
+    };
     let secret = match (&item.password, &item.hash) {
         (Some(_), Some(_)) => return Err("there is both a password and a hash".to_owned()),
         (None, None) => return Err("there is neither a password nor a hash".to_owned()),
-        (Some(password), None) => Secret::Password(strong(&address, password)?),
+        (Some(password), None) => plain(password)?,
         (None, Some(hash)) => match foreign::given(hash).map_err(|error| error.to_string())? {
-            Given::Plain(password) => Secret::Password(strong(&address, &password)?),
+            Given::Plain(password) => plain(&password)?,
             Given::Hash(hash) => Secret::Hash(hash),
         },
     };
@@ -93,13 +104,7 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
     }
     let (name, admin, disabled) = (item.name.clone(), item.admin, item.disabled);
     let send_as = parse_grants(&item.send_as).map_err(|reason| format!("send_as: {reason}"))?;
-    Ok(Checked { address, name, secret, admin, disabled, aliases, send_as })
-}
-
-/// A password that may be given to an account today.
-fn strong(address: &str, password: &str) -> Result<Password, String> {
-    strength::check(address, password).map_err(|weak| weak.to_string())?;
-    prepared(password).map_err(|error| error.to_string())
+    Ok(Checked { address, name, secret, weakness, admin, disabled, aliases, send_as })
 }
 
 /// What would become of these accounts. Writes nothing.
@@ -154,12 +159,12 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
 
 /// What the directory says to an account that is to be made.
 fn standing(directory: &Directory, new: &Checked) -> Result<ImportOutcome, ReadError> {
+    if directory.account(&new.address)?.is_some() {
+        return Ok(ImportOutcome::AlreadyThere);
+    }
     directory.with_rows(|rows| {
         if let Some(reason) = not_local(rows, &new.address)? {
             return Ok(ImportOutcome::Wrong(reason));
-        }
-        if view::account_id(rows, &new.address)?.is_some() {
-            return Ok(ImportOutcome::AlreadyThere);
         }
         if view::alias(rows, &new.address)?.is_some() {
             return Ok(ImportOutcome::Wrong("is an alias already".to_owned()));
@@ -228,7 +233,7 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
 }
 
 async fn account(passwords: &Passwords, new: Checked, shard: GroupId) -> Result<NewAccount, AdminError> {
-    let Checked { address, name, secret, admin, aliases, disabled: _, send_as: _ } = new;
+    let Checked { address, name, secret, admin, aliases, disabled: _, send_as: _, weakness: _ } = new;
     let credentials = match secret {
         Secret::Hash(hash) => Credentials::foreign(hash),
         Secret::Password(password) => passwords

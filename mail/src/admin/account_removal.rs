@@ -1,7 +1,8 @@
 //! Removing an account: first the aliases that lead to it alone, then the account, then its mail, which takes a while.
 
 use super::Admin;
-use super::accounts::existing_address;
+use super::addresses::removed_with_account;
+use super::arguments::address;
 use super::errors::{about, unreadable};
 use crate::jobs::remove_mailboxes;
 use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, LEFT_COUNTED_MAX};
@@ -15,14 +16,21 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
-    let address = existing_address(admin, name)?;
+    let address = address(admin, name)?;
     let found = admin.services.directory.account(&address).map_err(unreadable)?;
     let Some((account, found)) = found else { return Err(AdminError::Refused(format!("{name}: no such account"))) };
+    // `ann@` and `"ann"@` can be two accounts: a repeated removal of the first must not remove the second.
+    if found.address.starts_with('"') && !name.trim_start().starts_with('"') {
+        return Err(AdminError::Refused(format!("{name}: no such account; did you mean '{}'?", found.address)));
+    }
     let (address, shard) = (found.address, found.shard);
     let account_address = address.clone();
     let (aliases, still_there) = admin.read_directory(move |rows| leading_to(rows, &account_address)).await?;
     // Before the account: what is cut short here is finished when the command is repeated.
     for alias in &aliases {
+        let tombstone =
+            DirectoryCommand::SetSetting { name: removed_with_account(alias), value: Some("yes".to_owned().into()) };
+        admin.change_directory(tombstone).await?;
         admin.change_directory(DirectoryCommand::RemoveAlias { address: alias.clone() }).await.map_err(about(alias))?;
     }
     admin.change_directory(DirectoryCommand::RemoveAccount { address }).await.map_err(about(name))?;

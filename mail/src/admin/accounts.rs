@@ -5,8 +5,7 @@ use super::Admin;
 use super::arguments::{address, new_address};
 use super::errors::{about, unreadable};
 use crate::accounts::Account;
-use crate::auth::passwords::{Passwords, TooMany, generated, strength};
-use crate::directory::unquoted;
+use crate::auth::passwords::{Passwords, TooMany, generated};
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Page};
@@ -21,8 +20,8 @@ pub(super) async fn add(
     password: Option<String>,
     may_administer: bool,
 ) -> Result<AdminReply, AdminError> {
-    let address = new_address(name)?;
-    let (credentials, generated) = derive(&address, password.clone()).await?;
+    let address = new_address(admin, name)?;
+    let (credentials, generated) = derive(password.clone()).await?;
     let placed = admin.shard_counts.place(&admin.services.directory, 1).await?;
     let shard = placed.first().copied().unwrap_or(GroupId(1));
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
@@ -39,8 +38,8 @@ pub(super) async fn set_password(
     name: &str,
     password: Option<String>,
 ) -> Result<AdminReply, AdminError> {
-    let address = existing_address(admin, name)?;
-    let (credentials, generated) = derive(&address, password.clone()).await?;
+    let address = address(admin, name)?;
+    let (credentials, generated) = derive(password.clone()).await?;
     let command = DirectoryCommand::SetCredentials { address: address.clone(), credentials };
     admin.change_directory(command).await.map_err(about(name))?;
     keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
@@ -55,7 +54,7 @@ async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>)
 
 /// A password that opens the mailbox by IMAP on this node for a while, to copy mail.
 pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
     let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
     let (id, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
     if !row.enabled {
@@ -70,14 +69,14 @@ pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<Admi
 }
 
 pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
-    let address = existing_address(admin, name)?;
+    let address = address(admin, name)?;
     admin.needs_format(Feature::DisabledAccounts, "accounts can be disabled").await?;
     admin.change_directory(DirectoryCommand::SetEnabled { address, enabled }).await.map_err(about(name))?;
     Ok(AdminReply::Done)
 }
 
 pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
     let refused = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
     let (id, _) = known.ok_or_else(refused)?;
     let value = shared.then(|| "yes".to_owned().into());
@@ -117,22 +116,12 @@ fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
 
 /// An account by its address as typed.
 pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
-    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
     known.ok_or_else(|| AdminError::Refused(format!("{name}: no such account, see: mailnode account list")))
 }
 
-/// The address of an account as the directory has it: earlier releases kept other forms of some characters.
-pub(super) fn existing_address(admin: &Admin, name: &str) -> Result<String, AdminError> {
-    let typed = unquoted(name).unwrap_or_default();
-    let known = admin.services.directory.account(&typed).map_err(unreadable)?;
-    known.map_or_else(|| address(name), |(_, row)| Ok(row.address))
-}
-
 /// What is kept of the password, and the password when it was made here.
-async fn derive(address: &str, password: Option<String>) -> Result<(Credentials, Option<String>), AdminError> {
-    if let Some(password) = &password {
-        strength::check(address, password).map_err(|weak| AdminError::Refused(weak.to_string()))?;
-    }
+async fn derive(password: Option<String>) -> Result<(Credentials, Option<String>), AdminError> {
     let generated = password.is_none().then(generated::password);
     let Some(password) = password.or_else(|| generated.clone()) else {
         return Err(AdminError::Refused("a password is needed".to_owned()));

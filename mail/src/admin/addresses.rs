@@ -1,9 +1,10 @@
 //! Domains, catch-all addresses and aliases.
 
 use super::Admin;
-use super::arguments::{address, domain, new_address, new_domain, target_address};
+use super::arguments::{address, existing_domain, new_address, new_domain, target_address};
 use super::errors::{about, unreadable};
 use super::paging::{fitting, page_of};
+use crate::directory::login_name;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail_api::admin::{AdminError, AdminReply, AliasItem, DomainItem, Page};
 use model::directory::row::DomainRow;
@@ -19,7 +20,7 @@ pub(super) async fn add_domain(admin: &Admin, name: &str) -> Result<AdminReply, 
 }
 
 pub(super) async fn remove_domain(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
-    let removed = domain(name)?;
+    let removed = existing_domain(admin, name)?;
     admin.change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await.map_err(about(name))?;
     admin.services.dkim_keys.forget(&removed).await.map_err(AdminError::Unavailable)?;
     Ok(AdminReply::Done)
@@ -39,22 +40,35 @@ pub(super) async fn list_domains(admin: &Admin, page: Page) -> Result<AdminReply
 
 pub(super) async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str>) -> Result<AdminReply, AdminError> {
     let target = target.map(|target| target_address(admin, target)).transpose()?;
-    let command = DirectoryCommand::SetCatchAll { domain: domain(name)?, target };
+    let command = DirectoryCommand::SetCatchAll { domain: existing_domain(admin, name)?, target };
     admin.change_directory(command).await.map_err(about(name))?;
     Ok(AdminReply::Done)
 }
 
 pub(super) async fn add_alias(admin: &Admin, alias: &str, targets: &[String]) -> Result<AdminReply, AdminError> {
     let targets = targets.iter().map(|target| target_address(admin, target)).collect::<Result<_, _>>()?;
-    let command = DirectoryCommand::SetAlias { address: new_address(alias)?, targets };
+    let command = DirectoryCommand::SetAlias { address: new_address(admin, alias)?, targets };
     admin.change_directory(command).await.map_err(about(alias))?;
     Ok(AdminReply::Done)
 }
 
 pub(super) async fn remove_alias(admin: &Admin, alias: &str) -> Result<AdminReply, AdminError> {
-    let command = DirectoryCommand::RemoveAlias { address: address(alias)? };
-    admin.change_directory(command).await.map_err(about(alias))?;
+    let command = DirectoryCommand::RemoveAlias { address: address(admin, alias)? };
+    let removed = admin.change_directory(command).await;
+    let name = removed_with_account(alias);
+    let has_tombstone = admin.services.directory.setting(&name).map_err(unreadable)?.is_some();
+    if has_tombstone && matches!(removed, Ok(_) | Err(AdminError::Refused(_))) {
+        admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+    } else {
+        removed.map_err(about(alias))?;
+    }
     Ok(AdminReply::Done)
+}
+
+/// The name of the setting that is the tombstone of an alias that `account remove` has removed. With it, scripts that
+/// go on with `alias remove` succeed, while a mistyped alias is still an error.
+pub(super) fn removed_with_account(alias: &str) -> String {
+    format!("removed-alias {}", login_name(alias))
 }
 
 pub(super) fn list_aliases(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError> {

@@ -6,31 +6,34 @@ use crate::directory::{
     AddressError, local_domain, normalise_address, normalise_domain, normalise_new_address, normalise_target, unquoted,
 };
 use mail_api::admin::AdminError;
-use model::Read;
 use model::directory::view;
 
 /// An address as the directory keeps it.
-pub(super) fn address(text: &str) -> Result<String, AdminError> {
+pub(super) fn address(admin: &Admin, text: &str) -> Result<String, AdminError> {
+    if let Some(stored) = admin.services.directory.stored_address(text).map_err(unreadable)? {
+        return Ok(stored);
+    }
     unquoted(text).and_then(|plain| normalise_address(&plain)).map_err(|error| wrong(text, error))
 }
 
 /// As [`address`], for one that is to be made or written to.
-pub(super) fn new_address(text: &str) -> Result<String, AdminError> {
+pub(super) fn new_address(admin: &Admin, text: &str) -> Result<String, AdminError> {
+    if let Some(stored) = admin.services.directory.stored_address(text).map_err(unreadable)? {
+        return Ok(stored);
+    }
     unquoted(text).and_then(|plain| normalise_new_address(&plain)).map_err(|error| wrong(text, error))
 }
 
 /// An address that an alias or catch-all leads to.
 pub(super) fn target_address(admin: &Admin, text: &str) -> Result<String, AdminError> {
-    let plain = unquoted(text).map_err(|error| wrong(text, error))?;
     let directory = &admin.services.directory;
+    // An account or alias whose own name has a `+` is meant itself.
+    if let Some(stored) = directory.stored_address(text).map_err(unreadable)? {
+        return Ok(stored);
+    }
+    let plain = unquoted(text).map_err(|error| wrong(text, error))?;
     let domain = plain.rsplit_once('@').map_or("", |(_, domain)| domain);
     let is_local = directory.is_local_domain(domain).map_err(unreadable)?;
-    // An account or alias whose own name has a `+` is meant itself.
-    let whole = normalise_new_address(&plain).map_err(|error| wrong(text, error))?;
-    let exact = |rows: &dyn Read| Ok(view::account_id(rows, &whole)?.is_some() || view::alias(rows, &whole)?.is_some());
-    if directory.with_rows(exact).map_err(unreadable)? {
-        return Ok(whole);
-    }
     normalise_target(&plain, is_local).map_err(|error| wrong(text, error))
 }
 
@@ -49,6 +52,13 @@ pub fn domain(text: &str) -> Result<String, AdminError> {
         Ok(domain) => Ok(domain),
         Err(_) => Err(wrong(text, AddressError::Domain)),
     }
+}
+
+/// As [`domain`], for a local one: the release of format 2 also stored names such as `*.example.org`.
+pub(super) fn existing_domain(admin: &Admin, text: &str) -> Result<String, AdminError> {
+    let lower = text.to_lowercase();
+    let stored = admin.services.directory.with_rows(|rows| view::domain(rows, &lower)).map_err(unreadable)?;
+    if stored.is_some() { Ok(lower) } else { domain(text) }
 }
 
 fn wrong(text: &str, error: AddressError) -> AdminError {

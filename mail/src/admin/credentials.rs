@@ -4,7 +4,6 @@ use super::Admin;
 use super::errors::{about, unreadable};
 use crate::accounts::Account;
 use crate::auth::passwords::{PAGE, app_password, otpauth, second_factor};
-use crate::directory::unquoted;
 use crate::time::rfc3339;
 use data_encoding::BASE32_NOPAD;
 use futures::FutureExt;
@@ -19,7 +18,7 @@ use protocols::passkey::Passkey;
 const PROTOCOLS: [&str; 5] = ["imap", "pop3", "submission", "managesieve", "jmap"];
 
 pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
     let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
     let (account, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
     if matches!(change, AccessChange::ListPasskeys | AccessChange::RemovePasskey { .. }) {

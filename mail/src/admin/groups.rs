@@ -2,7 +2,6 @@
 
 use super::Admin;
 use super::errors::unreadable;
-use crate::directory::unquoted;
 use mail_api::admin::{AdminError, AdminReply, GroupItem};
 use model::AccountId;
 use model::directory::{DirectoryCommand, groups, view};
@@ -20,7 +19,7 @@ pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: b
     }
     let mut accounts = Vec::with_capacity(members.len());
     for member in members {
-        let account = admin.services.directory.account(&unquoted(member).unwrap_or_default()).map_err(unreadable)?;
+        let account = admin.services.directory.account(member).map_err(unreadable)?;
         accounts.push(account.ok_or_else(|| refused(member, "no such account, see: mailnode account list"))?.0);
     }
     if !add && members.is_empty() {

@@ -3,7 +3,6 @@
 use super::Admin;
 use super::arguments::domain;
 use super::errors::{about, unreadable};
-use crate::directory::unquoted;
 use crate::quota::usage_of;
 use mail_api::admin::{AdminError, AdminReply, QuotaChange, QuotaItem};
 use model::directory::DirectoryCommand;
@@ -36,7 +35,7 @@ impl Subject {
                 .then_some(Subject::Domain(domain))
                 .ok_or_else(|| refused("no such domain, see: mailnode domain list"));
         }
-        let known = directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+        let known = directory.account(name).map_err(unreadable)?;
         let (id, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
         Ok(Subject::Account { id, shard: row.shard, address: row.address })
     }

@@ -2,7 +2,6 @@
 
 use super::Admin;
 use super::errors::{about, unreadable};
-use crate::directory::unquoted;
 use crate::scripts::global::{GLOBAL_SCRIPT_BYTES_MAX, all, setting};
 use crate::time::rfc3339;
 use mail_api::admin::{AdminError, AdminReply, SieveFailureItem};
@@ -20,7 +19,7 @@ pub(super) fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
 
 /// The latest failure of each script of an account.
 pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
     let unknown = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
     let (account, row) = known.ok_or_else(unknown)?;
     let rows =

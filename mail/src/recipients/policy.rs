@@ -56,7 +56,7 @@ impl Policy<'_> {
     /// # Errors
     /// As [`Self::owns`].
     pub fn may_send_as(&self, account: AccountId, address: &str) -> Result<bool, Reply> {
-        let Ok(address) = Address::parse(address) else { return Ok(false) };
+        let Some(address) = parse_sender(address) else { return Ok(false) };
         if self.owns(account, &address)? {
             return Ok(true);
         }
@@ -177,6 +177,14 @@ impl Policy<'_> {
             Reply::new(450, EnhancedCode::new(4, 1, 1), "No postmaster is configured yet, try again later")
         })
     }
+}
+
+/// Parsers of header fields remove the quotes of a local part such as `"odd two"`, so it is taken without them too.
+fn parse_sender(text: &str) -> Option<Address> {
+    Address::parse(text).ok().or_else(|| {
+        let (local, domain) = text.split_once('@')?;
+        Address::from_parts(local, domain).ok()
+    })
 }
 
 fn unreadable(error: &model::ReadError) -> Reply {

@@ -10,6 +10,7 @@ use crate::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome, 
 use crate::limits::{IMPORT_BATCH_PASSWORDS_MAX, IMPORT_FILE_BYTES_MAX};
 use crate::terminal::printable::printable;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use mail::auth::passwords::strength::Weak;
 use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX};
 use serde::Serialize;
 use std::collections::HashMap;
@@ -22,6 +23,7 @@ struct Entry {
     line: usize,
     item: ImportItem,
     has_password: bool,
+    weakness: Option<Weak>,
 }
 
 /// What became of the file.
@@ -30,9 +32,11 @@ struct Report {
     made: usize,
     already_there: usize,
     wrong: Vec<WrongLine>,
+    /// Lines that are imported although their password is easy to guess.
+    weak_passwords: Vec<WrongLine>,
 }
 
-/// A line that was left out.
+/// A line with an error or a warning.
 #[derive(Serialize)]
 struct WrongLine {
     line: usize,
@@ -62,6 +66,7 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
         },
     )?;
     let wrong_at_check = report.name_wrong_lines(file, 0)?;
+    report.warn_of_weak_passwords(file, &fresh)?;
     if dry_run {
         report.made = fresh.len();
         return report.show(how, "would be created");
@@ -107,6 +112,16 @@ impl Report {
             writeln!(out, "{}", printable(&named))?;
         }
         Ok(self.wrong.len())
+    }
+
+    fn warn_of_weak_passwords(&mut self, file: &Path, entries: &[Entry]) -> io::Result<()> {
+        for (entry, weak) in entries.iter().filter_map(|entry| Some((entry, entry.weakness?))) {
+            let (line, address, reason) = (entry.line, entry.item.address.clone(), weak.to_string());
+            let warning = format!("{}:{line}: {address}: warning: weak password accepted ({reason})", file.display());
+            writeln!(io::stderr(), "{}", printable(&warning))?;
+            self.weak_passwords.push(WrongLine { line, address, reason });
+        }
+        Ok(())
     }
 
     fn show(&self, how: Listing, made: &str) -> Result<Exit, Failure> {
@@ -176,7 +191,7 @@ fn check_here(lines: Vec<Line>, report: &mut Report) -> Vec<Entry> {
         }
         seen.insert(checked.address().to_owned(), line);
         seen.extend(checked.aliases().iter().map(|alias| (alias.clone(), line)));
-        entries.push(Entry { line, has_password: checked.has_password(), item });
+        entries.push(Entry { line, has_password: checked.has_password(), weakness: checked.weakness(), item });
     }
     entries
 }

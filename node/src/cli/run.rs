@@ -9,6 +9,8 @@ use super::{
     status, waiting,
 };
 use crate::admin::{AdminCommand, AdminReply, Client, ClientError, some_of};
+use ::mail::auth::passwords::strength::{self, Weak};
+use ::mail::directory::login_name;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;
@@ -125,11 +127,13 @@ fn account(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
     match command {
         AccountCommand::Add { address, password, admin } => {
             let password = given(&address, &password)?;
-            with_password(client, AdminCommand::AccountAdd { address, password, admin })
+            let weakness = weakness(&address, password.as_deref());
+            with_password(client, AdminCommand::AccountAdd { address, password, admin }, weakness)
         }
         AccountCommand::Password { address, password } => {
             let password = given(&address, &password)?;
-            with_password(client, AdminCommand::AccountPassword { address, password })
+            let weakness = weakness(&address, password.as_deref());
+            with_password(client, AdminCommand::AccountPassword { address, password }, weakness)
         }
         AccountCommand::Access { address, valid } => {
             let AdminReply::Password(password) =
@@ -190,11 +194,19 @@ pub(super) fn done(client: &mut Client, command: AdminCommand) -> Result<Exit, F
     Ok(Exit::Done)
 }
 
-fn with_password(client: &mut Client, command: AdminCommand) -> Result<Exit, Failure> {
+fn with_password(client: &mut Client, command: AdminCommand, weakness: Option<Weak>) -> Result<Exit, Failure> {
     if let AdminReply::Password(password) = client.call(command)? {
         println!("password: {password}");
     }
+    if let Some(weak) = weakness {
+        eprintln!("mailnode: warning: weak password accepted ({weak})");
+    }
     Ok(Exit::Done)
+}
+
+/// The rules that bind users who choose their own password are only advice for the administrator.
+fn weakness(address: &str, password: Option<&str>) -> Option<Weak> {
+    strength::check(&login_name(address), password?).err()
 }
 
 /// The password that was given; `None` lets the node make one.

@@ -6,7 +6,7 @@ use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
 use mail::admin::unreadable;
-use mail::directory::{Directory, unquoted};
+use mail::directory::Directory;
 use mail::mailbox::{Filling, Mailboxes};
 use mail_api::admin::{Adopt, FolderUse, Labels, TransferReply, TransferRequest};
 use model::mailbox::kept_uids::Adoption;
@@ -50,7 +50,7 @@ impl Transfers {
     }
 
     async fn open(&self, name: &str) -> Result<Account, AdminError> {
-        let known = self.directory.account(&unquoted(name).unwrap_or_default()).map_err(unreadable)?;
+        let known = self.directory.account(name).map_err(unreadable)?;
         let missing = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
         let (id, row) = known.ok_or_else(missing)?;
         let owner = Account { id, shard: row.shard, address: row.address };
