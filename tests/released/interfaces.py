@@ -1,0 +1,357 @@
+#!/usr/bin/env python3
+"""Prints the interfaces of a mailnode binary, one per line, as found from outside with one node on loopback.
+
+    tests/released/interfaces.py BINARY > tests/released/VERSION.txt
+
+writes the list of a release; tests/tests/released.rs checks that the built binary still has every line of every list.
+Commands, flags, settings, variables, listeners and metrics are discovered. Routes and the steps that fill JSON output
+are listed below: extend them before a release. A binary that lacks one just gets no line for it.
+"""
+
+import base64
+import http.client
+import json
+import os
+import re
+import smtplib
+import socket
+import ssl
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+Command = tuple[str, ...]
+
+ANN = "ann@example.org"
+PASSWORD = "first of all"
+MESSAGE = b"From: bob@example.net\r\nSubject: hello\r\nMessage-ID: <1@example.net>\r\n\r\nworld\r\n"
+# An address of this process alone, and standard ports between the privileged and the ephemeral ones.
+HOST = f"127.99.{os.getpid() >> 8 & 255}.{os.getpid() & 255}"
+PORT_OFFSET = 21_000
+CLOSED_PORT = "127.0.0.1:9"
+TIMEOUT_SECONDS = 120
+EXIT_USAGE = 2
+# Each setting accepts one of these.
+VALUES = ['"a.example"', "true", "30", '"127.0.0.1:9"', '"127.0.0.1"', '"5d"', '"json"', '"127.0.0.0/8"']
+VALUES += ['"a@a.example"', '"a.example=127.0.0.1:9"', '"127.0.0.1:9=file"', '"MN1.a.b.c"']
+
+ROUTES = """
+/healthz /readyz /metrics /login /login/passkey /logout /contacts.vcf /mail/config-v1.1.xml
+/.well-known/jmap /.well-known/mta-sts.txt /.well-known/autoconfig/mail/config-v1.1.xml
+/jmap/session /jmap/api /jmap/upload/X /jmap/download/X/X/X /jmap/events /jmap/ws
+/account /account/password /account/preferences /account/app-passwords /account/app-passwords/X /account/sessions/X
+/account/second-factor /account/passkeys /account/passkeys/offer /account/passkeys/X
+/import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
+"""
+
+# Command lines in order, with `< text` for standard input. Those that succeed are recorded, with their JSON fields.
+PREPARATION = [
+    f"account add {ANN} --password-stdin < {PASSWORD}",
+    "domain add example.com",
+    f"catch-all example.com {ANN}",
+    f"alias add sales@example.org {ANN}",
+    "alias add out@example.org eve@example.net",
+    f"app-password add {ANN} phone",
+    f"group add staff {ANN}",
+    f"quota set {ANN} 1G --messages 1000",
+    "queue limit example.net --connections 2 --per-minute 60",
+    "sieve global set shared script.sieve",
+]
+STEPS = [
+    "status --json",
+    "domain list --json",
+    "account list --json",
+    "alias list --json",
+    "token create --valid 1d --json",
+    "token list --json",
+    "node list --json",
+    "shard list --json",
+    "shard rebalance --dry-run --json",
+    "shard repair 1 --json",
+    "queue list --json",
+    "queue show QUEUED --json",
+    "trace QUEUED --json",
+    "queue limits --json",
+    "queue retry QUEUED",
+    "queue remove QUEUED",
+    "dns example.org --json",
+    "domain dkim list example.org --json",
+    "domain dkim rotate example.org --json",
+    "group list --json",
+    "quota list --json",
+    f"quota show {ANN} --json",
+    f"session list {ANN} --json",
+    f"app-password list {ANN} --json",
+    f"passkey list {ANN} --json",
+    f"sieve errors {ANN} --json",
+    "sieve global list --json",
+    "reports list --json",
+    "account import accounts.csv --json",
+    f"import mbox {ANN} mail.mbox --json",
+    f"export {ANN} exported --json",
+    f"import maildir {ANN} exported --dry-run --json",
+    "account add dave@example.org --password-stdin < secret",
+    "account add bob@example.org --generate --admin",
+    "account password bob@example.org --password-stdin < secret",
+    "account password bob@example.org --generate",
+    "alias add robert@example.org bob@example.org",
+    "account remove bob@example.org",
+    "alias remove robert@example.org",
+    "catch-all example.com --off",
+    "domain remove example.com",
+    "completions bash",
+]
+# Their exit codes are recorded.
+FAILURES = [
+    f"account add {ANN} --generate",
+    "account add ann@unknown.example --generate",
+    "account add nobody@example.org --password-stdin",
+    "account password nobody@example.org --generate",
+    "account remove nobody@example.org",
+    "alias remove nobody@example.org",
+    "domain remove example.org",
+    "node drain nobody",
+    "queue show 00000000000000000000000000000000",
+    "status --data nowhere",
+    "status --config nowhere.toml",
+    "status --unknown",
+]
+
+
+class Binary:
+    """Runs the binary in a directory of its own, without the caller's settings."""
+
+    def __init__(self, path: str, directory: Path) -> None:
+        self.path = os.path.abspath(path)
+        self.directory = directory
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("MAILNODE_")}
+        self.environment["MAILNODE_DATA"] = "data"
+
+    def run(self, *arguments: str, stdin: str = "", **variables: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run(
+            [self.path, *arguments],
+            input=stdin,
+            env=self.environment | variables,
+            cwd=self.directory,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_SECONDS,
+            check=False,
+        )
+
+    def step(self, line: str) -> "subprocess.CompletedProcess[str]":
+        arguments, _, stdin = line.partition(" < ")
+        return self.run(*arguments.split(), stdin=stdin)
+
+    def accepts_file(self, text: str) -> bool:
+        (self.directory / "probe.toml").write_text(text)
+        return self.run("status", "--config", "probe.toml").returncode != EXIT_USAGE
+
+
+def command_line(binary: Binary, command: Command = ()) -> Iterator[str]:
+    """Commands, flags and numbers of arguments, from `--help`."""
+    text = binary.run(*command, "--help").stdout
+    name = " ".join(("mailnode", *command))
+    yield f"command {name}"
+    for short, flag, value in re.findall(r"^(?:  (-\w), | {6})(--[a-z0-9-]+)( <)?", text, re.MULTILINE):
+        # These are on every command; the first two levels stand for all.
+        if len(command) < 2 or flag not in ("--help", "--data", "--config"):
+            yield from (f"flag {name} {word}{' VALUE' if value else ''}" for word in (short, flag) if word)
+    arguments = re.findall(r"^  ([<\[])[A-Z]", section(text, "Arguments"), re.MULTILINE)
+    subcommands = re.findall(r"^  ([a-z][a-z-]*)", section(text, "Commands"), re.MULTILINE)
+    if not subcommands:
+        yield from (f"arguments {name}: {count}" for count in range(arguments.count("<"), len(arguments) + 1))
+    for subcommand in subcommands:
+        yield from command_line(binary, (*command, subcommand))
+
+
+def section(text: str, heading: str) -> str:
+    found = re.search(rf"^{heading}:\n((?:(?: .*)?\n)*)", text, re.MULTILINE)
+    return found[1] if found else ""
+
+
+def settings(binary: Binary, flags: list[str]) -> Iterator[str]:
+    """The node's flags that also work as keys of the file and as variables. No node may run yet."""
+    for flag in flags:
+        if any(binary.accepts_file(f"{flag} = {value}\n") for value in VALUES):
+            yield f"setting {flag}"
+        variable = "MAILNODE_" + flag.upper().replace("-", "_")
+        # A variable that is read has a value that is rejected.
+        if any(binary.run("status", stdin="", **{variable: bad}).returncode == EXIT_USAGE for bad in ("", "\udcff")):
+            yield f"variable {variable}"
+
+
+def fields(value: object, path: str = "") -> Iterator[str]:
+    """The paths of all keys; a second line has the type, unless the value is null."""
+    if isinstance(value, list):
+        for item in value:
+            yield from fields(item, f"{path}[]")
+    elif isinstance(value, dict):
+        for key, item in value.items():
+            yield f"{path}.{key}"
+            types = {bool: "boolean", int: "number", float: "number", str: "string", list: "array", dict: "object"}
+            if item is not None:
+                yield f"{path}.{key} {types[type(item)]}"
+            yield from fields(item, f"{path}.{key}")
+
+
+def steps(binary: Binary, lines: list[str], queued: str = "") -> Iterator[str]:
+    for line in lines:
+        done = binary.step(line.replace("QUEUED", queued))
+        if done.stdout.startswith(("{", "[")):
+            yield from (f"json {line}: {field}" for field in fields(json.loads(done.stdout)))
+        if done.returncode == 0:
+            yield f"exit 0: {line}"
+
+
+def queue_a_message(binary: Binary, port: int) -> str:
+    """Returns its id once its first delivery attempt has failed."""
+    with smtplib.SMTP(HOST, port, "client.example.net", TIMEOUT_SECONDS) as client:
+        client.sendmail("bob@example.net", [ANN, "out@example.org"], MESSAGE)
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while time.monotonic() < deadline:
+        for message in json.loads(binary.step("queue list --json").stdout):
+            if message["attempts"] > 0 and not message["trying"]:
+                return str(message["id"])
+        time.sleep(0.05)
+    sys.exit("the queued message was never tried")
+
+
+def request(
+    listener: dict[str, str], method: str, path: str, body: str | None = None, **headers: str
+) -> tuple[int, str, str]:
+    """Status, `Allow` header and body."""
+    connection = http.client.HTTPConnection(listener["address"], timeout=TIMEOUT_SECONDS)
+    if listener["tls"] == "implicit":
+        unverified = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        unverified.check_hostname, unverified.verify_mode = False, ssl.CERT_NONE
+        connection = http.client.HTTPSConnection(listener["address"], timeout=TIMEOUT_SECONDS, context=unverified)
+    connection.request(method, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
+    response = connection.getresponse()
+    reply = response.status, response.getheader("Allow", ""), response.read().decode(errors="replace")
+    connection.close()
+    return reply
+
+
+def routes(listener: dict[str, str]) -> Iterator[str]:
+    """A method that no route has gets the list of those that it has (RFC 9110 section 15.5.6)."""
+    name = listener["name"]
+    unknown = request(listener, "TRACE", "/no/such/route")
+    for path in ROUTES.split():
+        status, allowed, _ = request(listener, "TRACE", path)
+        # The page's files are below `/{file}`, which matches every path of one segment.
+        is_file = name == "https" and path.count("/") == 1 and request(listener, "GET", path)[0] == 404
+        if status != unknown[0] and not is_file:
+            yield from (f"route {name} {method or 'ANY'} {path}" for method in allowed.split(",") if method != "HEAD")
+    status, _, text = request(listener, "GET", "/metrics")
+    for line in text.splitlines() if status == 200 else ():
+        if line.startswith("# TYPE "):
+            yield f"metric {name} {line.removeprefix('# TYPE ')}"
+        elif not line.startswith("#"):
+            yield f"series {name} " + re.sub(r'\b(group|le|version)="[^"]*"', r"\1=*", line.rpartition(" ")[0])
+
+
+def jmap_session(listener: dict[str, str]) -> Iterator[str]:
+    """Also logs in as the page does, so that `session list` has an item."""
+    login = json.dumps({"name": ANN, "password": PASSWORD})
+    request(listener, "POST", "/login", login, Content_Type="application/json")
+    basic = base64.b64encode(f"{ANN}:{PASSWORD}".encode()).decode()
+    session = json.loads(request(listener, "GET", "/jmap/session", Authorization=f"Basic {basic}")[2])
+    session["accounts"] = list(session["accounts"].values())
+    yield from (f"json /jmap/session: {field}" for field in fields(session))
+
+
+def capabilities(name: str, address: str) -> Iterator[str]:
+    """What a text protocol advertises; IMAP also after a login."""
+    smtp = ("EHLO client.example.net\r\nQUIT\r\n", r"^250[- ]([A-Z0-9-]+(?: [A-Z].*?)?)(?: \d+)?\r")
+    dialogues = {
+        "smtp": smtp,
+        "submission": smtp,
+        "imap": (
+            f'a CAPABILITY\r\nb LOGIN {ANN} "{PASSWORD}"\r\nc CAPABILITY\r\nd LOGOUT\r\n',
+            r"^\* CAPABILITY (.*)\r",
+        ),
+        "pop3": ("CAPA\r\nQUIT\r\n", r"^(SASL .*(?=\r)|[A-Z][A-Z0-9-]+)"),
+        "managesieve": ("LOGOUT\r\n", r'^"(?:SIEVE|SASL)" "(.*)"'),
+    }
+    if name not in dialogues:
+        return
+    commands, pattern = dialogues[name]
+    host, _, port = address.rpartition(":")
+    with socket.create_connection((host, int(port)), TIMEOUT_SECONDS) as stream, stream.makefile("rb") as replies:
+        greeting = replies.readline()
+        stream.sendall(commands.encode())
+        text = (greeting + replies.read()).decode()
+    for words in re.findall(pattern, text, re.MULTILINE):
+        yield from (f"capability {name} {word}" for word in words.split())
+
+
+def running_node(binary: Binary) -> Iterator[str]:
+    table = json.loads((binary.directory / "data/listeners.json").read_text())
+    yield from (f"json listeners.json: {field}" for field in fields(table))
+    listeners = {listener["name"]: listener for listener in table["listeners"]}
+    ports = {name: int(listener["address"].rpartition(":")[2]) for name, listener in listeners.items()}
+    yield from steps(binary, PREPARATION)
+    queued = queue_a_message(binary, ports["smtp"])
+    for name, listener in listeners.items():
+        yield f"listener {name} {ports[name] - PORT_OFFSET} {listener['tls']}"
+        if binary.accepts_file(f'[listeners]\n{name} = "{CLOSED_PORT}"\n'):
+            yield f"setting listeners.{name}"
+        yield from capabilities(name, listener["address"])
+        if name in ("http", "https", "metrics"):
+            yield from routes(listener)
+    if "https" in listeners:
+        yield from jmap_session(listeners["https"])
+    yield from steps(binary, STEPS, queued)
+    yield from (f"exit {binary.step(line).returncode}: {line}" for line in FAILURES)
+
+
+def node(binary: Binary) -> Iterator[str]:
+    files = {
+        "script.sieve": "keep;\n",
+        "accounts.csv": f"address,password\ncarol@example.org,{PASSWORD}\nwrong,{PASSWORD}\n",
+        "mail.mbox": "From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: imported\n\ntext\n",
+    }
+    for name, text in files.items():
+        (binary.directory / name).write_text(text)
+    flags = ["--hostname", "mail.example.org", "--bind", HOST, "--port-offset", str(PORT_OFFSET)]
+    flags += ["--dns", CLOSED_PORT, "--relay", CLOSED_PORT, "--log-format", "json"]
+    log = binary.directory / "log"
+    environment = binary.environment | {"MAILNODE_LOG": "info,node=debug,mail=debug"}
+    with log.open("w") as stderr:
+        process = subprocess.Popen(
+            [binary.path, *flags], cwd=binary.directory, env=environment, stdout=subprocess.PIPE, stderr=stderr
+        )
+    try:
+        banner = process.stdout.readline() if process.stdout else b""
+        if not banner:
+            sys.exit(f"the node did not start: {log.read_text()}")
+        if banner.startswith(b"{"):
+            yield from (f"json banner: {field}" for field in fields(json.loads(banner)))
+        yield from running_node(binary)
+        process.terminate()
+        yield f"exit {process.wait(TIMEOUT_SECONDS)}: SIGTERM"
+    finally:
+        process.kill()
+    records = [json.loads(line) for line in log.read_text().splitlines()]
+    yield from (f"json log: .{key}" for key in set.intersection(*(set(record) for record in records)))
+    if any(record["level"] == "DEBUG" for record in records):
+        yield "variable MAILNODE_LOG"
+
+
+def main() -> None:
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    with tempfile.TemporaryDirectory() as directory:
+        binary = Binary(sys.argv[1], Path(directory))
+        lines = set(command_line(binary))
+        flags = re.findall(r"^flag mailnode --(?!help$|version$)(\S+)", "\n".join(lines), re.MULTILINE)
+        lines.update(settings(binary, flags), node(binary))
+    print("\n".join(sorted(lines)))
+
+
+if __name__ == "__main__":
+    main()
