@@ -100,12 +100,18 @@ export class Cluster {
 
   /** Waits until every node has all replicas. */
   async #whole() {
-    const isWhole = async (index) => {
-      const { error, stdout } = await this.#command(index, ["status", "--json"]);
-      return !error && JSON.parse(stdout).outlook[0] === "can lose any 1 node";
-    };
-    for (const index of NODES)
-      await until("the cluster can lose any node", () => isWhole(index), WAIT_MS_MAX);
+    for (const index of NODES) {
+      let status;
+      const isWhole = async () => {
+        const { error, stdout } = await this.#command(index, ["status", "--json"]);
+        status = error?.message ?? JSON.parse(stdout).outlook.join("; ");
+        return status.startsWith("can lose any 1 node");
+      };
+      await until(`n${index + 1} can lose any node`, isWhole, WAIT_MS_MAX).catch((error) => {
+        const logs = this.#processes.map((node) => node.log.join("\n"));
+        throw new Error([error.message, status, ...logs].join("\n\n"));
+      });
+    }
   }
 }
 

@@ -1,4 +1,5 @@
 // A user's day on a cluster of three nodes behind a balancer, and the death of the node that serves the page.
+// `npm run test:browser` runs this file alone: nodes that get too little processor time keep losing their leaders.
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { balance, HAPROXY } from "./balancer.mjs";
@@ -34,6 +35,8 @@ after(async () => {
 });
 // Each test has a browser of its own with the login of the first: messages that are being written stay in the others.
 beforeEach(async () => {
+  // Not later: "Undo" and an upload would be over before the next node can be killed.
+  await restarted;
   const more = { viewport: { width: 1280, height: 850 }, storageState: { cookies, origins: [] } };
   context = await browser.newContext({ locale: "en-GB", ignoreHTTPSErrors: true, ...more });
   context.setDefaultTimeout(WAIT_MS_MAX);
@@ -41,8 +44,6 @@ beforeEach(async () => {
   page = await context.newPage();
   await page.goto(balancer.url);
   await page.evaluate(() => (window.isFirstDocument = true));
-  // Not later: "Undo" and an upload would be over before the next node can be killed.
-  await restarted;
 });
 afterEach(() => context.close());
 
