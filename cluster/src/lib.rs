@@ -9,8 +9,7 @@
 //!                                           routing  →  transport (QUIC)  →  routing on another node
 //! ```
 //!
-//! The modules have layers: each uses only those below it. `tests/layers.rs` lists them in order and fails when a
-//! module uses one above it.
+//! The modules form layers, and so do those of `raft` and `transport`: `tests/tests/layering/modules.rs` fails on a cycle.
 #![forbid(unsafe_code)]
 
 pub mod authority;

@@ -2,7 +2,6 @@
 
 mod common;
 mod kill;
-mod layers;
 mod members;
 mod one_node;
 mod recovery;

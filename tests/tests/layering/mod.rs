@@ -1,6 +1,8 @@
 //! The map of `ARCHITECTURE.md`, held by a test: which crate may know which, where the big libraries may be named, and
 //! that no crate allows unsafe code.
 
+mod modules;
+
 use cargo_metadata::{DependencyKind, Metadata, MetadataCommand, Package};
 use std::collections::BTreeSet;
 use std::fs;
