@@ -94,7 +94,7 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
         until("some mail is there", || (subjects(&node).len() > 20).then_some(()));
         until("the disk is full", || {
             disk.fill();
-            status(&node).contains("every change is refused").then_some(())
+            status(&node).contains("all writes are rejected").then_some(())
         });
         stop.store(true, Ordering::Relaxed);
         accepted.extend(deliveries.into_iter().flat_map(|delivery| delivery.join().unwrap()));
@@ -133,7 +133,7 @@ fn a_node_that_is_killed_on_a_full_disk_starts_when_there_is_space() {
     assert_eq!(deliver(node.address("smtp"), "before").unwrap().0, 250);
     until("the disk is full", || {
         disk.fill();
-        status(&node).contains("every change is refused").then_some(())
+        status(&node).contains("all writes are rejected").then_some(())
     });
     node.kill();
     let filler = disk.fill();

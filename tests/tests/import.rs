@@ -124,12 +124,12 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
     let named = text(&done.stderr);
     let first_wrong = HASHES.len() + 3;
     let expected = [
-        "away@example.net: example.net is no local domain; see: mailnode domain add",
+        "away@example.net: example.net is not a local domain; see: mailnode domain add",
         "unterminated quoted field",
         "md5@example.org: the scheme {MD5-CRYPT} is not supported",
         "GIVEN@example.org: given@example.org already appears on line",
         "alias@example.org: given@example.org already appears on line",
-        "none@example.org: there is neither a password nor a hash",
+        "none@example.org: a password or a hash is required",
         "found 2 fields, but the header has 5",
     ];
     assert_eq!(named.lines().count(), expected.len(), "{named}");

@@ -207,7 +207,7 @@ fn a_temporary_password_opens_a_mailbox_and_leaves_the_owners_password_alone() {
         imap.login("ann@example.org", password).unwrap();
     }
     let (_, log) = node.stop();
-    assert!(log.contains("an operator has made a temporary password") && !log.contains(&temporary), "{log}");
+    assert!(log.contains("temporary password created by an operator") && !log.contains(&temporary), "{log}");
 }
 
 #[test]

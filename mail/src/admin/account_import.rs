@@ -73,7 +73,7 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
     let address =
         unquoted(&item.address).and_then(|plain| normalise_new_address(&plain)).map_err(|error| error.to_string())?;
     if item.name.len() > ACCOUNT_NAME_BYTES_MAX || item.name.chars().any(char::is_control) {
-        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or has control characters"));
+        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or contains control characters"));
     }
     let mut weakness = None;
     let mut plain = |password: &str| {
@@ -81,8 +81,8 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
         prepared(password).map(Secret::Password).map_err(|error| error.to_string())
     };
     let secret = match (&item.password, &item.hash) {
-        (Some(_), Some(_)) => return Err("there is both a password and a hash".to_owned()),
-        (None, None) => return Err("there is neither a password nor a hash".to_owned()),
+        (Some(_), Some(_)) => return Err("specify either a password or a hash, not both".to_owned()),
+        (None, None) => return Err("a password or a hash is required".to_owned()),
         (Some(password), None) => plain(password)?,
         (None, Some(hash)) => match foreign::given(hash).map_err(|error| error.to_string())? {
             Given::Plain(password) => plain(&password)?,
@@ -148,7 +148,7 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
     }
     let directory = &admin.services.directory;
     if !directory.catch_up().await {
-        return Err(AdminError::Unavailable("a majority of the nodes is out of reach".to_owned()));
+        return Err(AdminError::Unavailable("a majority of the nodes is unreachable".to_owned()));
     }
     let outcome = |item: &ImportItem| match check_alone(item) {
         Err(reason) => Ok((ImportOutcome::Wrong(reason), None)),
@@ -167,7 +167,7 @@ fn standing(directory: &Directory, new: &Checked) -> Result<ImportOutcome, ReadE
             return Ok(ImportOutcome::Wrong(reason));
         }
         if view::alias(rows, &new.address)?.is_some() {
-            return Ok(ImportOutcome::Wrong("is an alias already".to_owned()));
+            return Ok(ImportOutcome::Wrong("already exists as an alias".to_owned()));
         }
         for alias in &new.aliases {
             if let Some(reason) = alias_obstacle(rows, alias, &new.address)? {
@@ -183,16 +183,16 @@ fn alias_obstacle(rows: &dyn Read, alias: &str, target: &str) -> Result<Option<S
         return Ok(Some(reason));
     }
     if view::account_id(rows, alias)?.is_some() {
-        return Ok(Some("is an account already".to_owned()));
+        return Ok(Some("already exists as an account".to_owned()));
     }
     let other = view::alias(rows, alias)?.is_some_and(|row| row.targets != [target]);
-    Ok(other.then(|| "leads elsewhere already".to_owned()))
+    Ok(other.then(|| "already exists with a different target".to_owned()))
 }
 
 fn not_local(rows: &dyn Read, address: &str) -> Result<Option<String>, ReadError> {
     let domain = domain_of(address);
     let local = view::domain(rows, domain)?.is_some();
-    Ok((!local).then(|| format!("{domain} is no local domain; see: mailnode domain add")))
+    Ok((!local).then(|| format!("{domain} is not a local domain; see: mailnode domain add")))
 }
 
 /// Proposes accounts in one entry: all of them disabled, or none.
@@ -218,7 +218,7 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
     };
     let reply = admin.try_to_change_directory(command).await?;
     let Reply::Imported(results) = accepted(reply)? else {
-        return Err(AdminError::Unavailable("the directory gave an unexpected reply".to_owned()));
+        return Err(AdminError::Unavailable("unexpected reply from the directory".to_owned()));
     };
     let outcome = |(address, result): (String, Imported)| match result {
         Imported::Made(_) => ImportOutcome::Made,
@@ -226,7 +226,9 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
         Imported::Refused(Refusal::Exists) if matches!(admin.services.directory.account(&address), Ok(Some(_))) => {
             ImportOutcome::AlreadyThere
         }
-        Imported::Refused(Refusal::Exists) => ImportOutcome::Wrong("it or an alias of it exists already".to_owned()),
+        Imported::Refused(Refusal::Exists) => {
+            ImportOutcome::Wrong("the account or one of its aliases already exists".to_owned())
+        }
         Imported::Refused(refusal) => ImportOutcome::Wrong(refusal_words(refusal).to_owned()),
     };
     Ok(addresses.into_iter().zip(results).map(outcome).collect())

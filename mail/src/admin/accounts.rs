@@ -26,7 +26,7 @@ pub(super) async fn add(
     let shard = placed.first().copied().unwrap_or(GroupId(1));
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
     let Reply::Account(account) = admin.change_directory(add).await.map_err(about(name))? else {
-        return Err(AdminError::Unavailable("the directory gave an unexpected reply".to_owned()));
+        return Err(AdminError::Unavailable("unexpected reply from the directory".to_owned()));
     };
     keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
     admin.make_in_shard(&Account { id: account, shard, address }).await?;
@@ -58,19 +58,19 @@ pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<Admi
     let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
     let (id, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
     if !row.enabled {
-        return Err(refused("the account is disabled; first: mailnode account enable"));
+        return Err(refused("the account is disabled; enable it first: mailnode account enable"));
     }
     let password = generated::password();
     let valid = Duration::from_secs(valid_seconds.min(TOKEN_VALID_SECONDS_MAX));
     let added = admin.services.passwords.add_temporary(id, &password, valid);
-    added.map_err(|TooMany| refused("too many temporary passwords are valid; wait until some have expired"))?;
-    tracing::warn!(account = row.address, valid_seconds, "an operator has made a temporary password for this mailbox");
+    added.map_err(|TooMany| refused("too many active temporary passwords; wait for some to expire"))?;
+    tracing::warn!(account = row.address, valid_seconds, "temporary password created by an operator");
     Ok(AdminReply::Password(password))
 }
 
 pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
     let address = address(admin, name)?;
-    admin.needs_format(Feature::DisabledAccounts, "accounts can be disabled").await?;
+    admin.needs_format(Feature::DisabledAccounts, "disabling accounts").await?;
     admin.change_directory(DirectoryCommand::SetEnabled { address, enabled }).await.map_err(about(name))?;
     Ok(AdminReply::Done)
 }
@@ -124,7 +124,7 @@ pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountR
 async fn derive(password: Option<String>) -> Result<(Credentials, Option<String>), AdminError> {
     let generated = password.is_none().then(generated::password);
     let Some(password) = password.or_else(|| generated.clone()) else {
-        return Err(AdminError::Refused("a password is needed".to_owned()));
+        return Err(AdminError::Refused("a password is required".to_owned()));
     };
     let derived = cluster::runtime::blocking(move || Passwords::derive(&password)).await;
     let derived = derived.map_err(|error| AdminError::Unavailable(error.to_string()))?;

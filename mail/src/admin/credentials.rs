@@ -29,11 +29,11 @@ pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> R
         let all = admin.services.directory.with_rows(|rows| access::accesses(rows, account)).map_err(unreadable)?;
         return Ok(AdminReply::Accesses(all.into_iter().map(item).collect()));
     }
-    admin.needs_format(Feature::AppPasswords, "accounts can have sessions and app passwords").await?;
+    admin.needs_format(Feature::AppPasswords, "using sessions and app passwords").await?;
     let (command, reply) = match change {
         AccessChange::AddAppPassword { name, protocols } => {
             if let Some(unknown) = protocols.iter().find(|name| !PROTOCOLS.contains(&name.as_str())) {
-                return Err(refused(&format!("{unknown} is none of: {}", PROTOCOLS.join(", "))));
+                return Err(refused(&format!("{unknown} is not one of: {}", PROTOCOLS.join(", "))));
             }
             let (password, row) = app_password(name, protocols, admin.services.clock.now());
             (AccessCommand::Add(row), AdminReply::Password(password))
@@ -49,7 +49,7 @@ pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> R
             let uri = otpauth(&admin.services.hostname, &row.address, &secret);
             let told = SecondFactorItem { uri, secret, recovery_codes };
             let set = admin.services.passwords.set_second_factor(account, factor, None).boxed().await;
-            set.map_err(|_| AdminError::Unavailable("the directory cannot be changed now".to_owned()))?;
+            set.map_err(|_| AdminError::Unavailable("the directory cannot be updated right now".to_owned()))?;
             return Ok(AdminReply::SecondFactor(told));
         }
         AccessChange::RemoveSecondFactor => (AccessCommand::SetFactor(None), AdminReply::Done),
@@ -64,7 +64,7 @@ async fn passkeys(admin: &Admin, owner: &Account, change: AccessChange) -> Resul
     if let AccessChange::RemovePasskey { id } = change {
         return match passkeys.remove(owner, id, None).await.map_err(unavailable)? {
             true => Ok(AdminReply::Done),
-            false => Err(AdminError::Refused(format!("{}: there is no such passkey", owner.address))),
+            false => Err(AdminError::Refused(format!("{}: no such passkey", owner.address))),
         };
     }
     let all = passkeys.list(owner).await.map_err(unavailable)?;

@@ -10,7 +10,9 @@ use model::directory::{DirectoryCommand, groups, view};
 pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: bool) -> Result<AdminReply, AdminError> {
     let refused = |about: &str, reason: &str| AdminError::Refused(format!("{about}: {reason}"));
     let group = groups::name(name);
-    let group = group.ok_or_else(|| refused(name, "a group has a short name of letters, digits, '.', '_' and '-'"))?;
+    let group = group.ok_or_else(|| {
+        refused(name, "a group name must be short and contain only letters, digits, '.', '_' and '-'")
+    })?;
     let known = admin.read_directory(groups::members).await?;
     let known = known.into_iter().filter(|(other, _)| *other == group).map(|(_, account)| account);
     let known: Vec<AccountId> = known.collect();

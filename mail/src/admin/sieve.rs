@@ -38,7 +38,7 @@ pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, Ad
 pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Result<AdminReply, AdminError> {
     let refused = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
     if name.is_empty() || name.len() > NAME_BYTES_MAX || name.chars().any(char::is_control) {
-        return refused("not a name for a script");
+        return refused("invalid script name");
     }
     match &text {
         Some(text) if text.len() > GLOBAL_SCRIPT_BYTES_MAX => return refused("the script is too large"),

@@ -48,7 +48,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         uptime_seconds: admin.facts.started.elapsed().as_secs(),
         available: obstacle.is_none(),
         notes: obstacle
-            .map(|obstacle| format!("this node does not take mail: {obstacle}"))
+            .map(|obstacle| format!("this node is not accepting mail: {obstacle}"))
             .into_iter()
             .chain(notes(&cluster, space))
             .chain(repair::notes(admin, &cluster.groups))
@@ -85,14 +85,14 @@ fn relay_fault(queued: &QueueSummary) -> Option<String> {
         1 => "1 message is".to_owned(),
         count => format!("{} messages are", grouped(count)),
     };
-    Some(format!("{waiting} deferred: {reason}; correct the relay's settings, then: mailnode queue retry --all"))
+    Some(format!("{waiting} deferred: {reason}; fix the relay settings, then run: mailnode queue retry --all"))
 }
 
 /// Who lost mail when the cluster went on with one node.
 fn lost_mail(recovered: Recovered) -> Option<String> {
     let (accounts, since): (Vec<String>, Vec<_>) = recovered.accounts.into_iter().unzip();
     let since = rfc3339(since.into_iter().max()?);
-    Some(format!("the mail of {} up to {since} was lost with the nodes that had it", some_of(&accounts)))
+    Some(format!("the mail of {} up to {since} was lost with the nodes that stored it", some_of(&accounts)))
 }
 
 /// Tables of an earlier release that are being rewritten.
@@ -101,7 +101,7 @@ fn rewriting(status: RewriteStatus) -> Option<String> {
     let mib = |bytes: u64| bytes.div_ceil(1024 * 1024);
     let (done, total) = (mib(total_bytes.saturating_sub(left_bytes)), mib(total_bytes));
     (left_bytes > 0)
-        .then(|| format!("the index of an earlier release is rewritten in the background: {done} of {total} MiB done"))
+        .then(|| format!("rewriting the index from an earlier release in the background: {done} of {total} MiB done"))
 }
 
 /// Messages that the full-text index does not have yet: searches of their accounts are slow.
@@ -120,14 +120,14 @@ fn grouped(number: u64) -> String {
 fn notes(cluster: &ClusterStatus, space: SpaceStatus) -> Vec<String> {
     let mut notes = Vec::new();
     if space.exhausted {
-        notes.push("the disk is full: every change is refused until there is space; reading goes on".to_owned());
+        notes.push("the disk is full: all writes are rejected until space is freed; reads still work".to_owned());
     } else if space.full {
-        notes.push("the disk is nearly full: new mail is refused until there is space".to_owned());
+        notes.push("the disk is nearly full: new mail is rejected until space is freed".to_owned());
     }
     let leaderless = |group: &&GroupStatus| group.leader.is_none() && !matches!(group.role, Role::Rebuilding { .. });
     let leaderless: Vec<u32> = cluster.groups.iter().filter(leaderless).map(|group| group.group.0).collect();
     if !leaderless.is_empty() {
-        notes.push(format!("this node knows no leader of {}: no writes there", groups(leaderless.into_iter())));
+        notes.push(format!("no known leader for {}: writes are blocked", groups(leaderless.into_iter())));
     }
     notes
 }
@@ -163,7 +163,7 @@ mod tests {
         let groups = vec![group(0, None), group(1, None), group(2, None), group(3, Some(1))];
         let (node_name, ca_fingerprint) = (String::new(), String::new());
         let cluster = ClusterStatus { node: NodeId(1), node_name, ca_fingerprint, groups };
-        let expected = "this node knows no leader of the directory and shards 1-2: no writes there";
+        let expected = "no known leader for the directory and shards 1-2: writes are blocked";
         assert_eq!(notes(&cluster, SpaceStatus::default()), [expected]);
     }
 }
