@@ -282,7 +282,7 @@ mod tests {
         };
         let entry = |bytes: usize, has_password| {
             let item = ImportItem { address: "a".repeat(bytes), ..ImportItem::default() };
-            Entry { line: 1, item, has_password }
+            Entry { line: 1, item, has_password, weakness: None }
         };
         let many = |count, bytes, has_password| (0..count).map(|_| entry(bytes, has_password)).collect::<Vec<_>>();
         assert_eq!(sizes(many(IMPORT_BATCH_ACCOUNTS_MAX + 1, 1, false)), [IMPORT_BATCH_ACCOUNTS_MAX, 1]);
