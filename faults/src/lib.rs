@@ -53,10 +53,16 @@ pub enum Fault {
     GroupsFromHere = 20,
     /// A delivery that has not asked for scripts is stored although a recipient has one (I7).
     ScriptsIgnored = 21,
+    /// The leader of a shard never looks for mailboxes of removed accounts.
+    OrphansKept = 22,
+    /// Admin commands decide by this node's replica of the directory without catching up (I10).
+    AdminReadsStale = 23,
+    /// Each attempt to queue a daily report has a new message id (I8).
+    ReportIdRandom = 24,
 }
 
 /// All of them.
-pub const ALL: [Fault; 21] = [
+pub const ALL: [Fault; 24] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -78,6 +84,9 @@ pub const ALL: [Fault; 21] = [
     Fault::SeenKeepsModseq,
     Fault::GroupsFromHere,
     Fault::ScriptsIgnored,
+    Fault::OrphansKept,
+    Fault::AdminReadsStale,
+    Fault::ReportIdRandom,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -124,6 +133,9 @@ impl Fault {
             Fault::SeenKeepsModseq => "seen-keeps-modseq",
             Fault::GroupsFromHere => "groups-from-here",
             Fault::ScriptsIgnored => "scripts-ignored",
+            Fault::OrphansKept => "orphans-kept",
+            Fault::AdminReadsStale => "admin-reads-stale",
+            Fault::ReportIdRandom => "report-id-random",
         }
     }
 

@@ -3,10 +3,10 @@
 //! Makes entries of the directory only: a session or the first delivery makes the mailbox. The client sends batches, so
 //! that one request is one log entry at most.
 
-use super::Admin;
 use super::errors::{accepted, refusal_words, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grants;
+use super::{Admin, Services};
 use crate::auth::passwords::foreign::{self, Given};
 use crate::auth::passwords::{Passwords, prepared, strength};
 use crate::directory::{Directory, normalise_new_address, unquoted};
@@ -201,7 +201,7 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
         return Ok(Vec::new());
     }
     let disabled = fresh.iter().any(|new| new.disabled);
-    let shards = admin.shard_counts.place(&admin.services.directory, fresh.len()).await?;
+    let shards = admin.shard_counts.place(&admin.services, fresh.len()).await?;
     let passwords = &admin.services.passwords;
     let grants: Vec<_> = fresh.iter().map(|new| new.send_as.clone()).collect();
     let derived = fresh.into_iter().zip(shards).map(|(new, shard)| account(passwords, new, shard));
@@ -248,11 +248,12 @@ async fn account(passwords: &Passwords, new: Checked, shard: GroupId) -> Result<
 
 impl ShardCounts {
     /// Shards for so many new accounts, each time the one with the fewest. Counts all accounts about once a minute.
-    pub(super) async fn place(&self, directory: &Directory, accounts: usize) -> Result<Vec<GroupId>, AdminError> {
+    pub(super) async fn place(&self, services: &Services, accounts: usize) -> Result<Vec<GroupId>, AdminError> {
         let mut counted = self.0.lock().await;
         if counted.as_ref().is_none_or(|(at, _)| at.elapsed() > SHARD_COUNT_LIFETIME) {
-            let directory = directory.clone();
-            let count = cluster::runtime::blocking(move || directory.with_rows(count)).await;
+            let (directory, shards): (_, Vec<GroupId>) =
+                (services.directory.clone(), services.cluster.shards().collect());
+            let count = cluster::runtime::blocking(move || directory.with_rows(|rows| count(rows, &shards))).await;
             let count = count.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)?;
             *counted = Some((Instant::now(), count));
         }
@@ -261,8 +262,8 @@ impl ShardCounts {
     }
 }
 
-fn count(rows: &dyn Read) -> Result<BTreeMap<GroupId, u64>, ReadError> {
-    let mut counts: BTreeMap<GroupId, u64> = GroupId::shards().map(|shard| (shard, 0)).collect();
+fn count(rows: &dyn Read, shards: &[GroupId]) -> Result<BTreeMap<GroupId, u64>, ReadError> {
+    let mut counts: BTreeMap<GroupId, u64> = shards.iter().map(|shard| (*shard, 0)).collect();
     let mut after = AccountId(0);
     loop {
         let page = view::accounts_after(rows, after, IMPORT_BATCH_ACCOUNTS_MAX)?;

@@ -22,7 +22,7 @@ pub(super) async fn add(
 ) -> Result<AdminReply, AdminError> {
     let address = new_address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
-    let placed = admin.shard_counts.place(&admin.services.directory, 1).await?;
+    let placed = admin.shard_counts.place(&admin.services, 1).await?;
     let shard = placed.first().copied().unwrap_or(GroupId(1));
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
     let Reply::Account(account) = admin.change_directory(add).await.map_err(about(name))? else {

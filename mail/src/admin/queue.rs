@@ -204,7 +204,7 @@ async fn open_all(admin: &Admin) -> Vec<Opened> {
         let rows = if here.contains(&shard) { cluster.read_stale(shard) } else { cluster.read(shard).await };
         rows.map(|rows| (shard, rows)).map_err(|error| AdminError::Unavailable(format!("{shard}: {error}")))
     };
-    join_all(GroupId::shards().map(open)).await
+    join_all(cluster.shards().map(open)).await
 }
 
 async fn blocking<T: Send + 'static>(

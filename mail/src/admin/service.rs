@@ -17,6 +17,7 @@ use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::replication::propose::propose_until;
 use cluster::{Clock, Cluster};
+use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply};
@@ -120,7 +121,7 @@ impl Admin {
 
     async fn run(&self, command: AdminCommand) -> Result<AdminReply, AdminError> {
         use AdminCommand::*;
-        if changes_directory(&command) {
+        if changes_directory(&command) && !faults::planted(Fault::AdminReadsStale) {
             let Services { directory, cluster, .. } = &self.services;
             directory.catch_up_for_change(cluster).await.map_err(|error| unavailable(&error))?;
         }

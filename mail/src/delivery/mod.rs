@@ -220,15 +220,15 @@ impl Delivery {
     }
 
     fn queue_shard(&self, message: MessageId) -> GroupId {
-        shard_for(message, |shard| self.cluster.leads(shard))
+        shard_for(self.cluster.shards(), message, |shard| self.cluster.leads(shard))
     }
 }
 
 /// The shard whose queue takes a message: one led here if there is one, which the time in the id chooses. Messages that
 /// arrive together share appends and claims, and over time they spread evenly.
 /// Once chosen it stays: a proposal whose outcome is unknown must not be made to another.
-fn shard_for(message: MessageId, leads: impl Fn(GroupId) -> bool) -> GroupId {
-    let all: Vec<GroupId> = GroupId::shards().collect();
+fn shard_for(shards: impl Iterator<Item = GroupId>, message: MessageId, leads: impl Fn(GroupId) -> bool) -> GroupId {
+    let all: Vec<GroupId> = shards.collect();
     let led: Vec<GroupId> = all.iter().copied().filter(|shard| leads(*shard)).collect();
     let choice = if led.is_empty() { all } else { led };
     choice.get((message.millis() / QUEUE_SHARD_TURN_MS) as usize % choice.len()).copied().unwrap_or(GroupId(1))
@@ -268,7 +268,9 @@ mod tests {
     #[test]
     fn queued_messages_go_to_shards_led_here_and_spread_over_them() {
         let message = |number: u8| MessageId::new(u64::from(number) * QUEUE_SHARD_TURN_MS, [0; 10]);
-        let chosen = |leads: fn(GroupId) -> bool| (0..=255).map(|n| shard_for(message(n), leads)).collect::<Vec<_>>();
+        let chosen = |leads: fn(GroupId) -> bool| {
+            (0..=255).map(|n| shard_for(GroupId::shards(), message(n), leads)).collect::<Vec<_>>()
+        };
         let led = chosen(|shard| shard.0 % 8 == 0);
         assert!(led.iter().all(|shard| shard.0 % 8 == 0));
         assert_eq!(led.iter().filter(|shard| shard.0 == 8).count(), 64);

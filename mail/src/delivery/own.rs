@@ -48,7 +48,8 @@ impl Delivery {
         let row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
         let command = Command::Queue(QueueCommand::Enqueue(vec![NewQueued { message: id, body, row }]));
         // The same shard wherever it is proposed: each remembers its own operations.
-        match propose_until(&self.cluster, shard_for(id, |_| false), id, command, ACCEPT_PATIENCE).await {
+        let shard = shard_for(self.cluster.shards(), id, |_| false);
+        match propose_until(&self.cluster, shard, id, command, ACCEPT_PATIENCE).await {
             Ok(Reply::Done) => Ok(()),
             Ok(other) => Err(io::Error::other(format!("rejected by the queue: {other:?}"))),
             Err(error) => Err(io::Error::other(error)),

@@ -129,7 +129,7 @@ impl Delivery {
                 None => QueueCommand::Enqueue(messages),
             });
             // The same shard wherever it is proposed: each remembers its own operations.
-            let shard = shard_for(message.id, |_| false);
+            let shard = shard_for(self.cluster.shards(), message.id, |_| false);
             let refusal = match propose_until(&self.cluster, shard, message.id, command, ACCEPT_PATIENCE).await {
                 Ok(Applied::Done) => {
                     let to = listed(recipients.iter().map(|to| to.recipient.address.to_string()));

@@ -13,6 +13,7 @@ use crate::replication::propose::propose_until;
 use crate::reports::{Counts, Day, Messages, Question, destinations, schedule};
 use bytes::Bytes;
 use cluster::{Clock, Cluster};
+use faults::Fault;
 use futures::FutureExt;
 use futures::future::{BoxFuture, ready};
 use futures::stream::{StreamExt, iter};
@@ -217,6 +218,7 @@ impl Reporter {
     async fn mail(&self, report: &Report<'_>, to: &Address, bytes_max: Option<u64>) -> io::Result<()> {
         let address = to.to_string();
         let id = OperationId::new(report.due, schedule::name(report.kind, report.day, report.author.domain, &address));
+        let id = if faults::planted(Fault::ReportIdRandom) { ids::operation(report.due) } else { id };
         let time = i64::try_from(self.clock.now() / 1000).unwrap_or_default();
         let text = compose(report.kind, &report.author, &Envelope { to, time, id: &id.to_hex() }, &report.file);
         if bytes_max.is_some_and(|max| text.len() as u64 > max) {

@@ -8,6 +8,7 @@ use crate::replication::leadership::Gains;
 use crate::replication::propose::propose_until;
 use cluster::runtime::{Instant, timeout_at};
 use cluster::{Clock, Cluster, ProposeError};
+use faults::Fault;
 use model::directory::view;
 use model::mailbox::MailboxCommand;
 use model::txn::scan_prefix;
@@ -18,6 +19,9 @@ use std::time::Duration;
 
 /// Takes away the mail of accounts whose removal was cut short: when this node begins to lead a shard, and then at each interval.
 pub(super) async fn run(cluster: Cluster, clock: Arc<dyn Clock>, interval: Duration) {
+    if faults::planted(Fault::OrphansKept) {
+        return;
+    }
     let mut gains = Gains::new(cluster.clone());
     let mut next_scan = Instant::now() + interval;
     loop {

@@ -1,6 +1,7 @@
 //! One simulated machine: a disk and rows that lose what was not synced when the power goes, a clock that may be wrong, and
 //! the node that runs on them now.
 
+use super::administration::node::Node;
 use super::executor::{self, Owner};
 use super::network::{Links, Machine, address_of};
 use super::random::Random;
@@ -58,6 +59,8 @@ pub struct Life {
     pub mailboxes: Arc<Mutex<Option<Mailboxes>>>,
     /// What its SMTP sessions use, once the node has started.
     pub inbound: Arc<Mutex<Option<Arc<Inbound>>>>,
+    /// Its administration and jobs, in seeds that have an administrator.
+    pub admin: Arc<Mutex<Option<Arc<Node>>>>,
 }
 
 /// How a node's start went.
@@ -81,6 +84,11 @@ impl Clock for SkewedClock {
         let since = i64::try_from(executor::current().now().as_millis()).unwrap_or(i64::MAX);
         u64::try_from(BEGINNING_MS + since + self.skew_ms.load(Relaxed)).unwrap_or(0)
     }
+}
+
+/// A clock that is never wrong.
+pub fn true_clock() -> Arc<dyn Clock> {
+    Arc::new(SkewedClock { skew_ms: AtomicI64::new(0) })
 }
 
 /// Syncs that take their time.
@@ -200,6 +208,7 @@ impl Host {
             cluster: started.clone(),
             mailboxes: Arc::default(),
             inbound: Arc::default(),
+            admin: Arc::default(),
         });
         let executor = executor::current();
         let start = async move {

@@ -4,11 +4,14 @@
 //! from the seed; the same seed gives the same trace (I12), so whatever a seed finds can be looked at again.
 //!
 //! ```text
-//! run → world (host: disk, rows, clock, node | network → pipe) ← nemesis, client, sessions → book → checks
+//! run → world (host: disk, rows, clock, node | network → pipe) ← nemesis, client, sessions, administration → book → checks
 //!       executor: which task goes next, what time it is, what has happened (hash)
 //! ```
 #![forbid(unsafe_code)]
+// The futures of a delivery are nested more deeply than the default allows.
+#![recursion_limit = "256"]
 
+mod administration;
 mod book;
 mod changes;
 pub mod checks;

@@ -14,7 +14,7 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 /// A long campaign is done in processes of so many seeds: what killed nodes leave in memory goes with each.
 const SEEDS_PER_PROCESS: u64 = 1_000;
 
-const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--sessions PERCENT] [--jmap PERCENT] [--disk-errors PERCENT]; RUST_LOG=info tells more";
+const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--sessions PERCENT] [--jmap PERCENT] [--admin PERCENT] [--disk-errors PERCENT]; RUST_LOG=info tells more";
 
 struct Arguments {
     seeds: std::ops::Range<u64>,
@@ -139,6 +139,11 @@ fn parse() -> Option<Arguments> {
                 let count = given.next()?;
                 arguments.settings.domains = count.parse().ok()?;
                 arguments.rest.extend([argument, count]);
+            }
+            "--admin" => {
+                let percent = given.next()?;
+                arguments.settings.admin_percent = percent.parse().ok()?;
+                arguments.rest.extend([argument, percent]);
             }
             "--jmap" => {
                 let percent = given.next()?;

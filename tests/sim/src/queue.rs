@@ -1,6 +1,7 @@
 //! Mail to elsewhere: every machine runs the product's queue (`mail::queue`), as the actors of a node do. There is no DNS and no
 //! SMTP here: what is sent arrives at [`Elsewhere`], which counts, and looks at the sender's claim.
 
+use super::administration::reports;
 use super::network::Machine;
 use super::random::Random;
 use super::sessions::here::Owners;
@@ -103,7 +104,7 @@ async fn tend(
 }
 
 /// A directory without a domain: every address leads elsewhere.
-struct NobodyHere;
+pub struct NobodyHere;
 
 impl DirectorySource for NobodyHere {
     fn rows(&self) -> Result<Box<dyn model::Read + '_>, ReadError> {
@@ -126,7 +127,12 @@ impl Outside for Way {
     }
 
     /// The other side takes it, sooner or later, or says that it does not now.
-    fn send<'a>(&'a self, _: &'a str, parcel: &'a Parcel, places: &'a [u32]) -> BoxFuture<'a, Vec<RecipientResult>> {
+    fn send<'a>(
+        &'a self,
+        destination: &'a str,
+        parcel: &'a Parcel,
+        places: &'a [u32],
+    ) -> BoxFuture<'a, Vec<RecipientResult>> {
         async move {
             self.check(parcel.message, places, "begins to send");
             let (takes, length) = {
@@ -136,9 +142,7 @@ impl Outside for Way {
             sleep(length).await;
             if takes {
                 self.check(parcel.message, places, "sends");
-                for place in places {
-                    *self.world.elsewhere.lock().arrived.entry((parcel.message, *place)).or_default() += 1;
-                }
+                self.arrive(destination, parcel.message, places);
                 // Its answer is still on the way.
                 sleep(length / 8).await;
             }
@@ -153,6 +157,22 @@ impl Outside for Way {
 }
 
 impl Way {
+    fn arrive(&self, destination: &str, message: MessageId, places: &[u32]) {
+        if let Some(administration) = self.world.administration.get().filter(|_| destination.ends_with(reports::SUFFIX))
+        {
+            let replicas = self.world.stores_with(self.shard).into_iter();
+            let mut own = replicas.filter(|(machine, _)| *machine == self.machine);
+            let row =
+                own.find_map(|(_, store)| view::message(&store.state(self.shard).ok()?.read().ok()?, message).ok()?);
+            let mail = (message, row.map(|row| row.accepted_at));
+            administration.internet.mailed.lock().entry(destination.to_owned()).or_default().insert(mail);
+            return;
+        }
+        for place in places {
+            *self.world.elsewhere.lock().arrived.entry((message, *place)).or_default() += 1;
+        }
+    }
+
     /// I7: a machine sends under a claim that is in the log and no later one replaced, and nothing that the log knows to be
     /// delivered. Clocks that are wrong make a second sending possible.
     fn check(&self, message: MessageId, places: &[u32], what: &str) {

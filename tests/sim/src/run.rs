@@ -1,9 +1,11 @@
 //! One seed from blank disks to the last check.
 
+use super::administration::{self, Administration};
 use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
-    acknowledged, bodies, filed, index, liveness, outside, replicas, same_mail, sequential, snoozes, submissions,
+    accounts, acknowledged, bodies, dkim_keys, filed, index, liveness, outside, replicas, reports, same_mail,
+    sequential, snoozes, submissions,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
@@ -45,6 +47,8 @@ pub struct Settings {
     pub jmap_percent: u64,
     /// How many seeds in a hundred have disks that fail. Those that have none are as they are with 0.
     pub disk_errors_percent: u64,
+    /// How many seeds in a hundred have an administrator instead of mailbox clients. The others are as they are with 0.
+    pub admin_percent: u64,
 }
 
 impl Default for Settings {
@@ -58,6 +62,7 @@ impl Default for Settings {
             sessions_percent: 50,
             jmap_percent: 50,
             disk_errors_percent: 50,
+            admin_percent: 15,
         }
     }
 }
@@ -90,12 +95,16 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
     let executor = Executor::new(seed);
     let mut random = Random::new(seed ^ 0x006d_6169_6c6e_6f64);
     let plan = random.fork();
-    let has_sessions = Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
-    let has_jmap = Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
+    let has_admin = Random::new(seed ^ 0x0061_646d_696e).chance(settings.admin_percent);
+    let has_sessions = !has_admin && Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
+    let has_jmap = !has_admin && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
     let ended = executor.run(async move {
         let world = World::new(random);
+        if has_admin {
+            world.administration.get_or_init(Administration::new);
+        }
         live(&world, plan, settings, (has_sessions, has_jmap), disks).await;
         let book = world.book.lock();
         let counts = [book.done, book.unknown, book.reads, book.commands];
@@ -129,12 +138,18 @@ async fn live(
         return;
     }
     add_domains(world, settings.domains).await;
+    let administration = world.administration.get();
+    if administration.is_some() {
+        administration::prepare(world).await;
+    }
+    // These accounts are not in the directory, so the jobs of a seed with an administrator would delete them.
+    let shards_with_accounts = if administration.is_some() { 0 } else { u64::from(SHARDS) };
     world.book.lock().has_jmap = has_jmap;
     let exchanges = plan.chance(settings.changes_percent);
     let times = if exchanges { 2 } else { 1 };
     let steps = settings.steps * u64::from(times);
     let running = Arc::new(AtomicUsize::new(0));
-    let accounts: Vec<AccountId> = (0..2 * u64::from(SHARDS)).map(AccountId).collect();
+    let accounts: Vec<AccountId> = (0..2 * shards_with_accounts).map(AccountId).collect();
     let mut number = 0;
     let mut clients = Vec::new();
     for account in &accounts {
@@ -148,7 +163,7 @@ async fn live(
         let others = accounts.iter().copied().filter(|other| shard_of(*other) == shard_of(account)).collect();
         begin(&running, correspond(client, others, steps));
     }
-    for shard in 0..u64::from(SHARDS) {
+    for shard in 0..shards_with_accounts {
         number += 1;
         let account = AccountId(1_000 + shard);
         begin(&running, sequential::run(Client::new(world, number), account, steps));
@@ -156,6 +171,11 @@ async fn live(
     for shard in (1..=SHARDS).map(GroupId) {
         number += 1;
         begin(&running, send_out(Client::new(world, number), shard, steps / 2));
+    }
+    if let Some(shared) = administration {
+        administration::clients(world, shared, settings.length * times)
+            .into_iter()
+            .for_each(|client| begin(&running, client));
     }
     if has_sessions {
         let (users, sender) = sessions::clients(world, number + 1);
@@ -206,6 +226,11 @@ async fn live(
         same_mail::check(world, shared).await;
     }
     outside::check(world).await;
+    if let Some(administration) = administration {
+        reports::check(world, administration, settings.machines).await;
+        dkim_keys::check(world, administration).await;
+        accounts::check(world, administration).await;
+    }
     index::check(world).await;
     liveness::check(world).await;
     watch.abort();

@@ -1,5 +1,6 @@
 //! The simulated world: machines, the links between them, what clients were told, and what went wrong.
 
+use super::administration::{self, Administration};
 use super::book::Book;
 use super::executor;
 use super::host::{Host, Life, Started};
@@ -12,7 +13,7 @@ use cluster::{Cluster, Join, LogBounds};
 use model::{AccountId, GroupId};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 use storage::{LogSize, Store};
 use tokio::sync::oneshot;
@@ -32,6 +33,8 @@ pub struct World {
     pub book: Mutex<Book>,
     /// Everything beyond the cluster.
     pub elsewhere: Mutex<Elsewhere>,
+    /// Set before the first machine starts, in seeds that have an administrator.
+    pub administration: OnceLock<Arc<Administration>>,
     /// For whoever draws something.
     pub random: Mutex<Random>,
     /// When the last fault was over; no more come.
@@ -52,6 +55,7 @@ impl World {
             hosts: Mutex::default(),
             book: Mutex::default(),
             elsewhere: Mutex::default(),
+            administration: OnceLock::new(),
             log_bounds: log_bounds(&mut random),
             random: Mutex::new(random),
             healed: Mutex::default(),
@@ -136,6 +140,13 @@ impl World {
                 queue::run(&world, machine, &cluster, &clock);
                 let mailboxes = here::start(cluster, clock);
                 *life.inbound.lock() = Some(inbound::start(mailboxes.proposer()));
+                match world.administration.get() {
+                    Some(shared) => {
+                        *life.admin.lock() =
+                            Some(Arc::new(administration::node::start(shared, machine, mailboxes.clone())))
+                    }
+                    None => mail::jobs::start(&mailboxes),
+                }
                 *life.mailboxes.lock() = Some(mailboxes);
             };
             executor::current().spawn_for(life.owner, Box::pin(tending));
@@ -162,6 +173,7 @@ impl World {
             let running = life.cluster.lock().clone();
             life.mailboxes.lock().take();
             life.inbound.lock().take();
+            life.admin.lock().take();
             if let Started::Running(cluster) = running {
                 cluster.shutdown().await;
                 *life.cluster.lock() = Started::Starting;

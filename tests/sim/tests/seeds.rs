@@ -36,22 +36,32 @@ fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
 
 #[test]
 fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
-    assert_eq!(run(7805, Settings::default()).violations, Vec::<String>::new());
+    assert_eq!(run(7805, Settings { admin_percent: 0, ..Settings::default() }).violations, Vec::<String>::new());
 }
 
 #[test]
 fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
     let mut cancelled = 0;
     for seed in 0..8 {
-        let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, ..Settings::default() });
+        let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, admin_percent: 0, ..Settings::default() });
         assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
         cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
     }
     assert!(cancelled > 0);
 }
 
+#[test]
+fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
+    let settings = Settings { admin_percent: 100, ..Settings::default() };
+    let (first, second) = (run(0, settings), run(0, settings));
+    assert_eq!(first, second, "two runs differ");
+    assert_eq!(first.violations, Vec::<String>::new());
+    assert!(first.faults.contains_key("account removed"));
+}
+
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
-    let settings = Settings { sessions_percent, jmap_percent: 0, disk_errors_percent, ..Settings::default() };
+    let settings =
+        Settings { sessions_percent, jmap_percent: 0, admin_percent: 0, disk_errors_percent, ..Settings::default() };
     let (first, second) = (run(seed, settings), run(seed, settings));
     assert_eq!(first, second, "seed {seed}: two runs differ");
     assert_eq!(first.violations, Vec::<String>::new(), "seed {seed}");

@@ -64,7 +64,7 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("tests", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
         "sim",
-        &["cluster", "faults", "mail", "mail-api", "model", "protocols", "storage"],
+        &["cluster", "faults", "mail", "mail-api", "mail-api", "model", "protocols", "storage"],
         &["openraft", "rocksdb", "ractor", "quinn"],
     ),
     ("bench", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),

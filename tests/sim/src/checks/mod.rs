@@ -1,8 +1,10 @@
 //! One file for each promise that is checked.
 
+pub(crate) mod accounts;
 pub mod acknowledged;
 pub mod bodies;
 pub mod compare_and_set;
+pub(crate) mod dkim_keys;
 pub mod email_changes;
 pub mod exactly_once;
 pub mod filed;
@@ -13,6 +15,7 @@ pub mod liveness;
 pub mod minority;
 pub mod outside;
 pub mod replicas;
+pub(crate) mod reports;
 pub mod resync;
 pub mod same_mail;
 pub mod sequential;

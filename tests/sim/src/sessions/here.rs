@@ -31,9 +31,7 @@ pub fn pieces() -> Pieces {
 /// Starts the mailboxes of a machine, by its clock, which may be wrong.
 pub fn start(cluster: Cluster, clock: Arc<dyn Clock>) -> Mailboxes {
     let proposer = Proposer { cluster, clock };
-    let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), pieces(), 1);
-    mail::jobs::start(&mailboxes);
-    mailboxes
+    Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer)), pieces(), 1)
 }
 
 /// Everybody is who they say.

@@ -1,0 +1,61 @@
+//! An administrator who adds domains, lists their DKIM keys and publishes the records, while the leader's jobs create and
+//! rotate keys too. `checks/dkim_keys.rs` looks at the keys in the end.
+
+use super::{Administration, execute};
+use crate::world::World;
+use cluster::runtime::sleep;
+use mail_api::admin::{AdminCommand, AdminReply, DkimChange, DkimKeyItem};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// In the directory without keys when the faults begin, as an earlier release leaves a domain. Only the jobs touch the first.
+pub const OLD_DOMAINS: [&str; 3] = ["idle.example", "old1.example", "old2.example"];
+/// Added during the faults.
+pub const NEW_DOMAINS: [&str; 2] = ["new1.example", "new2.example"];
+
+/// The name and value of each record whose key a node has listed as signing.
+pub type SeenKeys = BTreeSet<(String, String)>;
+
+/// Looks after one domain. Two of these run for each, so that commands race.
+pub async fn run(world: Arc<World>, administration: Arc<Administration>, domain: &'static str, steps: u64) {
+    let mut random = world.random.lock().fork();
+    if NEW_DOMAINS.contains(&domain) {
+        sleep(Duration::from_millis(random.range(1, 40) + 2_000 * u64::from(domain == NEW_DOMAINS[1]))).await;
+        // The other administrator may have been faster.
+        execute(&world, AdminCommand::DomainAdd { name: domain.to_owned() }).await;
+    }
+    let rotates_at = random.below(3 * steps);
+    for step in 0..steps {
+        let change = if step == rotates_at { DkimChange::Rotate { overlap_seconds: 0 } } else { DkimChange::List };
+        publish(&world, &administration, domain, change).await;
+        sleep(Duration::from_millis(random.range(1, 3_000))).await;
+    }
+}
+
+/// Executes a command and publishes the records in its reply, which it returns.
+pub async fn publish(
+    world: &World,
+    administration: &Administration,
+    domain: &str,
+    change: DkimChange,
+) -> Vec<DkimKeyItem> {
+    // A replica that lags refuses to list a new domain.
+    let command = AdminCommand::Dkim { domain: domain.to_owned(), change };
+    let Ok(AdminReply::DkimKeys(keys)) = execute(world, command).await.result else { return Vec::new() };
+    for DkimKeyItem { state, record, selector, .. } in &keys {
+        let (name, text) =
+            (record.name.trim_end_matches('.').to_owned(), record.value.replace("\" \"", "").replace('"', ""));
+        if state == "signing" {
+            administration.signing_keys.lock().insert((name.clone(), text.clone()));
+        }
+        let mut records = administration.internet.records.lock();
+        if state == "waiting" && !records.contains_key(&name) {
+            world.violation(format!(
+                "dkim: key {selector} of {domain} is activated, but its record was never published"
+            ));
+        }
+        records.insert(name, text);
+    }
+    keys
+}

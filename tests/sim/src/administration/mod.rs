@@ -1,0 +1,142 @@
+//! Seeds with an administrator. Every node runs `mail::admin` and `mail::jobs` over its own replica of the directory.
+//! These seeds have no other mailbox clients: their accounts are not in the directory, so the jobs would delete them.
+//!
+//! ```text
+//! accounts, dkim → execute → node (Admin, Jobs) → cluster
+//! node → internet: DNS, and the receivers of reports
+//! ```
+
+pub mod accounts;
+pub mod dkim;
+pub mod internet;
+pub mod node;
+pub mod reports;
+
+use crate::executor;
+use crate::network::Machine;
+use crate::world::{LOOK, World};
+use cluster::runtime::sleep;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail::auth::passwords::Passwords;
+use mail::directory::Directory;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::replication::propose::propose_until;
+use mail_api::AdminService;
+use mail_api::admin::{AdminCommand, AdminError, AdminReply};
+use model::directory::DirectoryCommand;
+use model::{Command, GroupId, Reply};
+use node::Node;
+use parking_lot::Mutex;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::oneshot;
+
+/// The domain of all accounts. Reports are sent in its name.
+pub const DOMAIN: &str = "example.org";
+/// Accounts that a run creates.
+const ACCOUNTS: u64 = 8;
+
+/// The state of such a seed outside of the cluster.
+pub struct Administration {
+    /// DNS records, and the reports that were received.
+    pub internet: Arc<internet::Internet>,
+    /// The counts of each machine, and the time of day for reports.
+    pub reports: Arc<reports::Yesterday>,
+    /// What the administrator has done to each account.
+    pub accounts: Mutex<Vec<accounts::History>>,
+    /// The signing keys that the administrator has seen.
+    pub signing_keys: Mutex<dkim::SeenKeys>,
+    /// Shared by all nodes: creating one costs a password hash, and nobody logs in.
+    passwords: Passwords,
+}
+
+impl Administration {
+    /// Must run inside the simulation, which provides the randomness.
+    pub fn new() -> Arc<Self> {
+        let passwords =
+            Passwords::new(Directory::new(crate::queue::NobodyHere), [0; 32], 1).expect("argon2 takes its parameters");
+        Arc::new(Administration {
+            internet: Arc::default(),
+            reports: Arc::default(),
+            accounts: Mutex::default(),
+            signing_keys: Mutex::default(),
+            passwords,
+        })
+    }
+}
+
+/// Adds the domains that exist before the faults begin.
+pub async fn prepare(world: &World) {
+    execute(world, AdminCommand::DomainAdd { name: DOMAIN.to_owned() }).await;
+    for domain in dkim::OLD_DOMAINS {
+        let command = Command::Directory(DirectoryCommand::AddDomain { name: domain.to_owned() });
+        let added = on(world, 1, |node| async move {
+            let proposer = node.mailboxes.proposer();
+            propose_until(&proposer.cluster, GroupId::DIRECTORY, proposer.operation(), command, ADMIN_PROPOSE_TIMEOUT)
+                .await
+        });
+        if !matches!(added.await, Some(Ok(Reply::Done))) {
+            world.violation(format!("admin: {domain} cannot be added"));
+        }
+    }
+}
+
+/// The administrators of a run whose faults last for `length`. Reports become due meanwhile.
+pub fn clients(
+    world: &Arc<World>,
+    administration: &Arc<Administration>,
+    length: Duration,
+) -> Vec<BoxFuture<'static, ()>> {
+    reports::begin(administration, length);
+    let account = |number| accounts::run(world.clone(), administration.clone(), number, length).boxed();
+    let steps = length.as_secs() / 2;
+    let domain = |name| dkim::run(world.clone(), administration.clone(), name, steps).boxed();
+    let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS).flat_map(|name| [name; 2]);
+    (0..ACCOUNTS).map(account).chain(domains.map(domain)).collect()
+}
+
+/// The final answer to a command.
+#[derive(Debug)]
+pub struct Answer {
+    /// The reply, or why the command was refused.
+    pub result: Result<AdminReply, String>,
+    /// Whether an earlier attempt has an unknown outcome: it may have been applied, or be applied at any later time.
+    pub was_retried: bool,
+}
+
+/// Repeats a command on random machines until one executes or refuses it.
+pub async fn execute(world: &World, command: AdminCommand) -> Answer {
+    let mut was_retried = false;
+    loop {
+        let machine = world.any_machine();
+        if node_of(world, machine).is_some() {
+            let command = command.clone();
+            match on(world, machine, move |node| async move { node.admin.handle(command).await }).await {
+                Some(Ok(reply)) => {
+                    world.book.lock().commands += 1;
+                    return Answer { result: Ok(reply), was_retried };
+                }
+                Some(Err(AdminError::Refused(reason))) => return Answer { result: Err(reason), was_retried },
+                _ => was_retried = true,
+            }
+        }
+        sleep(2 * LOOK).await;
+    }
+}
+
+fn node_of(world: &World, machine: Machine) -> Option<Arc<Node>> {
+    world.life(machine)?.admin.lock().clone()
+}
+
+/// Runs `work` as a task of a machine; `None` when its node does not run, or dies first.
+pub async fn on<T, F>(world: &World, machine: Machine, work: impl FnOnce(Arc<Node>) -> F) -> Option<T>
+where
+    T: Send + 'static,
+    F: Future<Output = T> + Send + 'static,
+{
+    let (owner, work) = (world.life(machine)?.owner, work(node_of(world, machine)?).boxed());
+    let (sender, result) = oneshot::channel();
+    executor::current().spawn_for(owner, Box::pin(async move { drop(sender.send(work.await)) }));
+    result.await.ok()
+}

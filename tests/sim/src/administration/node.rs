@@ -1,0 +1,126 @@
+//! Administration and the leader's jobs of one simulated node, wired as `node/src/boot` does, with short intervals.
+
+use super::{Administration, DOMAIN};
+use crate::host::true_clock;
+use crate::network::Machine;
+use crate::queue::RETRY;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use futures::future::BoxFuture;
+use mail::admin::{Admin, LocalCommand, LocalNode, Services};
+use mail::auth::passkeys::Passkeys;
+use mail::delivery::Delivery;
+use mail::directory::{Directory, LocalDirectory};
+use mail::dkim::{KeyGenerator, KeyManager};
+use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
+use mail::mailbox::Mailboxes;
+use mail::reports::Question;
+use mail_api::admin::{AdminError, AdminReply};
+use protocols::dkim::Algorithm;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::{CancellationToken, DropGuard};
+
+/// In a node these are minutes and hours; here a run lasts seconds.
+const INTERVALS: Intervals = Intervals {
+    orphan_scan: Duration::from_secs(10),
+    missing_dkim_keys: Duration::from_millis(1_500),
+    dkim_rotation: Duration::from_millis(700),
+    reports: Duration::from_millis(500),
+};
+/// Keys get successors at this age. Those sign two days later, so a run sees one scheduled rotation of each key.
+const KEY_AGE: Duration = Duration::from_secs(3);
+/// Generating an RSA key takes longer than a whole seed.
+const RSA_KEY: &str = include_str!("../../../../protocols/auth/src/dkim/test_key.txt");
+
+/// The services of a node. Its jobs end when it is dropped.
+pub struct Node {
+    /// Executes admin commands.
+    pub admin: Admin,
+    /// Reads the node's replica of the directory.
+    pub directory: Directory,
+    /// Stores and queues mail.
+    pub delivery: Delivery,
+    /// Its mailboxes.
+    pub mailboxes: Mailboxes,
+    _jobs: DropGuard,
+}
+
+/// Must run as a task of the machine.
+pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailboxes) -> Node {
+    let (cluster, clock) = (mailboxes.proposer().cluster.clone(), mailboxes.proposer().clock.clone());
+    let directory = Directory::new(LocalDirectory(cluster.clone()));
+    let delivery = Delivery::new(cluster.clone(), clock, RETRY, Arc::default());
+    // Which key signs depends on the time, so nodes whose clocks differ may disagree about it.
+    let dkim_keys = KeyManager::new(cluster.clone(), directory.clone(), true_clock(), Arc::new(SeededKeys));
+    let (internet, stop) = (&administration.internet, CancellationToken::new());
+    let counts = administration.reports.counts_of(machine);
+    let reporter = Reporter {
+        cluster: cluster.clone(),
+        directory: directory.clone(),
+        delivery: delivery.clone(),
+        dns: internet.clone(),
+        client: internet.clone(),
+        clock: administration.reports.clone(),
+        counts: counts.clone(),
+        hostname: format!("node.{DOMAIN}"),
+        domain: DOMAIN.to_owned(),
+    };
+    cluster.set_question_handler(Arc::new(move |question| {
+        let answer: Result<bytes::Bytes, String> = match Question::decode(&question) {
+            Ok(Question::Counts { day, slice }) => Ok(model::codec::encode(&counts.slice(day, slice)).into()),
+            other => Err(format!("unexpected query {other:?}")),
+        };
+        Box::pin(std::future::ready(answer))
+    }));
+    let jobs = Jobs {
+        mailboxes: mailboxes.clone(),
+        dkim_keys: dkim_keys.clone(),
+        dkim_rotation: Some(Rotation { keys: dkim_keys.clone(), dns: internet.clone(), age: KEY_AGE }),
+        reporter,
+        intervals: INTERVALS,
+    };
+    jobs.start(&stop);
+    let admin = Admin::new(Services {
+        cluster,
+        directory: directory.clone(),
+        passwords: administration.passwords.clone(),
+        passkeys: Passkeys::new(administration.passwords.clone(), mailboxes.clone()),
+        dkim_keys,
+        clock: true_clock(),
+        hostname: format!("node.{DOMAIN}"),
+        processors: 1,
+        stop: stop.clone(),
+        local_node: Arc::new(NoMachine),
+    });
+    Node { admin, directory, delivery, mailboxes, _jobs: stop.drop_guard() }
+}
+
+/// Draws Ed25519 keys from the seed. They make each generation of keys unique.
+struct SeededKeys;
+
+impl KeyGenerator for SeededKeys {
+    fn private_key(&self, algorithm: Algorithm) -> Result<Vec<u8>, String> {
+        match algorithm {
+            Algorithm::RsaSha256 => STANDARD.decode(RSA_KEY.trim()).map_err(|error| error.to_string()),
+            Algorithm::Ed25519Sha256 => Ok(mail::ids::random::<32>().to_vec()),
+        }
+    }
+}
+
+/// A simulated node has no listeners, files or relays.
+struct NoMachine;
+
+impl LocalNode for NoMachine {
+    fn execute<'a>(&'a self, _: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
+        Box::pin(std::future::ready(Err(AdminError::Refused(format!("{command:?} needs a real machine")))))
+    }
+
+    fn relay_for(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn relay_name(&self, text: &str) -> Result<String, String> {
+        Ok(text.to_owned())
+    }
+}
