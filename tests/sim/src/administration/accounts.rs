@@ -86,6 +86,13 @@ async fn remove(world: &World, address: &str) -> Option<u64> {
         answer = execute(world, command).await;
     }
     world.happened("account removed");
+    if world.healed.lock().is_none() && world.random.lock().chance(25) {
+        // The directory has forgotten the account, and its shard has not heard of that yet.
+        world.crash(answer.machine);
+        world.happened("crash after a removal");
+        sleep(Duration::from_millis(100)).await;
+        world.start(answer.machine);
+    }
     if let Ok(AdminReply::Removed(account)) = answer.result { Some(account.id) } else { None }
 }
 

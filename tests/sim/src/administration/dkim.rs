@@ -17,18 +17,23 @@ pub const NEW_DOMAINS: [&str; 2] = ["new1.example", "new2.example"];
 /// The name and value of each record whose key a node has listed as signing.
 pub type SeenKeys = BTreeSet<(String, String)>;
 
-/// Looks after one domain. Two of these run for each, so that commands race.
+/// Looks after one domain. Each command is given twice within milliseconds, so that the two race.
 pub async fn run(world: Arc<World>, administration: Arc<Administration>, domain: &'static str, steps: u64) {
     let mut random = world.random.lock().fork();
     if NEW_DOMAINS.contains(&domain) {
-        sleep(Duration::from_millis(random.range(1, 40) + 2_000 * u64::from(domain == NEW_DOMAINS[1]))).await;
-        // The other administrator may have been faster.
-        execute(&world, AdminCommand::DomainAdd { name: domain.to_owned() }).await;
+        sleep(Duration::from_millis(random.range(1, 3_000))).await;
+        let add = || execute(&world, AdminCommand::DomainAdd { name: domain.to_owned() });
+        futures::future::join(add(), add()).await;
     }
-    let rotates_at = random.below(3 * steps);
+    let rotates_at = random.below(steps);
     for step in 0..steps {
         let change = if step == rotates_at { DkimChange::Rotate { overlap_seconds: 0 } } else { DkimChange::List };
-        publish(&world, &administration, domain, change).await;
+        let delay = Duration::from_micros(random.below(15_000));
+        let second = async {
+            sleep(delay).await;
+            publish(&world, &administration, domain, change.clone()).await
+        };
+        futures::future::join(publish(&world, &administration, domain, change.clone()), second).await;
         sleep(Duration::from_millis(random.range(1, 3_000))).await;
     }
 }

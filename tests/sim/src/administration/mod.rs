@@ -92,7 +92,7 @@ pub fn clients(
     let account = |number| accounts::run(world.clone(), administration.clone(), number, length).boxed();
     let steps = length.as_secs() / 2;
     let domain = |name| dkim::run(world.clone(), administration.clone(), name, steps).boxed();
-    let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS).flat_map(|name| [name; 2]);
+    let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS);
     (0..ACCOUNTS).map(account).chain(domains.map(domain)).collect()
 }
 
@@ -103,6 +103,8 @@ pub struct Answer {
     pub result: Result<AdminReply, String>,
     /// Whether an earlier attempt has an unknown outcome: it may have been applied, or be applied at any later time.
     pub was_retried: bool,
+    /// The machine that answered.
+    pub machine: Machine,
 }
 
 /// Repeats a command on random machines until one executes or refuses it.
@@ -115,9 +117,9 @@ pub async fn execute(world: &World, command: AdminCommand) -> Answer {
             match on(world, machine, move |node| async move { node.admin.handle(command).await }).await {
                 Some(Ok(reply)) => {
                     world.book.lock().commands += 1;
-                    return Answer { result: Ok(reply), was_retried };
+                    return Answer { result: Ok(reply), was_retried, machine };
                 }
-                Some(Err(AdminError::Refused(reason))) => return Answer { result: Err(reason), was_retried },
+                Some(Err(AdminError::Refused(reason))) => return Answer { result: Err(reason), was_retried, machine },
                 _ => was_retried = true,
             }
         }
