@@ -29,6 +29,8 @@ const KEEPER: Duration = Duration::from_millis(1000);
 pub struct Host {
     /// Its number.
     pub machine: Machine,
+    /// The format that its node announces from the next start on.
+    pub format: u32,
     disk: SimDisk,
     flawed: FlawedDisk,
     rows: SimRows,
@@ -110,12 +112,13 @@ impl SyncClock for Syncs {
 
 impl Host {
     /// A blank machine. The first has no `join` and makes a cluster of its own.
-    pub fn new(machine: Machine, join: Option<Join>, log_bounds: LogBounds, random: &mut Random) -> Self {
+    pub fn new(machine: Machine, join: Option<Join>, format: u32, log_bounds: LogBounds, random: &mut Random) -> Self {
         let power = Power::new(u64::MAX, random.number());
         let syncs = Syncs { random: Mutex::new(random.fork()), longest_us: AtomicU64::new(2_000) };
         let disk = SimDisk::new(power.clone());
         Host {
             machine,
+            format,
             flawed: FlawedDisk::new(Arc::new(disk.clone())),
             disk,
             rows: SimRows::new(power.clone()),
@@ -194,6 +197,7 @@ impl Host {
             join: self.join.clone(),
             clock: self.clock.clone(),
             shards,
+            format: self.format,
             log_bounds: self.log_bounds,
             // Every other machine is always busy.
             busy_proposals: if self.machine.is_multiple_of(2) { 0 } else { cluster::limits::BUSY_PROPOSALS },

@@ -26,6 +26,7 @@ pub mod random;
 mod run;
 pub mod sessions;
 mod turns;
+mod upgrade;
 mod world;
 
 pub use run::{Outcome, Settings, run};

@@ -4,7 +4,7 @@ use super::administration::{self, Administration};
 use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
-    accounts, acknowledged, bodies, dkim_keys, filed, index, liveness, outside, replicas, reports, same_mail,
+    accounts, acknowledged, bodies, dkim_keys, filed, index, liveness, outside, replicas, reports, same_mail, send_as,
     sequential, snoozes, submissions,
 };
 use super::client::{Client, hash_of};
@@ -13,12 +13,13 @@ use super::nemesis;
 use super::network::{Machine, address_of};
 use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
+use super::upgrade;
 use super::world::{SHARDS, World, shard_of};
 use cluster::Join;
 use cluster::runtime::{sleep, spawn};
 use model::directory::DirectoryCommand;
 use model::reply::Delivered;
-use model::{AccountId, Command, GroupId, OperationId, Reply};
+use model::{AccountId, Command, FORMAT, GroupId, OperationId, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -49,6 +50,9 @@ pub struct Settings {
     pub disk_errors_percent: u64,
     /// How many seeds in a hundred have an administrator instead of mailbox clients. The others are as they are with 0.
     pub admin_percent: u64,
+    /// How many seeds in a hundred, of those without an administrator, start at the format of an earlier release and
+    /// are upgraded during the faults.
+    pub upgrade_percent: u64,
 }
 
 impl Default for Settings {
@@ -63,6 +67,7 @@ impl Default for Settings {
             jmap_percent: 50,
             disk_errors_percent: 50,
             admin_percent: 15,
+            upgrade_percent: 30,
         }
     }
 }
@@ -100,12 +105,14 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
     let has_jmap = !has_admin && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
+    let mut upgrade = Random::new(seed ^ 0x0075_7067_7261_6465);
+    let upgrade = (!has_admin && upgrade.chance(settings.upgrade_percent)).then_some(upgrade);
     let ended = executor.run(async move {
         let world = World::new(random);
         if has_admin {
             world.administration.get_or_init(Administration::new);
         }
-        live(&world, plan, settings, (has_sessions, has_jmap), disks).await;
+        live(&world, plan, settings, (has_sessions, has_jmap), disks, upgrade).await;
         let book = world.book.lock();
         let counts = [book.done, book.unknown, book.reads, book.commands];
         let faults = book.faults.clone();
@@ -132,8 +139,11 @@ async fn live(
     settings: Settings,
     (has_sessions, has_jmap): (bool, bool),
     disks: Option<Random>,
+    mut upgrade: Option<Random>,
 ) {
-    if !form(world, settings.machines).await {
+    // The released formats. Format 2 has no JMAP.
+    let format = upgrade.as_mut().map_or(FORMAT, |random| if has_jmap || random.chance(25) { 11 } else { 2 });
+    if !form(world, settings.machines, format).await {
         world.violation("liveness: the cluster does not form".into());
         return;
     }
@@ -176,6 +186,9 @@ async fn live(
         administration::clients(world, shared, settings.length * times)
             .into_iter()
             .for_each(|client| begin(&running, client));
+    } else {
+        number += 1;
+        begin(&running, send_as::run(Client::new(world, number), steps / 2));
     }
     if has_sessions {
         let (users, sender) = sessions::clients(world, number + 1);
@@ -207,7 +220,12 @@ async fn live(
     if let Some(disks) = disks {
         spawn(nemesis::spoil_disks(world.clone(), disks, settings.length * times));
     }
-    nemesis::run(world.clone(), plan.fork(), settings.length * times).await;
+    let upgrading = async {
+        if let Some(random) = upgrade {
+            upgrade::run(world.clone(), random, settings.machines, settings.length * times).await;
+        }
+    };
+    futures::future::join(nemesis::run(world.clone(), plan.fork(), settings.length * times), upgrading).await;
     // Machines that were stopped a moment ago come back by themselves.
     sleep(Duration::from_secs(5)).await;
     nemesis::calm(world);
@@ -215,6 +233,7 @@ async fn live(
     remove_stranded(world).await;
     liveness::members(world).await;
     liveness::check(world).await;
+    upgrade::check(world, format).await;
     liveness::clients_end(world, || running.load(Relaxed)).await;
     if has_sessions {
         sessions::read_everywhere(world).await;
@@ -253,8 +272,8 @@ fn begin(running: &Arc<AtomicUsize>, client: impl Future<Output = ()> + Send + '
 }
 
 /// One machine makes a cluster, the others join; done when every group has a voter on each.
-pub async fn form(world: &Arc<World>, machines: Machine) -> bool {
-    world.add(1, None);
+pub async fn form(world: &Arc<World>, machines: Machine, format: u32) -> bool {
+    world.add_at_format(1, None, format);
     let patience = Duration::from_secs(120);
     if !world.until(patience, || world.cluster(1).is_some()).await {
         return false;
@@ -262,7 +281,7 @@ pub async fn form(world: &Arc<World>, machines: Machine) -> bool {
     for machine in 2..=machines {
         let token = world.ask(1, |cluster| async move { cluster.create_token(Duration::from_secs(3_600)).await }).await;
         let Some(Ok(token)) = token else { return false };
-        world.add(machine, Some(Join { address: address_of(1).to_string(), token }));
+        world.add_at_format(machine, Some(Join { address: address_of(1).to_string(), token }), format);
         if !world.until(patience, || world.cluster(machine).is_some()).await {
             return false;
         }

@@ -26,7 +26,7 @@ pub fn take_turns(seed: u64, count: u64) -> (Vec<String>, Option<String>) {
         let world = World::new(random.fork());
         let (mut taken, mut wrong) = (Vec::new(), None);
         let has_sessions = || world.life(MACHINE).is_some_and(|life| life.mailboxes.lock().is_some());
-        if !form(&world, MACHINE).await || !world.until(PATIENCE, has_sessions).await {
+        if !form(&world, MACHINE, model::FORMAT).await || !world.until(PATIENCE, has_sessions).await {
             return (taken, Some("the cluster does not form".to_owned()));
         }
         let mut turns = Turns { world: world.clone(), random, emails: Emails::new(), mailboxes: Map::new() };

@@ -10,7 +10,7 @@ use super::random::Random;
 use super::sessions::{here, inbound};
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
-use model::{AccountId, GroupId};
+use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock, Weak};
@@ -81,7 +81,12 @@ impl World {
 
     /// Adds a blank machine and starts it.
     pub fn add(&self, machine: Machine, join: Option<Join>) {
-        let host = Host::new(machine, join, self.log_bounds, &mut self.random.lock());
+        self.add_at_format(machine, join, FORMAT);
+    }
+
+    /// As [`Self::add`], for a node that announces `format`.
+    pub fn add_at_format(&self, machine: Machine, join: Option<Join>, format: u32) {
+        let host = Host::new(machine, join, format, self.log_bounds, &mut self.random.lock());
         self.hosts.lock().insert(machine, host);
         self.links.machine_comes();
         self.start(machine);

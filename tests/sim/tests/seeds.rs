@@ -59,6 +59,15 @@ fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
     assert!(first.faults.contains_key("account removed"));
 }
 
+#[test]
+fn rolling_upgrades_during_faults_break_no_promise() {
+    for seed in 0..4 {
+        let outcome = run(seed, Settings { upgrade_percent: 100, admin_percent: 0, ..Settings::default() });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        assert_eq!(outcome.faults.get("rolling upgrade"), Some(&1), "seed {seed}");
+    }
+}
+
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
     let settings =
         Settings { sessions_percent, jmap_percent: 0, admin_percent: 0, disk_errors_percent, ..Settings::default() };

@@ -18,6 +18,7 @@ pub mod replicas;
 pub(crate) mod reports;
 pub mod resync;
 pub mod same_mail;
+pub mod send_as;
 pub mod sequential;
 pub mod snoozes;
 pub mod submissions;
