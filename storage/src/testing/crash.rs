@@ -2,7 +2,7 @@
 
 use super::checks;
 use super::driver::{Driver, GROUP, Witness, decode, wait};
-use super::workload::{Step, script, seeds};
+use super::workload::{Step, effort, script, seeds};
 use crate::Store;
 use crate::disk::SimDisk;
 use crate::rows::SimRows;
@@ -107,7 +107,7 @@ fn crash_everywhere(seed: u64, steps: usize) -> Result<(), String> {
 
 #[test]
 fn nothing_acknowledged_is_lost_by_any_crash() {
-    for seed in seeds(4) {
+    for seed in seeds(2) {
         if let Err(why) = crash_everywhere(seed, 30) {
             panic!("{why}");
         }
@@ -176,7 +176,7 @@ fn a_snapshot_moves_a_group_to_another_node() {
 #[test]
 fn a_crash_while_a_snapshot_is_taken_over_leaves_one_state() {
     // The other node has nothing at all, or lags with a state of its own.
-    for (seed, lag) in [(1, 12), (2, 0), (3, 12), (4, 0), (5, 20), (6, 0)] {
+    for (seed, lag) in [(1, 12), (2, 0), (3, 12), (4, 0), (5, 20), (6, 0)].into_iter().take(effort(2, 6)) {
         let from = World::new(ALWAYS, seed);
         let source = from.open().unwrap();
         source.play(&script(seed, 40)).unwrap();

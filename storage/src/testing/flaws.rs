@@ -3,7 +3,7 @@
 
 use super::checks;
 use super::driver::{Driver, GROUP, Witness, decode, wait};
-use super::workload::{Step, at_format, body, script, seeds};
+use super::workload::{Step, at_format, body, effort, script, seeds};
 use crate::disk::{Errno, Failure, FlawedDisk, SimDisk};
 use crate::rows::SimRows;
 use crate::sim::Power;
@@ -99,14 +99,14 @@ fn every_error_at_every_operation_heals() {
         let driver = whole.open().unwrap();
         let opened = whole.flawed.operations();
         driver.play(&script(seed, 27)).unwrap();
-        for first in opened..whole.flawed.operations() {
+        for first in (opened..whole.flawed.operations()).step_by(effort(7, 1)) {
             let errno = ERRORS[(first + seed) as usize % ERRORS.len()];
             for count in [1, 40, u64::MAX] {
                 failed += fails(seed, errno, first, count).unwrap_or_else(|why| panic!("{why}"));
             }
         }
     }
-    assert!(failed > 1_000, "only {failed} operations failed");
+    assert!(failed > effort(100, 1_000), "only {failed} operations failed");
 }
 
 #[test]
@@ -198,13 +198,23 @@ fn open_real(data: &Path) -> Driver {
     Driver { store: Store::open(options).unwrap(), witness: Arc::default() }
 }
 
-/// More names than ext4 lets a file have, 65,000.
+/// More names than ext4 lets a file have, 65,000. The quick run creates most of them outside of the store.
 #[test]
-fn one_message_is_copied_a_hundred_thousand_times() {
+fn one_message_is_copied_beyond_the_link_limit_of_a_real_disk() {
     let data = tempfile::tempdir().unwrap();
     let driver = open_real(data.path());
     driver.play(&[propose(0, create(1, "ann@example.org")), propose(1, append(1, body(1, false)))]).unwrap();
-    for at in 0..17 {
+    driver.apply().unwrap();
+    let (outside, file) = (tempfile::tempdir().unwrap(), data.path().join(crate::bodies::place(&body(1, false).hash)));
+    for name in 0..effort(64_950, 0) {
+        // Other file systems have lower limits.
+        if std::fs::hard_link(&file, outside.path().join(name.to_string())).is_err() {
+            assert!(name > 0, "the body has a file");
+            break;
+        }
+    }
+    let doublings = effort(7, 17);
+    for at in 0..doublings {
         let (uids, account) = (UidSet::from_ranges([(1, 1 << at)]), AccountId(1));
         let (source, destination) = (FolderId(1), FolderId(1));
         let copy = MailboxCommand::Copy { account, source, destination, uids, remove: false };
@@ -213,7 +223,7 @@ fn one_message_is_copied_a_hundred_thousand_times() {
     let state = driver.store.state(GROUP).unwrap();
     assert_eq!(state.deferred().unwrap().count, 0);
     let names = std::fs::read_dir(data.path().join("mail/example.org/ann~1/cur")).unwrap().count();
-    assert_eq!(names, 1 << 17);
+    assert_eq!(names, 1 << doublings);
     driver.store.close().unwrap();
     let witness = driver.witness.clone();
     drop((state, driver));
@@ -286,7 +296,7 @@ fn absurd_command(at: u64, dice: &dyn Fn(u64) -> u64) -> MailboxCommand {
 #[test]
 fn absurd_commands_are_applied_on_a_real_disk() {
     let (mut done, mut refused) = (0, 0);
-    for seed in 1..=6 {
+    for seed in 1..=effort(2, 6) {
         let data = tempfile::tempdir().unwrap();
         let power = Power::new(0, seed);
         let dice = |end: u64| power.random(end);

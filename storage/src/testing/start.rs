@@ -3,7 +3,7 @@
 
 use super::driver::{Driver, GROUP, Witness};
 use super::flaws::{World, append, propose};
-use super::workload::{Step, body, body_bytes, script};
+use super::workload::{Step, body, body_bytes, effort, script};
 use super::{checks, crash};
 use crate::disk::{Disk, Errno, Failure};
 use crate::key;
@@ -138,7 +138,7 @@ fn a_second_kill_among_the_names_loses_nothing() {
         drop(driver);
         let operations = whole.power.used();
         whole.check(&[]).unwrap_or_else(|why| panic!("seed {seed}, one kill: {why}"));
-        for allowed in (started..operations).step_by(37) {
+        for allowed in (started..operations).step_by(effort(7 * 37, 37)) {
             let world = world(seed, allowed);
             if let Ok(driver) = world.open() {
                 // The power goes out somewhere in here.

@@ -20,6 +20,11 @@ pub fn seeds(quick: u64) -> std::ops::Range<u64> {
     first..first + number("STORAGE_CRASH_SEEDS").unwrap_or(quick)
 }
 
+/// `quick` by default, and `thorough` when `STORAGE_CRASH_SEEDS` asks for a long run.
+pub fn effort<T>(quick: T, thorough: T) -> T {
+    if std::env::var_os("STORAGE_CRASH_SEEDS").is_some() { thorough } else { quick }
+}
+
 /// One thing a node does.
 #[derive(Clone, Debug)]
 pub enum Step {
