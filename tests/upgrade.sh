@@ -4,6 +4,18 @@
 set -euo pipefail
 export MAILNODE_OLD_BINARY=$(realpath "${1:?the binary of the earlier release}")
 if [ -n "${2:-}" ]; then export MAILNODE_BINARY=$(realpath "$2"); fi
+# The first release, the only one without `quota`, rejects the metrics listener in the tests' configuration files.
+if ! "$MAILNODE_OLD_BINARY" quota --help >/dev/null 2>&1; then
+  wrapper=$(mktemp)
+  trap 'rm -f "$wrapper"' EXIT
+  cat >"$wrapper" <<WRAPPER
+#!/bin/sh
+for word; do case \$word in *.toml) sed -i '/^metrics = /d' "\$word" ;; esac; done
+exec "$MAILNODE_OLD_BINARY" "\$@"
+WRAPPER
+  chmod +x "$wrapper"
+  MAILNODE_OLD_BINARY=$wrapper
+fi
 cd "$(dirname "$0")/.."
 cargo test --locked --workspace --test integration -- --ignored --exact \
   three_nodes::upgraded::nodes_get_a_new_release_one_by_one_while_clients_work
