@@ -1,6 +1,7 @@
 //! Simulated clients. They do through a node's cluster handle what its SMTP and IMAP sessions do: each tries a command
 //! under one operation id on whatever node it reaches until it is answered, as RFC 5321 lets a sender do.
 
+use super::checks::uids::Seen;
 use super::checks::{exactly_once, minority, uids};
 use super::executor;
 use super::network::Machine;
@@ -9,12 +10,10 @@ use super::world::{LOOK, World, shard_of};
 use cluster::runtime::{sleep, timeout};
 use cluster::{Cluster, ProposeError, ReadError};
 use mail::replication::rules::by_latest_rules;
-use model::Flags;
-use model::mailbox::row::{FolderRow, MessageState};
 use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode, view};
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
-use model::{AccountId, BodyHash, BodyRef, Command, FolderId, GroupId, MessageId, OperationId, Reply, Uid, UidSet};
+use model::{AccountId, BodyHash, BodyRef, Command, Flags, FolderId, GroupId, MessageId, OperationId, Reply, UidSet};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,16 +29,6 @@ pub struct Client {
     random: Random,
     machine: Machine,
     drawn: u64,
-}
-
-/// A folder as it was read.
-pub struct Seen {
-    /// Its id.
-    pub folder: FolderId,
-    /// Its row.
-    pub row: FolderRow,
-    /// Its messages.
-    pub messages: BTreeMap<Uid, (MessageState, BodyHash)>,
 }
 
 impl Client {

@@ -4,7 +4,7 @@
 //! from the seed; the same seed gives the same trace (I12), so whatever a seed finds can be looked at again.
 //!
 //! ```text
-//! run → world (host: disk, rows, clock, node | network → pipe) ← nemesis, client, sessions, administration → book → checks
+//! run → audits → nemesis, client, sessions → checks → administration → world (host: disk, rows, clock, node) → book, network
 //!       executor: which task goes next, what time it is, what has happened (hash)
 //! ```
 #![forbid(unsafe_code)]
@@ -12,16 +12,15 @@
 #![recursion_limit = "256"]
 
 mod administration;
+mod audits;
 mod book;
 mod changes;
 pub mod checks;
 mod client;
 pub mod executor;
-mod host;
+mod imap_responses;
 mod nemesis;
 mod network;
-mod pipe;
-mod queue;
 pub mod random;
 mod run;
 pub mod sessions;

@@ -6,6 +6,7 @@
 //! asked did not hear the answer and asked again.
 
 mod dial;
+pub mod pipe;
 mod port;
 
 use super::executor::{self, Owner, WORLD};

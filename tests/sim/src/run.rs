@@ -1,20 +1,20 @@
 //! One seed from blank disks to the last check.
 
-use super::administration::{self, Administration};
 use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
-    accounts, acknowledged, bodies, dkim_keys, filed, index, liveness, outside, replicas, reports, same_mail, send_as,
-    sequential, snoozes, submissions,
+    accounts, acknowledged, bodies, dkim_keys, filed, index, liveness, outside, replicas, reports, snoozes, submissions,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
-use super::nemesis;
 use super::network::{Machine, address_of};
 use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
-use super::upgrade;
 use super::world::{SHARDS, World, shard_of};
+use super::{administration, nemesis, upgrade};
+use crate::audits::{same_mail, send_as, sequential};
+use crate::world::administration::Administration;
+use crate::world::application;
 use cluster::Join;
 use cluster::runtime::{sleep, spawn};
 use model::directory::DirectoryCommand;
@@ -195,7 +195,7 @@ async fn live(
         users.into_iter().for_each(|user| begin(&running, user.run(steps)));
         begin(&running, sender.run(steps / 2));
     }
-    let [shared, _] = sessions::accounts();
+    let [shared, _] = application::accounts();
     if has_jmap {
         // Three numbers belong to the clients before.
         (4..6).for_each(|place| begin(&running, JmapUser::new(world, number + place, shared).run(steps)));

@@ -1,14 +1,14 @@
 //! One mailbox, driven by IMAP and JMAP in random turns on one machine without faults. After each turn both show the same mail.
 
-use super::checks::same_mail::{Emails, FOLDERS, compare};
 use super::executor::Executor;
 use super::network::Machine;
 use super::random::Random;
 use super::run::form;
-use super::sessions::accounts;
 use super::sessions::imap_client::ImapClient;
 use super::sessions::jmap_client::{JmapClient, mailboxes};
 use super::world::World;
+use crate::audits::same_mail::{Emails, FOLDERS, compare};
+use crate::world::application::accounts;
 use serde_json::{Map, Value, json};
 use std::sync::Arc;
 use std::time::Duration;

@@ -43,10 +43,6 @@ fn no_module_imports_itself_through_others() {
     let mut imports = 0;
     for package in metadata().packages {
         for target in package.targets.iter().filter(|target| target.is_lib() || target.is_bin()) {
-            // The simulator's world, checks and clients still import each other.
-            if target.name == "sim" {
-                continue;
-            }
             let references = read_crate(target.src_path.as_std_path());
             let folders = LAYERED_FOLDERS.iter().filter(|(name, _)| *name == target.name);
             for parent in folders.map(|(_, folder)| vec![(*folder).to_owned()]).chain([Vec::new()]) {

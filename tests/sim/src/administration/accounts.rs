@@ -1,11 +1,13 @@
 //! An administrator who creates an account, gives it an alias and a quota, and may remove it again, while mail arrives for
 //! it. Each command goes to another machine. `checks/accounts.rs` compares the histories with the cluster in the end.
 
-use super::node::Node;
-use super::{Administration, Answer, DOMAIN, execute, on};
+use super::{Answer, execute, on};
+use crate::book::History;
 use crate::random::Random;
-use crate::sessions::here::pieces;
 use crate::world::World;
+use crate::world::admin_node::Node;
+use crate::world::administration::{Administration, DOMAIN};
+use crate::world::application::pieces;
 use cluster::runtime::sleep;
 use futures::FutureExt;
 use mail::body::BodyWriter;
@@ -21,21 +23,6 @@ use std::time::Duration;
 const HASH: &str = "{SSHA}1XLy9pJZ6jlWxSsFNi4DjewXw0Pq7gZ1";
 /// Far above what any account receives.
 pub const QUOTA_MESSAGES: u64 = 1_000;
-
-/// The acknowledged commands for one address.
-#[derive(Clone, Debug)]
-pub struct History {
-    /// The account.
-    pub address: String,
-    /// Its alias.
-    pub alias: String,
-    /// Whether it was removed in the end.
-    pub is_removed: bool,
-    /// Its id, if the reply to the removal arrived.
-    pub removed_id: Option<u64>,
-    /// An attempt to create the account or alias has an unknown outcome, so it may be applied after the removal.
-    pub may_reappear: bool,
-}
 
 /// Takes one account through its life.
 pub async fn run(world: Arc<World>, administration: Arc<Administration>, number: u64, length: Duration) {

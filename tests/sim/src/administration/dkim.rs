@@ -1,11 +1,11 @@
 //! An administrator who adds domains, lists their DKIM keys and publishes the records, while the leader's jobs create and
 //! rotate keys too. `checks/dkim_keys.rs` looks at the keys in the end.
 
-use super::{Administration, execute};
+use super::execute;
 use crate::world::World;
+use crate::world::administration::Administration;
 use cluster::runtime::sleep;
 use mail_api::admin::{AdminCommand, AdminReply, DkimChange, DkimKeyItem};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,9 +13,6 @@ use std::time::Duration;
 pub const OLD_DOMAINS: [&str; 3] = ["idle.example", "old1.example", "old2.example"];
 /// Added during the faults.
 pub const NEW_DOMAINS: [&str; 2] = ["new1.example", "new2.example"];
-
-/// The name and value of each record whose key a node has listed as signing.
-pub type SeenKeys = BTreeSet<(String, String)>;
 
 /// Looks after one domain. Each command is given twice within milliseconds, so that the two race.
 pub async fn run(world: Arc<World>, administration: Arc<Administration>, domain: &'static str, steps: u64) {

@@ -2,69 +2,33 @@
 //! These seeds have no other mailbox clients: their accounts are not in the directory, so the jobs would delete them.
 //!
 //! ```text
-//! accounts, dkim → execute → node (Admin, Jobs) → cluster
-//! node → internet: DNS, and the receivers of reports
+//! accounts, dkim → execute → world::admin_node (Admin, Jobs) → cluster
+//! world::admin_node → world::internet: DNS, and the receivers of reports
 //! ```
 
 pub mod accounts;
 pub mod dkim;
-pub mod internet;
-pub mod node;
-pub mod reports;
 
 use crate::executor;
 use crate::network::Machine;
-use crate::world::{LOOK, World};
+use crate::world::admin_node::Node;
+use crate::world::administration::{Administration, DOMAIN};
+use crate::world::{LOOK, World, reports};
 use cluster::runtime::sleep;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::auth::passwords::Passwords;
-use mail::directory::Directory;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
 use mail_api::AdminService;
 use mail_api::admin::{AdminCommand, AdminError, AdminReply};
 use model::directory::DirectoryCommand;
 use model::{Command, GroupId, Reply};
-use node::Node;
-use parking_lot::Mutex;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// The domain of all accounts. Reports are sent in its name.
-pub const DOMAIN: &str = "example.org";
 /// Accounts that a run creates.
 const ACCOUNTS: u64 = 8;
-
-/// The state of such a seed outside of the cluster.
-pub struct Administration {
-    /// DNS records, and the reports that were received.
-    pub internet: Arc<internet::Internet>,
-    /// The counts of each machine, and the time of day for reports.
-    pub reports: Arc<reports::Yesterday>,
-    /// What the administrator has done to each account.
-    pub accounts: Mutex<Vec<accounts::History>>,
-    /// The signing keys that the administrator has seen.
-    pub signing_keys: Mutex<dkim::SeenKeys>,
-    /// Shared by all nodes: creating one costs a password hash, and nobody logs in.
-    passwords: Passwords,
-}
-
-impl Administration {
-    /// Must run inside the simulation, which provides the randomness.
-    pub fn new() -> Arc<Self> {
-        let passwords =
-            Passwords::new(Directory::new(crate::queue::NobodyHere), [0; 32], 1).expect("argon2 takes its parameters");
-        Arc::new(Administration {
-            internet: Arc::default(),
-            reports: Arc::default(),
-            accounts: Mutex::default(),
-            signing_keys: Mutex::default(),
-            passwords,
-        })
-    }
-}
 
 /// Adds the domains that exist before the faults begin.
 pub async fn prepare(world: &World) {

@@ -1,9 +1,11 @@
 //! An account whose creation was acknowledged takes mail on every node, and has its alias and quota. A removed one is gone
 //! with its alias, and no shard keeps a row of an account that the directory does not have.
 
-use crate::administration::accounts::{History, QUOTA_MESSAGES, deliver};
-use crate::administration::node::Node;
-use crate::administration::{Administration, on};
+use crate::administration::accounts::{QUOTA_MESSAGES, deliver};
+use crate::administration::on;
+use crate::book::History;
+use crate::world::admin_node::Node;
+use crate::world::administration::Administration;
 use crate::world::{World, groups};
 use cluster::runtime::sleep;
 use model::directory::quota::Quota;

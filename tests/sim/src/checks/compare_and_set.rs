@@ -4,17 +4,7 @@
 
 use super::heard::Place;
 use crate::world::World;
-use model::{AccountId, ModSeq, Uid};
-use std::collections::{BTreeMap, BTreeSet};
-
-/// What is known of messages, by account.
-#[derive(Default)]
-pub struct Sets {
-    /// MODSEQs that responses showed.
-    told: BTreeMap<(AccountId, Uid), BTreeSet<ModSeq>>,
-    /// From what each change that won was made, and what it made.
-    won: BTreeMap<(AccountId, Uid), BTreeMap<ModSeq, ModSeq>>,
-}
+use model::{ModSeq, Uid};
 
 /// A response showed a message at this MODSEQ.
 pub fn told(world: &World, place: Place, uid: Uid, modseq: ModSeq) {

@@ -2,10 +2,11 @@
 //! the same key of each kind. A key that has been listed as signing is never overwritten: its record may be in the DNS.
 
 use crate::administration::dkim::{NEW_DOMAINS, OLD_DOMAINS, publish};
-use crate::administration::{Administration, on};
-use crate::host::true_clock;
+use crate::administration::on;
 use crate::network::Machine;
 use crate::world::World;
+use crate::world::administration::Administration;
+use crate::world::host::true_clock;
 use cluster::runtime::{Instant, sleep};
 use mail::dkim::{DomainKey, KeyState, Record, read, states};
 use mail_api::admin::DkimChange;

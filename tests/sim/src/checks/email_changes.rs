@@ -1,50 +1,13 @@
 //! RFC 8620 section 5.2: the changes since a state lead from it to what there is now, on whatever machine they are asked for. And
 //! I1 for Emails: what was acknowledged is in every later response.
 
-use crate::sessions::jmap_client::Responses;
 use crate::world::World;
 use model::AccountId;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What clients know for sure of Emails, by account.
-#[derive(Default)]
-pub struct Emails {
-    /// Emails that were acknowledged, with keywords that no client removes.
-    known: BTreeMap<(AccountId, String), BTreeSet<&'static str>>,
-    /// Emails that a client was about to destroy.
-    doomed: BTreeSet<(AccountId, String)>,
-    gone: BTreeSet<(AccountId, String)>,
-    /// States in which a change with `ifInState` was made.
-    won: BTreeSet<(AccountId, String)>,
-}
-
-impl Emails {
-    /// A new Email was acknowledged.
-    pub fn acknowledge(&mut self, account: AccountId, id: &str) {
-        self.known.entry((account, id.to_owned())).or_default();
-    }
-
-    /// A keyword was acknowledged that no client removes.
-    pub fn keep(&mut self, account: AccountId, id: &str, keyword: &'static str) {
-        self.known.entry((account, id.to_owned())).or_default().insert(keyword);
-    }
-
-    /// A client is about to destroy an Email.
-    pub fn doom(&mut self, account: AccountId, id: &str) {
-        self.doomed.insert((account, id.to_owned()));
-    }
-
-    /// That was acknowledged.
-    pub fn destroyed(&mut self, account: AccountId, id: &str) {
-        self.gone.insert((account, id.to_owned()));
-    }
-
-    /// A change that was to be made only in this state was made; false when another one was as well.
-    pub fn won(&mut self, account: AccountId, state: &str) -> bool {
-        self.won.insert((account, state.to_owned()))
-    }
-}
+/// The responses to the calls of a request, in order: names and arguments.
+pub type Responses = Vec<(String, Value)>;
 
 /// What a response to a request that is sent now must show.
 pub struct Must {

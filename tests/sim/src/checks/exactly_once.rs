@@ -1,8 +1,8 @@
 //! I1 and I7 while it runs: a reading shows every message that was acknowledged before it began, none that was never sent,
 //! and none twice.
 
+use super::uids::Seen;
 use crate::book::Mail;
-use crate::client::Seen;
 use crate::network::Machine;
 use crate::world::World;
 use model::{AccountId, BodyHash};

@@ -1,51 +1,20 @@
 //! I1 and I7 for mail that Sieve scripts sort, and quotas: each acknowledged message is in the folder that the script names, exactly once,
 //! and a mailbox exceeds its quota by one message at most, which is the warning to its owner.
 
-use crate::sessions::filed_mail::{SMALL, SORTED};
 use crate::world::{World, shard_of};
 use model::mailbox::view;
 use model::{AccountId, BodyHash, ReadError, UidSet};
-use std::collections::BTreeMap;
+
+/// Whose mail is sorted.
+pub const SORTED: AccountId = AccountId(5_005);
+
+/// Whose mailbox is small. Both are in one shard.
+pub const SMALL: AccountId = AccountId(5_007);
 
 /// The folders to which the script sorts mail.
 pub const FOLDERS: [&str; 3] = ["INBOX", "Lists/a", "b"];
 /// The quota of the small mailbox.
 pub const MESSAGES_MAX: u64 = 5;
-
-/// What is known of the messages.
-#[derive(Default)]
-pub struct Filed {
-    /// The folder of each, and whether it must be there.
-    messages: BTreeMap<BodyHash, (&'static str, bool)>,
-    /// Attempts without an answer: their messages may come while others are counted.
-    unknown: u64,
-    /// Whether the small mailbox has refused a message.
-    has_refused: bool,
-}
-
-impl Filed {
-    /// A message is about to be given to a machine.
-    pub fn begin(&mut self, hash: BodyHash, folder: &'static str) {
-        self.messages.insert(hash, (folder, false));
-    }
-
-    /// It is stored.
-    pub fn acknowledged(&mut self, hash: BodyHash) {
-        if let Some((_, is_stored)) = self.messages.get_mut(&hash) {
-            *is_stored = true;
-        }
-    }
-
-    /// A machine did not answer.
-    pub fn unknown(&mut self) {
-        self.unknown += 1;
-    }
-
-    /// The small mailbox is full.
-    pub fn refused(&mut self) {
-        self.has_refused = true;
-    }
-}
 
 /// Looks at both mailboxes in the end.
 pub fn check(world: &World) {

@@ -1,9 +1,8 @@
 //! What was known when a command was sent: its responses on an IMAP connection are checked against that.
 
 use super::{compare_and_set, letters, minority, told_flags, told_marks, vanishing};
+use crate::imap_responses::{Answer, Status, Untagged};
 use crate::network::Machine;
-use crate::sessions::imap_client::Answer;
-use crate::sessions::reader::{Status, Untagged};
 use crate::world::World;
 use model::{AccountId, Reply};
 

@@ -3,70 +3,11 @@
 //! are unchanged.
 
 use super::heard::Place;
-use crate::sessions::imap_client::Answer;
-use crate::sessions::reader::Untagged;
+use crate::book::Number;
+use crate::imap_responses::{Answer, Untagged};
 use crate::world::World;
 use model::{AccountId, Uid};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-
-/// The number of a letter, which stands in its subject.
-pub type Number = u64;
-
-/// Letters by account.
-#[derive(Default)]
-pub struct Letters {
-    drawn: Number,
-    letters: BTreeMap<(AccountId, Number), Letter>,
-    /// Which letter a UID leads to.
-    uids: BTreeMap<(AccountId, Uid), Number>,
-}
-
-#[derive(Clone)]
-struct Letter {
-    bytes: Arc<[u8]>,
-    /// Tries that were begun and not refused.
-    tries: usize,
-    acknowledged: usize,
-}
-
-impl Letters {
-    /// A new letter: its number.
-    pub fn draw(&mut self) -> Number {
-        self.drawn += 1;
-        self.drawn
-    }
-
-    /// A letter is about to be given to a server.
-    pub fn begin(&mut self, account: AccountId, number: Number, bytes: &Arc<[u8]>) {
-        let new = || Letter { bytes: bytes.clone(), tries: 0, acknowledged: 0 };
-        self.letters.entry((account, number)).or_insert_with(new).tries += 1;
-    }
-
-    /// A try was certainly not carried out.
-    pub fn refused(&mut self, account: AccountId, number: Number) {
-        if let Some(letter) = self.letters.get_mut(&(account, number)) {
-            letter.tries -= 1;
-        }
-    }
-
-    /// A try was acknowledged.
-    pub fn acknowledged(&mut self, account: AccountId, number: Number) {
-        if let Some(letter) = self.letters.get_mut(&(account, number)) {
-            letter.acknowledged += 1;
-        }
-    }
-
-    /// UIDs of an account whose letter is known.
-    pub fn known_uids(&self, account: AccountId) -> BTreeSet<Uid> {
-        self.uids_of(account).map(|(uid, _)| uid).collect()
-    }
-
-    fn uids_of(&self, account: AccountId) -> impl Iterator<Item = (Uid, Number)> + '_ {
-        let range = self.uids.range((account, 0)..=(account, Uid::MAX));
-        range.map(|((_, uid), number)| (*uid, *number))
-    }
-}
 
 /// A UID leads to this letter; says what is wrong when it led to another.
 pub fn leads_to(world: &World, place: Place, uid: Uid, number: Number) {

@@ -2,7 +2,7 @@
 //! else arrives. Under which claim a machine sends is looked at when it does (`sim/queue.rs`).
 
 use crate::nemesis::CLOCK_JUMP_MAX_MS;
-use crate::queue::DESTINATIONS;
+use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
 use cluster::Role;
 use mail::limits::queue::QUEUE_SLEEP_MAX;

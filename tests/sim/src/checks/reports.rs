@@ -1,10 +1,10 @@
 //! Each domain gets its daily report, whoever leads. By mail it is queued once. By HTTPS it may come again, with the same id.
 //! It includes the counts of every machine that was a member throughout.
 
-use crate::administration::Administration;
-use crate::administration::reports::{domains, sessions_of};
 use crate::network::Machine;
 use crate::world::World;
+use crate::world::administration::Administration;
+use crate::world::reports::{domains, sessions_of};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;

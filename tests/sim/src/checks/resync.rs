@@ -2,8 +2,7 @@
 //! cache into exactly what the mailbox contains (RFC 7162).
 
 use super::heard::{Before, Place};
-use crate::sessions::imap_client::Answer;
-use crate::sessions::reader::{Fetched, Untagged};
+use crate::imap_responses::{Answer, Fetched, Untagged};
 use crate::world::World;
 use model::{Flags, ModSeq, Uid};
 use std::collections::{BTreeMap, BTreeSet};

@@ -8,22 +8,6 @@ use model::{AccountId, OperationId};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Submissions that were acknowledged; whether their cancellation was as well.
-#[derive(Default)]
-pub struct Submissions(BTreeMap<(AccountId, String), bool>);
-
-impl Submissions {
-    /// A submission was acknowledged.
-    pub fn sent(&mut self, account: AccountId, id: &str) {
-        self.0.insert((account, id.to_owned()), false);
-    }
-
-    /// Its cancellation was.
-    pub fn cancelled(&mut self, account: AccountId, id: &str) {
-        self.0.insert((account, id.to_owned()), true);
-    }
-}
-
 /// Compares the submissions of an account with what clients know, and gives the messages that must leave to [`super::outside`].
 pub fn check(world: &World, account: AccountId) {
     let shard = shard_of(account);

@@ -2,26 +2,10 @@
 //! a flag that was acknowledged as set, and that no client removes, is in every later response.
 
 use super::heard::Place;
-use crate::sessions::imap_client::Answer;
-use crate::sessions::reader::Untagged;
+use crate::imap_responses::{Answer, Untagged};
 use crate::world::World;
-use model::{AccountId, Flags, ModSeq, Uid};
+use model::{AccountId, Flags, Uid};
 use std::collections::BTreeMap;
-
-/// Flags that responses showed, by account.
-#[derive(Default)]
-pub struct ToldFlags {
-    at: BTreeMap<(AccountId, Uid, ModSeq), Flags>,
-    /// Flags that stay.
-    kept: BTreeMap<(AccountId, Uid), Flags>,
-}
-
-impl ToldFlags {
-    /// An acknowledged STORE set flags that no client removes.
-    pub fn keep(&mut self, account: AccountId, uid: Uid, flags: Flags) {
-        *self.kept.entry((account, uid)).or_default() |= flags;
-    }
-}
 
 /// What answers to a command that is given now must show.
 pub struct Must {

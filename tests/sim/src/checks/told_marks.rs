@@ -2,18 +2,10 @@
 //! decrease from one response to that of a later command, and new messages and changes are above all earlier values.
 
 use super::heard::Place;
-use crate::sessions::imap_client::Answer;
-use crate::sessions::reader::{Status, Untagged};
+use crate::imap_responses::{Answer, Status, Untagged};
 use crate::world::World;
 use model::{AccountId, ModSeq, Uid};
 use std::collections::BTreeMap;
-
-/// Values that responses showed, by account.
-#[derive(Default)]
-pub struct ToldMarks {
-    folders: BTreeMap<(AccountId, &'static str), u64>,
-    messages: BTreeMap<(AccountId, Uid), ModSeq>,
-}
 
 /// The values of a folder that never decrease.
 const NAMES: [&str; 3] = ["UIDVALIDITY", "UIDNEXT", "HIGHESTMODSEQ"];

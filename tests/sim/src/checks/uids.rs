@@ -1,18 +1,20 @@
 //! I6: a UID names one message for ever, and UIDNEXT, MODSEQ and UIDVALIDITY never decrease from one read to a later
 //! one.
 
-use crate::client::Seen;
 use crate::network::Machine;
 use crate::world::World;
+use model::mailbox::row::{FolderRow, MessageState};
 use model::{AccountId, BodyHash, FolderId, Uid};
 use std::collections::BTreeMap;
 
-/// What was seen of folders.
-#[derive(Default)]
-pub struct Marks {
-    /// Which message a UID led to.
-    uids: BTreeMap<(AccountId, FolderId, Uid), BodyHash>,
-    floors: BTreeMap<(AccountId, &'static str), (FolderId, u32, Uid, u64)>,
+/// A folder as it was read.
+pub struct Seen {
+    /// Its id.
+    pub folder: FolderId,
+    /// Its row.
+    pub row: FolderRow,
+    /// Its messages.
+    pub messages: BTreeMap<Uid, (MessageState, BodyHash)>,
 }
 
 /// What a reading that begins now may not be below.

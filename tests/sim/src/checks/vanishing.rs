@@ -2,32 +2,10 @@
 //! never returns.
 
 use super::heard::Place;
-use crate::sessions::imap_client::Answer;
-use crate::sessions::reader::Untagged;
+use crate::imap_responses::{Answer, Untagged};
 use crate::world::World;
 use model::{AccountId, Uid};
 use std::collections::BTreeSet;
-
-/// UIDs by account.
-#[derive(Default)]
-pub struct Vanishing {
-    /// Clients have sent an expunge of them.
-    doomed: BTreeSet<(AccountId, Uid)>,
-    /// Responses reported them as vanished.
-    gone: BTreeSet<(AccountId, Uid)>,
-}
-
-impl Vanishing {
-    /// A client is about to expunge a message.
-    pub fn doom(&mut self, account: AccountId, uid: Uid) {
-        self.doomed.insert((account, uid));
-    }
-
-    /// Whether a message may be missing.
-    pub fn is_doomed(&self, account: AccountId, uid: Uid) -> bool {
-        self.doomed.contains(&(account, uid))
-    }
-}
 
 /// Messages that the response to a command sent now must not contain.
 pub struct Must {

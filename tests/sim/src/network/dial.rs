@@ -1,9 +1,9 @@
 //! Connections and streams between machines: a dial that waits and fails as the transport's does, a call that may come
 //! twice.
 
+use super::pipe::{Pipe, Sink, Source};
 use super::{Connection, LaneState, Links, Machine, Open};
 use crate::executor;
-use crate::pipe::{Pipe, Sink, Source};
 use bytes::Bytes;
 use cluster::runtime::{Instant, sleep, timeout_at};
 use cluster::transport::{CallError, Duplex, FrameSink, Handler, Lane, Service, serve};

@@ -2,12 +2,12 @@
 //! machines under one id until one has stored it for the first account, whatever the second one has room for.
 //! `checks/filed.rs` looks at the mailboxes in the end.
 
-use super::here::{delivery, owner, pieces};
-use crate::checks::filed::{FOLDERS, MESSAGES_MAX};
+use crate::checks::filed::{FOLDERS, MESSAGES_MAX, SMALL, SORTED};
 use crate::client::hash_of;
 use crate::executor;
 use crate::network::Machine;
 use crate::random::Random;
+use crate::world::application::{delivery, owner, pieces};
 use crate::world::{World, shard_of};
 use cluster::runtime::{sleep, timeout};
 use futures::future::BoxFuture;
@@ -22,17 +22,13 @@ use model::directory::row::SettingValue;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::{AccountId, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
+use model::{Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{Mail, Reply};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// Whose mail is sorted.
-pub const SORTED: AccountId = AccountId(5_005);
-/// Whose mailbox is small. Both are in one shard.
-pub const SMALL: AccountId = AccountId(5_007);
 /// How long an answer is waited for.
 const PATIENCE: Duration = Duration::from_secs(5);
 /// How often a message is given to a machine.

@@ -1,12 +1,12 @@
 //! A user who reads messages in a mailbox of another (RFC 4314), in two sessions at a time and on any machine. What was acknowledged
 //! holds everywhere, a client that was away learns of each change (RFC 7162), and the owner has read nothing by it.
 
-use super::imap_client::{Answer, ImapClient};
-use super::name_of;
-use super::reader::{Status, Untagged};
+use super::imap_client::ImapClient;
 use super::sharer::{GUEST, OWNER, PATIENCE};
+use crate::imap_responses::{Answer, Status, Untagged};
 use crate::random::Random;
 use crate::world::World;
+use crate::world::application::name_of;
 use cluster::runtime::{sleep, timeout};
 use model::{AccountId, Flags, ModSeq, Uid};
 use std::collections::BTreeSet;

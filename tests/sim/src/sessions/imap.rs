@@ -1,8 +1,8 @@
 //! The machine's side of an IMAP connection: feeds `protocols::imap`, does what it wants in order, as
 //! `node/src/servers/imap/driver.rs` does. Nothing is listened for in IDLE: clients here ask for news.
 
-use super::here::Everybody;
 use super::line::Line;
+use crate::world::application::Everybody;
 use bytes::BytesMut;
 use mail::imap::{MailboxSession, Piece};
 use mail::mailbox::Mailboxes;

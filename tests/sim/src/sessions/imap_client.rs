@@ -2,12 +2,13 @@
 //! what the server may say by now, before anybody looks at it.
 
 use super::line::Line;
-use super::reader::{Code, Response, Status, Untagged, next_response};
-use super::{Service, connect, name_of};
+use super::{Service, connect};
 use crate::checks::heard::Before;
 use crate::executor;
+use crate::imap_responses::{Answer, Response, Status, Untagged, next_response};
 use crate::network::Machine;
 use crate::world::World;
+use crate::world::application::name_of;
 use cluster::runtime::timeout;
 use model::AccountId;
 use std::sync::Arc;
@@ -21,43 +22,6 @@ pub struct ImapClient {
     line: Line,
     come: Vec<u8>,
     tags: u32,
-}
-
-/// What a server said to one command.
-#[derive(Debug)]
-pub struct Answer {
-    /// How it ended.
-    pub status: Status,
-    /// The code of its end.
-    pub code: Option<Code>,
-    /// What was told before, in order.
-    pub told: Vec<Untagged>,
-}
-
-impl Answer {
-    /// Whether it is done, and what was told is the truth of now.
-    pub fn is_fresh(&self) -> bool {
-        self.status == Status::Ok && !self.is_stale()
-    }
-
-    /// Whether the server said that what it tells may be old.
-    pub fn is_stale(&self) -> bool {
-        self.told.contains(&Untagged::Stale)
-    }
-
-    /// The value of the code of this name.
-    pub fn code(&self, name: &str) -> Option<&str> {
-        self.code.as_ref().filter(|code| code.name == name).map(|code| code.value.as_str())
-    }
-
-    /// A number that was told by name.
-    pub fn number(&self, name: &str) -> Option<u64> {
-        let mut numbers = self.told.iter().flat_map(|told| match told {
-            Untagged::Numbers(numbers) => numbers.as_slice(),
-            _ => &[],
-        });
-        numbers.find(|(known, _)| known == name).map(|(_, number)| *number)
-    }
 }
 
 impl ImapClient {

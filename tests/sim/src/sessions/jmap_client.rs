@@ -1,10 +1,11 @@
 //! Somebody who speaks JMAP: requests and uploads go to the application layer of a machine, as `mail/src/jmap/service/` gives them.
 //! There is no HTTP.
 
-use super::here::{outbox, owner};
+use crate::checks::email_changes::Responses;
 use crate::executor;
 use crate::network::Machine;
 use crate::world::World;
+use crate::world::application::{outbox, owner};
 use cluster::runtime::timeout;
 use futures::future::BoxFuture;
 use mail::accounts::Account;
@@ -27,9 +28,6 @@ pub struct JmapClient {
     /// The account.
     pub account: AccountId,
 }
-
-/// The responses to the calls of a request, in order: names and arguments.
-pub type Responses = Vec<(String, Value)>;
 
 impl JmapClient {
     /// Carries out calls, each with a name and arguments; `accountId` is added. Their ids are `0`, `1` and so on. `None` when no

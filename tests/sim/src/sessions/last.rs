@@ -1,8 +1,8 @@
 //! The last word: when everything is healed, every machine shows every message of the accounts used through sessions.
 
-use super::accounts;
 use super::user::User;
 use crate::world::World;
+use crate::world::application::accounts;
 use cluster::runtime::{Instant, sleep};
 use std::sync::Arc;
 use std::time::Duration;

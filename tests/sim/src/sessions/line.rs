@@ -1,8 +1,8 @@
 //! A connection between a client and a session: bytes both ways, late when packets are. It is gone for both when one of them
 //! lets go of its end, as a machine does that loses its power; what is on the way then is lost.
 
+use crate::network::pipe::{Pipe, Sink, Source};
 use crate::network::{Connection, Links, Machine};
-use crate::pipe::{Pipe, Sink, Source};
 use bytes::Bytes;
 use cluster::transport::{FrameSink, FrameSource};
 use std::sync::Arc;

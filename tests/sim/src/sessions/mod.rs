@@ -12,17 +12,14 @@
 
 pub mod filed_mail;
 pub mod guest;
-pub mod here;
 mod imap;
 pub mod imap_client;
-pub mod inbound;
 pub mod jmap_client;
 mod jmap_user;
 mod last;
 mod line;
 mod pop3;
 pub mod pop3_user;
-pub mod reader;
 pub mod screening;
 mod sender;
 pub mod sharer;
@@ -37,9 +34,9 @@ pub use user::User;
 
 use super::executor;
 use super::network::Machine;
-use super::world::{SHARDS, World};
+use super::world::World;
+use crate::world::application::accounts;
 use line::Line;
-use model::AccountId;
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -50,12 +47,6 @@ enum Service {
     /// With the address of the client.
     Smtp(IpAddr),
     Pop3,
-}
-
-/// The accounts that are used through sessions alone; both live in the same shard.
-pub fn accounts() -> [AccountId; 2] {
-    let shards = u64::from(SHARDS);
-    [AccountId(2_000 * shards), AccountId(2_001 * shards)]
 }
 
 /// A connection to a machine with a session at its other end; `None` when no node runs there.
@@ -71,16 +62,6 @@ fn connect(world: &World, machine: Machine, service: Service) -> Option<Line> {
     };
     executor::current().spawn_for(life.owner, session);
     Some(near)
-}
-
-/// The name an account logs in with, which is the local part of its address.
-fn name_of(account: AccountId) -> String {
-    format!("w{}", account.0)
-}
-
-/// The account of such a name.
-fn account_of(name: &str) -> Option<AccountId> {
-    name.strip_prefix('w')?.parse().ok().map(AccountId)
 }
 
 /// Reads and changes of one mailbox by several clients at the same time, and mail that comes in meanwhile.

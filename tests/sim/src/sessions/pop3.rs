@@ -1,9 +1,8 @@
 //! The machine's side of a POP3 connection: feeds `protocols::pop3` and does what it wants, as `node/src/servers/pop3/driver.rs` does. Clients here
 //! retrieve nothing: they list and delete.
 
-use super::account_of;
-use super::here::owner;
 use super::line::Line;
+use crate::world::application::{account_of, owner};
 use bytes::{Buf, BytesMut};
 use mail::mailbox::Mailboxes;
 use mail::pop3::Inbox;

@@ -3,10 +3,11 @@
 
 use super::imap_client::ImapClient;
 use super::line::Line;
-use super::reader::{Status, Untagged};
-use super::{Service, connect, name_of};
+use super::{Service, connect};
+use crate::imap_responses::{Status, Untagged};
 use crate::random::Random;
 use crate::world::World;
+use crate::world::application::name_of;
 use cluster::runtime::{sleep, timeout};
 use model::{AccountId, Uid};
 use std::collections::BTreeSet;

@@ -1,11 +1,12 @@
 //! Checks the inbound policy of a healed cluster: a blocked host is rejected, an unknown one is greylisted, and its retry
 //! is accepted by another node.
 
-use super::inbound::{BLOCKED, GREYLIST_DELAY_MS, unlisted};
 use super::sender::Conversation;
-use super::{Service, accounts, connect};
+use super::{Service, connect};
 use crate::network::Machine;
 use crate::world::World;
+use crate::world::application::accounts;
+use crate::world::inbound::{BLOCKED, GREYLIST_DELAY_MS, unlisted};
 use cluster::runtime::{sleep, timeout};
 use std::net::IpAddr;
 use std::ops::Range;

@@ -1,15 +1,15 @@
 //! Somebody who sends letters over SMTP to one or both of the accounts that are used through sessions, each again until it
 //! is taken: what comes after an unknown outcome is another message, which may be the second copy.
 
-use super::here::owner;
-use super::inbound::{ALLOWED, GREYLIST_DELAY_MS, unlisted};
 use super::line::Line;
 use super::user::write;
-use super::{Service, accounts, connect, name_of};
+use super::{Service, connect};
 use crate::checks::minority::Alone;
 use crate::executor;
 use crate::random::Random;
 use crate::world::World;
+use crate::world::application::{accounts, name_of, owner};
+use crate::world::inbound::{ALLOWED, GREYLIST_DELAY_MS, unlisted};
 use cluster::runtime::{sleep, timeout};
 use mail::scripts::stored::StoredScript;
 use model::mailbox::MailboxCommand;

@@ -1,12 +1,12 @@
 //! A user who shares a mailbox with another, by name or with a group, and takes that back (RFC 4314). Each command may go to another
 //! machine: what was acknowledged on one holds on all.
 
-use super::imap_client::{Answer, ImapClient};
-use super::name_of;
-use super::reader::Status;
+use super::imap_client::ImapClient;
 use crate::client::Client;
+use crate::imap_responses::{Answer, Status};
 use crate::random::Random;
 use crate::world::World;
+use crate::world::application::name_of;
 use cluster::runtime::{sleep, timeout};
 use model::directory::{DirectoryCommand, groups};
 use model::{AccountId, Command, GroupId};

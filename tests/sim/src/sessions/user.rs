@@ -2,17 +2,17 @@
 //! flags, changes some only if nobody else has, expunges, reads everything, and goes to another machine whenever a
 //! connection is of no use. What is not known to be done is begun anew, as a new operation.
 
-use super::imap_client::{Answer, ImapClient};
-use super::reader::{Status, Untagged};
+use super::imap_client::ImapClient;
+use crate::book::Number;
 use crate::checks::heard::{Before, Place};
 use crate::checks::resync::Kept;
 use crate::checks::{compare_and_set, letters};
+use crate::imap_responses::{Answer, Status, Untagged};
 use crate::network::Machine;
 use crate::random::Random;
 use crate::world::World;
 use cluster::runtime::sleep;
-use model::Flags;
-use model::{AccountId, Uid};
+use model::{AccountId, Flags, Uid};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -169,7 +169,7 @@ impl User {
         }
     }
 
-    fn appended(&self, answer: &Answer, before: &Before, number: letters::Number) {
+    fn appended(&self, answer: &Answer, before: &Before, number: Number) {
         before.check_acknowledged(&self.world);
         self.world.book.lock().letters.acknowledged(self.account, number);
         let place = before.place;
@@ -279,7 +279,7 @@ fn told(answer: &Answer, uid: Uid) -> Option<(u64, Flags)> {
 }
 
 /// A new letter: its number and bytes. Some are too large to ride in an entry, and some lines begin with a dot.
-pub fn write(world: &World, random: &mut Random, writer: u64) -> (letters::Number, Arc<[u8]>) {
+pub fn write(world: &World, random: &mut Random, writer: u64) -> (Number, Arc<[u8]>) {
     let number = world.book.lock().letters.draw();
     let lines = if random.chance(10) { 1_700 } else { 1 };
     let text = format!(".{number} of {writer}\r\n..\r\nand so on\r\n").repeat(lines);

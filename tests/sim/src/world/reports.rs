@@ -1,7 +1,7 @@
 //! The TLS sessions that each machine counted yesterday, and the clock by which their reports become due.
 
-use super::Administration;
-use crate::host::true_clock;
+use super::administration::Administration;
+use super::host::true_clock;
 use crate::network::Machine;
 use cluster::Clock;
 use mail::limits::reports::{REPORTS_PATIENCE, REPORTS_SLICES};

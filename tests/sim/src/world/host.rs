@@ -1,10 +1,10 @@
 //! One simulated machine: a disk and rows that lose what was not synced when the power goes, a clock that may be wrong, and
 //! the node that runs on them now.
 
-use super::administration::node::Node;
-use super::executor::{self, Owner};
-use super::network::{Links, Machine, address_of};
-use super::random::Random;
+use super::admin_node::Node;
+use crate::executor::{self, Owner};
+use crate::network::{Links, Machine, address_of};
+use crate::random::Random;
 use cluster::runtime::simulation::Simulation;
 use cluster::runtime::{sleep, spawn};
 use cluster::{Clock, Cluster, Join, LogBounds, StartOptions};

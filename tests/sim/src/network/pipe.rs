@@ -1,6 +1,6 @@
 //! One direction of a stream on the simulated network: frames with the moment of their arrival.
 
-use super::network::{Connection, Links, Machine};
+use super::{Connection, Links, Machine};
 use bytes::Bytes;
 use cluster::runtime::{Instant, sleep_until};
 use cluster::transport::{CallError, FrameSink, FrameSource};

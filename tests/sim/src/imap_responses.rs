@@ -1,7 +1,6 @@
 //! Reads what an IMAP server says, as far as the clients here need it: lines with literals in, responses out.
 
-use model::Flags;
-use model::{ModSeq, Uid, UidSet};
+use model::{Flags, ModSeq, Uid, UidSet};
 use std::collections::BTreeSet;
 
 /// One response.
@@ -225,6 +224,43 @@ fn flags(names: &str) -> Flags {
         _ => Flags::NONE,
     };
     names.split(' ').map(bit).collect()
+}
+
+/// What a server said to one command.
+#[derive(Debug)]
+pub struct Answer {
+    /// How it ended.
+    pub status: Status,
+    /// The code of its end.
+    pub code: Option<Code>,
+    /// What was told before, in order.
+    pub told: Vec<Untagged>,
+}
+
+impl Answer {
+    /// Whether it is done, and what was told is the truth of now.
+    pub fn is_fresh(&self) -> bool {
+        self.status == Status::Ok && !self.is_stale()
+    }
+
+    /// Whether the server said that what it tells may be old.
+    pub fn is_stale(&self) -> bool {
+        self.told.contains(&Untagged::Stale)
+    }
+
+    /// The value of the code of this name.
+    pub fn code(&self, name: &str) -> Option<&str> {
+        self.code.as_ref().filter(|code| code.name == name).map(|code| code.value.as_str())
+    }
+
+    /// A number that was told by name.
+    pub fn number(&self, name: &str) -> Option<u64> {
+        let mut numbers = self.told.iter().flat_map(|told| match told {
+            Untagged::Numbers(numbers) => numbers.as_slice(),
+            _ => &[],
+        });
+        numbers.find(|(known, _)| known == name).map(|(_, number)| *number)
+    }
 }
 
 #[cfg(test)]

@@ -1,11 +1,10 @@
 //! Mail to elsewhere: every machine runs the product's queue (`mail::queue`), as the actors of a node do. There is no DNS and no
 //! SMTP here: what is sent arrives at [`Elsewhere`], which counts, and looks at the sender's claim.
 
-use super::administration::reports;
-use super::network::Machine;
-use super::random::Random;
-use super::sessions::here::Owners;
-use super::world::{SHARDS, World};
+use super::application::Owners;
+use super::{SHARDS, World, reports};
+use crate::network::Machine;
+use crate::random::Random;
 use cluster::runtime::{sleep, spawn, timeout};
 use cluster::{Clock, Cluster};
 use futures::FutureExt;

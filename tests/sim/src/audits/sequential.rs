@@ -3,14 +3,13 @@
 //! duplicated or vanish, and a COPY or MULTIAPPEND that is undone leaves no message.
 
 use crate::book::Mail;
-use crate::client::{Client, Seen, hash_of};
+use crate::checks::uids::Seen;
+use crate::client::{Client, hash_of};
 use cluster::runtime::sleep;
-use model::Flags;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
-use model::mailbox::MailboxCommand;
-use model::mailbox::StoreMode;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
-use model::{AccountId, BodyHash, FolderId, OperationId, Refusal, Reply, Uid, UidSet};
+use model::mailbox::{MailboxCommand, StoreMode};
+use model::{AccountId, BodyHash, Flags, FolderId, OperationId, Refusal, Reply, Uid, UidSet};
 use std::collections::BTreeMap;
 use std::time::Duration;
 

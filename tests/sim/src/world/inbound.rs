@@ -1,6 +1,6 @@
 //! The inbound policy of a simulated machine: two DNS lists, a junk score, and a greylist that the nodes share.
 
-use super::here::{Owners, delivery, pieces};
+use super::application::{Owners, delivery, pieces};
 use cluster::Bodies;
 use cluster::runtime::{sleep, spawn};
 use futures::future::BoxFuture;

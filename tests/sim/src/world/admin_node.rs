@@ -1,9 +1,9 @@
 //! Administration and the leader's jobs of one simulated node, wired as `node/src/boot` does, with short intervals.
 
-use super::{Administration, DOMAIN};
-use crate::host::true_clock;
+use super::administration::{Administration, DOMAIN};
+use super::host::true_clock;
+use super::queue::RETRY;
 use crate::network::Machine;
-use crate::queue::RETRY;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;

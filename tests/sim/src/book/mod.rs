@@ -1,15 +1,17 @@
 //! What clients know for sure: which messages were tried, which were acknowledged, and the highest marks of folders they
 //! have seen. A time-out is neither: unknown (I8).
 
-use super::checks::compare_and_set::Sets;
-use super::checks::email_changes::Emails;
-use super::checks::filed::Filed;
-use super::checks::letters::Letters;
-use super::checks::submissions::Submissions;
-use super::checks::told_flags::ToldFlags;
-use super::checks::told_marks::ToldMarks;
-use super::checks::uids::Marks;
-use super::checks::vanishing::Vanishing;
+mod accounts;
+mod imap;
+mod jmap;
+mod messages;
+
+pub use accounts::History;
+pub use messages::Number;
+
+use imap::{Sets, ToldFlags, ToldMarks, Vanishing};
+use jmap::{Emails, Submissions};
+use messages::{Filed, Letters, Marks};
 use model::{AccountId, BodyHash, GroupId};
 use std::collections::BTreeMap;
 

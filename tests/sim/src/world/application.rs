@@ -1,7 +1,7 @@
 //! The application layer of a simulated machine, and who its users are.
 
-use super::{account_of, accounts, name_of};
-use crate::queue::RETRY;
+use super::SHARDS;
+use super::queue::RETRY;
 use crate::world::shard_of;
 use cluster::{Clock, Cluster};
 use mail::accounts::{Account, Proposer};
@@ -94,4 +94,20 @@ impl DirectorySource for Owners {
         }
         Ok(Box::new(rows))
     }
+}
+
+/// The accounts that are used through sessions alone; both live in the same shard.
+pub fn accounts() -> [AccountId; 2] {
+    let shards = u64::from(SHARDS);
+    [AccountId(2_000 * shards), AccountId(2_001 * shards)]
+}
+
+/// The name an account logs in with, which is the local part of its address.
+pub fn name_of(account: AccountId) -> String {
+    format!("w{}", account.0)
+}
+
+/// The account of such a name.
+pub fn account_of(name: &str) -> Option<AccountId> {
+    name.strip_prefix('w')?.parse().ok().map(AccountId)
 }

@@ -1,17 +1,25 @@
 //! The simulated world: machines, the links between them, what clients were told, and what went wrong.
 
-use super::administration::{self, Administration};
+pub mod admin_node;
+pub mod administration;
+pub mod application;
+pub mod host;
+pub mod inbound;
+pub mod internet;
+pub mod queue;
+pub mod reports;
+
 use super::book::Book;
 use super::executor;
-use super::host::{Host, Life, Started};
 use super::network::{Links, Machine, Weather};
-use super::queue::{self, Elsewhere};
 use super::random::Random;
-use super::sessions::{here, inbound};
+use administration::Administration;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
+use host::{Host, Life, Started};
 use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
+use queue::Elsewhere;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
@@ -143,12 +151,11 @@ impl World {
                     }
                 };
                 queue::run(&world, machine, &cluster, &clock);
-                let mailboxes = here::start(cluster, clock);
+                let mailboxes = application::start(cluster, clock);
                 *life.inbound.lock() = Some(inbound::start(mailboxes.proposer()));
                 match world.administration.get() {
                     Some(shared) => {
-                        *life.admin.lock() =
-                            Some(Arc::new(administration::node::start(shared, machine, mailboxes.clone())))
+                        *life.admin.lock() = Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone())))
                     }
                     None => mail::jobs::start(&mailboxes),
                 }

@@ -1,9 +1,9 @@
 //! IMAP and JMAP show the same mail: the same Emails in the same mailboxes with the same keywords (RFC 8621 section 4.1.1).
 
+use crate::imap_responses::{Fetched, Untagged};
 use crate::network::Machine;
 use crate::sessions::imap_client::ImapClient;
 use crate::sessions::jmap_client::{JmapClient, mailboxes};
-use crate::sessions::reader::{Fetched, Untagged};
 use crate::world::World;
 use model::mailbox::email::EmailId;
 use model::{AccountId, BodyHash, Flags};

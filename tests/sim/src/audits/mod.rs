@@ -1,0 +1,5 @@
+//! Checks that run clients of their own, and therefore lie above `client` and `sessions`.
+
+pub mod same_mail;
+pub mod send_as;
+pub mod sequential;
