@@ -241,10 +241,15 @@ async fn live(
     }
     if has_jmap {
         snoozes::check(world, snoozer::ACCOUNT).await;
-        submissions::check(world, shared);
         same_mail::check(world, shared).await;
     }
-    outside::check(world).await;
+    if outside::drain(world).await {
+        // A deleted message is cancelled when it falls due, which a clock that jumped can put off until now.
+        if has_jmap {
+            submissions::check(world, shared);
+        }
+        outside::check(world);
+    }
     if let Some(administration) = administration {
         reports::check(world, administration, settings.machines).await;
         dkim_keys::check(world, administration).await;

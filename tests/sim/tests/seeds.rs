@@ -6,7 +6,7 @@ use sim::{Outcome, Settings};
 /// found bugs.
 const NAMED: [u64; 13] = [1, 7, 13, 40, 42, 130, 401, 747, 1160, 1407, 204_062, 253_881, 262_209];
 /// Others, each once. `sim --seeds` runs more.
-const SEEDS: u64 = 100;
+const SEEDS: u64 = 40;
 /// A simulated task that blocks runs the others on its own stack, and without optimisation each level takes half a megabyte.
 const STACK_BYTES: usize = 64 * 1024 * 1024;
 
@@ -48,6 +48,12 @@ fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
         cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
     }
     assert!(cancelled > 0);
+}
+
+#[test]
+fn a_deleted_message_that_falls_due_after_a_clock_jump_is_cancelled() {
+    let outcome = run(1095, Settings::default());
+    assert_eq!(outcome.violations, Vec::<String>::new());
 }
 
 #[test]

@@ -1,10 +1,11 @@
 //! I7 for mail to other servers: every accepted message arrives at each of its destinations at least once, and nothing
-//! else arrives. Under which claim a machine sends is looked at when it does (`sim/queue.rs`).
+//! else arrives. Under which claim a machine sends is looked at when it does (`world/queue.rs`).
 
 use crate::nemesis::CLOCK_JUMP_MAX_MS;
+use crate::network::Machine;
 use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
-use cluster::Role;
+use cluster::{Cluster, Role};
 use mail::limits::queue::QUEUE_SLEEP_MAX;
 use model::GroupId;
 use model::queue::view;
@@ -14,8 +15,8 @@ use std::time::Duration;
 /// How long after healing queues may take to become empty: what failed at first is tried again a few times.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Waits until nothing is queued, then looks at what was sent.
-pub async fn check(world: &Arc<World>) {
+/// Waits until nothing is queued; `false`, with a violation, when that does not come.
+pub async fn drain(world: &Arc<World>) -> bool {
     let mut patience = PATIENCE;
     if world.book.lock().faults.contains_key("clock jump") {
         // A claim that was made under a clock that was ahead ends when time has come so far. Queues that sleep until then by the
@@ -23,10 +24,15 @@ pub async fn check(world: &Arc<World>) {
         world.set_clocks(2 * CLOCK_JUMP_MAX_MS);
         patience += QUEUE_SLEEP_MAX;
     }
-    if !world.until(patience, || shards().all(|shard| is_empty(world, shard))).await {
+    let is_drained = world.until(patience, || shards().all(|shard| is_empty(world, shard))).await;
+    if !is_drained {
         world.violation("liveness: mail to elsewhere stays in a queue".into());
-        return;
     }
+    is_drained
+}
+
+/// Compares what was accepted with what has arrived, once the queues are empty.
+pub fn check(world: &World) {
     let (accepted, arrived) = {
         let elsewhere = world.elsewhere.lock();
         (elsewhere.accepted.clone(), elsewhere.arrived.clone())
@@ -46,14 +52,16 @@ fn shards() -> impl Iterator<Item = GroupId> {
     (1..=SHARDS).map(GroupId)
 }
 
+/// The machine that leads a shard.
+pub fn leader(world: &World, shard: GroupId) -> Option<Machine> {
+    let leads = |cluster: Cluster| {
+        cluster.status().groups.iter().any(|group| group.group == shard && group.role == Role::Leader)
+    };
+    world.machines().into_iter().find(|machine| world.cluster(*machine).is_some_and(leads))
+}
+
 /// Whether the shard's leader has nothing in its queue.
 fn is_empty(world: &World, shard: GroupId) -> bool {
-    let clusters = world.machines().into_iter().filter_map(|machine| world.cluster(machine));
-    let mut leaders = clusters.filter(|cluster| {
-        cluster.status().groups.iter().any(|group| group.group == shard && group.role == Role::Leader)
-    });
-    leaders.next().is_some_and(|leader| {
-        let rows = leader.read_stale(shard).ok();
-        rows.and_then(|rows| view::list(&rows, None, 1).ok()).is_some_and(|queued| queued.is_empty())
-    })
+    let rows = leader(world, shard).and_then(|machine| world.cluster(machine)?.read_stale(shard).ok());
+    rows.and_then(|rows| view::list(&rows, None, 1).ok()).is_some_and(|queued| queued.is_empty())
 }

@@ -11,7 +11,11 @@ use std::collections::BTreeMap;
 /// Compares the submissions of an account with what clients know, and gives the messages that must leave to [`super::outside`].
 pub fn check(world: &World, account: AccountId) {
     let shard = shard_of(account);
-    let Some((_, store)) = world.stores_with(shard).into_iter().next() else { return };
+    // The leader has applied every cancellation whose message has left its queue.
+    let leader = super::outside::leader(world, shard);
+    let Some((_, store)) = world.stores_with(shard).into_iter().find(|(machine, _)| Some(*machine) == leader) else {
+        return world.violation(format!("liveness: {shard} has no leader"));
+    };
     let rows = store.state(shard).and_then(|state| state.read()).map_err(|error| error.to_string());
     let found = rows.and_then(|rows| {
         objects(&rows, account, Kind::SUBMISSION, None, usize::MAX).map_err(|error| error.to_string())
