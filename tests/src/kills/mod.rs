@@ -11,13 +11,17 @@ pub use history::History;
 pub use verify::{Extent, verify};
 pub use work::{Endpoints, Load, Users};
 
+use crate::cluster::PATIENCE;
 use crate::node::Node;
 use std::fmt;
 use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
+
+/// Acknowledged in each life of the node before the random delay of the kill begins, however slow the machine is.
+const MESSAGES_BEFORE_A_KILL: usize = 20;
 
 /// What to do.
 pub struct Campaign {
@@ -102,8 +106,13 @@ fn endpoints(node: &Node) -> Endpoints {
 fn load_and_kill(node: &mut Node, load: Duration, users: &Users, history: &History) {
     let at = endpoints(node);
     let stop = AtomicBool::new(false);
+    let acknowledged = || history.with(|history| history.acknowledged.len());
+    let (wanted, deadline) = (acknowledged() + MESSAGES_BEFORE_A_KILL, Instant::now() + PATIENCE);
     thread::scope(|scope| {
         let clients = scope.spawn(|| work::work_until(&stop, at, users, history));
+        while acknowledged() < wanted && Instant::now() < deadline {
+            thread::park_timeout(Duration::from_millis(5));
+        }
         thread::park_timeout(load);
         node.kill();
         // A client that was just connecting would otherwise not notice.

@@ -16,6 +16,11 @@ fn fill(world: &World, subjects: &[&str]) {
     }
 }
 
+/// With a lock file of its own: root's default is one for the whole machine.
+fn fetchmail(world: &World) -> tests::programs::Program {
+    world.program("fetchmail").args(["--pidfile"]).args([world.home().join("fetchmail.pid")])
+}
+
 #[test]
 fn curl_lists_and_fetches_by_pop3() {
     let Some(world) = World::start(&["curl"]) else { return };
@@ -59,7 +64,7 @@ fn fetchmail_takes_new_messages_only_and_deletes_when_it_is_asked_to() {
     let file = world.write("fetchmailrc", configuration);
     // fetchmail refuses a file with a password that others can read.
     world.program("chmod").args(["600", file.to_str().unwrap()]).run().ok();
-    let fetch = |more: &str| world.program("fetchmail").args(["-v", "-f", "fetchmailrc", more]).run();
+    let fetch = |more: &str| fetchmail(&world).args(["-v", "-f", "fetchmailrc", more]).run();
     fetch("--keep").ok();
     fill(&world, &["three"]);
     fetch("--keep").ok();
@@ -102,7 +107,7 @@ fn fetchmail_sorts_a_shared_mailbox_by_delivered_to() {
     );
     let file = world.write("fetchmailrc", configuration);
     world.program("chmod").args(["600", file.to_str().unwrap()]).run().ok();
-    world.program("fetchmail").args(["-f", "fetchmailrc"]).run().ok();
+    fetchmail(&world).args(["-f", "fetchmailrc"]).run().ok();
     for name in ["sales", "support"] {
         let fetched = std::fs::read_to_string(world.home().join(name)).unwrap();
         assert!(
