@@ -80,7 +80,8 @@ fn beside(own: &Path) -> Result<PathBuf, String> {
 
 fn build(folder: &Path) -> PathBuf {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    // The workspace and its examples give the features of `cargo test --workspace`, after which nothing is left to compile.
+    // There are no examples, but asking for them selects the features of `cargo test --workspace`: after that command
+    // nothing is left to compile.
     cargo.args(["build", "--quiet", "--workspace", "--examples", "--bin", "mailnode"]);
     cargo.current_dir(env!("CARGO_MANIFEST_DIR"));
     // Cargo has set these for the test; build scripts that read them would run again.

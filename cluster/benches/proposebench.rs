@@ -1,7 +1,7 @@
 //! Proposals per second through consensus and storage, and the processor time each costs: 50 proposers of 4 KB
 //! deliveries, spread over accounts and shards.
 //!
-//! `cargo run --release -p cluster --example proposebench -- [messages] [proposers] [body bytes] [data directory]`
+//! `cargo bench -p cluster --bench proposebench -- [messages] [proposers] [body bytes] [data directory]`
 
 use bytes::Bytes;
 use cluster::{Cluster, StartOptions};
@@ -17,10 +17,16 @@ const ACCOUNTS: u64 = 64;
 
 #[tokio::main(flavor = "multi_thread", worker_threads = 2)]
 async fn main() {
-    let argument = |at: usize, default: u64| std::env::args().nth(at).map_or(default, |text| text.parse().unwrap());
+    let argument = |at: usize, default: u64| {
+        std::env::args().filter(|argument| argument != "--bench").nth(at).map_or(default, |text| text.parse().unwrap())
+    };
     let (messages, proposers, body_bytes) = (argument(1, 20_000), argument(2, 50), argument(3, 4096));
     let name = format!("proposebench-{}", std::process::id());
-    let data = std::env::args().nth(4).map_or_else(std::env::temp_dir, PathBuf::from).join(name);
+    let data = std::env::args()
+        .filter(|argument| argument != "--bench")
+        .nth(4)
+        .map_or_else(std::env::temp_dir, PathBuf::from)
+        .join(name);
     let store = Store::open(Options {
         data: data.clone(),
         decode: Arc::new(cluster::decode_record),

@@ -1,7 +1,7 @@
 //! How long a client's question takes what changed in a large mailbox, and which Emails a thread has, as JMAP will ask: behind a
 //! read barrier, without protocol and HTTP.
 //!
-//! `cargo run --release -p mail --example changes -- [messages, 100000] [questions, 500]`
+//! `cargo bench -p mail --bench changes -- [messages, 100000] [questions, 500]`
 
 use bytes::Bytes;
 use cluster::{Cluster, StartOptions, SystemClock};
@@ -28,7 +28,9 @@ const CHANGED: u32 = 10;
 
 #[tokio::main(flavor = "multi_thread", worker_threads = 2)]
 async fn main() {
-    let argument = |at: usize, default: u64| std::env::args().nth(at).map_or(default, |text| text.parse().unwrap());
+    let argument = |at: usize, default: u64| {
+        std::env::args().filter(|argument| argument != "--bench").nth(at).map_or(default, |text| text.parse().unwrap())
+    };
     let (messages, questions) = (argument(1, 100_000), argument(2, 500));
     let directory = tempfile::tempdir().unwrap();
     let store = Store::open(Options {

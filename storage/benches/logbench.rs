@@ -1,6 +1,6 @@
 //! Measures the log writer on this machine: messages and syncs per second, bytes written per message byte.
 //!
-//! `cargo run --release -p storage --example logbench -- DIR [seconds]`. Prints one line per write-ahead log, message
+//! `cargo bench -p storage --bench logbench -- DIR [seconds]`. Prints one line per write-ahead log, message
 //! size and number of concurrent appenders; see `docs/decisions/log-storage.md`.
 
 use bytes::Bytes;
@@ -21,7 +21,7 @@ const KEPT_BYTES: u64 = 2 * 1024 * 1024;
 const WARM_SECONDS: u64 = 3;
 
 fn main() {
-    let mut arguments = std::env::args().skip(1);
+    let mut arguments = std::env::args().filter(|argument| argument != "--bench").skip(1);
     let Some(directory) = arguments.next() else {
         eprintln!("usage: logbench DIR [seconds]");
         std::process::exit(2);

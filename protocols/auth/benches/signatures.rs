@@ -1,7 +1,7 @@
 //! What DKIM costs per message: processor time of signing with an RSA and an Ed25519 key, and of checking a message with both signatures,
 //! with SPF and DMARC, when the answers of the DNS are known.
 //!
-//! `cargo run --release -p protocols-auth --example signatures -- [bytes of a message, 4096] [messages, 2000]`
+//! `cargo bench -p protocols-auth --bench signatures -- [bytes of a message, 4096] [messages, 2000]`
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -13,7 +13,9 @@ use std::hint::black_box;
 const NOW: u64 = 1_800_000_000;
 
 fn main() {
-    let argument = |at: usize, default: usize| std::env::args().nth(at).map_or(default, |text| text.parse().unwrap());
+    let argument = |at: usize, default: usize| {
+        std::env::args().filter(|argument| argument != "--bench").nth(at).map_or(default, |text| text.parse().unwrap())
+    };
     let (bytes, messages) = (argument(1, 4096), argument(2, 2000));
     let key = |algorithm, text: &str| SigningKey::new(algorithm, &STANDARD.decode(text).unwrap()).unwrap();
     let keys = [

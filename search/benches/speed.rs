@@ -69,7 +69,7 @@ fn memory() -> String {
 }
 
 fn main() {
-    let mut arguments = std::env::args().skip(1);
+    let mut arguments = std::env::args().filter(|argument| argument != "--bench").skip(1);
     let folder = arguments.next().expect("speed FOLDER [MESSAGES] [BYTES] [TEXTS]");
     let mut number = |usual: u64| arguments.next().map_or(usual, |number| number.parse().expect("a number"));
     let (messages, bytes) = (number(100_000), number(4_096));
