@@ -2,7 +2,8 @@
 //! front of each cluster port, and everything that can happen to a machine or a cable.
 //!
 //! Each node has its own IP address in 127.0.0.0/8, made of this process's id and the cluster's number, so that it
-//! finds the same ports free whenever it starts again, and clusters can run side by side.
+//! finds the same ports free whenever it starts again. Clusters take turns: under load, several at once starve each
+//! other on a small machine and finish no sooner.
 
 mod talk;
 mod wait;
@@ -22,6 +23,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process;
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -50,6 +52,7 @@ pub struct Cluster {
     flags: Vec<String>,
     /// The first of its eight addresses.
     network: Ipv4Addr,
+    _turn: MutexGuard<'static, ()>,
 }
 
 /// One node, running or not.
@@ -105,7 +108,9 @@ impl Cluster {
     }
 
     fn first_with(shape: Shape, flags: &[&str]) -> Cluster {
+        static TURN: Mutex<()> = Mutex::new(());
         let mut cluster = Cluster {
+            _turn: TURN.lock().unwrap_or_else(PoisonError::into_inner),
             members: Vec::new(),
             relays: shape.relays.then(|| Relays::new().expect("relays")),
             directory: tempfile::tempdir().expect("a directory"),
