@@ -11,7 +11,6 @@ pub use history::History;
 pub use verify::{Extent, verify};
 pub use work::{Endpoints, Load, Users};
 
-use crate::cluster::PATIENCE;
 use crate::node::Node;
 use std::fmt;
 use std::io;
@@ -22,6 +21,9 @@ use std::time::{Duration, Instant};
 
 /// Acknowledged in each life of the node before the random delay of the kill begins, however slow the machine is.
 const MESSAGES_BEFORE_A_KILL: usize = 20;
+
+/// How long those messages may take.
+const PATIENCE: Duration = Duration::from_secs(90);
 
 /// What to do.
 pub struct Campaign {
