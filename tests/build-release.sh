@@ -10,13 +10,16 @@ binary=$target/releases/$commit/mailnode
 if [ ! -x "$binary" ]; then
   source=$(mktemp -d)
   trap 'rm -rf "$source"' EXIT
-  git archive "$commit" | tar -x --touch -C "$source"
-  # Only RocksDB is optimised, and as in today's build, whose objects are used again (.cargo/c++).
-  CXX=$PWD/.cargo/c++ cargo build --locked --manifest-path "$source/Cargo.toml" --target-dir "$target" --package node \
-    --config profile.earlier.inherits=\"dev\" --config profile.earlier.debug=false \
-    --config profile.earlier.debug-assertions=false --config profile.earlier.overflow-checks=false \
-    --config profile.earlier.package.librocksdb-sys.opt-level=2 --config profile.earlier.package.argon2.opt-level=3 \
-    --profile earlier >&2
-  install -D "$target/earlier/mailnode" "$binary"
+  # Cargo goes by times. Our crates must be compiled; the stub that openraft depends on need not be.
+  git archive "$commit" | tar -x -C "$source"
+  find "$source" -type f ! -path '*/no-histogram/*' -exec touch {} +
+  # With today's release profile, the dependencies that both commits have in common are compiled once.
+  sed -i '/^\[profile/,$d' "$source/Cargo.toml"
+  sed -n '/^\[profile.release/,$p' Cargo.toml >> "$source/Cargo.toml"
+  CXX=${CXX:-$PWD/.cargo/c++} cargo build --release --locked --manifest-path "$source/Cargo.toml" --target-dir "$target" \
+    --package node >&2
+  # Moved, so that nobody takes it for today's binary. The next build links that one again.
+  mkdir -p "${binary%/*}"
+  mv "$target/release/mailnode" "$binary"
 fi
 echo "$binary"

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 use tests::disk::Disk;
@@ -62,7 +62,7 @@ fn status(node: &Node) -> String {
 fn subjects(node: &Node) -> BTreeSet<String> {
     let mut imap = session(node).unwrap();
     imap.ok("SELECT INBOX").unwrap();
-    let answer = imap.ok("FETCH 1:* BODY.PEEK[HEADER.FIELDS (SUBJECT)]").unwrap().text();
+    let answer = imap.ok("UID FETCH 1:* BODY.PEEK[HEADER.FIELDS (SUBJECT)]").unwrap().text();
     answer.lines().filter_map(|line| line.strip_prefix("Subject: ")).map(|line| line.trim().to_owned()).collect()
 }
 
@@ -71,11 +71,12 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
     let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
     let mut node = Node::start(&disk.data()).unwrap();
     node.add_account(USER, "secret words");
-    let (stop, mut accepted) = (AtomicBool::new(false), BTreeSet::new());
+    let mut accepted = BTreeSet::new();
     thread::scope(|scope| {
-        // Mail that is on its way when the disk fills up.
+        // Mail that is on its way when the disk fills up. The senders stop when this is dropped, by a panic too.
+        let sending = Arc::new(());
         let deliveries = (0..4).map(|sender| {
-            let (to, stop) = (node.address("smtp"), &stop);
+            let (to, sending) = (node.address("smtp"), Arc::downgrade(&sending));
             scope.spawn(move || {
                 let mut accepted = Vec::new();
                 for number in 0.. {
@@ -83,7 +84,7 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
                     if let Ok((250, _)) = deliver(to, &subject) {
                         accepted.push(subject);
                     }
-                    if stop.load(Ordering::Relaxed) {
+                    if sending.strong_count() == 0 {
                         return accepted;
                     }
                 }
@@ -96,7 +97,7 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
             disk.fill();
             status(&node).contains("all writes are rejected").then_some(())
         });
-        stop.store(true, Ordering::Relaxed);
+        drop(sending);
         accepted.extend(deliveries.into_iter().flat_map(|delivery| delivery.join().unwrap()));
     });
 

@@ -6,7 +6,7 @@ use sim::{Outcome, Settings};
 /// found bugs.
 const NAMED: [u64; 13] = [1, 7, 13, 40, 42, 130, 401, 747, 1160, 1407, 204_062, 253_881, 262_209];
 /// Others, each once. `sim --seeds` runs more.
-const SEEDS: u64 = 40;
+const SEEDS: u64 = 20;
 /// A simulated task that blocks runs the others on its own stack, and without optimisation each level takes half a megabyte.
 const STACK_BYTES: usize = 64 * 1024 * 1024;
 

@@ -4,7 +4,7 @@
 use clients::smtp::{Reply, Smtp};
 use std::env;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE};
@@ -62,12 +62,14 @@ fn large_mail_is_accepted_through_every_node_and_leaders_stay() {
     }
     let terms = settled_terms(&cluster);
     for node in 0..3 {
-        let is_over = AtomicBool::new(false);
         let [through, beside] = [node, (node + 1) % 3].map(|node| cluster.address(node, "smtp"));
         thread::scope(|scope| {
-            let small = scope.spawn(|| {
+            // Small mail stops when this is dropped, by a panic too.
+            let sending = Arc::new(());
+            let is_sending = Arc::downgrade(&sending);
+            let small = scope.spawn(move || {
                 let mut taken = 0;
-                while !is_over.load(Ordering::Relaxed) {
+                while is_sending.strong_count() > 0 {
                     let reply = deliver(beside, OTHER, b"Subject: small\r\n\r\nhello");
                     assert_eq!(reply.code, 250, "small mail beside a large one: {reply:?}");
                     taken += 1;
@@ -76,7 +78,7 @@ fn large_mail_is_accepted_through_every_node_and_leaders_stay() {
             });
             let message = large(node);
             let reply = deliver(through, USER, &message);
-            is_over.store(true, Ordering::Relaxed);
+            drop(sending);
             assert_eq!(reply.code, 250, "through node {node}: {reply:?}");
             assert!(small.join().unwrap() > 0);
         });
