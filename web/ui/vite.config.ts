@@ -60,5 +60,6 @@ export default defineConfig({
   preview: { proxy: nodeProxy(node), headers: { "Content-Security-Policy": contentSecurityPolicy } },
   // Tests run the browser's build of Svelte.
   resolve: process.env.VITEST ? { conditions: ["browser"] } : undefined,
-  test: { environment: "happy-dom", include: ["src/**/*.test.ts"] },
+  // A context for each file isolates as well as a process, and starts far sooner.
+  test: { pool: "vmThreads", environment: "happy-dom", include: ["src/**/*.test.ts"] },
 });
