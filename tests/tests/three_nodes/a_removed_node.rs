@@ -14,6 +14,7 @@ fn assert_told(cluster: &mut Cluster, node: usize) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn it_ends_and_its_machine_joins_as_a_new_node() {
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {
@@ -37,6 +38,7 @@ fn it_ends_and_its_machine_joins_as_a_new_node() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn one_that_was_down_meanwhile_learns_it_when_it_comes_back() {
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {

@@ -5,6 +5,7 @@ use tests::cluster::{Cluster, PATIENCE, Shape};
 const USER: &str = "ann@example.org";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn one_node_that_is_given_the_new_addresses_brings_the_cluster_back() {
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {

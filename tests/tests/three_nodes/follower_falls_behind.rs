@@ -44,6 +44,7 @@ fn every_large_one(cluster: &Cluster, node: usize) -> Vec<Vec<u8>> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn it_catches_up_and_then_carries_the_cluster() {
     let mut cluster = Cluster::start(3);
     cluster.add_account(USER);

@@ -16,6 +16,7 @@ fn login(node: SocketAddr, user: &str, password: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn guesses_on_one_node_are_refused_on_the_others() {
     let cluster = Cluster::start(3);
     for user in [USER, OTHER] {

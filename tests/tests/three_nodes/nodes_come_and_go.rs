@@ -32,6 +32,7 @@ fn from_one_to_four_and_back_under_load() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn from_four_to_one_under_load() {
     let mut loaded = Loaded::on(Cluster::first(Shape { relays: false }));
     while loaded.cluster.size() < 4 {

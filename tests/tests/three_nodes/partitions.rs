@@ -87,6 +87,7 @@ fn a_minority_refuses_and_the_majority_goes_on() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn half_a_cable_and_a_loose_one_lose_nothing() {
     let loaded = Loaded::start(3);
     let cluster = &loaded.cluster;

@@ -53,6 +53,7 @@ fn settled_terms(cluster: &Cluster) -> Vec<(u64, u64)> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn large_mail_is_accepted_through_every_node_and_leaders_stay() {
     let cluster = Cluster::start(3);
     cluster.add_account(USER);

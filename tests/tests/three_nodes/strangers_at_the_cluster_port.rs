@@ -151,6 +151,7 @@ fn a_token_expires_and_a_clock_that_is_hours_off_stops_nobody() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn garbage_and_replayed_datagrams_change_nothing() {
     let loaded = Loaded::start(3);
     let cluster = &loaded.cluster;
