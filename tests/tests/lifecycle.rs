@@ -62,8 +62,20 @@ fn the_cli_changes_the_directory_and_its_exit_codes_tell() {
     let node = Node::start(directory.path()).unwrap();
     node.add_account("ann@example.org", "first of all");
     assert_eq!(messages(&node, "ann@example.org", "first of all"), 0);
-    assert_eq!(code(&node.cli(&["account", "add", "ANN@example.org", "--generate"])), 1);
-    assert_eq!(code(&node.cli(&["account", "add", "ann@nowhere.example", "--generate"])), 1);
+    for (command, reason) in [
+        ("account add ANN@example.org --generate", "already exists\n"),
+        ("account add abuse@example.org --generate", "already exists as an alias"),
+        ("account add ann@nowhere.example --generate", "mailnode domain add"),
+        ("account password nobody@example.org --generate", "no such account"),
+        ("account enable nobody@example.org", "no such account"),
+        ("alias add ann@example.org bob@example.net", "already exists as an account"),
+        ("alias remove nobody@example.org", "no such alias"),
+        ("app-password remove ann@example.org 99", "no such session or app password"),
+        ("catch-all nowhere.example ann@example.org", "no such domain"),
+    ] {
+        let refused = node.cli(&Vec::from_iter(command.split(' ')));
+        assert!(code(&refused) == 1 && String::from_utf8_lossy(&refused.stderr).contains(reason), "{refused:?}");
+    }
     assert_eq!(
         code(&node.cli_with_input(&["account", "password", "ann@example.org", "--password-stdin"], "second of all\n")),
         0

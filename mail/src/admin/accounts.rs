@@ -3,7 +3,7 @@
 
 use super::Admin;
 use super::arguments::{address, new_address};
-use super::errors::{about, unreadable};
+use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, unreadable};
 use crate::accounts::Account;
 use crate::auth::passwords::{Passwords, TooMany, generated};
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
@@ -11,7 +11,7 @@ use crate::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Page};
 use model::directory::row::{AccountRow, Credentials};
 use model::directory::{DirectoryCommand, send_as, shared, view};
-use model::{AccountId, Feature, GroupId, Read, ReadError, Reply};
+use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
 pub(super) async fn add(
@@ -25,7 +25,11 @@ pub(super) async fn add(
     let placed = admin.shard_counts.place(&admin.services, 1).await?;
     let shard = placed.first().copied().unwrap_or(GroupId(1));
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
-    let Reply::Account(account) = admin.change_directory(add).await.map_err(about(name))? else {
+    let reply = admin.try_to_change_directory(add).await?;
+    let is_account = admin.services.directory.account(&address).map_err(unreadable)?.is_some();
+    let taken = if is_account { "already exists" } else { "already exists as an alias, see: mailnode alias list" };
+    let Reply::Account(account) = explained(reply, name, &[(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, taken)])?
+    else {
         return Err(AdminError::Unavailable("unexpected reply from the directory".to_owned()));
     };
     keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
@@ -41,7 +45,7 @@ pub(super) async fn set_password(
     let address = address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
     let command = DirectoryCommand::SetCredentials { address: address.clone(), credentials };
-    admin.change_directory(command).await.map_err(about(name))?;
+    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, NO_ACCOUNT)])?;
     keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
     Ok(done(generated))
 }
@@ -54,9 +58,8 @@ async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>)
 
 /// A password that opens the mailbox by IMAP on this node for a while, to copy mail.
 pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(name).map_err(unreadable)?;
+    let (id, row) = existing(admin, name)?;
     let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
-    let (id, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
     if !row.enabled {
         return Err(refused("the account is disabled; enable it first: mailnode account enable"));
     }
@@ -71,14 +74,13 @@ pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<Admi
 pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
     let address = address(admin, name)?;
     admin.needs_format(Feature::DisabledAccounts, "disabling accounts").await?;
-    admin.change_directory(DirectoryCommand::SetEnabled { address, enabled }).await.map_err(about(name))?;
+    let reply = admin.try_to_change_directory(DirectoryCommand::SetEnabled { address, enabled }).await?;
+    explained(reply, name, &[(Refusal::NotFound, NO_ACCOUNT)])?;
     Ok(AdminReply::Done)
 }
 
 pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(name).map_err(unreadable)?;
-    let refused = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
-    let (id, _) = known.ok_or_else(refused)?;
+    let (id, _) = existing(admin, name)?;
     let value = shared.then(|| "yes".to_owned().into());
     admin.change_directory(DirectoryCommand::SetSetting { name: shared::setting(id), value }).await?;
     Ok(AdminReply::Done)
@@ -117,7 +119,7 @@ fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
 /// An account by its address as typed.
 pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
     let known = admin.services.directory.account(name).map_err(unreadable)?;
-    known.ok_or_else(|| AdminError::Refused(format!("{name}: no such account, see: mailnode account list")))
+    known.ok_or_else(|| AdminError::Refused(format!("{name}: {NO_ACCOUNT}")))
 }
 
 /// What is kept of the password, and the password when it was made here.

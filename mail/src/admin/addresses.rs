@@ -2,14 +2,14 @@
 
 use super::Admin;
 use super::arguments::{address, existing_domain, new_address, new_domain, target_address};
-use super::errors::{about, unreadable};
+use super::errors::{NO_DOMAIN, NOT_LOCAL, about, explained, unreadable};
 use super::paging::{fitting, page_of};
 use crate::directory::login_name;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail_api::admin::{AdminError, AdminReply, AliasItem, DomainItem, Page};
 use model::directory::row::DomainRow;
 use model::directory::{DirectoryCommand, view};
-use model::{Read, ReadError};
+use model::{Read, ReadError, Refusal};
 
 pub(super) async fn add_domain(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
     let added = new_domain(name)?;
@@ -21,7 +21,8 @@ pub(super) async fn add_domain(admin: &Admin, name: &str) -> Result<AdminReply, 
 
 pub(super) async fn remove_domain(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
     let removed = existing_domain(admin, name)?;
-    admin.change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await.map_err(about(name))?;
+    let reply = admin.try_to_change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await?;
+    explained(reply, name, &[(Refusal::NotFound, NO_DOMAIN)])?;
     admin.services.dkim_keys.forget(&removed).await.map_err(AdminError::Unavailable)?;
     Ok(AdminReply::Done)
 }
@@ -41,26 +42,26 @@ pub(super) async fn list_domains(admin: &Admin, page: Page) -> Result<AdminReply
 pub(super) async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str>) -> Result<AdminReply, AdminError> {
     let target = target.map(|target| target_address(admin, target)).transpose()?;
     let command = DirectoryCommand::SetCatchAll { domain: existing_domain(admin, name)?, target };
-    admin.change_directory(command).await.map_err(about(name))?;
+    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, NO_DOMAIN)])?;
     Ok(AdminReply::Done)
 }
 
 pub(super) async fn add_alias(admin: &Admin, alias: &str, targets: &[String]) -> Result<AdminReply, AdminError> {
     let targets = targets.iter().map(|target| target_address(admin, target)).collect::<Result<_, _>>()?;
     let command = DirectoryCommand::SetAlias { address: new_address(admin, alias)?, targets };
-    admin.change_directory(command).await.map_err(about(alias))?;
+    let wording = [(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, "already exists as an account")];
+    explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     Ok(AdminReply::Done)
 }
 
 pub(super) async fn remove_alias(admin: &Admin, alias: &str) -> Result<AdminReply, AdminError> {
     let command = DirectoryCommand::RemoveAlias { address: address(admin, alias)? };
-    let removed = admin.change_directory(command).await;
+    let reply = admin.try_to_change_directory(command).await?;
     let name = removed_with_account(alias);
-    let has_tombstone = admin.services.directory.setting(&name).map_err(unreadable)?.is_some();
-    if has_tombstone && matches!(removed, Ok(_) | Err(AdminError::Refused(_))) {
+    if admin.services.directory.setting(&name).map_err(unreadable)?.is_some() {
         admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
     } else {
-        removed.map_err(about(alias))?;
+        explained(reply, alias, &[(Refusal::NotFound, "no such alias, see: mailnode alias list")])?;
     }
     Ok(AdminReply::Done)
 }

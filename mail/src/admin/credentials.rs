@@ -1,7 +1,8 @@
 //! Sessions, app passwords, passkeys and the second factor of an account.
 
 use super::Admin;
-use super::errors::{about, unreadable};
+use super::accounts::existing;
+use super::errors::{explained, unreadable};
 use crate::accounts::Account;
 use crate::auth::passwords::{PAGE, app_password, otpauth, second_factor};
 use crate::time::rfc3339;
@@ -10,7 +11,7 @@ use futures::FutureExt;
 use mail_api::admin::{AccessChange, AccessItem, AdminError, AdminReply, SecondFactorItem};
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
-use model::{AccountId, Feature};
+use model::{Feature, Refusal};
 use protocols::imap::store::StoreError;
 use protocols::passkey::Passkey;
 
@@ -18,9 +19,8 @@ use protocols::passkey::Passkey;
 const PROTOCOLS: [&str; 5] = ["imap", "pop3", "submission", "managesieve", "jmap"];
 
 pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> Result<AdminReply, AdminError> {
-    let known = admin.services.directory.account(name).map_err(unreadable)?;
+    let (account, row) = existing(admin, name)?;
     let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
-    let (account, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
     if matches!(change, AccessChange::ListPasskeys | AccessChange::RemovePasskey { .. }) {
         let owner = Account { id: account, shard: row.shard, address: row.address };
         return passkeys(admin, &owner, change).boxed().await;
@@ -54,7 +54,8 @@ pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> R
         }
         AccessChange::RemoveSecondFactor => (AccessCommand::SetFactor(None), AdminReply::Done),
     };
-    propose(admin, name, account, command).await?;
+    let proposed = admin.try_to_change_directory(DirectoryCommand::Access { account, command }).await?;
+    explained(proposed, name, &[(Refusal::NotFound, "no such session or app password")])?;
     Ok(reply)
 }
 
@@ -78,10 +79,6 @@ async fn passkeys(admin: &Admin, owner: &Account, change: AccessChange) -> Resul
         expires: None,
     };
     Ok(AdminReply::Accesses(all.into_iter().map(item).collect()))
-}
-
-async fn propose(admin: &Admin, name: &str, account: AccountId, command: AccessCommand) -> Result<(), AdminError> {
-    admin.change_directory(DirectoryCommand::Access { account, command }).await.map_err(about(name)).map(drop)
 }
 
 fn item((id, row): (AccessId, AccessRow)) -> AccessItem {

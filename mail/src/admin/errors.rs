@@ -4,11 +4,23 @@ use cluster::ProposeError;
 use mail_api::admin::AdminError;
 use model::{ReadError, Refusal, Reply};
 
+pub(super) const NO_ACCOUNT: &str = "no such account, see: mailnode account list";
+pub(super) const NO_DOMAIN: &str = "no such domain, see: mailnode domain list";
+pub(super) const NOT_LOCAL: &str = "its domain is not local; add it with: mailnode domain add";
+
 /// A refusal is an error.
 pub(super) fn accepted(reply: Reply) -> Result<Reply, AdminError> {
     match reply {
         Reply::Refused(refusal) => Err(AdminError::Refused(refusal_words(refusal).to_owned())),
         reply => Ok(reply),
+    }
+}
+
+/// As [`accepted`], for a command about `name`. `wording` explains the refusals that the command expects.
+pub(super) fn explained(reply: Reply, name: &str, wording: &[(Refusal, &str)]) -> Result<Reply, AdminError> {
+    match wording.iter().find(|(refusal, _)| reply == Reply::Refused(*refusal)) {
+        Some((_, words)) => Err(AdminError::Refused(format!("{name}: {words}"))),
+        None => accepted(reply).map_err(about(name)),
     }
 }
 
@@ -39,7 +51,7 @@ pub(super) fn unavailable(error: &ProposeError) -> AdminError {
 pub(super) fn refusal_words(refusal: Refusal) -> &'static str {
     match refusal {
         Refusal::Exists => "already exists",
-        Refusal::NotFound => "not found; the domain must be local, see: mailnode domain list",
+        Refusal::NotFound => "not found",
         Refusal::NoAccount => "no such account",
         Refusal::Invalid => "not valid",
         Refusal::Cannot => "still has accounts or aliases",

@@ -2,13 +2,13 @@
 
 use super::Admin;
 use super::accounts::existing;
-use super::errors::{accepted, unreadable};
+use super::errors::{explained, unreadable};
 use crate::directory::{local_domain, normalise_new_address};
 use mail_api::admin::{AdminError, AdminReply};
 use model::directory::DirectoryCommand;
 use model::directory::send_as::FromCheck;
 use model::limits::SEND_AS_PER_ACCOUNT_MAX;
-use model::{Feature, Refusal, Reply};
+use model::{Feature, Refusal};
 use std::collections::BTreeSet;
 
 pub(super) async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Result<AdminReply, AdminError> {
@@ -16,14 +16,9 @@ pub(super) async fn change(admin: &Admin, name: &str, senders: &[String], add: b
     let (account, _) = existing(admin, name)?;
     admin.needs_format(Feature::SendAs, "changing send-as addresses").await?;
     let (add, remove) = if add { (grants, Vec::new()) } else { (Vec::new(), grants) };
-    let refused = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
-    match admin.try_to_change_directory(DirectoryCommand::SendAs { account, add, remove }).await? {
-        Reply::Refused(Refusal::Limit) => refused(&too_many()),
-        Reply::Refused(Refusal::NotFound) => {
-            refused("sender not on the account's list, nothing removed; see: mailnode account send-as list")
-        }
-        reply => accepted(reply).map(|_| AdminReply::Done),
-    }
+    let reply = admin.try_to_change_directory(DirectoryCommand::SendAs { account, add, remove }).await?;
+    let unlisted = "sender not on the account's list, nothing removed; see: mailnode account send-as list";
+    explained(reply, name, &[(Refusal::Limit, &too_many()), (Refusal::NotFound, unlisted)]).map(|_| AdminReply::Done)
 }
 
 pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<AdminReply, AdminError> {
@@ -48,13 +43,14 @@ pub(super) fn parse_grants(senders: &[String]) -> Result<BTreeSet<String>, Strin
 }
 
 fn parse_grant(text: &str) -> Result<String, String> {
-    let (local, domain) = text.rsplit_once('@').unwrap_or(("", text));
+    // Without its `@`, a mistyped address would grant a whole domain.
+    let (local, domain) = text.rsplit_once('@').ok_or("expected an address, or @DOMAIN for a whole domain")?;
     if local.is_empty() {
         return local_domain(domain).map(|domain| format!("@{domain}")).map_err(|error| error.to_string());
     }
     let address = normalise_new_address(text).map_err(|error| error.to_string())?;
     // Spaces and semicolons separate the grants in an exported CSV file.
-    if address.contains(|letter: char| letter.is_whitespace() || "*;,\"<>".contains(letter)) {
+    if local.contains('@') || address.contains(|letter: char| letter.is_whitespace() || "*;,\"<>".contains(letter)) {
         return Err(format!("expected one plain address, or @{domain} for the whole domain"));
     }
     Ok(address)
@@ -72,12 +68,15 @@ mod tests {
     fn grants_are_normalised_or_rejected() {
         for (typed, stored) in [
             ("Scan@Example.ORG", "scan@example.org"),
-            ("Example.org", "@example.org"),
+            ("@Example.org", "@example.org"),
             ("@xn--bcher-kva.example", "@b\u{fc}cher.example"),
         ] {
             assert_eq!(parse_grant(typed).as_deref(), Ok(stored));
         }
         for typed in ["", "@", "a@", "*@example.org", "*.example.org", "Ann <a@example.org>", "a@x.org,b@x.org"] {
+            assert!(parse_grant(typed).is_err(), "{typed}");
+        }
+        for typed in ["scanner", "example.org", "a@@example.org"] {
             assert!(parse_grant(typed).is_err(), "{typed}");
         }
     }

@@ -124,6 +124,7 @@ impl<F: ContentFilter> InboundSession<F> {
                 .failure
                 .take()
                 .unwrap_or_else(|| Reply::try_later("The message was not stored, please send it again"));
+            self.services.metrics.messages_refused.increment();
             return vec![Verdict::Refuse(reply); RECIPIENTS_MAX];
         };
         let id = spool.id();
@@ -144,6 +145,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let message = match spool.finish(&self.services.hostname, findings, self.services.clock.now()).await {
             Ok(message) => message,
             Err(error) => {
+                self.services.metrics.messages_refused.increment();
                 return vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX];
             }
         };

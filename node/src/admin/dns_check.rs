@@ -40,10 +40,10 @@ async fn compare(dns: &Dns, addresses: &[IpAddr], record: &DnsRecordItem) -> Dns
             Answer::Trouble => unknown(),
             _ => item("missing", ""),
         },
-        _ if record.value.is_empty() => item("missing", "the host has no address"),
         _ => match dns.addresses(&name).await {
             Ok(found) if found.iter().any(|address| address.to_string() == record.value) => item("ok", ""),
             Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
+            _ if record.value.is_empty() => item("missing", "the host has no address"),
             _ => item("missing", ""),
         },
     }

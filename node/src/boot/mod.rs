@@ -361,7 +361,11 @@ fn permits_for_this_system() -> Permits {
     let files_max = rustix::process::getrlimit(rustix::process::Resource::Nofile).current.unwrap_or(u64::MAX);
     let (permits, percent) = Permits::for_open_files(files_max);
     if percent < 100 {
-        tracing::warn!(files_max, percent, "open file limit is low: session limits reduced to this percentage");
+        tracing::warn!(
+            files_max,
+            percent,
+            "open file limit is low, so session limits are reduced; raise LimitNOFILE or ulimit -Hn"
+        );
     }
     permits
 }

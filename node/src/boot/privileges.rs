@@ -181,7 +181,7 @@ fn parse(wanted: &str, users: &str, groups: &str) -> Result<User, impl Display> 
         Some(line) => (line[0].clone(), line[2].parse(), line[3].parse().ok()),
         None => (name.to_owned(), name.parse(), None),
     };
-    let uid: u32 = uid.map_err(|_| format!("not in {USERS}; use numeric IDs, such as 999:999"))?;
+    let uid: u32 = uid.map_err(|_| format!("not in {USERS}; create the user, or give numeric IDs, such as 999:999"))?;
     let groups: Vec<_> = groups.lines().map(fields).filter(|line| line.len() >= 4).collect();
     let gid: Option<u32> = match group {
         Some(group) => {

@@ -31,7 +31,7 @@ const VERSION: &str = if web::HAS_PAGE {
 };
 
 const AFTER_HELP: &str = "\
-Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET) or in the file given with
+Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET) or in the file given with \
 --config (as port-offset).
 
 Examples:
@@ -42,7 +42,7 @@ Examples:
   mailnode account list --json                   list accounts as JSON
   mailnode status --watch                        monitor node and cluster status
   mailnode token create                          print a join command for a new node
-  mailnode --join mail.example.org:7025 --token T     join a cluster
+  mailnode --join HOST:7025 --token-file FILE    join a cluster
 
 Exit codes:
   0  success
@@ -58,7 +58,7 @@ CSV needs a header line. Columns, in any order: address, name, password or hash,
 JSON Lines uses the same field names. Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
 Aliases and send-as entries are separated by spaces or semicolons in CSV, and are arrays in JSON.
 
-The whole file is validated first. Invalid lines are reported and skipped. Existing accounts are not changed,
+The whole file is validated first. Invalid lines are reported and skipped. Existing accounts are not changed, \
 so you can run the command again to resume an interrupted import.
 
 Examples:
@@ -267,7 +267,7 @@ pub enum AccountCommand {
         /// How its password is given
         #[command(flatten)]
         password: PasswordSource,
-        /// Grant administrator rights
+        /// Mark the account as an administrator, who may set their own quota by IMAP
         #[arg(long)]
         admin: bool,
     },

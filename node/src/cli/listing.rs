@@ -43,7 +43,7 @@ pub fn quotas(items: &[QuotaItem], how: Listing) -> Result<Exit, Failure> {
     let row = |item: &QuotaItem| {
         vec![item.of.clone(), used(item.used_bytes), limit(item.bytes), used(item.used_messages), limit(item.messages)]
     };
-    show(items, how, &["SCOPE", "BYTES USED", "LIMIT", "MESSAGES", "LIMIT"], row)
+    show(items, how, &["SCOPE", "BYTES USED", "BYTE LIMIT", "MESSAGES", "MESSAGE LIMIT"], row)
 }
 
 /// Limits on mail to destinations.

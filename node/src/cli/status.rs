@@ -30,12 +30,10 @@ fn text(report: &StatusReport) -> String {
     }
     let _ = writeln!(text, "groups    leading {} of {}", report.groups_led, report.groups);
     let _ = writeln!(text, "logs      {} entries, {} KiB", report.log_entries, report.log_bytes / 1024);
-    let _ = writeln!(
-        text,
-        "mail      {} domains, {} accounts, {} aliases",
-        report.domains, report.accounts, report.aliases
-    );
-    let _ = writeln!(text, "queue     {} messages", report.queued);
+    let domains = count(report.domains, "domain", "domains");
+    let accounts = count(report.accounts, "account", "accounts");
+    let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
+    let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
     let _ = writeln!(text, "sessions  {}", report.sessions);
     let _ = writeln!(text, "authority {}", report.cluster);
     for listener in &report.listeners {
@@ -45,6 +43,10 @@ fn text(report: &StatusReport) -> String {
         let _ = write!(text, "\n{}\n{}", table(&node_rows(&report.nodes)), table(&shard_rows(&report.shards)));
     }
     text
+}
+
+fn count(number: u64, singular: &str, plural: &str) -> String {
+    format!("{number} {}", if number == 1 { singular } else { plural })
 }
 
 fn duration(seconds: u64) -> String {

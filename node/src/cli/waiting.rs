@@ -16,6 +16,9 @@ fn until_done(mut look: impl FnMut() -> Result<Option<String>, Failure>) -> Resu
         }
         std::thread::sleep(CLI_WAIT_INTERVAL);
     }
+    if !last.is_empty() {
+        eprintln!("done");
+    }
     Ok(Exit::Done)
 }
 
@@ -42,7 +45,11 @@ fn left_on(client: &mut Client, name: &str) -> Result<Option<String>, Failure> {
     }
     let AdminReply::Shards(shards) = client.call(AdminCommand::ShardList)? else { return Err(unexpected()) };
     let left = shards.iter().filter(|shard| shard.replicas.iter().any(|replica| replica.node == name)).count();
-    Ok(Some(format!("{name} still has replicas of {left} groups")))
+    Ok(Some(if left == 0 {
+        format!("{name} is leaving")
+    } else {
+        format!("{name} still has replicas of {left} groups")
+    }))
 }
 
 fn find(client: &mut Client, name: &str) -> Result<Option<NodeItem>, Failure> {

@@ -103,7 +103,7 @@ pub(super) fn address(text: &str) -> Result<IpAddr, String> {
 }
 
 pub(super) fn socket_address(text: &str) -> Result<SocketAddr, String> {
-    text.parse().map_err(|_| "expected an address and port such as 192.0.2.1:53 or [2001:db8::1]:53".to_owned())
+    text.parse().map_err(|_| "expected an address and port such as 192.0.2.1:1234 or [2001:db8::1]:1234".to_owned())
 }
 
 /// A network, or one address as the network of itself.

@@ -89,7 +89,7 @@ pub struct Settings {
     #[arg(help_heading = TLS)]
     #[arg(long, env = "MAILNODE_CHANNEL_BINDING", hide_env = true)]
     pub channel_binding: bool,
-    /// Offer SCRAM-SHA-1 in IMAP for old clients; a password must first be set, or used with PLAIN, while this is on
+    /// Offer SCRAM-SHA-1 in IMAP for old clients. It works after the account's next password change or PLAIN login
     #[arg(help_heading = TLS)]
     #[arg(long, env = "MAILNODE_SCRAM_SHA1", hide_env = true)]
     pub scram_sha1: bool,
@@ -206,7 +206,7 @@ pub struct Settings {
     #[arg(help_heading = OUTBOUND)]
     #[arg(long, value_name = "DAYS", env = "MAILNODE_DKIM_ROTATION", hide_env = true, value_parser = parse::key_days)]
     pub dkim_rotation: Option<Duration>,
-    /// Maximum recipients per account and hour for submission on this node; 0 for no limit [default: 2000]
+    /// Maximum recipients per account and hour, in submission and JMAP on all nodes together; 0 for no limit [default: 2000]
     #[arg(help_heading = OUTBOUND)]
     #[arg(long, value_name = "N", env = "MAILNODE_RECIPIENTS_PER_HOUR", hide_env = true, value_parser = parse::number)]
     pub recipients_per_hour: Option<u32>,

@@ -68,7 +68,7 @@ fn advice(error: &io::Error) -> &'static str {
         io::ErrorKind::PermissionDenied => {
             " (ports below 1024 require privileges; use --port-offset 10000 to avoid them)"
         }
-        io::ErrorKind::AddrInUse => " (another program is using the port; use --port-offset to choose other ports)",
+        io::ErrorKind::AddrInUse => " (another program is using the port; stop that program, or choose another port)",
         _ => "",
     }
 }

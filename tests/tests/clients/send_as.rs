@@ -40,8 +40,12 @@ fn an_account_sends_as_what_an_administrator_allows() {
     assert!(said.contains("550 5.7.1") && said.contains("mailnode account send-as add"), "{said}");
     send(&world, SCANNER, USER).fails_with(EXIT_SENDER);
     assert!(!sends_by_jmap(&world, SCANNER));
+    let log = world.log();
+    assert!(log.lines().any(|line| line.contains("sender refused") && line.contains(SCANNER)), "{log}");
+    let metrics = world.program("curl").args([format!("http://{}/metrics", world.address("metrics"))]).run().ok();
+    assert!(metrics.contains("mailnode_messages_total{result=\"refused\"} 1\n"), "{metrics}");
 
-    world.cli(&["account", "send-as", "add", USER, "Scanner@Example.org", "shop.example"]);
+    world.cli(&["account", "send-as", "add", USER, "Scanner@Example.org", "@shop.example"]);
     send(&world, SCANNER, SCANNER).ok();
     send(&world, "bounces@shop.example", "Orders <orders@SHOP.example>").ok();
     send(&world, USER, "orders@eu.shop.example").fails_with(EXIT_MESSAGE);

@@ -15,6 +15,7 @@ Examples:
 pub enum QuotaCommand {
     /// Set a per-account quota; the most specific quota applies
     #[command(after_help = EXAMPLES)]
+    #[command(override_usage = "mailnode quota set [OPTIONS] <OF> <SIZE|--messages <MESSAGES>|--unlimited>")]
     #[command(group(ArgGroup::new("limit").required(true).multiple(true).args(["size", "messages", "unlimited"])))]
     Set {
         /// Account address, domain (applies to each of its accounts), or `default`
