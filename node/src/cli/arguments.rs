@@ -31,8 +31,8 @@ const VERSION: &str = if web::HAS_PAGE {
 };
 
 const AFTER_HELP: &str = "\
-Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET) or in the file given with \
---config (as port-offset).
+Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET)
+or in the file given with --config (as port-offset).
 
 Examples:
   mailnode                                       start a node with its data in ./mailnode-data
@@ -58,8 +58,8 @@ CSV needs a header line. Columns, in any order: address, name, password or hash,
 JSON Lines uses the same field names. Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
 Aliases and send-as entries are separated by spaces or semicolons in CSV, and are arrays in JSON.
 
-The whole file is validated first. Invalid lines are reported and skipped. Existing accounts are not changed, \
-so you can run the command again to resume an interrupted import.
+The whole file is validated first. Invalid lines are reported and skipped.
+Existing accounts are not changed, so running the command again resumes an interrupted import.
 
 Examples:
   mailnode account import accounts.csv --dry-run
