@@ -62,6 +62,7 @@ fn the_cli_changes_the_directory_and_its_exit_codes_tell() {
     let node = Node::start(directory.path()).unwrap();
     node.add_account("ann@example.org", "first of all");
     assert_eq!(messages(&node, "ann@example.org", "first of all"), 0);
+    assert_eq!(code(&node.cli(&["alias", "add", "abuse@example.org", "admin@example.org"])), 0);
     for (command, reason) in [
         ("account add ANN@example.org --generate", "already exists\n"),
         ("account add abuse@example.org --generate", "already exists as an alias"),
