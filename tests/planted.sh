@@ -4,12 +4,17 @@
 # table; fails when a fault is not caught, or when something is found without one.
 set -u
 cd "$(dirname "$0")/.." || exit 2
-# With a setting of its own for `faults`, cargo keeps this build beside the ordinary one and shares the dependencies.
-MAILNODE_FAULTS=1 cargo build --release --locked -p sim --config profile.release.package.faults.debug=false || exit 2
+# With a setting of its own for `faults`, cargo keeps this build beside the ordinary one. Naming `node` selects the
+# features of that one, so that they share the dependencies.
+MAILNODE_FAULTS=1 cargo build --release --locked -p node -p sim --bin sim \
+    --config profile.release.package.faults.debug=false || exit 2
 sim="${CARGO_TARGET_DIR:-target}/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"
 failed=0
+
+"$sim" --seeds "0..$control" >&2 &
+unplanted=$!
 
 echo '| fault | seeds until it was caught | what spoke |'
 echo '|---|---|---|'
@@ -23,7 +28,7 @@ for fault in $("$sim" --faults); do
         echo "| $fault | $((seed + 1)) (seed $seed) | $spoke |"
     fi
 done
-if ! "$sim" --seeds "0..$control" >&2; then
+if ! wait "$unplanted"; then
     echo "something is found where nothing is planted" >&2
     failed=1
 fi
