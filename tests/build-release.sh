@@ -17,7 +17,7 @@ if [ ! -x "$binary" ]; then
   sed -i '/^\[profile/,$d' "$source/Cargo.toml"
   sed -n '/^\[profile.release/,$p' Cargo.toml >> "$source/Cargo.toml"
   CXX=${CXX:-$PWD/.cargo/c++} cargo build --release --locked --manifest-path "$source/Cargo.toml" --target-dir "$target" \
-    --package node >&2
+    --config profile.release.debug=false --package node >&2
   # Moved, so that nobody takes it for today's binary. The next build links that one again.
   mkdir -p "${binary%/*}"
   mv "$target/release/mailnode" "$binary"
