@@ -17,5 +17,5 @@ WRAPPER
   MAILNODE_OLD_BINARY=$wrapper
 fi
 cd "$(dirname "$0")/.."
-cargo test --locked --workspace --test integration -- --ignored --exact \
+cargo test --locked --workspace --test processes -- --ignored --exact \
   three_nodes::upgraded::nodes_get_a_new_release_one_by_one_while_clients_work

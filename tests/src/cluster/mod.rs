@@ -2,9 +2,9 @@
 //! front of each cluster port, and everything that can happen to a machine or a cable.
 //!
 //! Each node has its own IP address in 127.0.0.0/8, made of this process's id and the cluster's number, so that it
-//! finds the same ports free whenever it starts again. Clusters take turns: under load, several at once starve each
-//! other on a small machine and finish no sooner.
+//! finds the same ports free whenever it starts again.
 
+mod permit;
 mod talk;
 mod wait;
 
@@ -14,6 +14,7 @@ pub use wait::wait_until;
 use crate::node::Node;
 use crate::relay::{Relays, Traffic, Way};
 use clients::clock;
+use permit::Permit;
 use rustix::process::Signal;
 use serde_json::Value;
 use std::env;
@@ -23,7 +24,6 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -52,7 +52,7 @@ pub struct Cluster {
     flags: Vec<String>,
     /// The first of its eight addresses.
     network: Ipv4Addr,
-    _turn: MutexGuard<'static, ()>,
+    _permit: Permit,
 }
 
 /// One node, running or not.
@@ -108,9 +108,8 @@ impl Cluster {
     }
 
     fn first_with(shape: Shape, flags: &[&str]) -> Cluster {
-        static TURN: Mutex<()> = Mutex::new(());
         let mut cluster = Cluster {
-            _turn: TURN.lock().unwrap_or_else(PoisonError::into_inner),
+            _permit: Permit::acquire(),
             members: Vec::new(),
             relays: shape.relays.then(|| Relays::new().expect("relays")),
             directory: tempfile::tempdir().expect("a directory"),
