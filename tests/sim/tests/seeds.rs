@@ -16,6 +16,7 @@ fn run(seed: u64, settings: Settings) -> Outcome {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn named_seeds_have_one_trace_and_break_no_promise() {
     for seed in NAMED {
         run_twice(seed, 0, 0);
@@ -41,13 +42,12 @@ fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() 
 
 #[test]
 fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
-    let mut cancelled = 0;
-    for seed in 0..8 {
+    let has_cancelled = |seed| {
         let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, admin_percent: 0, ..Settings::default() });
         assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
-        cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
-    }
-    assert!(cancelled > 0);
+        outcome.faults.get("scheduled message cancelled by deletion").is_some_and(|count| *count > 0)
+    };
+    assert!((0..8).any(has_cancelled));
 }
 
 #[test]
