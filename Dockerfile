@@ -22,8 +22,7 @@ ENTRYPOINT ["mailnode"]
 # The manifests and cargo's settings alone: while they do not change, RocksDB and the other dependencies come from Docker's cache.
 FROM rust:1.95-bookworm AS manifests
 COPY . /src
-RUN find /src -type f ! -name Cargo.toml ! -name Cargo.lock ! -path '/src/.cargo/*' ! -path '/src/cluster/no-histogram/*' -delete \
- && find /src -type d -empty -delete
+RUN /src/docker/skeleton.sh /skeleton
 
 # The webmail page: the compiler's image has no Node.
 FROM node:24-bookworm-slim AS page
@@ -39,11 +38,8 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/*
 ENV CARGO_INCREMENTAL=0
 WORKDIR /src
-COPY --from=manifests /src .
-# Every crate of ours is empty here, except the one that openraft needs.
-RUN for manifest in */Cargo.toml */*/Cargo.toml; do mkdir -p "${manifest%/*}/src" && touch "${manifest%/*}/src/lib.rs"; done \
- && echo 'fn main() {}' > node/src/main.rs \
- && cargo build --release --locked -p node
+COPY --from=manifests /skeleton .
+RUN cargo build --release --locked -p node
 COPY . .
 COPY --from=page /ui/dist /page
 ENV MAILNODE_PAGE_DIST=/page
