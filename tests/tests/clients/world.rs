@@ -19,8 +19,9 @@ const CERTIFICATE: &str = "tls/self-signed.pem";
 
 /// A node with an account, and a home for clients.
 pub struct World {
-    directory: tempfile::TempDir,
+    /// Dropped first: a running node must not lose its files.
     node: Node,
+    directory: tempfile::TempDir,
 }
 
 impl World {
