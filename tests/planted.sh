@@ -4,10 +4,10 @@
 # table; fails when a fault is not caught, or when something is found without one.
 set -u
 cd "$(dirname "$0")/.." || exit 2
-# With a setting of its own for `faults`, cargo keeps this build beside the ordinary one. Naming `node` selects the
+# Without line tables it compiles faster, and cargo keeps it beside the ordinary build. Naming `node` selects the
 # features of that one, so that they share the dependencies.
 MAILNODE_FAULTS=1 cargo build --release --locked -p node -p sim --bin sim \
-    --config profile.release.package.faults.debug=false || exit 2
+    --config profile.release.debug=false || exit 2
 sim="${CARGO_TARGET_DIR:-target}/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"
