@@ -2,7 +2,7 @@
 
 use super::exit::{Exit, Failure};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, ClientError, NodeItem, RemovedAccount};
+use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, NodeItem, RemovedAccount};
 use crate::limits::CLI_WAIT_INTERVAL;
 
 /// Returns when `look` finds nothing more to wait for; until then it gives what is left.
@@ -35,6 +35,10 @@ pub fn for_removal(client: &mut Client, name: &str) -> Result<Exit, Failure> {
     let is_asked = find(client, name)?.is_some_and(|node| node.here);
     until_done(|| match left_on(client, name) {
         Err(Failure::Client(ClientError::Broken(_) | ClientError::NotRunning(_))) if is_asked => Ok(None),
+        // It gives up its replica of the directory before it stops.
+        Err(Failure::Client(ClientError::Node(AdminError::Unavailable(_)))) if is_asked => {
+            Ok(Some(format!("{name} is leaving")))
+        }
         left => left,
     })
 }

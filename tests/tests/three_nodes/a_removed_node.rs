@@ -39,6 +39,16 @@ fn it_ends_and_its_machine_joins_as_a_new_node() {
 
 #[test]
 #[ignore = "long: .ci/full processes"]
+fn it_can_wait_for_its_own_removal() {
+    let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
+    let removed = cluster.cli(2, &["node", "remove", "n3", "--wait"]);
+    assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
+    assert_told(&mut cluster, 2);
+    cluster.finish();
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
 fn one_that_was_down_meanwhile_learns_it_when_it_comes_back() {
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {
