@@ -113,6 +113,13 @@ fn record(name: String, kind: &str, value: String, comment: &str) -> DnsRecordIt
 
 /// Where mail for the domain goes, and from where it comes. The source addresses of the `unanswered` nodes are unknown.
 fn mail_records(domain: &str, hosts: &[Host], unanswered: &[String]) -> Vec<DnsRecordItem> {
+    if hosts.is_empty() {
+        // An SPF record without hosts would forbid all mail of the domain.
+        let comment = format!(
+            "No MX, SPF or SRV records: the host name has no domain; restart the node with --hostname mail.{domain} or similar"
+        );
+        return vec![record(format!("{domain}."), "MX", String::new(), &comment)];
+    }
     let mut records: Vec<DnsRecordItem> = hosts
         .iter()
         .enumerate()

@@ -24,6 +24,7 @@ pub async fn check(dns: &Dns, addresses: &[IpAddr], records: &mut [DnsRecordItem
 async fn compare(dns: &Dns, addresses: &[IpAddr], record: &DnsRecordItem) -> DnsCheckItem {
     let name = record.name.trim_end_matches('.').to_owned();
     match record.kind.as_str() {
+        "MX" if record.value.is_empty() => item("missing", "the host name has no domain; set --hostname"),
         "MX" => named(dns.answer(&Question::Exchanges(name)).await, record, "the MX records point to"),
         "PTR" => named(names_of(dns, &record.name).await, record, "the PTR record points to"),
         "SRV" => service(dns.services(&name).await, &record.value),
