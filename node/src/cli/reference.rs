@@ -34,6 +34,7 @@ const LOG_FILTER: &str = "\
 ## Log level
 
 `MAILNODE_LOG` sets the log filter in the syntax of tracing's `EnvFilter`. It has no flag and no key in the file.
+A filter without an overall level, such as `mail=debug`, is added to the default, which is `info`.
 ";
 
 const LISTENERS_INTRO: &str = "\

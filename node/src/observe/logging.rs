@@ -2,25 +2,21 @@
 //! never holds up a session; when it falls far behind, lines are dropped rather than memory filled.
 
 use super::log_batching::Gathering;
-use super::trace;
+use super::{log_filter, trace};
 use crate::config::LogFormat;
 use crate::terminal::printable::{PrintableLines, printable_json};
 use chrono::{SecondsFormat, Utc};
 use serde_json::{Map, Value};
 use std::io::{self, BufWriter, Stderr, Write};
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
+use tracing_subscriber::fmt;
 use tracing_subscriber::layer::{Layer, SubscriberExt};
 use tracing_subscriber::util::SubscriberInitExt;
-use tracing_subscriber::{EnvFilter, fmt};
 
 /// Lines that may wait to be written.
 const LINES_WAITING_MAX: usize = 16 * 1024;
 /// Lines are written together up to `PIPE_BUF`, so that a pipe does not mix them with those of other processes.
 const WRITE_BYTES: usize = 4096;
-/// Logged by default; `MAILNODE_LOG` changes it in the notation of tracing's `EnvFilter`. What openraft calls errors is
-/// logged by `cluster` with the group it is about, and each group that stops as it should has some. html5ever warns about
-/// the markup of mail, once for each misplaced tag in a table.
-const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn,html5ever=error";
 
 /// Writes what is left when dropped.
 pub struct Telemetry {
@@ -71,7 +67,7 @@ pub fn start(format: LogFormat) -> Telemetry {
     let builder = NonBlockingBuilder::default().buffered_lines_limit(LINES_WAITING_MAX).lossy(true);
     let lines = BufWriter::with_capacity(WRITE_BYTES, io::stderr());
     let (writer, guard) = builder.finish(Output { lines, gathering: Gathering::default() });
-    let filter = EnvFilter::try_from_env("MAILNODE_LOG").unwrap_or_else(|_| EnvFilter::new(DEFAULT_FILTER));
+    let (filter, warning) = log_filter::parse(&std::env::var("MAILNODE_LOG").unwrap_or_default());
     let is_json = format == LogFormat::Json;
     // Log lines repeat what remote servers and clients say.
     let printable = move || PrintableLines::new(writer.clone(), is_json);
@@ -85,5 +81,8 @@ pub fn start(format: LogFormat) -> Telemetry {
         LogFormat::Text => log.with(lines.with_ansi(false).with_filter(filter)).try_init(),
         LogFormat::Json => log.with(lines.json().flatten_event(true).with_filter(filter)).try_init(),
     };
+    if let Some(warning) = warning {
+        tracing::warn!("{warning}");
+    }
     Telemetry { _guard: guard }
 }

@@ -2,5 +2,6 @@
 
 pub(crate) mod journal;
 mod log_batching;
+mod log_filter;
 pub mod logging;
 pub(crate) mod trace;

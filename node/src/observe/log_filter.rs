@@ -1,0 +1,23 @@
+//! Turns `MAILNODE_LOG` into a filter. A mistake in it causes a warning, and never silences the log.
+
+use tracing_subscriber::EnvFilter;
+use tracing_subscriber::filter::LevelFilter;
+
+/// What openraft calls errors is logged by `cluster` with the group it is about, and each group that stops as it should
+/// has some. html5ever warns about the markup of mail, once for each misplaced tag in a table.
+const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn,html5ever=error";
+
+/// The filter, and a warning for the operator. Directives without an overall level are added to the default.
+pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
+    let directives = Vec::from_iter(text.split(',').map(str::trim).filter(|directive| !directive.is_empty()));
+    let is_level = |directive: &str| directive.parse::<LevelFilter>().is_ok();
+    let defaults = if directives.iter().copied().any(is_level) { &[][..] } else { &[DEFAULT_FILTER] };
+    match EnvFilter::try_new([defaults, &directives].concat().join(",")) {
+        Ok(filter) => {
+            let word = directives.iter().find(|word| word.chars().all(char::is_alphabetic) && !is_level(word));
+            let warning = "is not a level (error, warn, info, debug, trace), so it is taken as a module name";
+            (filter, word.map(|word| format!("MAILNODE_LOG: {word} {warning}")))
+        }
+        Err(error) => (EnvFilter::new(DEFAULT_FILTER), Some(format!("MAILNODE_LOG is ignored: {error}"))),
+    }
+}
