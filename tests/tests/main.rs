@@ -3,6 +3,7 @@
 
 mod clients;
 mod company_day;
+mod diagnostics;
 mod documents;
 mod failed_logins;
 mod formats;

@@ -62,7 +62,7 @@ fn a_command_to_a_stopped_process_ends_and_says_how_it_goes_on() {
     node.signal(Signal::CONT);
     let said = stderr(&status);
     assert_eq!(code(&status), 3, "{said}");
-    assert!(said.contains("no response to Status") && said.contains(&format!("kill -CONT {}", node.pid())), "{said}");
+    assert!(said.contains("no response to `status`") && said.contains(&format!("kill -CONT {}", node.pid())), "{said}");
     assert_eq!(code(&node.cli(&["status"])), 0);
 }
 

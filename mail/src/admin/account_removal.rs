@@ -25,7 +25,7 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
     }
     let (address, shard) = (found.address, found.shard);
     let account_address = address.clone();
-    let (aliases, still_there) = admin.read_directory(move |rows| leading_to(rows, &account_address)).await?;
+    let (aliases, mut still_there) = admin.read_directory(move |rows| leading_to(rows, &account_address)).await?;
     // Before the account: what is cut short here is finished when the command is repeated.
     for alias in &aliases {
         let tombstone =
@@ -42,6 +42,10 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
         }
     };
     cluster::runtime::spawn(services.stop.clone().run_until_cancelled_owned(removing));
+    if found.admin && matches!(admin.read_directory(view::first_admin).await, Ok(None)) {
+        still_there
+            .insert(0, "postmaster (needs an alias or a new administrator: mailnode account add --admin)".to_owned());
+    }
     Ok(AdminReply::Removed(RemovedAccount { id: account.0, shard: shard.0, aliases, still_there }))
 }
 

@@ -9,6 +9,7 @@ use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail_api::admin::{AdminError, AdminReply, AliasItem, DomainItem, Page};
 use model::directory::row::DomainRow;
 use model::directory::{DirectoryCommand, view};
+use model::limits::{ALIAS_TARGETS_MAX, LOCAL_PART_BYTES_MAX};
 use model::{Read, ReadError, Refusal};
 
 pub(super) async fn add_domain(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
@@ -49,7 +50,12 @@ pub(super) async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str
 pub(super) async fn add_alias(admin: &Admin, alias: &str, targets: &[String]) -> Result<AdminReply, AdminError> {
     let targets = targets.iter().map(|target| target_address(admin, target)).collect::<Result<_, _>>()?;
     let command = DirectoryCommand::SetAlias { address: new_address(admin, alias)?, targets };
-    let wording = [(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, "already exists as an account")];
+    let limits = format!(
+        "an alias can have at most {ALIAS_TARGETS_MAX} targets, each with a local part of \
+         at most {LOCAL_PART_BYTES_MAX} octets"
+    );
+    let wording =
+        [(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, "already exists as an account"), (Refusal::Limit, &limits)];
     explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     Ok(AdminReply::Done)
 }

@@ -6,6 +6,7 @@ use model::{ReadError, Refusal, Reply};
 
 pub(super) const NO_ACCOUNT: &str = "no such account, see: mailnode account list";
 pub(super) const NO_DOMAIN: &str = "no such domain, see: mailnode domain list";
+pub(super) const NO_LEADER: &str = "too few nodes are reachable, or no leader is elected yet; see: mailnode status";
 pub(super) const NOT_LOCAL: &str = "its domain is not local; add it with: mailnode domain add";
 
 /// A refusal is an error.
@@ -40,9 +41,7 @@ pub fn unreadable(error: ReadError) -> AdminError {
 pub(super) fn unavailable(error: &ProposeError) -> AdminError {
     AdminError::Unavailable(match error {
         ProposeError::Unknown => "the outcome is unknown: check the result and repeat the command if needed".to_owned(),
-        ProposeError::Unavailable | ProposeError::NotLeader { .. } => {
-            "too few nodes are reachable, or no leader is elected yet; see: mailnode status".to_owned()
-        }
+        ProposeError::Unavailable | ProposeError::NotLeader { .. } => NO_LEADER.to_owned(),
         other => other.to_string(),
     })
 }

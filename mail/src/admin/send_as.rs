@@ -6,7 +6,7 @@ use super::errors::{explained, unreadable};
 use crate::directory::{local_domain, normalise_new_address};
 use mail_api::admin::{AdminError, AdminReply};
 use model::directory::DirectoryCommand;
-use model::directory::send_as::FromCheck;
+use model::directory::send_as::{self, FromCheck};
 use model::limits::SEND_AS_PER_ACCOUNT_MAX;
 use model::{Feature, Refusal};
 use std::collections::BTreeSet;
@@ -15,10 +15,13 @@ pub(super) async fn change(admin: &Admin, name: &str, senders: &[String], add: b
     let grants = Vec::from_iter(parse_grants(senders).map_err(AdminError::Refused)?);
     let (account, _) = existing(admin, name)?;
     admin.needs_format(Feature::SendAs, "changing send-as addresses").await?;
+    let listed = admin.read_directory(move |rows| send_as::grants(rows, account)).await?;
+    let missing = grants.iter().find(|grant| !listed.contains(*grant)).map_or("a sender", String::as_str);
+    let unlisted =
+        format!("{missing} is not on the account's list, nothing removed; see: mailnode account send-as list");
     let (add, remove) = if add { (grants, Vec::new()) } else { (Vec::new(), grants) };
     let reply = admin.try_to_change_directory(DirectoryCommand::SendAs { account, add, remove }).await?;
-    let unlisted = "sender not on the account's list, nothing removed; see: mailnode account send-as list";
-    explained(reply, name, &[(Refusal::Limit, &too_many()), (Refusal::NotFound, unlisted)]).map(|_| AdminReply::Done)
+    explained(reply, name, &[(Refusal::Limit, &too_many()), (Refusal::NotFound, &unlisted)]).map(|_| AdminReply::Done)
 }
 
 pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<AdminReply, AdminError> {

@@ -1,7 +1,7 @@
 //! The entry point of administration: dispatches each command, logs its outcome, and holds what the commands share.
 
 use super::account_import::{self, ShardCounts};
-use super::errors::{accepted, unavailable, unreadable};
+use super::errors::{NO_LEADER, accepted, unavailable, unreadable};
 use super::quorum::lost_quorum;
 use super::{LocalCommand, LocalNode};
 use super::{
@@ -114,6 +114,7 @@ impl Admin {
     /// What cannot be done without a quorum names the group, the missing nodes and the next command.
     fn with_lost_quorum(&self, error: AdminError) -> AdminError {
         match (error, lost_quorum(&self.services.cluster, &self.services.directory)) {
+            (AdminError::Unavailable(reason), Some(loss)) if reason == NO_LEADER => AdminError::Unavailable(loss),
             (AdminError::Unavailable(reason), Some(loss)) => AdminError::Unavailable(format!("{reason}: {loss}")),
             (error, _) => error,
         }
@@ -195,7 +196,7 @@ fn changes_directory(command: &AdminCommand) -> bool {
     let leaves_directory_alone = matches!(
         command,
         AccountAccess { .. }
-            | Access { change: AccessChange::ListPasskeys | AccessChange::RemovePasskey { .. }, .. }
+            | Access { change: AccessChange::RemovePasskey { .. }, .. }
             | Transfer { .. }
             | QueueChange { .. }
             | NodeAddress { .. }
@@ -208,7 +209,7 @@ fn changes_directory(command: &AdminCommand) -> bool {
 impl mail_api::AdminService for Admin {
     fn handle(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
         async move {
-            let (said, changes) = (format!("{command:?}"), command.changes());
+            let (said, changes) = (command.to_string(), command.changes());
             let result = self.run(command).await.map_err(|error| self.with_lost_quorum(error));
             match &result {
                 Ok(_) if changes => tracing::info!(command = said, "admin"),

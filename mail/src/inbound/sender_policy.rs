@@ -54,6 +54,10 @@ fn not_yours(user: &Account, address: &str) -> String {
     let shown = |text: &str| {
         text.chars().map(|one| if one.is_ascii_graphic() { one } else { '?' }).take(150).collect::<String>()
     };
+    if !address.contains('@') {
+        let (address, own) = (shown(address), shown(&user.address));
+        return format!("You cannot send as {address}: the address needs a domain, as in {own}");
+    }
     format!(
         "You cannot send as {}: the account {} has no such address. \
          An administrator can allow it with: mailnode account send-as add",

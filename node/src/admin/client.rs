@@ -28,7 +28,7 @@ pub enum ClientError {
     #[error("the node with data directory {data} belongs to another user", data = .0.display())]
     Forbidden(PathBuf),
     /// The node is there and does not answer in time.
-    #[error("no response to {asked} within {seconds} s: {cause}")]
+    #[error("no response to `{asked}` within {seconds} s: {cause}")]
     Silent {
         /// The command.
         asked: String,
@@ -78,7 +78,7 @@ impl Client {
     /// When the node refuses it or does not answer in time.
     pub fn call(&mut self, command: AdminCommand) -> Result<AdminReply, ClientError> {
         let patience = if command.changes() { self.change_patience } else { self.look_patience };
-        let asked = format!("{command:?}");
+        let asked = command.to_string();
         self.stream.set_write_timeout(Some(patience))?;
         self.stream.set_read_timeout(Some(patience))?;
         let request = frame::encode(&Request { version: VERSION, command })?;

@@ -150,7 +150,7 @@ mod tests {
             { client }.call(AdminCommand::Status).unwrap_err().to_string()
         });
         let text = asked.await.unwrap();
-        assert!(text.contains("no response to Status") && text.contains(&std::process::id().to_string()), "{text}");
+        assert!(text.contains("no response to `status`") && text.contains(&std::process::id().to_string()), "{text}");
     }
 
     #[test]

@@ -224,7 +224,7 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
         log_bounds: cluster::LogBounds::default(),
         busy_proposals: cluster::limits::BUSY_PROPOSALS,
         network: None,
-        progress: Arc::new(|done, of| tracing::info!("log replay: {done} of {of}")),
+        progress: Arc::new(|done, of| tracing::info!("replaying the log: {done} of {of} entries")),
     };
     Cluster::start(options).await.map_err(|error| match error {
         cluster::StartError::Removed => BootError::Removed(config.data.clone()),
@@ -364,7 +364,7 @@ fn permits_for_this_system() -> Permits {
         tracing::warn!(
             files_max,
             percent,
-            "open file limit is low, so session limits are reduced; raise LimitNOFILE or ulimit -Hn"
+            "open file limit is low, so session limits are reduced to {percent}%; raise LimitNOFILE or ulimit -Hn"
         );
     }
     permits

@@ -167,6 +167,7 @@ pub enum Command {
     )]
     Trace {
         /// Message ID, or an address to show its recent messages
+        #[arg(value_name = "ID_OR_ADDRESS")]
         about: String,
         /// How it is shown
         #[command(flatten)]

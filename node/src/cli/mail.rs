@@ -88,10 +88,13 @@ fn show(report: &Report, done: Result<(), Stop>, how: Listing) -> Result<Exit, F
     } else {
         let Report { copied, bytes, already_there, problem_count, .. } = report;
         let bytes = HumanBytes(*bytes);
-        print(&format!("{copied} copied ({bytes}), {already_there} already present, {problem_count} problems\n"))?;
+        let problems = if *problem_count == 1 { "problem" } else { "problems" };
+        print(&format!("{copied} copied ({bytes}), {already_there} already present, {problem_count} {problems}\n"))?;
     }
     if let Err(stop) = done {
-        eprintln!("mailnode: incomplete; run the command again to resume");
+        if report.copied + report.already_there > 0 {
+            eprintln!("mailnode: incomplete; run the command again to resume");
+        }
         return Err(failure(stop));
     }
     Ok(if report.problem_count == 0 { Exit::Done } else { Exit::Refused })

@@ -38,12 +38,14 @@ fn an_account_sends_as_what_an_administrator_allows() {
     let Some(world) = World::start(&["swaks", "curl"]) else { return };
     let said = send(&world, USER, SCANNER).fails_with(EXIT_MESSAGE);
     assert!(said.contains("550 5.7.1") && said.contains("mailnode account send-as add"), "{said}");
+    let said = send(&world, USER, "root (Cron Daemon)").fails_with(EXIT_MESSAGE);
+    assert!(said.contains("550 5.7.1") && said.contains("needs a domain"), "{said}");
     send(&world, SCANNER, USER).fails_with(EXIT_SENDER);
     assert!(!sends_by_jmap(&world, SCANNER));
     let log = world.log();
     assert!(log.lines().any(|line| line.contains("sender refused") && line.contains(SCANNER)), "{log}");
     let metrics = world.program("curl").args([format!("http://{}/metrics", world.address("metrics"))]).run().ok();
-    assert!(metrics.contains("mailnode_messages_total{result=\"refused\"} 1\n"), "{metrics}");
+    assert!(metrics.contains("mailnode_messages_total{result=\"refused\"} 2\n"), "{metrics}");
 
     world.cli(&["account", "send-as", "add", USER, "Scanner@Example.org", "@shop.example"]);
     send(&world, SCANNER, SCANNER).ok();

@@ -315,7 +315,7 @@ impl AdminCommand {
                 | DomainList(_)
                 | Dkim { change: DkimChange::List, .. }
                 | DnsRecords { .. }
-                | Access { change: AccessChange::List, .. }
+                | Access { change: AccessChange::List | AccessChange::ListPasskeys, .. }
                 | Quota { change: QuotaChange::Show, .. }
                 | QuotaList
                 | GroupList
@@ -340,70 +340,6 @@ impl AdminCommand {
                 | ShardRepair { write: false, .. }
                 | ShardRebalance { dry_run: true }
         )
-    }
-}
-
-/// Shows which command, never a password.
-impl std::fmt::Debug for AdminCommand {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        use AdminCommand::*;
-        match self {
-            AccountAdd { address, .. } => write!(out, "AccountAdd({address})"),
-            AccountPassword { address, .. } => write!(out, "AccountPassword({address})"),
-            AccountCheck { accounts } => write!(out, "AccountCheck({} accounts)", accounts.len()),
-            AccountImport { accounts } => write!(out, "AccountImport({} accounts)", accounts.len()),
-            AccountExport { after } => write!(out, "AccountExport({after})"),
-            Transfer { address } => write!(out, "Transfer({address})"),
-            AliasExport { after } => write!(out, "AliasExport({after:?})"),
-            Status => out.write_str("Status"),
-            DomainAdd { name } => write!(out, "DomainAdd({name})"),
-            DomainRemove { name } => write!(out, "DomainRemove({name})"),
-            Dkim { domain, change } => write!(out, "Dkim({domain}, {change:?})"),
-            DnsRecords { domain, .. } => write!(out, "DnsRecords({domain})"),
-            CatchAll { domain, target } => write!(out, "CatchAll({domain}, {target:?})"),
-            Access { address, change } => write!(out, "Access({address}, {change:?})"),
-            AccountAccess { address, .. } => write!(out, "AccountAccess({address})"),
-            AccountRemove { address } => write!(out, "AccountRemove({address})"),
-            AccountLeft { account, shard } => write!(out, "AccountLeft({account}, shard {shard})"),
-            AccountEnable { address, enabled } => write!(out, "AccountEnable({address}, {enabled})"),
-            AccountShare { address, shared } => write!(out, "AccountShare({address}, {shared})"),
-            Group { name, members, add } => write!(out, "Group({name}, {members:?}, add: {add})"),
-            AccountShow { address } => write!(out, "AccountShow({address})"),
-            AccountSendAs { address, senders, add } => write!(out, "AccountSendAs({address}, {senders:?}, add: {add})"),
-            FromCheck { enforce } => write!(out, "FromCheck(enforce: {enforce:?})"),
-            GroupList => out.write_str("GroupList"),
-            Quota { of, change } => write!(out, "Quota({of}, {change:?})"),
-            SieveSet { name, text } => write!(out, "Sieve({name}, {} bytes)", text.as_ref().map_or(0, String::len)),
-            SieveList => out.write_str("SieveList"),
-            SieveFailures { address } => write!(out, "SieveFailures({address})"),
-            QuotaList => out.write_str("QuotaList"),
-            AliasAdd { address, targets } => write!(out, "AliasAdd({address}, {targets:?})"),
-            AliasRemove { address } => write!(out, "AliasRemove({address})"),
-            QueueShow { id } => write!(out, "Queue({id})"),
-            Trace { about } => write!(out, "Trace({about})"),
-            ReportList { domain } => write!(out, "Reports({domain:?})"),
-            QueueChange { id, change } => write!(out, "Queue({id}, {change:?})"),
-            SendingLimit { of, change } => write!(out, "SendingLimit({of}, {change:?})"),
-            SendingLimitList => out.write_str("SendingLimitList"),
-            TokenCreate { valid_seconds } => write!(out, "TokenCreate({valid_seconds} s)"),
-            TokenList => out.write_str("TokenList"),
-            TokenRevoke { id } => write!(out, "TokenRevoke({id})"),
-            NodeList => out.write_str("NodeList"),
-            NodeAddress { name, address } => write!(out, "NodeAddress({name}, {address})"),
-            NodeDrain { name } => write!(out, "NodeDrain({name})"),
-            NodeUndrain { name } => write!(out, "NodeUndrain({name})"),
-            NodeRemove { name } => write!(out, "NodeRemove({name})"),
-            NodeReplace { old, new } => write!(out, "NodeReplace({old}, {new})"),
-            ShardList => out.write_str("ShardList"),
-            ShardMove { shard, from, to } => write!(out, "ShardMove({shard}, {from}, {to})"),
-            ShardRepair { shard, write, skip_entry } => {
-                write!(out, "ShardRepair({shard}, write: {write}, skip entry: {skip_entry:?})")
-            }
-            ShardRebalance { dry_run } => write!(out, "ShardRebalance(dry run: {dry_run})"),
-            DomainList(page) | AccountList(page) | AliasList(page) | QueueList { page, .. } => {
-                write!(out, "List({page:?})")
-            }
-        }
     }
 }
 

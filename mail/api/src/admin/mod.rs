@@ -2,6 +2,7 @@
 
 mod access;
 mod command;
+mod display;
 mod group;
 mod identity;
 mod items;

@@ -72,7 +72,7 @@ const COMMON: [&str; 60] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Weak {
     /// Shorter than [`CHARACTERS_MIN`].
-    #[error("the password is too short: at least {CHARACTERS_MIN} characters are required")]
+    #[error("the password is too short: it has fewer than {CHARACTERS_MIN} characters")]
     Short,
     /// One of those that are tried first.
     #[error("the password is too common")]

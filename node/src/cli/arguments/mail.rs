@@ -6,8 +6,9 @@ use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
 const MAILDIR_HELP: &str = "\
-Reads Maildir++ and Dovecot layouts, including flags, keywords, dates and subscriptions. Run it as a user who can
-read both the Maildir and the node's data directory. Run it again to import mail that has arrived since.
+Reads Maildir++ and Dovecot layouts, including flags, keywords, dates and subscriptions.
+Run it as a user who can read both the Maildir and the node's data directory.
+Run it again to import mail that has arrived since.
 
 Examples:
   mailnode import maildir ann@example.org /var/vmail/example.org/ann/Maildir --dry-run

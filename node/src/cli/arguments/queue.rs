@@ -62,6 +62,7 @@ pub enum QueueCommand {
     #[command(group(ArgGroup::new("change").required(true).multiple(true).args(["connections", "per_minute", "remove"])))]
     Limit {
         /// Domain, relay such as mx.example.net:25, `default`, `source:ADDRESS` (see --source-address), or `source:all`
+        #[arg(value_name = "DESTINATION")]
         of: String,
         /// Maximum concurrent connections
         #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]

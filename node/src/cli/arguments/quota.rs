@@ -15,10 +15,11 @@ Examples:
 pub enum QuotaCommand {
     /// Set a per-account quota; the most specific quota applies
     #[command(after_help = EXAMPLES)]
-    #[command(override_usage = "mailnode quota set [OPTIONS] <OF> <SIZE|--messages <MESSAGES>|--unlimited>")]
+    #[command(override_usage = "mailnode quota set [OPTIONS] <SCOPE> <SIZE|--messages <MESSAGES>|--unlimited>")]
     #[command(group(ArgGroup::new("limit").required(true).multiple(true).args(["size", "messages", "unlimited"])))]
     Set {
         /// Account address, domain (applies to each of its accounts), or `default`
+        #[arg(value_name = "SCOPE")]
         of: String,
         /// Maximum total size of messages, such as 500M, 5G or 1T
         #[arg(value_parser = parse_size)]
@@ -33,11 +34,13 @@ pub enum QuotaCommand {
     /// Remove a quota, so that the domain or default quota applies
     Remove {
         /// Account address, domain, or `default`
+        #[arg(value_name = "SCOPE")]
         of: String,
     },
     /// Show a quota and current usage
     Show {
         /// Account address, domain, or `default`
+        #[arg(value_name = "SCOPE")]
         of: String,
         /// How it is shown
         #[command(flatten)]
