@@ -54,8 +54,10 @@ Exit codes:
   6  node was removed from the cluster";
 
 const IMPORT_HELP: &str = "\
-CSV needs a header line. Columns, in any order: address, name, password or hash, aliases, admin, disabled, send_as.
-JSON Lines uses the same field names. Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
+CSV needs a header line.
+Columns, in any order: address, name, password or hash, aliases, admin, disabled, send_as.
+JSON Lines uses the same field names.
+Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
 Aliases and send-as entries are separated by spaces or semicolons in CSV, and are arrays in JSON.
 
 The whole file is validated first. Invalid lines are reported and skipped.
@@ -274,7 +276,7 @@ pub enum AccountCommand {
     },
     /// Change an account's password
     #[command(
-        after_help = "Closes sessions and connections that used the old password. App passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
+        after_help = "Closes sessions and connections that used the old password.\nApp passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
     )]
     Password {
         /// Account address
@@ -285,7 +287,7 @@ pub enum AccountCommand {
     },
     /// Print a temporary password for IMAP access to an account on this node, for migration
     #[command(
-        after_help = "The account's own password is unchanged. The temporary one cannot send mail and expires when the node restarts.\nExample:\n  mailnode account access ann@example.org --valid 2d"
+        after_help = "The account's own password is unchanged.\nThe temporary one cannot send mail and expires when the node restarts.\nExample:\n  mailnode account access ann@example.org --valid 2d"
     )]
     Access {
         /// Account address

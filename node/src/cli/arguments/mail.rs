@@ -23,7 +23,8 @@ Examples:
   mailnode import imap ann@example.org old.example.org --user 'ann*master' --password-file master";
 
 pub(super) const EXPORT_HELP: &str = "\
-A Maildir export keeps flags, keywords, dates, UIDs and subscriptions. Run the command again to update it.
+A Maildir export keeps flags, keywords, dates, UIDs and subscriptions.
+Run the command again to update it.
 
 Example:
   mailnode export ann@example.org ann-mail";

@@ -5,7 +5,8 @@ use clap::{Subcommand, ValueEnum};
 
 const EXAMPLE: &str = "\
 An account can always send as its own address and as aliases that lead to it.
-A domain includes the addresses of other accounts in it, but no subdomains. It does not have to be local.
+A domain includes the addresses of other accounts in it, but no subdomains.
+It does not have to be local.
 
 Examples:
   mailnode account send-as add printer@example.org scanner@example.org

@@ -5,7 +5,8 @@ use clap::Subcommand;
 use std::path::PathBuf;
 
 const GLOBAL_HELP: &str = "\
-The scripts named `before` and `after` run for every message, before and after the recipient's own script.
+The scripts named `before` and `after` run for every message,
+before and after the recipient's own script.
 Other scripts run only when included: include :global \"NAME\";";
 
 /// `sieve global …`
@@ -46,7 +47,7 @@ pub enum SieveCommand {
     },
     /// Trace a script against a message without storing or sending anything
     #[command(
-        after_help = "Assumes that every mailbox exists, no message is a duplicate, and there are no contacts or annotations.\n\
+        after_help = "Assumes that every mailbox exists, no message is a duplicate,\nand there are no contacts or annotations.\n\
         Included scripts are read from the script's directory, as NAME or NAME.sieve.\nExample:\n  mailnode sieve test rules.sieve message.eml --from ann@example.net"
     )]
     Test {
