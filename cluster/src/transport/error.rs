@@ -101,6 +101,7 @@ impl Code {
 /// The reason why a connection ended, as text.
 pub(super) fn describe(error: &ConnectionError) -> String {
     match error {
+        ConnectionError::ApplicationClosed(close) if close.reason.is_empty() => "aborted by peer".into(),
         ConnectionError::ApplicationClosed(close) => String::from_utf8_lossy(&close.reason).into_owned(),
         ConnectionError::TimedOut => "connection timed out".into(),
         ConnectionError::Reset => "the peer restarted".into(),
