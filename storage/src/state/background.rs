@@ -116,6 +116,10 @@ impl Background {
         };
         let all = groups;
         let groups: Vec<_> = all.iter().filter(|group| group.meta.lock().recovered).cloned().collect();
+        // A group may recover long after the start, and needs the staged bodies until then.
+        if groups.len() == all.len() {
+            core.bodies.settle_staging();
+        }
         for group in groups.iter().filter(|group| group.meta.lock().has_names_due()) {
             start_naming(group, rounds_now(group));
         }

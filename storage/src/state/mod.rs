@@ -157,6 +157,7 @@ impl GroupState {
     }
 
     /// Whether every body that rows name is whole.
+    #[cfg(test)]
     pub(crate) fn is_recovered(&self) -> bool {
         self.shared.meta.lock().recovered
     }

@@ -190,10 +190,6 @@ impl Store {
             self.inner.groups.lock().insert(*group, opened);
         }
         progress(groups.len(), groups.len());
-        // What a group that is not recovered needs may lie there.
-        if self.inner.groups.lock().values().all(|(_, state)| state.is_recovered()) {
-            self.inner.core.bodies.settle_staging();
-        }
         Ok(())
     }
 

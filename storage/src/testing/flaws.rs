@@ -110,6 +110,11 @@ fn every_error_at_every_operation_heals() {
 }
 
 #[test]
+fn staging_is_emptied_when_a_group_recovers_after_the_start() {
+    assert!(fails(17, Errno::IO, 336, 40).unwrap() > 0);
+}
+
+#[test]
 fn a_body_with_more_names_than_a_file_can_have_is_copied() {
     for seed in 1..=30 {
         for links in 2..5 {
