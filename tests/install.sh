@@ -22,12 +22,22 @@ clean_up() {
   exit "$code"
 }
 
+# Cargo assumes that its checkouts never change, so it would reuse our crates as any other commit has left them.
+clean_our_crates() {
+  local packages
+  packages=$(cargo tree --locked --manifest-path "$root/Cargo.toml" --workspace --exclude base2histogram --depth 0)
+  awk '/^[a-z]/ { print "--package=" $1 }' <<<"$packages" | xargs cargo clean --release --manifest-path "$root/Cargo.toml"
+}
+
 install_from_git() {
+  clean_our_crates
   git -C "$root" diff --quiet HEAD || echo "Changes that are not committed are not installed."
   # `cargo install` does not read .cargo/config.toml. With another CXX than that file's, cargo would compile RocksDB again.
   CXX=${CXX:-$root/.cargo/c++} CARGO_TARGET_DIR=$(realpath -m "${CARGO_TARGET_DIR:-$root/target}") \
     env -u MAILNODE_PAGE_DIST -C "$folder" cargo install --locked --git "file://$root" node --root "$folder" \
     --message-format json-render-diagnostics >"$folder/artifacts"
+  git -C "$root" diff --quiet HEAD || clean_our_crates
+  grep -q '"name":"mailnode".*"fresh":false' "$folder/artifacts" || fail "cargo installed a binary of an earlier build"
   grep -q '"package_id":"path+[^"]*base2histogram' "$folder/artifacts" || fail "[patch] of Cargo.toml was not applied"
   local level
   level=$(sed -n '/^\[profile.release\]/,/^\[/s/^opt-level = //p' "$root/Cargo.toml")
