@@ -288,7 +288,7 @@ impl Run<'_> {
         let store = self.world.store().to_owned();
         for node in 0..self.world.size() {
             let log = fs::read_to_string(store.join(format!("n{}.log", node + 1))).unwrap_or_default();
-            let panics = log.lines().filter(|line| line.contains("panicked")).take(3);
+            let panics = log.lines().filter(|line| line.contains("panicked at")).take(3);
             self.wrong.extend(panics.map(|line| format!("n{}: {line}", node + 1)));
         }
         for (f, value) in judge::notes(&self.judged_plan(), &self.faults, &self.wrong, whole_ms) {

@@ -277,7 +277,8 @@ impl Node {
 impl Drop for Node {
     fn drop(&mut self) {
         let log = self.kill();
-        if let Some(at) = log.find("panicked").filter(|_| !thread::panicking()) {
+        // The word alone is also in the text of tantivy's I/O errors.
+        if let Some(at) = log.find("panicked at").filter(|_| !thread::panicking()) {
             let lines: Vec<&str> = log[at..].lines().take(PANIC_LINES).collect();
             panic!("the node in {} {}", self.data.display(), lines.join("\n"));
         }

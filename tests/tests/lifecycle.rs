@@ -113,7 +113,7 @@ fn the_cli_changes_the_directory_and_its_exit_codes_tell() {
     assert_eq!(code(&node.cli(&["acount"])), 2);
     let (status, log) = node.stop();
     assert!(status.success());
-    assert!(!log.contains("rebuilt") && !log.contains("panicked"), "{log}");
+    assert!(!log.contains("rebuilt") && !log.contains("panicked at"), "{log}");
 }
 
 #[test]

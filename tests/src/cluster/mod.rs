@@ -366,7 +366,7 @@ impl Cluster {
     pub fn finish(self) {
         for node in 0..self.size() {
             let log = self.log(node);
-            for word in ["panicked", "rebuilt"] {
+            for word in ["panicked at", "rebuilt"] {
                 assert!(!log.contains(word), "{} said {word:?}", self.members[node].name);
             }
         }

@@ -135,7 +135,7 @@ impl World {
         let said = self.by_imap();
         let World { directory, node } = self;
         let (status, log) = node.stop();
-        assert!(status.success() && !log.contains("panicked"), "{log}");
+        assert!(status.success() && !log.contains("panicked at"), "{log}");
         let domain = directory.path().join("data/mail/example.org");
         let mut accounts = fs::read_dir(&domain).unwrap().map(|entry| entry.unwrap().path());
         let name_starts = |path: &PathBuf| path.file_name().unwrap().to_string_lossy().starts_with("ann~");

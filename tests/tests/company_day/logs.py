@@ -32,6 +32,6 @@ def is_expected(line):
 logs = list(Path().glob("*.log"))
 lines = [f"{path.stem}: {line}" for path in logs for line in path.read_text().splitlines()]
 assert len(logs) == 3 and any(re.search(r"\bINFO\b.*message accepted", line) for line in lines), "no logs"
-alarming = [line for line in lines if re.search(r"^\S+ \S+ +(WARN|ERROR)\b|panicked", line)]
-unexpected = [line for line in alarming if "panicked" in line or not is_expected(line)]
+alarming = [line for line in lines if re.search(r"^\S+ \S+ +(WARN|ERROR)\b|panicked at", line)]
+unexpected = [line for line in alarming if "panicked at" in line or not is_expected(line)]
 assert not unexpected, "\n".join(unexpected[:100])

@@ -12,7 +12,7 @@ use tests::node::Node;
 fn refused(cluster: &mut Cluster, node: usize, host: &str, token: &str) -> String {
     cluster.spawn(node, &["--join", host, "--token", token]);
     let log = cluster.failed_start(node);
-    assert!(!log.contains("panicked"), "{log}");
+    assert!(!log.contains("panicked at"), "{log}");
     log
 }
 
