@@ -42,12 +42,13 @@ fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() 
 
 #[test]
 fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
-    let has_cancelled = |seed| {
+    let mut cancelled = 0;
+    for seed in 0..8 {
         let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, admin_percent: 0, ..Settings::default() });
         assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
-        outcome.faults.get("scheduled message cancelled by deletion").is_some_and(|count| *count > 0)
-    };
-    assert!((0..8).any(has_cancelled));
+        cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
+    }
+    assert!(cancelled > 0);
 }
 
 #[test]
