@@ -170,7 +170,7 @@ def running(binary: str, work: Path, format: int, relay_accepts: bool) -> Iterat
         node.ports = {item["name"]: int(item["address"].split(":")[1]) for item in node.listing("status")["listeners"]}
         yield node
         process.terminate()
-        assert process.wait(TIMEOUT_SECONDS) == 0 and "panicked" not in log.read_text()
+        assert process.wait(TIMEOUT_SECONDS) == 0 and "panicked at" not in log.read_text()
     except BaseException:
         print(log.read_text()[-4000:], file=sys.stderr)
         raise
