@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 12;
+pub const FORMAT: u32 = 13;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,6 +60,14 @@ pub enum Feature {
     SendAs,
     /// A new cluster starts at its founder's format instead of format 1.
     FoundingFormat,
+    /// Replicas compare their rows by checksum, and a damaged one is replaced.
+    Scrub,
+    /// Deleted messages, folders and accounts are retained for a while.
+    Undelete,
+    /// Recovery and restore make clients resynchronise.
+    Resync,
+    /// Backup while the cluster runs.
+    Backup,
 }
 
 impl Feature {
@@ -78,6 +86,7 @@ impl Feature {
             AppendByName | MoreNodes => 10,
             UnfilteredDelivery => 11,
             SendAs | FoundingFormat => 12,
+            Scrub | Undelete | Resync | Backup => 13,
         }
     }
 
