@@ -129,13 +129,24 @@ test("an action concerns all that a search found, also what was never loaded", a
   assert.deepEqual([await count("trash"), await count("inbox")], [150, 1]);
 });
 
-test("new rows do not move the list", async () => {
+test("rows that the server failed to give are loaded again, and new rows do not move the list", async () => {
   await receive(...Array.from({ length: 200 }, (_, index) => ({ subject: `Message ${index}.` })));
   page = await world.open(context);
   await row("Message 0.").waitFor();
-  await page.locator(".list-pane li").first().hover();
-  await page.mouse.wheel(0, 78 * 120);
+  const failed = new Set();
+  await context.route("**/*", (route) => {
+    const position = route
+      .request()
+      .postData()
+      ?.match(/"position":(60|120)/)?.[1];
+    if (!position || failed.has(position)) return route.fallback();
+    failed.add(position);
+    return route.fulfill({ json: { methodResponses: [["error", { type: "serverFail" }, "query"]] } });
+  });
+  // Unlike a turn of the wheel, this does not depend on what a busy browser has painted.
+  await page.locator(".list-pane .scroller").evaluate((list) => list.scrollTo(0, 78 * 120));
   await row("Message 121.").waitFor();
+  assert.ok(failed.has("120"));
   await receive({ subject: "On top", receivedAt: "2026-01-03T00:00:00Z" });
   await page.getByText("201 conversations").waitFor();
   await row("Message 121.").waitFor();

@@ -30,6 +30,8 @@ const AHEAD = 30;
 const SETTLE_MS = 30;
 /** Rows that are rendered by one task of the browser: a whole screen of new ones would make scrolling halt. */
 const ROWS_AT_ONCE = 8;
+/** Pauses before a page on screen is requested again after the server answered with an error. */
+const RETRY_PAUSES_MS = [500, 2000, 8000];
 const NEWEST = { property: "receivedAt", isAscending: false };
 const SORTS: Record<SortKey, object[]> = {
   // Mail that has come back from Snoozed is on top until it was read.
@@ -118,7 +120,7 @@ export class MailList {
     this.ids = this.ids.filter((id) => id === undefined || !gone.has(id));
   }
 
-  async #load(page: number): Promise<void> {
+  async #load(page: number, attempt = 0): Promise<void> {
     const generation = this.#generation;
     let isUnreachable = false;
     this.#underWay.add(page);
@@ -141,7 +143,10 @@ export class MailList {
       this.#underWay.delete(page);
     }
     // The client has waited between its attempts. Rows on screen would stay empty until somebody scrolls.
-    if (isUnreachable && this.phase === "ready") await this.show(...this.#range);
+    if (isUnreachable && this.phase === "ready") return this.show(...this.#range);
+    const isMissing = () => this.#missing().includes(page);
+    if (attempt < RETRY_PAUSES_MS.length && isMissing())
+      setTimeout(() => isMissing() && this.#load(page, attempt + 1), RETRY_PAUSES_MS[attempt]);
   }
 
   async #query(page: number): Promise<Page> {
