@@ -218,6 +218,15 @@ impl Cluster {
         self.groups().filter_map(led).collect()
     }
 
+    /// Purges the log of the local replica up to the applied entry `upto`, so that bodies which lost their last name
+    /// until then are removed (C7). Returns whether it is purged. A replica that is further behind needs a snapshot.
+    pub async fn purge_log(&self, group: GroupId, upto: u64) -> bool {
+        match self.context.group(group).and_then(|group| group.replica()) {
+            Some(replica) => replica.ensure_purged(upto).await,
+            None => false,
+        }
+    }
+
     /// Rebuilds this node's replica of a group at once when it has failed and waits for its backoff.
     pub fn rebuild_now(&self, group: GroupId) {
         if let Some(group) = self.context.group(group) {

@@ -59,10 +59,12 @@ pub enum Fault {
     AdminReadsStale = 23,
     /// Each attempt to queue a daily report has a new message id (I8).
     ReportIdRandom = 24,
+    /// A deleted message is retained without a hold on its body (I2).
+    RetainedBodyNotHeld = 25,
 }
 
 /// All of them.
-pub const ALL: [Fault; 24] = [
+pub const ALL: [Fault; 25] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -87,6 +89,7 @@ pub const ALL: [Fault; 24] = [
     Fault::OrphansKept,
     Fault::AdminReadsStale,
     Fault::ReportIdRandom,
+    Fault::RetainedBodyNotHeld,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -136,6 +139,7 @@ impl Fault {
             Fault::OrphansKept => "orphans-kept",
             Fault::AdminReadsStale => "admin-reads-stale",
             Fault::ReportIdRandom => "report-id-random",
+            Fault::RetainedBodyNotHeld => "retained-body-not-held",
         }
     }
 

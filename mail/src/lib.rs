@@ -38,3 +38,4 @@ pub mod scripts;
 pub mod sending_rate;
 pub mod threads;
 pub mod time;
+pub mod undelete;

@@ -8,6 +8,7 @@ pub mod push;
 pub mod queue;
 pub mod reports;
 pub mod snooze;
+pub mod undelete;
 
 use std::time::Duration;
 

@@ -1,15 +1,20 @@
-//! Which body file a queued message or an upload keeps on disk. Both are named by a message id.
+//! Which body file a queued message, an upload or a retained message keeps on disk. All are named by a message id.
 
 use crate::body::BodyHash;
 use crate::ids::MessageId;
-use crate::mailbox::upload;
+use crate::mailbox::{retained, upload};
 use crate::queue::{small_body, view};
 use crate::txn::{Read, ReadError};
 
-/// The body file that a queue message or an upload holds on to; `None` when it is done, or its body is a row.
+/// The body file that is held under this id; `None` when it is done, or its body is a row.
 pub fn body_of(from: &dyn Read, message: MessageId) -> Result<Option<(BodyHash, u64)>, ReadError> {
     match view::message(from, message)? {
         Some(row) => Ok(small_body::of(from, message)?.is_none().then_some((row.hash, row.size))),
-        None => Ok(upload::by_id(from, message)?.map(|upload| (upload.hash, upload.size))),
+        None => match upload::by_id(from, message)? {
+            Some(upload) => Ok(Some((upload.hash, upload.size))),
+            None => {
+                Ok(retained::by_id(from, message)?.and_then(|(_, item)| item.message().map(|row| (row.hash, row.size))))
+            }
+        },
     }
 }

@@ -30,7 +30,11 @@
 //! | `q` | due ms, message id | schedule (empty) |
 //! | `D` | message id | until when a queue message is to be delivered (format 8) |
 //! | `Z` | message id | body of a small queue message (format 9) |
-//! | `d` `a` `i` `e` `h` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
+//! | `u` | account, retained id | deleted item ([`crate::mailbox::retained`]; rows `u` to `v`: format 13) |
+//! | `j` | retained id | whose |
+//! | `b` | | log index of the latest urgent erasure |
+//! | `v` | | the shard's latest recovery |
+//! | `d` `a` `i` `e` `f` `h` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
 use crate::mailbox_ids::{EmailId, Kind, Location, ThreadId, ThreadKey};
@@ -260,6 +264,31 @@ pub fn upload_owner(upload: OperationId) -> Vec<u8> {
 /// `y`: the prefix of all uploads, the oldest first.
 pub fn upload_owners() -> Vec<u8> {
     Key::table(b'y').done()
+}
+
+/// `u`: a retained item.
+pub fn retained(account: AccountId, id: MessageId) -> Vec<u8> {
+    Key::table(b'u').number(account.0).bytes(&id.0).done()
+}
+
+/// `j`: whose retained item it is.
+pub fn retained_owner(id: MessageId) -> Vec<u8> {
+    Key::table(b'j').bytes(&id.0).done()
+}
+
+/// `j`: the prefix of all retained items, the oldest first.
+pub fn retained_owners() -> Vec<u8> {
+    Key::table(b'j').done()
+}
+
+/// `b`: the log index of the latest urgent erasure.
+pub fn erasure() -> Vec<u8> {
+    Key::table(b'b').done()
+}
+
+/// `v`: the shard's latest recovery.
+pub fn epoch() -> Vec<u8> {
+    Key::table(b'v').done()
 }
 
 /// `I`: what an account has taken over from other servers.

@@ -90,6 +90,17 @@ pub const UPLOADS_PER_ACCOUNT_MAX: u64 = 1_000;
 pub const UPLOAD_BYTES_PER_ACCOUNT_MAX: u64 = 1024 * 1024 * 1024;
 /// Uploads that one entry forgets: each is a name of a file removed.
 pub const UPLOADS_FORGOTTEN_PER_ENTRY: usize = 100;
+/// Retained items that one entry restores or erases: each is one or two names of files.
+pub const RETAINED_PER_ENTRY_MAX: usize = 125;
+/// A draft that is deleted so soon after a newer one was saved counts as superseded: clients save, then delete.
+pub const DRAFT_SUPERSEDED_SECONDS: i64 = 60;
+/// Accounts that one entry resynchronises after a recovery: about a thousand rows.
+pub const RESYNCED_PER_ENTRY: usize = 100;
+/// No account's MODSEQ rises faster, so a recovery continues at its time multiplied by this.
+/// The result is above [`MODSEQ_ELSEWHERE_MAX`] and, until the year 2255, exact as a JSON number.
+pub const MODSEQS_PER_MILLISECOND_MAX: u64 = 1_000;
+/// Seconds that a UIDVALIDITY may be ahead of the clock: one for each folder created in a burst, and a wrong time zone.
+pub const UIDVALIDITY_LEAD_MAX: u32 = 24 * 3600;
 /// Recipients of one queue message (RFC 5321 section 4.5.3.1.8 asks for at least 100).
 pub const RECIPIENTS_MAX: usize = 1_000;
 /// Targets of one alias.

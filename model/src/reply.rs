@@ -96,6 +96,11 @@ pub enum Reply {
     },
     /// A session or an app password was made (format 6).
     Access(AccessId),
+    /// Retained items were restored or purged (format 13).
+    Counted {
+        /// The messages among them.
+        messages: u64,
+    },
 }
 
 /// What became of one account of an import.

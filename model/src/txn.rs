@@ -31,6 +31,19 @@ pub fn scan_prefix(read: &dyn Read, prefix: &[u8], visit: &mut Visit<'_>) -> Res
     read.scan(prefix..prefix_end(prefix).as_slice(), visit)
 }
 
+/// Keys with their values.
+pub type Pairs = Vec<(Vec<u8>, Vec<u8>)>;
+
+/// The first `count` rows of a range; `count` is at least one.
+pub fn first_in(read: &dyn Read, range: Range<&[u8]>, count: usize) -> Result<Pairs, ReadError> {
+    let mut rows = Vec::new();
+    read.scan(range, &mut |key, value| {
+        rows.push((key.to_vec(), value.to_vec()));
+        if rows.len() < count { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    })?;
+    Ok(rows)
+}
+
 /// The smallest key above every key with `prefix`.
 pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();

@@ -2,7 +2,7 @@
 //!
 //! When this fails, replicas of two releases would disagree. Do not change the figures: add a new command or format instead.
 
-use crate::common::{ANN, Group, LOG_START_MS, body, keys, keys_of, queued, to};
+use crate::common::{ANN, Group, LOG_START_MS, body, keys, keys_of, queued, retaining, to};
 use crate::frozen;
 use model::Flags;
 use model::directory::DirectoryCommand;
@@ -287,6 +287,43 @@ fn so_has_every_command_of_format_11() {
 fn so_has_every_directory_command_of_format_12() {
     let mut directory = Group::new(GroupId::DIRECTORY);
     assert_eq!(every_state(&mut directory, directory_log(12)), "5bfe78139bf1c8ba");
+}
+
+#[test]
+fn so_have_undelete_and_resynchronisation_of_format_13() {
+    use MailboxCommand::*;
+    let (mut shard, account, heir) = (Group::shard(), ANN, AccountId(8));
+    shard.append("INBOX", 3, Flags::DELETED | Flags::SEEN, &["work"]);
+    shard.append("Junk", 1, Flags::FLAGGED, &[]);
+    let run = |shard: &mut Group, log: &[MailboxCommand]| every_state(shard, log.iter().cloned().map(retaining));
+    let changes = vec![ObjectChange { id: vec![1], action: ObjectAction::Create(vec![2].into()) }];
+    let log = [
+        Objects { account, changes: ObjectChanges { kind: Kind::CONTACT_CARD, if_in_state: None, changes } },
+        Expunge { account, folder: shard.folder("INBOX"), uids: None },
+        DeleteFolder { account, name: "Junk".into() },
+        Reap { account },
+        Reap { account },
+    ];
+    let mut states = run(&mut shard, &log);
+    let mut log = vec![
+        PurgeRetained { account, ids: vec![shard.retained(ANN)[0].0] },
+        shard.undelete_into(ANN),
+        Resync { is_first: true },
+        CreateAccount { account: heir, address: "ann@example.org".into() },
+        RemoveAccount { account },
+    ];
+    log.extend(vec![Reap { account }; 20]);
+    states += &run(&mut shard, &log);
+    let log =
+        [ExpireRetained { before: shard.retained(ANN)[1].0.millis(), is_urgent: true }, shard.undelete_into(heir)];
+    states += &run(&mut shard, &log);
+    let log = [
+        DirectoryCommand::SkipAccountIds,
+        DirectoryCommand::RetireAccount { address: "dan@x".into() },
+        DirectoryCommand::ForgetRetired { address: "dan@x".into(), account: AccountId(4) },
+    ];
+    states += &every_state(&mut Group::new(GroupId::DIRECTORY), directory_log(12).chain(log.map(Command::Directory)));
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "39dbd5b4f902bd15");
 }
 
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {

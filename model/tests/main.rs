@@ -20,6 +20,8 @@ mod objects;
 mod properties;
 mod queue;
 mod recovery;
+mod resync;
 mod rules;
 mod send_as;
 mod submissions;
+mod undelete;

@@ -1,7 +1,7 @@
 //! Random sequences of commands: whatever is proposed, the rows stay consistent and replicas stay equal.
 
 use crate::common::commands::commands;
-use crate::common::{ANN, Group, at_format};
+use crate::common::{ANN, Group, at_format, retaining};
 use crate::frozen;
 use model::Flags;
 use model::mailbox::row::{self, MessageState};
@@ -48,12 +48,26 @@ fn ids(shard: &Group, table: u8) -> Vec<OperationId> {
     ids
 }
 
-/// Every queued message is in the schedule once, and every upload belongs to an account.
+/// Every queued message is in the schedule once, and every upload and retained item belongs to an account.
 fn check_held_bodies(shard: &Group) {
     assert_eq!(ids(shard, b'Q'), ids(shard, b'q'));
     assert_eq!(ids(shard, b'Y'), ids(shard, b'y'));
+    assert_eq!(ids(shard, b'u'), ids(shard, b'j'));
+    for (id, item) in shard.retained(ANN) {
+        assert_eq!(model::held_body::body_of(&shard.rows, id).unwrap(), item.message().map(|row| (row.hash, row.size)));
+    }
     for id in ids(shard, b'Q').into_iter().chain(ids(shard, b'Y')) {
         assert!(model::held_body::body_of(&shard.rows, id).unwrap().is_some());
+    }
+}
+
+fn with_retained_ids(shard: &Group, command: MailboxCommand) -> MailboxCommand {
+    match command {
+        MailboxCommand::Undelete { .. } => shard.undelete_into(ANN),
+        MailboxCommand::PurgeRetained { account, .. } => {
+            MailboxCommand::PurgeRetained { account, ids: ids(shard, b'u').into_iter().step_by(2).collect() }
+        }
+        other => other,
     }
 }
 
@@ -84,7 +98,9 @@ proptest! {
             if let MailboxCommand::AppendAt { folder, .. } = command {
                 kept_uids.insert(folder);
             }
-            let entry = one.entry(at_format(format, command));
+            let is_resync = matches!(command, MailboxCommand::Resync { .. });
+            let command = with_retained_ids(&one, command);
+            let entry = one.entry(if format == FORMAT { retaining(command) } else { at_format(format, command) });
             let bytes = codec::encode(&entry);
             prop_assert_eq!(&codec::decode::<model::Entry>(&bytes).unwrap(), &entry);
             let outcome = one.apply_entry(&entry);
@@ -96,7 +112,8 @@ proptest! {
             let now = marks(&one);
             for (folder, (uidnext, modseq, uidvalidity)) in &last {
                 if let Some(after) = now.get(folder) {
-                    prop_assert!(after.0 >= *uidnext && after.1 >= *modseq && after.2 == *uidvalidity, "I6");
+                    prop_assert!(after.0 >= *uidnext && after.1 >= *modseq, "I6");
+                    prop_assert!(after.2 >= *uidvalidity && (after.2 > *uidvalidity) == is_resync, "I6");
                 }
             }
             last = now;

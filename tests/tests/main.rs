@@ -23,4 +23,6 @@ mod operator;
 mod outbound;
 mod poison;
 mod released;
+mod resync;
 mod three_nodes;
+mod undelete;

@@ -30,6 +30,12 @@ impl Replica {
         done
     }
 
+    /// Purges the log up to the applied entry `upto` unless that is done, whatever other replicas still need.
+    pub async fn ensure_purged(&self, upto: u64) -> bool {
+        let purged = self.metrics().borrow_watched().purged;
+        purged.is_some_and(|purged| purged.index >= upto) || self.purge(upto).await
+    }
+
     /// Takes a snapshot and purges the log up to and including `upto`, which must be applied.
     pub(in crate::raft) async fn purge(&self, upto: u64) -> bool {
         let covered = |log_id: Option<LogId>, index: u64| log_id.is_some_and(|log_id| log_id.index >= index);

@@ -114,9 +114,14 @@ fn newest(log: &GroupLog, last: u64) -> io::Result<Option<UnixMillis>> {
     Ok(None)
 }
 
-/// Makes `takeover.replica` on `node` the only member of the log's group; `entry` is its first proposal. Idempotent.
+/// Makes `takeover.replica` on `node` the only member of the log's group; `proposals` follow in the log. Idempotent.
 /// Durable when this returns. Blocks.
-pub fn take_over(log: &GroupLog, takeover: &Takeover, node: NodeId, entry: Option<Entry>) -> io::Result<()> {
+pub fn take_over(
+    log: &GroupLog,
+    takeover: &Takeover,
+    node: NodeId,
+    proposals: impl IntoIterator<Item = Entry>,
+) -> io::Result<()> {
     let Takeover { replica, term, index } = *takeover;
     let leader = LeaderId::new(term, replica);
     let position = |index| LogId::new(leader.to_committed(), index);
@@ -131,7 +136,8 @@ pub fn take_over(log: &GroupLog, takeover: &Takeover, node: NodeId, entry: Optio
     let alone = Membership::new(vec![BTreeSet::from([replica])], BTreeMap::from([(replica, member)]));
     let alone = EntryPayload::Membership(alone.map_err(io::Error::other)?);
     let mut entries = vec![LogEntry { log_id: position(index), payload: alone }];
-    entries.extend(entry.map(|entry| LogEntry::new_normal(position(index + 1), Proposal::new(entry))));
+    let normal = |(index, entry)| LogEntry::new_normal(position(index), Proposal::new(entry));
+    entries.extend((index + 1..).zip(proposals).map(normal));
     let record = |entry: &LogEntry| LogRecord {
         index: entry.log_id.index,
         bytes: codec::encode_entry(entry),

@@ -42,14 +42,15 @@ pub fn decide(store: &Store, identity: &Identity, now: UnixMillis) -> Result<Mar
     let accounts_skipped = if report.nothing_is_lost() { 0 } else { ACCOUNTS_SKIPPED };
     let recovery =
         Recovery { node: identity.node, replicas: replicas.clone().into_iter().collect(), lost, accounts_skipped };
-    let takeover = |(group, (_, what)): (&GroupId, &(u64, Found))| {
-        let replica = *replicas.get(group)?;
-        Some((*group, Takeover { replica, term: what.term + 1, index: what.last + 1 }))
+    let takeover = |(group, replica): (&GroupId, &u64)| {
+        // A group that starts empty gets a log too, for the entries that make its clients resynchronise.
+        let (term, index) = found.get(group).map_or((1, 0), |(_, what)| (what.term + 1, what.last + 1));
+        (*group, Takeover { replica: *replica, term, index })
     };
     Ok(Marker {
         after: after(identity.node, &replicas, &found),
         erased: report.lost().map(|group| group.group).collect(),
-        takeovers: found.iter().filter_map(takeover).collect(),
+        takeovers: replicas.iter().map(takeover).collect(),
         entry: entry(now, recovery),
         report,
     })

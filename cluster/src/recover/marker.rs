@@ -17,7 +17,7 @@ pub struct Marker {
     pub after: Identity,
     /// Groups that start empty.
     pub erased: BTreeSet<GroupId>,
-    /// How this node takes over each of the other groups.
+    /// How this node takes over each group.
     pub takeovers: BTreeMap<GroupId, Takeover>,
     /// The first entry of the directory after that.
     pub entry: Entry,

@@ -3,7 +3,7 @@
 //!
 //! Every local replica takes over its group under a new id, groups without a local copy start empty, and the
 //! directory's log gets an entry that removes all other nodes. Messages of the other nodes are for replicas that no
-//! longer exist.
+//! longer exist. Further entries make all mail clients resynchronise.
 //!
 //! ```text
 //! identity replaced by the plan → groups erased or taken over → peer list emptied → identity of a cluster of one
@@ -13,6 +13,7 @@
 mod decide;
 mod marker;
 mod report;
+mod resync;
 #[cfg(test)]
 mod tests;
 
@@ -60,6 +61,7 @@ pub fn examine(store: &Store) -> Result<Report, RecoverError> {
 /// it. Durable when this returns; close the store afterwards. Blocks.
 pub fn recover(store: &Store, now: UnixMillis) -> Result<Report, RecoverError> {
     let mut report = carry_out(store, now, usize::MAX)?;
+    resync::wait_for_next_second(now);
     name_accounts(store, &mut report)?;
     Ok(report)
 }
@@ -96,8 +98,10 @@ fn step_once(store: &Store, marker: &Marker, step: Step) -> Result<(), StartErro
         Step::TakeOver(group) => {
             let Some(takeover) = marker.takeovers.get(&group) else { return Ok(()) };
             let log = store.log(group).map_err(|error| failed(group, error))?;
-            let entry = group.is_directory().then(|| marker.entry.clone());
-            take_over(&log, takeover, marker.after.node, entry).map_err(|error| failed(group, error))
+            let mut entries = Vec::from_iter(group.is_directory().then(|| marker.entry.clone()));
+            let resync = resync::entries(store, group, takeover.index, marker.entry.proposed_at);
+            entries.extend(resync.map_err(|error| failed(group, error))?);
+            take_over(&log, takeover, marker.after.node, entries).map_err(|error| failed(group, error))
         }
         Step::ForgetPeers => forget_peers(store),
         Step::Finish => Ok(marker.after.save(store)?),

@@ -1,5 +1,6 @@
 //! What owners do with their own account on a page: password, second factor, passkeys, sessions, app passwords, preferences.
 
+use crate::undelete::{DeletedPage, Selection};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -58,6 +59,10 @@ pub enum AccountCommand {
     Preferences,
     /// Stores a JSON object for pages, in the place of the one before.
     SetPreferences(Vec<u8>),
+    /// A page of deleted messages, the latest deletion first.
+    ListDeleted(Selection),
+    /// Restores a page of deleted mail.
+    Undelete(Selection),
 }
 
 /// Shows which command, never a password.
@@ -77,6 +82,8 @@ impl fmt::Debug for AccountCommand {
             AccountCommand::RemovePasskey(_) => "RemovePasskey",
             AccountCommand::Preferences => "Preferences",
             AccountCommand::SetPreferences(_) => "SetPreferences",
+            AccountCommand::ListDeleted(_) => "ListDeleted",
+            AccountCommand::Undelete(_) => "Undelete",
         })
     }
 }
@@ -100,6 +107,8 @@ pub enum AccountReply {
     PasskeyOffer(PasskeyOffer),
     /// A JSON object.
     Preferences(Vec<u8>),
+    /// A page of deleted mail.
+    Deleted(DeletedPage),
 }
 
 /// What a browser needs to create a passkey (WebAuthn section 5.4).
@@ -231,6 +240,12 @@ pub enum AccountError {
     /// The account has as many as it can have, or what was sent is too large.
     #[error("count or size limit exceeded")]
     Limit,
+    /// The account has no room for the messages.
+    #[error("the account is over its quota")]
+    OverQuota,
+    /// An id or cursor is malformed.
+    #[error("not a valid id")]
+    Invalid,
 }
 
 /// Why the login failed.

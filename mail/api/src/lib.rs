@@ -6,6 +6,7 @@ pub mod account;
 pub mod admin;
 pub mod fake;
 pub mod mail;
+pub mod undelete;
 
 use admin::{AdminCommand, AdminError, AdminReply};
 use futures::future::BoxFuture;

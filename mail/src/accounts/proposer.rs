@@ -4,10 +4,11 @@
 use crate::accounts::{Account, propose_for};
 use crate::ids;
 use crate::limits::PROPOSAL_DEADLINE;
+use crate::replication::propose::propose_until;
 use crate::replication::rules::by_latest_rules;
 use cluster::{Clock, Cluster, ProposeError};
 use model::mailbox::MailboxCommand;
-use model::{GroupId, OperationId, Refusal, Reply};
+use model::{Command, FolderId, GroupId, OperationId, Refusal, Reply, UidSet};
 use protocols::imap::store::StoreError;
 use std::sync::Arc;
 
@@ -48,6 +49,30 @@ impl Proposer {
         };
         let by = (&self.cluster, &*self.clock);
         let proposed = propose_for(by, (owner.shard, operation), command, PROPOSAL_DEADLINE, unknown).await;
+        outcome(owner.shard, operation, proposed)
+    }
+
+    /// Proposes a command that names no body, and does not create an account that the shard lacks.
+    ///
+    /// # Errors
+    /// As [`Self::carry_out`].
+    pub async fn propose(&self, shard: GroupId, command: MailboxCommand) -> Result<Reply, StoreError> {
+        let operation = self.operation();
+        let proposed = match by_latest_rules(&self.cluster, command).await {
+            Ok(command) => propose_until(&self.cluster, shard, operation, command, PROPOSAL_DEADLINE).await,
+            Err(error) => Err(error),
+        };
+        outcome(shard, operation, proposed)
+    }
+
+    /// Expunges messages that have a copy in another account, without retaining them for undelete.
+    ///
+    /// # Errors
+    /// As [`Self::carry_out`].
+    pub async fn expunge_moved(&self, owner: &Account, folder: FolderId, uids: UidSet) -> Result<Reply, StoreError> {
+        let command = Command::Mailbox(MailboxCommand::Expunge { account: owner.id, folder, uids: Some(uids) });
+        let operation = self.operation();
+        let proposed = propose_until(&self.cluster, owner.shard, operation, command, PROPOSAL_DEADLINE).await;
         outcome(owner.shard, operation, proposed)
     }
 

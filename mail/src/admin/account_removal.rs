@@ -6,6 +6,7 @@ use super::arguments::address;
 use super::errors::{about, unreadable};
 use crate::jobs::remove_mailboxes;
 use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, LEFT_COUNTED_MAX};
+use crate::replication::rules::retains;
 use mail_api::admin::{AdminError, AdminReply, RemovedAccount};
 use model::directory::row::AliasRow;
 use model::directory::{DirectoryCommand, view};
@@ -33,8 +34,13 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
         admin.change_directory(tombstone).await?;
         admin.change_directory(DirectoryCommand::RemoveAlias { address: alias.clone() }).await.map_err(about(alias))?;
     }
-    admin.change_directory(DirectoryCommand::RemoveAccount { address }).await.map_err(about(name))?;
     let services = &admin.services;
+    let command = if retains(&services.cluster, services.cluster.active_format().await) {
+        DirectoryCommand::RetireAccount { address }
+    } else {
+        DirectoryCommand::RemoveAccount { address }
+    };
+    admin.change_directory(command).await.map_err(about(name))?;
     let (cluster, clock) = (services.cluster.clone(), Arc::clone(&services.clock));
     let removing = async move {
         if let Err(error) = remove_mailboxes(&cluster, &*clock, shard, account).await {

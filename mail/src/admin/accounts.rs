@@ -10,7 +10,7 @@ use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Page};
 use model::directory::row::{AccountRow, Credentials};
-use model::directory::{DirectoryCommand, send_as, shared, view};
+use model::directory::{DirectoryCommand, send_as, shared, undelete, view};
 use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
@@ -19,11 +19,16 @@ pub(super) async fn add(
     name: &str,
     password: Option<String>,
     may_administer: bool,
+    shard: Option<GroupId>,
 ) -> Result<AdminReply, AdminError> {
     let address = new_address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
-    let placed = admin.shard_counts.place(&admin.services, 1).await?;
-    let shard = placed.first().copied().unwrap_or(GroupId(1));
+    // Retained mail can be restored only within its shard, so an address returns to where it was.
+    let retired = admin.services.directory.with_rows(|rows| undelete::retired(rows, &address)).map_err(unreadable)?;
+    let shard = match shard.or(retired.last().map(|old| old.shard)) {
+        Some(shard) => shard,
+        None => admin.shard_counts.place(&admin.services, 1).await?.first().copied().unwrap_or(GroupId(1)),
+    };
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
     let reply = admin.try_to_change_directory(add).await?;
     let is_account = admin.services.directory.account(&address).map_err(unreadable)?.is_some();

@@ -24,6 +24,7 @@ mod send_as;
 mod sending_limits;
 mod service;
 mod sieve;
+mod undelete;
 
 pub use account_import::{Checked, check_alone};
 pub use arguments::domain;

@@ -6,7 +6,7 @@ use super::quorum::lost_quorum;
 use super::{LocalCommand, LocalNode};
 use super::{
     account_removal, accounts, addresses, credentials, dkim, groups, membership, queue, quota, send_as, sending_limits,
-    sieve,
+    sieve, undelete,
 };
 use crate::accounts::Account;
 use crate::auth::passkeys::Passkeys;
@@ -135,7 +135,7 @@ impl Admin {
             Dkim { domain, change } => dkim::change(self, &domain, change).await,
             DnsRecords { domain, check } => local(LocalCommand::DnsRecords { domain, check }).await,
             CatchAll { domain, target } => addresses::set_catch_all(self, &domain, target.as_deref()).await,
-            AccountAdd { address, password, admin } => accounts::add(self, &address, password, admin).await,
+            AccountAdd { address, password, admin } => accounts::add(self, &address, password, admin, None).await,
             AccountPassword { address, password } => accounts::set_password(self, &address, password).await,
             AccountAccess { address, valid_seconds } => accounts::open(self, &address, valid_seconds),
             Access { address, change } => credentials::change(self, &address, change).await,
@@ -152,6 +152,14 @@ impl Admin {
             SieveSet { name, text } => sieve::set(self, &name, text).await,
             SieveList => sieve::list(self),
             SieveFailures { address } => sieve::failures(self, &address).await,
+            Undelete { address, removed, selection, action } => {
+                undelete::page(self, (&address, removed), &selection, action).await
+            }
+            UndeleteOwners { address } => undelete::owners(self, &address).await,
+            UndeleteAccount { address, removed, new_address } => {
+                undelete::add_account(self, &address, removed, &new_address).await
+            }
+            UndeleteRetention { seconds } => undelete::retention(self, seconds).await,
             QuotaList => quota::list(self).await,
             AccountList(page) => accounts::list(self, &page),
             AccountCheck { accounts } => account_import::check(self, &accounts).await,

@@ -173,7 +173,7 @@ pub async fn remove(
             unchanged_since: None,
         };
         mailboxes.change(owner, mark).await?;
-        mailboxes.change(owner, MailboxCommand::Expunge { account, folder, uids: Some(uids) }).await?;
+        mailboxes.proposer.expunge_moved(owner, folder, uids).await?;
     }
     Ok(())
 }

@@ -49,7 +49,7 @@ impl Other {
     }
 }
 
-/// Bits of a mailbox's own id in [`shown_id`]: both counters start at 1.
+/// Bits of a mailbox's own id in [`shown_id`]: both counters start at 1, or near the Unix time of a recovery.
 const FOLDER_BITS: u32 = 32;
 
 /// The id by which other users know a mailbox of `owner`. It contains the owner's id, so that no two mailboxes of one

@@ -6,6 +6,7 @@ mod dkim_rotation;
 mod missing_dkim_keys;
 mod reaper;
 mod removed_accounts;
+mod retention;
 pub mod snooze;
 
 pub use daily_reports::{ReportPoster, Reporter};
@@ -65,6 +66,8 @@ impl Jobs {
         let Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals } = self;
         let Proposer { cluster, clock } = mailboxes.proposer().clone();
         start(&mailboxes);
+        let forgetting = retention::forget_accounts(mailboxes.proposer().clone(), intervals.orphan_scan);
+        spawn(stop.clone().run_until_cancelled_owned(forgetting));
         spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock, intervals.orphan_scan)));
         spawn(stop.clone().run_until_cancelled_owned(missing_dkim_keys::run(dkim_keys, intervals.missing_dkim_keys)));
         spawn(stop.clone().run_until_cancelled_owned(reporter.run(intervals.reports)));
@@ -74,11 +77,12 @@ impl Jobs {
     }
 }
 
-/// Starts only the jobs that need no directory. They end when the last handle of `mailboxes` is dropped.
+/// Starts the jobs that need no accounts in the directory. They end when the last handle of `mailboxes` is dropped.
 pub fn start(mailboxes: &Mailboxes) {
     let proposer = mailboxes.proposer();
     mailboxes.spawn(reaper::undo_abandoned(proposer.clone()));
     mailboxes.spawn(account_upgrade::run(proposer.clone()));
     mailboxes.spawn(snooze::run(proposer.clone()));
     mailboxes.spawn(reaper::resume(proposer.clone()));
+    mailboxes.spawn(retention::run(proposer.clone()));
 }

@@ -6,13 +6,14 @@ use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{ORPHAN_RETRIES, ORPHAN_RETRY_WAIT, REAP_ENTRIES_MAX};
 use crate::replication::leadership::Gains;
 use crate::replication::propose::propose_until;
+use crate::replication::rules::by_latest_rules;
 use cluster::runtime::{Instant, timeout_at};
 use cluster::{Clock, Cluster, ProposeError};
 use faults::Fault;
 use model::directory::view;
 use model::mailbox::MailboxCommand;
 use model::txn::scan_prefix;
-use model::{AccountId, Command, GroupId, ReadError, Reply, key};
+use model::{AccountId, GroupId, ReadError, Reply, key};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
@@ -93,9 +94,10 @@ pub(crate) async fn remove_mailboxes(
     shard: GroupId,
     account: AccountId,
 ) -> Result<(), ProposeError> {
-    let propose = |command| {
+    let propose = |command| async move {
+        let command = by_latest_rules(cluster, command).await?;
         let operation = ids::operation(clock.now());
-        propose_until(cluster, shard, operation, Command::Mailbox(command), ADMIN_PROPOSE_TIMEOUT)
+        propose_until(cluster, shard, operation, command, ADMIN_PROPOSE_TIMEOUT).await
     };
     // Refused only when the shard never had it or removed it before; the reaping tells.
     propose(MailboxCommand::RemoveAccount { account }).await?;

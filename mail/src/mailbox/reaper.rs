@@ -4,8 +4,9 @@
 use super::throttle::Pace;
 use crate::accounts::Proposer;
 use crate::limits::{FILES_PER_ENTRY, REAP_RETRY_WAIT};
+use crate::replication::rules::by_latest_rules;
 use model::mailbox::MailboxCommand;
-use model::{AccountId, Command, Feature, GroupId, OperationId, Reply};
+use model::{AccountId, Feature, GroupId, OperationId, Reply};
 
 /// Reaps in the background until nothing of the account is left to reap.
 pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
@@ -33,7 +34,7 @@ pub async fn repeat(proposer: &Proposer, shard: GroupId, command: MailboxCommand
     let mut pace = Pace::new(&proposer.cluster, shard);
     loop {
         pace.next().await;
-        let command = Command::Mailbox(command.clone());
+        let Ok(command) = by_latest_rules(&proposer.cluster, command.clone()).await else { return };
         match proposer.cluster.propose(shard, proposer.operation(), command).await {
             Ok(Reply::Reaped { more: true }) => {}
             Ok(_) | Err(cluster::ProposeError::Stopped | cluster::ProposeError::NotLeader { .. }) => return,

@@ -3,8 +3,9 @@
 
 use crate::threads;
 use cluster::{Cluster, ProposeError};
-use model::mailbox::MailboxCommand;
-use model::{Command, Feature};
+use model::directory::undelete::retention_seconds;
+use model::mailbox::{MailboxCommand, Rules};
+use model::{Command, Feature, GroupId};
 
 /// The command as it is proposed now. New messages get the keys of their threads.
 ///
@@ -23,5 +24,14 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
     } else {
         Vec::new()
     };
+    if command.deletes() && retains(cluster, format) {
+        return Ok(Command::Threaded(Rules::Retaining, keys, command));
+    }
     Ok(Command::mailbox(format, keys, command))
+}
+
+/// Whether deleted mail is retained at the active `format`. It is when the setting cannot be read: that loses nothing.
+pub fn retains(cluster: &Cluster, format: u32) -> bool {
+    let is_off = || cluster.read_stale(GroupId::DIRECTORY).is_ok_and(|rows| matches!(retention_seconds(&rows), Ok(0)));
+    Feature::Undelete.is_in(format) && !is_off()
 }

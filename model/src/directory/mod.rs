@@ -10,6 +10,7 @@ pub mod row;
 pub mod send_as;
 pub mod sending;
 pub mod shared;
+pub mod undelete;
 pub mod view;
 
 use crate::codec;
@@ -150,6 +151,20 @@ pub enum DirectoryCommand {
         /// Whether they may log in.
         enabled: bool,
     },
+    /// Passes over the account ids that a lost history may have assigned. Only a recovery writes it.
+    SkipAccountIds,
+    /// As [`DirectoryCommand::RemoveAccount`], and records the account for [`undelete`].
+    RetireAccount {
+        /// Whose.
+        address: String,
+    },
+    /// Removes that record; again is no error.
+    ForgetRetired {
+        /// The address that the account had.
+        address: String,
+        /// Its id.
+        account: AccountId,
+    },
 }
 
 impl DirectoryCommand {
@@ -165,6 +180,8 @@ impl DirectoryCommand {
             SetEnabled { .. } | ImportDisabledAccounts { .. } => Some(Feature::DisabledAccounts),
             Access { command, .. } => Some(command.feature()),
             SendAs { .. } | ImportAccountsWithSendAs { .. } => Some(Feature::SendAs),
+            SkipAccountIds => Some(Feature::Resync),
+            RetireAccount { .. } | ForgetRetired { .. } => Some(Feature::Undelete),
         }
     }
 }
@@ -186,6 +203,9 @@ pub fn apply(
         }
         SetCredentials { address, credentials } => set_credentials(txn, address, credentials)?,
         RemoveAccount { address } => remove_account(txn, address)?,
+        RetireAccount { address } => undelete::retire(txn, now, address)?,
+        ForgetRetired { address, account } => undelete::forget(txn, address, *account),
+        SkipAccountIds => recovery::skip_account_ids(txn, now)?,
         SetAlias { address, targets } => set_alias(txn, address, targets)?,
         RemoveAlias { address } => remove_alias(txn, address)?,
         SetNode { node, row } => set_node(txn, *node, row)?,

@@ -6,7 +6,7 @@ use super::name::INBOX;
 use super::owner::Owner;
 use super::reap::REST;
 use super::row::{self, AccountRow, SpecialUse};
-use super::{Place, Rules};
+use super::{Place, Rules, resync};
 use crate::ids::{AccountId, FolderId};
 use crate::key;
 use crate::limits::ADDRESS_BYTES_MAX;
@@ -41,17 +41,16 @@ pub fn create(
         Some(_) => return Ok(Reply::Done),
         None => {}
     }
-    let mut new = Owner::new(
-        account,
-        AccountRow {
-            address: address.to_owned(),
-            next_folder: 1,
-            last_uidvalidity: 0,
-            folders: 0,
-            removed: false,
-            index: (place.rules >= Rules::Format5).then(AccountIndex::default),
-        },
-    );
+    let mut row = AccountRow {
+        address: address.to_owned(),
+        next_folder: 1,
+        last_uidvalidity: 0,
+        folders: 0,
+        removed: false,
+        index: (place.rules >= Rules::Format5).then(AccountIndex::default),
+    };
+    resync::raise_new(txn, &mut row)?;
+    let mut new = Owner::new(account, row);
     outcome.touched.push(Touch::Account(account));
     for (name, special_use) in FIRST_FOLDERS {
         txn.put(&key::subscription(account, name), &[]);

@@ -8,6 +8,7 @@ use super::index::AccountIndex;
 use super::journal::{self, Kind, Logged};
 use super::lookup;
 use super::reap::REMOVED_FOLDERS;
+use super::resync;
 use super::row::{self, FolderRow};
 use super::thread::{self, ThreadId};
 use crate::codec;
@@ -258,7 +259,7 @@ pub fn mailboxes(
     since: &Since,
     count: usize,
 ) -> Result<Option<(Changes<FolderId>, bool)>, ReadError> {
-    let floor = journal::kind(from, account, Kind::MAILBOX)?.floor;
+    let floor = journal::kind(from, account, Kind::MAILBOX)?.floor.max(resync::floor(from)?);
     let index = lookup::index(from, account)?;
     let Some(index) = index.filter(|index| since.next() > floor && since.state <= index.modseq) else {
         return Ok(None);
@@ -308,7 +309,9 @@ pub fn objects(
     count: usize,
 ) -> Result<Option<Changes<Vec<u8>>>, ReadError> {
     let row = journal::kind(from, account, kind)?;
-    if since.next() <= row.floor || since.state > row.state {
+    // State 0 means no objects in every history, and is still the state of a type that never had any.
+    let is_lost = *since != Since::state(0) && since.next() <= resync::floor(from)?;
+    if is_lost || since.next() <= row.floor || since.state > row.state {
         return Ok(None);
     }
     let mut log = history(from, account, kind, since, count.max(1).saturating_add(1))?;

@@ -7,6 +7,7 @@ use super::email::{EmailId, Location};
 use super::folder::client_flags;
 use super::lookup;
 use super::owner::Owner;
+use super::retained::Retainer;
 use super::row::{self, MessageRow, MessageState};
 use super::thread::ThreadKeys;
 use super::writer::FolderWriter;
@@ -91,6 +92,7 @@ struct Changing<'a> {
     folders: BTreeMap<FolderId, FolderWriter>,
     /// Messages written by this entry so far: makes their files' names.
     ordinal: u32,
+    retainer: Retainer,
 }
 
 /// Carries out changes of Emails; `keys` are those of the new ones.
@@ -116,7 +118,7 @@ pub fn set(
             folders.insert(folder, writer);
         }
     }
-    let mut changing = Changing { txn, place, owner, folders, ordinal: 0 };
+    let mut changing = Changing { txn, place, owner, folders, ordinal: 0, retainer: Retainer::new(place, account) };
     let (mut results, mut keys) = (Vec::with_capacity(batch.changes.len()), keys.iter());
     for change in &batch.changes {
         results.push(match change {
@@ -256,8 +258,10 @@ impl Changing<'_> {
         let places = self.places(id)?;
         let is_there = !places.is_empty();
         for (at, was) in places {
-            if let Some(writer) = self.folders.get_mut(&at.folder) {
-                writer.remove(self.txn, &mut self.owner, was, outcome)?;
+            if let Some(writer) = self.folders.get_mut(&at.folder)
+                && let Some(message) = writer.remove(self.txn, &mut self.owner, was, outcome)?
+            {
+                self.retainer.expunged(self.txn, (at.folder, writer.row()), (message, was), outcome)?;
             }
         }
         Ok(if is_there { EmailResult::Done } else { EmailResult::NotFound })

@@ -1,7 +1,9 @@
 //! EXPUNGE and UID EXPUNGE (RFC 9051 sections 6.4.3 and 6.4.9).
 
+use super::email::{self, EmailId};
 use super::owner::Owner;
-use super::view;
+use super::retained::Retainer;
+use super::{Place, Rules, view};
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId};
 use crate::outcome::Outcome;
@@ -13,6 +15,7 @@ use faults::Fault;
 /// Removes messages that have `\Deleted`, all or only those of `uids`.
 pub fn expunge(
     txn: &mut dyn Txn,
+    place: Place,
     (account, folder): (AccountId, FolderId),
     uids: Option<&UidSet>,
     outcome: &mut Outcome,
@@ -23,14 +26,22 @@ pub fn expunge(
     };
     let takes_all = faults::planted(Fault::ExpungeTakesAll);
     let uids = uids.filter(|_| !takes_all);
-    let mut gone = Vec::new();
+    let (mut gone, mut deleted) = (Vec::new(), Vec::new());
     // The folder's count says when there is nothing to look for.
     if writer.row().deleted > 0 {
         for was in view::selected(txn, account, folder, uids)? {
             if was.flags.contains(Flags::DELETED) || takes_all {
-                writer.remove(txn, &mut owner, was, outcome)?;
+                let message = writer.remove(txn, &mut owner, was, outcome)?;
+                deleted.extend(message.filter(|_| place.rules == Rules::Retaining).map(|message| (message, was)));
                 gone.push(was.uid);
             }
+        }
+    }
+    let mut retainer = Retainer::new(place, account);
+    for (message, was) in deleted {
+        // Clients without MOVE copy and then expunge, which deletes nothing.
+        if email::read(txn, account, EmailId::of(&message.hash))?.is_none() {
+            retainer.expunged(txn, (folder, writer.row()), (message, was), outcome)?;
         }
     }
     let modseq = writer.highest_modseq(&owner);

@@ -73,6 +73,11 @@ pub fn adopt(
     Ok(Reply::Folder { folder, uidvalidity })
 }
 
+/// The account adopts nothing any more: after a recovery it is unknown which values it has used.
+pub(super) fn forbid(txn: &mut dyn Txn, account: AccountId) {
+    txn.put(&key::taken_over(account), &codec::encode(&TakenOver { first: 0, taken: UidSet::new() }));
+}
+
 fn has_room(known: &TakenOver) -> bool {
     known.taken.len() < FOLDERS_PER_ACCOUNT_MAX
 }

@@ -20,6 +20,8 @@ pub mod name;
 pub mod object;
 mod owner;
 pub mod reap;
+mod resync;
+pub mod retained;
 pub mod row;
 pub mod seen;
 pub mod sharing;
@@ -63,6 +65,8 @@ pub enum Rules {
     Format5,
     /// A folder holds 120 keywords instead of 56.
     Format9,
+    /// As `Format9`, and what the command deletes is [`retained`] (format 13). Named only while undelete is on.
+    Retaining,
 }
 
 impl Rules {
@@ -379,6 +383,34 @@ pub enum MailboxCommand {
         /// The recipients.
         recipients: Vec<LocalRecipient>,
     },
+    /// Makes the clients of the next accounts resynchronise. Only a recovery writes it (format 13).
+    Resync {
+        /// Whether it is the recovery's first entry in this shard.
+        is_first: bool,
+    },
+    /// Restores [`retained`] items (format 13).
+    Undelete {
+        /// Who gets them.
+        account: AccountId,
+        /// Who had them: the same account, or a removed one of this shard.
+        source: AccountId,
+        /// Their ids, with the thread keys of messages; unknown ids are passed over.
+        items: Vec<(MessageId, ThreadKeys)>,
+    },
+    /// Erases retained items, urgently (format 13).
+    PurgeRetained {
+        /// Whose.
+        account: AccountId,
+        /// Unknown ids are passed over.
+        ids: Vec<MessageId>,
+    },
+    /// Erases a bounded number of the shard's oldest retained items (format 13).
+    ExpireRetained {
+        /// Only what was deleted before this time.
+        before: UnixMillis,
+        /// Whether the bodies must leave the disks soon: see [`retained::erased_at`].
+        is_urgent: bool,
+    },
 }
 
 impl MailboxCommand {
@@ -397,6 +429,8 @@ impl MailboxCommand {
             AppendPart { .. } => Some(Feature::AppendParts),
             AppendByName { .. } => Some(Feature::AppendByName),
             DeliverUnfiltered { .. } => Some(Feature::UnfilteredDelivery),
+            Resync { .. } => Some(Feature::Resync),
+            Undelete { .. } | PurgeRetained { .. } | ExpireRetained { .. } => Some(Feature::Undelete),
         }
     }
 
@@ -435,6 +469,17 @@ impl MailboxCommand {
         }
     }
 
+    /// Whether it may delete something that [`Rules::Retaining`] retains.
+    pub fn deletes(&self) -> bool {
+        match self {
+            MailboxCommand::Expunge { .. } | MailboxCommand::Reap { .. } | MailboxCommand::ReapPart { .. } => true,
+            MailboxCommand::Emails { changes, .. } => {
+                changes.changes.iter().any(|change| matches!(change, EmailChange::Destroy(_)))
+            }
+            _ => false,
+        }
+    }
+
     /// Whether [`Rules::Format4`] may carry it out otherwise than [`Rules::First`].
     pub fn depends_on_rules(&self) -> bool {
         match self {
@@ -463,7 +508,7 @@ pub fn apply(
     match command {
         CreateAccount { account, address } => account::create(txn, place, *account, address, outcome),
         RemoveAccount { account } => account::remove(txn, *account, outcome),
-        Reap { account } => reap::reap(txn, *account, outcome),
+        Reap { account } => reap::reap(txn, place, *account, outcome),
         Deliver { message, body, recipients } => {
             deliver::deliver(txn, place, *message, body, recipients, keys, outcome)
         }
@@ -478,7 +523,7 @@ pub fn apply(
         Copy { account, source, destination, uids, remove } => {
             copy::copy(txn, place, *account, (*source, *destination), uids, *remove, outcome)
         }
-        Expunge { account, folder, uids } => expunge::expunge(txn, (*account, *folder), uids.as_ref(), outcome),
+        Expunge { account, folder, uids } => expunge::expunge(txn, place, (*account, *folder), uids.as_ref(), outcome),
         CreateFolder { account, name, special_use } => {
             folder::create(txn, place, *account, name, *special_use, outcome)
         }
@@ -486,7 +531,7 @@ pub fn apply(
         RenameFolder { account, from, to } => folder::rename(txn, place, *account, from, to, outcome),
         Subscribe { account, name, on } => folder::subscribe(txn, place, *account, name, *on, outcome),
         CopyPart { account, part } => copy_part::copy_part(txn, place, *account, part, outcome),
-        ReapPart { account, count } => reap::reap_part(txn, *account, *count, outcome),
+        ReapPart { account, count } => reap::reap_part(txn, place, *account, *count, outcome),
         UndoCopy { account, copy } => copy_part::undo_copy(txn, *account, *copy, outcome),
         Index { account, part } => upgrade::index(txn, *account, part),
         Objects { account, changes } => object::change(txn, place, *account, changes, outcome),
@@ -508,6 +553,12 @@ pub fn apply(
             Some(folder) => append::append(txn, place, (*account, folder), (messages, None), keys, outcome),
             None => Ok(Reply::Refused(Refusal::NoFolder)),
         },
+        Resync { is_first } => resync::resync(txn, place.now, *is_first),
+        Undelete { account, source, items } => {
+            retained::restore::restore(txn, place, (*source, *account), items, outcome)
+        }
+        PurgeRetained { account, ids } => retained::erase::purge(txn, place, *account, ids, outcome),
+        ExpireRetained { before, is_urgent } => retained::erase::expire(txn, place, *before, *is_urgent, outcome),
         DeliverUnfiltered { message, body, recipients } => {
             for recipient in recipients {
                 if deliver::is_filtered(txn, recipient.account)? && !faults::planted(faults::Fault::ScriptsIgnored) {

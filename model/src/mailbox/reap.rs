@@ -2,7 +2,8 @@
 
 use super::email::{self, Location};
 use super::owner::Owner;
-use super::{row, writer};
+use super::retained::Retainer;
+use super::{Place, Rules, row, writer};
 use crate::codec;
 use crate::ids::{AccountId, FolderId, Uid};
 use crate::key;
@@ -20,18 +21,19 @@ pub const REMOVED_FOLDERS: FolderId = row::NO_FOLDER;
 const TABLES_OF_REST: [u8; 10] = [b'E', b'L', b'T', b'J', b'W', b'V', b'S', b'H', b'Y', b'I'];
 
 /// Removes up to a bound of rows of one garbage folder, then the folder, then a removed account.
-pub fn reap(txn: &mut dyn Txn, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
-    if row::account(txn, account)?.is_some_and(|row| row.index.is_some()) {
-        return reap_part(txn, account, INDEXED_PER_ENTRY_MAX as u32, outcome);
+pub fn reap(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
+    if place.rules == Rules::Retaining || row::account(txn, account)?.is_some_and(|row| row.index.is_some()) {
+        return reap_part(txn, place, account, INDEXED_PER_ENTRY_MAX as u32, outcome);
     }
-    reap_rows(txn, account, outcome)
+    reap_rows(txn, place, account, outcome)
 }
 
-fn reap_rows(txn: &mut dyn Txn, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
+fn reap_rows(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
     if let Some(folder) = first_garbage(txn, account)? {
         if folder == REST {
-            reap_rest(txn, account)?;
+            reap_rest(txn, place, account)?;
         } else if !reap_messages(txn, account, folder, outcome)? {
+            Retainer::new(place, account).folder(txn, folder)?;
             reap_folder(txn, account, folder, outcome)?;
         }
         return Ok(Reply::Reaped { more: true });
@@ -49,15 +51,22 @@ fn reap_rows(txn: &mut dyn Txn, account: AccountId, outcome: &mut Outcome) -> Re
 
 /// As [`reap`], `count` messages of a folder at most, in UID order. The folder's garbage row says where the next entry goes
 /// on: a scan from the first message would walk over the marks of all that were removed before.
-pub fn reap_part(txn: &mut dyn Txn, account: AccountId, count: u32, outcome: &mut Outcome) -> Result<Reply, ReadError> {
-    let Some(folder) = first_garbage(txn, account)? else { return reap_rows(txn, account, outcome) };
+pub fn reap_part(
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    count: u32,
+    outcome: &mut Outcome,
+) -> Result<Reply, ReadError> {
+    let Some(folder) = first_garbage(txn, account)? else { return reap_rows(txn, place, account, outcome) };
     let garbage = key::garbage(account, folder);
     let from = txn.get(&garbage)?.and_then(|value| value.first_chunk::<4>().map(|uid| Uid::from_be_bytes(*uid)));
     let count = (count as usize).clamp(1, REAPED_PER_ENTRY);
     let start = key::message(account, folder, from.unwrap_or(0));
     let rows = first_rows_from(txn, &start, &key::in_folder(b'M', account, folder), count)?;
     let uids: Vec<Uid> = rows.iter().filter_map(|row| key::trailing_uid(row)).collect();
-    let Some(last) = uids.last() else { return reap_rows(txn, account, outcome) };
+    let Some(last) = uids.last() else { return reap_rows(txn, place, account, outcome) };
+    Retainer::new(place, account).reaped(txn, folder, &uids, outcome)?;
     leave_emails(txn, account, folder, &uids)?;
     for uid in &uids {
         if let Some(state) = row::state(txn, account, folder, *uid)? {
@@ -163,11 +172,15 @@ fn reap_folder(
 }
 
 /// Removes a bounded number of rows that belong to no folder, at last the mark that there are any.
-fn reap_rest(txn: &mut dyn Txn, account: AccountId) -> Result<(), ReadError> {
+fn reap_rest(txn: &mut dyn Txn, place: Place, account: AccountId) -> Result<(), ReadError> {
+    let mut retainer = Retainer::new(place, account);
     let tables = TABLES_OF_REST.iter().map(|table| key::of_account(*table, account));
     for prefix in tables.chain([key::in_folder(b'X', account, REMOVED_FOLDERS)]) {
         let rows = first_rows(txn, &prefix, REAPED_PER_ENTRY)?;
-        rows.iter().for_each(|row| txn.delete(row));
+        for row in &rows {
+            retainer.object(txn, row)?;
+            txn.delete(row);
+        }
         if !rows.is_empty() {
             return Ok(());
         }

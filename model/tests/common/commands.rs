@@ -212,6 +212,12 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
         }),
         2 => upload.prop_map(move |(id, body)| MailboxCommand::Upload { account, id, body }),
         1 => Just(MailboxCommand::ForgetUploads),
+        // Ids of retained items depend on the log, so the test fills them in.
+        2 => Just(MailboxCommand::Undelete { account, source: account, items: Vec::new() }),
+        1 => Just(MailboxCommand::PurgeRetained { account, ids: Vec::new() }),
+        1 => (LOG_START_MS..LOG_START_MS + 400, any::<bool>())
+            .prop_map(|(before, is_urgent)| MailboxCommand::ExpireRetained { before, is_urgent }),
+        1 => Just(MailboxCommand::Resync { is_first: true }),
         2 => changes.prop_map(move |changes| {
             MailboxCommand::Submissions { account, changes: SubmissionChanges { if_in_state: None, changes } }
         }),

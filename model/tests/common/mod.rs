@@ -4,9 +4,10 @@ pub mod commands;
 pub mod counting;
 
 use model::Flags;
+use model::mailbox::retained::{self, Retained};
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::upgrade::{self, IndexPart};
-use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, view};
+use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, view};
 use model::memory::MemoryTxn;
 use model::queue::NewQueued;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
@@ -99,6 +100,24 @@ impl Group {
         while self.mailbox(MailboxCommand::ReapPart { account: ANN, count: 3 }) == (Reply::Reaped { more: true }) {}
     }
 
+    /// What is retained of an account, the oldest first.
+    pub fn retained(&self, account: AccountId) -> Vec<(OperationId, Retained)> {
+        let mut all = Vec::new();
+        let mut add = |id, item| {
+            all.push((id, item));
+            std::ops::ControlFlow::Continue(())
+        };
+        retained::visit(&self.rows, account, retained::first_id_at(0), &mut add).unwrap();
+        all
+    }
+
+    /// The command that restores all that is retained of ann.
+    pub fn undelete_into(&self, account: AccountId) -> MailboxCommand {
+        let keys = |item: &Retained| item.message().map(|row| keys(row.hash.0[0])).unwrap_or_default();
+        let items = self.retained(ANN).iter().map(|(id, item)| (*id, keys(item))).collect();
+        MailboxCommand::Undelete { account, source: ANN, items }
+    }
+
     pub fn folder(&self, name: &str) -> FolderId {
         view::folder_by_name(&self.rows, ANN, name).unwrap().unwrap_or_else(|| panic!("no folder {name}")).id
     }
@@ -170,6 +189,11 @@ pub fn keys_of(command: &MailboxCommand) -> Vec<ThreadKeys> {
 
 pub fn at_format(format: u32, command: MailboxCommand) -> Command {
     Command::mailbox(format, keys_of(&command), command)
+}
+
+/// As a cluster with undelete on proposes it.
+pub fn retaining(command: MailboxCommand) -> Command {
+    Command::Threaded(Rules::Retaining, keys_of(&command), command)
 }
 
 pub fn latest(command: MailboxCommand) -> Command {

@@ -29,6 +29,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
         5 Objects { state: 3, results: vec![ObjectResult::Exists] },
         5 Emails { state: 3, results: vec![EmailResult::Exists] },
         6 Access(AccessId(9)),
+        13 Counted { messages: 3 },
     ));
     encoded.add(samples!(Delivered: 1 In { folder, uid: 5 }, 1 NoAccount, 1 Full));
     encoded.add(samples!(Imported: 3 Made(AccountId(7)), 3 Refused(Refusal::Limit)));

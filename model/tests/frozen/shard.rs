@@ -32,7 +32,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(mailbox_commands());
     encoded.add(queue_commands());
     encoded.add(email_changes());
-    encoded.add(samples!(Rules: 4 First, 4 Format4, 5 Format5, 9 Format9));
+    encoded.add(samples!(Rules: 4 First, 4 Format4, 5 Format5, 9 Format9, 13 Retaining));
     encoded.add(samples!(StoreMode: 1 Replace, 1 Add, 1 Remove));
     encoded.add(samples!(SpecialUse: 1 Archive, 1 Drafts, 1 Junk, 1 Sent, 1 Trash));
     encoded.add(samples!(Progress: 1 Pending, 1 Delivered, 1 Failed));
@@ -129,6 +129,10 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         1 Expunge { account, folder, uids: Some(uids()) },
         1 DeleteFolder { account, name: "c/b".into() },
         3 ReapPart { account, count: 2 },
+        13 Undelete { account, source: model::AccountId(8), items: vec![(id(19), keys(20))] },
+        13 PurgeRetained { account, ids: vec![id(21)] },
+        13 ExpireRetained { before: 22, is_urgent: true },
+        13 Resync { is_first: true },
         1 RemoveAccount { account },
         1 Reap { account },
     )

@@ -8,6 +8,7 @@ mod queue;
 mod quota;
 mod send_as;
 mod sieve;
+mod undelete;
 
 pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
@@ -17,6 +18,7 @@ pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
 pub use send_as::{FromCheckMode, SendAsCommand};
 pub use sieve::{GlobalCommand, SieveCommand};
+pub use undelete::UndeleteArguments;
 
 use crate::config::Settings;
 use clap::{Args, Parser, Subcommand};
@@ -109,6 +111,9 @@ pub enum Command {
     /// Manage storage quotas
     #[command(subcommand)]
     Quota(QuotaCommand),
+    /// Restore, list or erase deleted messages, folders and accounts
+    #[command(after_help = undelete::HELP)]
+    Undelete(UndeleteArguments),
     /// Import mail from an IMAP server, a Maildir or an mbox file
     #[command(subcommand)]
     Import(ImportCommand),
@@ -342,6 +347,7 @@ pub enum AccountCommand {
         off: bool,
     },
     /// Remove an account, all its mail, and aliases that have no other target
+    #[command(after_help = "The mail can be restored or erased for good with: mailnode undelete")]
     Remove {
         /// Account address
         address: String,

@@ -23,6 +23,8 @@ mod send_as;
 mod sieve;
 mod sieve_global;
 mod status;
+mod time;
+mod undelete;
 mod waiting;
 
 pub use arguments::Arguments;

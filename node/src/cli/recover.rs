@@ -82,6 +82,7 @@ fn words(report: &Report) -> String {
     if uncertain > 0 {
         said.push(format!("{uncertain} log entries may never have been acknowledged; they will be kept and applied."));
     }
+    said.push("Mail clients will download their mail again.".to_owned());
     said.join("\n") + "\n"
 }
 
@@ -167,6 +168,7 @@ n1 will continue alone and permanently reject these nodes: n2.
 Shut them down first, or they could form a second cluster with the same identity.
 No acknowledged data will be lost: every write required this node.
 3 log entries may never have been acknowledged; they will be kept and applied.
+Mail clients will download their mail again.
 ";
         assert_eq!(said, expected);
     }

@@ -39,6 +39,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Account(command) => account(&mut client, command),
         Command::Group(command) => group::run(&mut client, command),
         Command::Quota(command) => quota::run(&mut client, command),
+        Command::Undelete(arguments) => super::undelete::run(&mut client, &arguments),
         Command::Session(command) => access::session(&mut client, command),
         Command::AppPassword(command) => access::app_password(&mut client, command),
         Command::Passkey(command) => access::passkey(&mut client, command),

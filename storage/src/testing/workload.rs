@@ -1,5 +1,6 @@
 //! Random but repeatable scripts of replicated commands and of what a node does around them.
 
+use super::driver::GROUP;
 use crate::sim::Power;
 use model::Flags;
 use model::command::Command;
@@ -7,10 +8,17 @@ use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::thread::ThreadKeys;
-use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, StoreMode};
+use model::mailbox::{
+    FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode, retained,
+};
+use model::memory::MemoryTxn;
 use model::queue::row::{Content, DsnEnvelope, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
 use model::{AccountId, BodyHash, BodyRef, Entry, FORMAT, FolderId, OperationId, UidSet};
+use std::ops::ControlFlow;
+
+/// Where scripts of odd seeds have their steps for undelete: early enough for the shortest crash test.
+const UNDELETE_AT: usize = 16;
 
 /// The seeds of a test: `quick` of them, or as many as `STORAGE_CRASH_SEEDS` says, from `STORAGE_CRASH_SEED` on. By
 /// default they start at one with the rules of format 1.
@@ -65,7 +73,11 @@ pub fn script(seed: u64, length: usize) -> Vec<Step> {
     let dice = |end: u64| power.random(end);
     let format = if seed.is_multiple_of(8) { 1 } else { FORMAT };
     let mut steps = vec![Step::Propose(entry(0, create(format, 1))), Step::Propose(entry(1, create(format, 2)))];
-    for at in 2..length as u64 {
+    while steps.len() < length {
+        if steps.len() == UNDELETE_AT && !seed.is_multiple_of(2) {
+            add_undelete(&mut steps, &dice);
+        }
+        let at = steps.len() as u64;
         let step = match dice(20) {
             0..12 => Step::Propose(entry(at, command(format, at, &dice))),
             12..15 => Step::Apply,
@@ -76,7 +88,43 @@ pub fn script(seed: u64, length: usize) -> Vec<Step> {
         };
         steps.push(step);
     }
+    steps.truncate(length);
     steps
+}
+
+/// Makes the deletions so far retain, and adds one whose messages are restored, purged or left to expire.
+fn add_undelete(steps: &mut Vec<Step>, dice: &dyn Fn(u64) -> u64) {
+    let account = AccountId(1);
+    let propose = |steps: &mut Vec<Step>, command| {
+        steps.push(Step::Propose(entry(steps.len() as u64, at_format(FORMAT, command))))
+    };
+    let message = |number| NewMessage {
+        body: body(number, dice(2) == 0),
+        flags: Flags::DELETED,
+        keywords: Vec::new(),
+        internal_date: None,
+        internal_zone: 0,
+    };
+    propose(steps, MailboxCommand::Append { account, folder: FolderId(1), messages: (4..7).map(message).collect() });
+    propose(steps, MailboxCommand::Expunge { account, folder: FolderId(1), uids: None });
+    let (mut rows, mut ids) = (MemoryTxn::new(), Vec::new());
+    let entries = steps.iter_mut().filter_map(|step| if let Step::Propose(entry) = step { Some(entry) } else { None });
+    for (index, entry) in (1..).zip(entries) {
+        if let Command::MailboxBy(rules, _) = &mut entry.command {
+            *rules = Rules::Retaining;
+        }
+        model::apply(&mut rows, GROUP, index, entry).unwrap();
+    }
+    let mut collect = |id, _| {
+        ids.push(id);
+        ControlFlow::Continue(())
+    };
+    retained::visit(&rows, account, retained::first_id_at(0), &mut collect).unwrap();
+    steps.extend([Step::Apply, Step::Tick, Step::Purge, Step::Tick]);
+    let items = Vec::from_iter(ids.pop().map(|id| (id, ThreadKeys::default())));
+    propose(steps, MailboxCommand::Undelete { account, source: account, items });
+    propose(steps, MailboxCommand::PurgeRetained { account, ids: Vec::from_iter(ids.pop()) });
+    propose(steps, MailboxCommand::ExpireRetained { before: dice(2) * u64::MAX, is_urgent: false });
 }
 
 fn entry(at: u64, command: Command) -> Box<Entry> {

@@ -12,7 +12,7 @@ use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, nemesis, upgrade};
-use crate::audits::{same_mail, send_as, sequential};
+use crate::audits::{same_mail, send_as, sequential, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use cluster::Join;
@@ -189,6 +189,8 @@ async fn live(
     } else {
         number += 1;
         begin(&running, send_as::run(Client::new(world, number), steps / 2));
+        number += 1;
+        begin(&running, undelete::run(Client::new(world, number), steps / 3));
     }
     if has_sessions {
         let (users, sender) = sessions::clients(world, number + 1);

@@ -7,12 +7,13 @@ use crate::handler::Mail;
 use crate::limits::{ACCOUNT_REQUEST_BYTES_MAX, PREFERENCES_BYTES_MAX};
 use crate::server::listener::Peer;
 use axum::body::Bytes;
-use axum::extract::{ConnectInfo, DefaultBodyLimit, Path};
+use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
 use axum::{Json, Router};
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
+use mail_api::undelete::Selection;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -26,6 +27,7 @@ pub fn routes() -> Router<Mail> {
         .route("/account/app-passwords/{id}", delete(remove_app_password))
         .route("/account/sessions/{id}", delete(end_session))
         .route("/account/second-factor", second_factor)
+        .route("/account/deleted", get(list_deleted).post(undelete))
         .merge(passkey::account_routes())
         .layer(DefaultBodyLimit::max(ACCOUNT_REQUEST_BYTES_MAX))
         .merge(
@@ -74,6 +76,9 @@ pub async fn carry_out(Owner(account): Owner, ConnectInfo(Peer(peer)): From, com
         Ok(AccountReply::Secret(secret)) => fresh(json!(secret)),
         Ok(AccountReply::RecoveryCodes(codes)) => fresh(json!({ "recoveryCodes": codes })),
         Ok(AccountReply::Preferences(value)) => fresh(serde_json::from_slice(&value).unwrap_or_else(|_| json!({}))),
+        Ok(AccountReply::Deleted(page)) => fresh(json!(page)),
+        Err(error @ AccountError::OverQuota) => refused(StatusCode::UNPROCESSABLE_ENTITY, "over-quota", &error),
+        Err(error @ AccountError::Invalid) => refused(StatusCode::BAD_REQUEST, "invalid", &error),
         Err(AccountError::Login(error)) => not_logged_in(error),
         Err(AccountError::Weak(reason)) => {
             (StatusCode::UNPROCESSABLE_ENTITY, Json(json!({ "error": "weak", "reason": reason }))).into_response()
@@ -126,6 +131,14 @@ async fn activate_second_factor(owner: Owner, from: From, Json(form): Json<Code>
 
 async fn remove_second_factor(owner: Owner, from: From, Json(form): Json<Present>) -> Response {
     carry_out(owner, from, AccountCommand::RemoveSecondFactor { present: form.password }).await
+}
+
+async fn list_deleted(owner: Owner, from: From, Query(selection): Query<Selection>) -> Response {
+    carry_out(owner, from, AccountCommand::ListDeleted(selection)).await
+}
+
+async fn undelete(owner: Owner, from: From, Json(selection): Json<Selection>) -> Response {
+    carry_out(owner, from, AccountCommand::Undelete(selection)).await
 }
 
 async fn preferences(owner: Owner, from: From) -> Response {

@@ -5,6 +5,7 @@ use super::identity::DkimChange;
 use super::items::ImportItem;
 use super::queue::{QueueChange, QueueFilter, SendingLimitChange};
 use super::quota::QuotaChange;
+use crate::undelete::{Selection, UndeleteAction};
 use serde::{Deserialize, Serialize};
 
 /// What the CLI can ask for. Addresses and domains come as typed; the node normalises them.
@@ -142,6 +143,36 @@ pub enum AdminCommand {
     },
     /// Quotas that are set.
     QuotaList,
+    /// Lists, restores or erases one page of deleted mail.
+    Undelete {
+        /// Whose.
+        address: String,
+        /// The id of a removed account that had the address; `None` for the account that has it now.
+        removed: Option<u64>,
+        /// Which mail.
+        selection: Selection,
+        /// What is done.
+        action: UndeleteAction,
+    },
+    /// The accounts that have or had an address.
+    UndeleteOwners {
+        /// The address.
+        address: String,
+    },
+    /// Creates an account with a generated password, in the shard that has the mail of a removed one.
+    UndeleteAccount {
+        /// The address of the removed account.
+        address: String,
+        /// Its id.
+        removed: u64,
+        /// The address of the new account.
+        new_address: String,
+    },
+    /// Shows or sets how long deleted mail is retained.
+    UndeleteRetention {
+        /// 0 turns undelete off; `None` changes nothing.
+        seconds: Option<u64>,
+    },
     /// Stores a global Sieve script, or removes it.
     SieveSet {
         /// Its name.
@@ -318,6 +349,9 @@ impl AdminCommand {
                 | Access { change: AccessChange::List | AccessChange::ListPasskeys, .. }
                 | Quota { change: QuotaChange::Show, .. }
                 | QuotaList
+                | Undelete { action: UndeleteAction::List, .. }
+                | UndeleteOwners { .. }
+                | UndeleteRetention { seconds: None }
                 | GroupList
                 | AccountShow { .. }
                 | FromCheck { enforce: None }

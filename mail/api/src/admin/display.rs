@@ -1,6 +1,7 @@
 //! An admin command as it is typed on the command line, for logs and errors. Never shows a password, hash or script.
 
 use super::{AccessChange, AdminCommand, DkimChange, QueueChange, QuotaChange, SendingLimitChange};
+use crate::undelete::UndeleteAction;
 use std::fmt::{Debug, Display, Formatter, Result};
 
 impl Display for AdminCommand {
@@ -39,6 +40,22 @@ impl Display for AdminCommand {
             Group { name, members, add } => edit_list(out, "group", *add, name, members),
             GroupList => write!(out, "group list"),
             Quota { of, change } => quota(out, of, change),
+            Undelete { address, removed, selection, action } => {
+                let which = option("removed", *removed) + &option("folder", selection.folder.as_ref());
+                match action {
+                    UndeleteAction::List => write!(out, "undelete {address}{which} --list"),
+                    UndeleteAction::Restore(into) => {
+                        write!(out, "undelete {address}{which}{}", option("into", (into != address).then_some(into)))
+                    }
+                    UndeleteAction::Purge => write!(out, "undelete {address}{which} --purge"),
+                }
+            }
+            UndeleteOwners { address } => write!(out, "undelete {address} (look up)"),
+            UndeleteAccount { address, removed, new_address } => {
+                write!(out, "undelete {address} --removed {removed} (create {new_address})")
+            }
+            UndeleteRetention { seconds: None } => write!(out, "undelete --retention"),
+            UndeleteRetention { seconds: Some(seconds) } => write!(out, "undelete --retention {seconds}s"),
             QuotaList => write!(out, "quota list"),
             SieveSet { name, text: Some(text) } => write!(out, "sieve global set {name} ({} bytes)", text.len()),
             SieveSet { name, text: None } => write!(out, "sieve global remove {name}"),

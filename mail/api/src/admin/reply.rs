@@ -11,6 +11,7 @@ use super::reports::ReceivedReports;
 use super::roster::{InvitationItem, MoveItem, NodeItem, RemovedAccount, ShardItem, TokenItem};
 use super::sieve::SieveFailureItem;
 use super::trace::TraceReport;
+use crate::undelete::{AddressOwners, DeletedPage};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -59,6 +60,12 @@ pub enum AdminReply {
     Scripts(BTreeMap<String, String>),
     /// The latest failure of each script of an account.
     SieveFailures(Vec<SieveFailureItem>),
+    /// A page of deleted mail.
+    Deleted(DeletedPage),
+    /// The accounts that have or had an address.
+    Owners(AddressOwners),
+    /// For how many seconds deleted mail is retained.
+    Retention(u64),
     /// Quotas.
     Quotas(Vec<QuotaItem>),
     /// Limits on mail to destinations.

@@ -4,6 +4,7 @@ use super::{UserMail, login_error};
 use crate::auth::logins::Client;
 use crate::auth::passwords::{self, Owner, OwnerError, PAGE, otpauth};
 use crate::time::rfc3339;
+use crate::undelete::DeletedMail;
 use data_encoding::{BASE32_NOPAD, BASE64};
 use mail_api::account::{
     AccountCommand, AccountError, AccountReply, NewPassword, NewSecret, OwnAccount, OwnAppPassword, OwnSession,
@@ -24,6 +25,7 @@ impl UserMail {
         let owner = Owner { account: self.owner.clone(), session };
         let client = Client { protocol: PAGE, mechanism: Mechanism::Plain, session: self.login, peer };
         let passwords = &self.backend.passwords;
+        let deleted = || DeletedMail::of(self.backend.mailboxes.proposer().clone(), &self.owner);
         Ok(match command {
             AccountCommand::Show => AccountReply::Account(self.show_own(&owner).await?),
             AccountCommand::SetPassword { present, new, revokes_app_passwords, agent } => {
@@ -62,6 +64,12 @@ impl UserMail {
             }
             AccountCommand::AddPasskey(new) => self.add_passkey(&owner, new).await.map(|()| AccountReply::Done)?,
             AccountCommand::RemovePasskey(id) => self.remove_passkey(id).await.map(|()| AccountReply::Done)?,
+            AccountCommand::ListDeleted(selection) => {
+                AccountReply::Deleted(deleted().list_latest(&selection).await.map_err(not_undeleted)?)
+            }
+            AccountCommand::Undelete(selection) => {
+                AccountReply::Deleted(deleted().restore(&selection, &self.owner).await.map_err(not_undeleted)?)
+            }
             AccountCommand::Preferences => {
                 let value = self.backend.mailboxes.preferences(&self.owner).await.map_err(not_stored)?;
                 AccountReply::Preferences(value.unwrap_or_else(|| b"{}".to_vec()))
@@ -115,6 +123,14 @@ pub(super) fn refused(error: OwnerError) -> AccountError {
 
 pub(super) fn not_stored(error: StoreError) -> AccountError {
     if error == StoreError::Limit { AccountError::Limit } else { AccountError::Login(LoginError::Unavailable) }
+}
+
+fn not_undeleted(error: StoreError) -> AccountError {
+    match error {
+        StoreError::OverQuota => AccountError::OverQuota,
+        StoreError::Cannot => AccountError::Invalid,
+        other => not_stored(other),
+    }
 }
 
 fn shown(issuer: &str, address: &str, secret: String) -> NewSecret {

@@ -174,14 +174,14 @@ impl FolderWriter {
         Ok(state)
     }
 
-    /// Takes a message out and remembers that it vanished.
+    /// Takes a message out and remembers that it vanished. Returns its row.
     pub fn remove(
         &mut self,
         txn: &mut dyn Txn,
         owner: &mut Owner,
         was: MessageState,
         outcome: &mut Outcome,
-    ) -> Result<(), ReadError> {
+    ) -> Result<Option<MessageRow>, ReadError> {
         let message = row::message(txn, self.account, self.folder, was.uid)?;
         let (counted, vanished) = match &message {
             Some(message) if owner.modseq().is_some() => {
@@ -190,8 +190,8 @@ impl FolderWriter {
             _ => Default::default(),
         };
         self.sum_up(counted);
-        self.take_message(txn, owner, was, message.map_or(0, |message| message.size), vanished, outcome);
-        Ok(())
+        self.take_message(txn, owner, was, message.as_ref().map_or(0, |message| message.size), vanished, outcome);
+        Ok(message)
     }
 
     fn take_message(

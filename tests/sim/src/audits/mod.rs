@@ -3,3 +3,4 @@
 pub mod same_mail;
 pub mod send_as;
 pub mod sequential;
+pub mod undelete;

@@ -1,6 +1,7 @@
-//! I2: every replica that has a message's row can read the whole body.
+//! I2: every replica that has the row of a message, deleted or not, can read the whole body.
 
 use crate::world::{World, groups};
+use model::mailbox::retained;
 use model::txn::scan_prefix;
 use model::{BodyHash, UidSet};
 use std::collections::BTreeSet;
@@ -36,6 +37,10 @@ fn bodies_in(rows: &storage::ReadView) -> BTreeSet<BodyHash> {
         return found;
     }
     for account in accounts {
+        let _ = retained::visit(rows, account, retained::first_id_at(0), &mut |_, item| {
+            found.extend(item.message().map(|row| row.hash));
+            ControlFlow::Continue(())
+        });
         for folder in model::mailbox::view::folders(rows, account).unwrap_or_default() {
             let all = UidSet::from_ranges([(1, u32::MAX)]);
             let _ = model::mailbox::view::messages_of(rows, account, folder.id, &all, &mut |_, row| {

@@ -1,0 +1,132 @@
+//! Ends the retention of deleted mail. A shard's leader erases what has expired, any replica erases early when its own
+//! disk is low, and every replica purges its log after an urgent erasure so that the files go (C7).
+
+use crate::accounts::Proposer;
+use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_PART_MS_MIN, LOW_DISK_PARTS, LOW_DISK_PERCENT};
+use crate::mailbox::throttle::Pace;
+use cluster::runtime::{Instant, blocking, sleep};
+use cluster::{Cluster, ReadView};
+use futures::future::join_all;
+use model::directory::{DirectoryCommand, undelete};
+use model::mailbox::{MailboxCommand, retained};
+use model::{Command, GroupId, Reply, UnixMillis};
+use std::time::Duration;
+
+/// What a local replica of a shard retains.
+struct Shard {
+    group: GroupId,
+    /// See [`retained::oldest`].
+    oldest: Option<UnixMillis>,
+    /// See [`retained::erased_at`].
+    erased_at: Option<u64>,
+}
+
+/// Never ends. What fails in one round is found again in the next.
+pub async fn run(proposer: Proposer) {
+    let cluster = &proposer.cluster;
+    let mut shards: Vec<Shard> = Vec::new();
+    loop {
+        sleep(EXPIRY_INTERVAL).await;
+        // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
+        purge_logs(cluster, &shards).await;
+        shards = read_shards(cluster).await;
+        let Some(oldest) = shards.iter().filter_map(|shard| shard.oldest).min() else { continue };
+        if is_low(cluster) {
+            let before = early_horizon(oldest, proposer.clock.now());
+            let deleted_before = crate::time::rfc3339(before);
+            tracing::warn!(deleted_before, "disk space is low, erasing deleted mail before its retention ends");
+            expire(&proposer, shards.iter().collect(), before, true).await;
+            // The next round must see the space that this one frees.
+            shards = read_shards(cluster).await;
+            purge_logs(cluster, &shards).await;
+        } else {
+            expire_led(&proposer, &shards).await;
+        }
+    }
+}
+
+async fn purge_logs(cluster: &Cluster, shards: &[Shard]) {
+    join_all(shards.iter().filter_map(|shard| Some(cluster.purge_log(shard.group, shard.erased_at?)))).await;
+}
+
+async fn read_shards(cluster: &Cluster) -> Vec<Shard> {
+    let groups: Vec<GroupId> = cluster.groups().filter(|group| !group.is_directory()).collect();
+    let cluster = cluster.clone();
+    let read = move |group| {
+        let rows = cluster.read_stale(group).ok()?;
+        Some(Shard { group, oldest: retained::oldest(&rows).ok()?, erased_at: retained::erased_at(&rows).ok()? })
+    };
+    blocking(move || groups.into_iter().filter_map(read).collect()).await.unwrap_or_default()
+}
+
+fn is_low(cluster: &Cluster) -> bool {
+    let is_short = |free: u64, total: u64| free < total / 100 * LOW_DISK_PERCENT;
+    let space = cluster.store().space().space;
+    space.is_some_and(|space| is_short(space.free, space.total) || is_short(space.files_free, space.files))
+}
+
+fn early_horizon(oldest: UnixMillis, now: UnixMillis) -> UnixMillis {
+    oldest + (now.saturating_sub(oldest) / LOW_DISK_PARTS).max(LOW_DISK_PART_MS_MIN)
+}
+
+/// What was deleted before this time has expired.
+fn horizon(proposer: &Proposer, directory: Option<ReadView>) -> Option<UnixMillis> {
+    let seconds = undelete::retention_seconds(&directory?).ok()?;
+    Some(proposer.clock.now().saturating_sub(seconds.saturating_mul(1000)))
+}
+
+async fn expire_led(proposer: &Proposer, shards: &[Shard]) {
+    let cluster = &proposer.cluster;
+    let Some(likely) = horizon(proposer, cluster.read_stale(GroupId::DIRECTORY).ok()) else { return };
+    let due: Vec<_> = shards.iter().filter(|shard| shard.has_older(likely) && cluster.leads(shard.group)).collect();
+    // A stale copy of the directory may have a shorter retention.
+    if !due.is_empty()
+        && let Some(before) = horizon(proposer, cluster.read(GroupId::DIRECTORY).await.ok())
+    {
+        expire(proposer, due, before, false).await;
+    }
+}
+
+impl Shard {
+    fn has_older(&self, before: UnixMillis) -> bool {
+        self.oldest.is_some_and(|oldest| oldest < before)
+    }
+}
+
+/// Erases for one interval at most, so that neither a large backlog nor a shard without quorum holds up the rounds.
+async fn expire(proposer: &Proposer, shards: Vec<&Shard>, before: UnixMillis, is_urgent: bool) {
+    let began = Instant::now();
+    let expire = |group| async move {
+        let mut pace = Pace::new(&proposer.cluster, group);
+        while began.elapsed() < EXPIRY_INTERVAL {
+            pace.next().await;
+            let reply = proposer.propose(group, MailboxCommand::ExpireRetained { before, is_urgent }).await;
+            if reply != Ok(Reply::Reaped { more: true }) {
+                break;
+            }
+        }
+    };
+    let due: Vec<GroupId> =
+        shards.into_iter().filter(|shard| shard.has_older(before)).map(|shard| shard.group).collect();
+    join_all(due.into_iter().map(expire)).await;
+}
+
+/// On the directory's leader, forgets the removed accounts whose retention has ended. Never ends.
+pub async fn forget_accounts(proposer: Proposer, interval: Duration) {
+    let cluster = &proposer.cluster;
+    loop {
+        sleep(interval).await;
+        if !cluster.leads(GroupId::DIRECTORY) {
+            continue;
+        }
+        let Some(before) = horizon(&proposer, cluster.read(GroupId::DIRECTORY).await.ok()) else { continue };
+        let Ok(rows) = cluster.read_stale(GroupId::DIRECTORY) else { continue };
+        let Ok(Ok(expired)) = blocking(move || undelete::retired_before(&rows, before)).await else { continue };
+        for undelete::Retired { address, account, .. } in expired {
+            let command = Command::Directory(DirectoryCommand::ForgetRetired { address, account });
+            if cluster.propose(GroupId::DIRECTORY, proposer.operation(), command).await.is_err() {
+                break;
+            }
+        }
+    }
+}

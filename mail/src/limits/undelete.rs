@@ -1,0 +1,21 @@
+//! Bounds of undelete.
+
+use std::time::Duration;
+
+/// The longest retention, ten years: anything longer is a typing error.
+pub const RETENTION_SECONDS_MAX: u64 = 3653 * 24 * 3600;
+/// Messages in a page of an owner's listing: each costs the read of a header.
+pub const LISTED_MAX: usize = 50;
+/// Characters of a subject or author in a listing.
+pub const LISTED_CHARACTERS_MAX: usize = 200;
+/// How long one request reaps deleted folders before it asks its client to repeat it.
+pub const SETTLE_TIME_MAX: Duration = Duration::from_secs(3);
+/// Between checks of each replica for expired mail, a low disk and erasures: two rows each. Also the time that freed
+/// space needs to be measured.
+pub const EXPIRY_INTERVAL: Duration = Duration::from_secs(3);
+/// Below this share of free bytes or inodes retained mail is erased early. New mail is refused below 5 %.
+pub const LOW_DISK_PERCENT: u64 = 7;
+/// One round on a low disk erases the oldest of so many parts of the retained period: two weeks take 20 rounds.
+pub const LOW_DISK_PARTS: u64 = 4;
+/// The shortest such part, so that the rounds end.
+pub const LOW_DISK_PART_MS_MIN: u64 = 3600 * 1000;

@@ -1,0 +1,176 @@
+//! Lists, restores and erases the retained mail of one account, a page per call, for administrators and owners alike.
+//! The caller decides whose mail it is. `jobs::retention` erases by age.
+
+mod filter;
+mod headers;
+
+use crate::accounts::{Account, Proposer};
+use crate::limits::undelete::SETTLE_TIME_MAX;
+use crate::limits::{FILES_PER_ENTRY, READ_PATIENCE};
+use crate::quota::{read_directory, usage_of};
+use crate::replication::reading::read_until;
+use cluster::runtime::{Instant, blocking};
+use filter::{Filter, Found};
+use mail_api::undelete::{DeletedPage, Selection};
+use model::directory::quota::{Quota, Usage};
+use model::mailbox::journal::Kind;
+use model::mailbox::retained::{Cause, Item, Retained};
+use model::mailbox::{MailboxCommand, object, row};
+use model::txn::{first_in, prefix_end};
+use model::{AccountId, GroupId, Read, ReadError, Reply, key};
+use protocols::imap::store::StoreError;
+
+/// The retained mail of an account.
+///
+/// Every method fails with `Cannot` for a malformed id or cursor, and otherwise as [`Proposer::carry_out`].
+pub struct DeletedMail {
+    /// Reads and proposes.
+    pub proposer: Proposer,
+    /// The account's shard.
+    pub shard: GroupId,
+    /// The account.
+    pub account: AccountId,
+    /// Whether the directory has removed it.
+    pub is_removed: bool,
+}
+
+impl DeletedMail {
+    /// That of an existing account.
+    pub fn of(proposer: Proposer, owner: &Account) -> Self {
+        DeletedMail { proposer, shard: owner.shard, account: owner.id, is_removed: false }
+    }
+
+    /// A page of messages, the oldest deletion first.
+    pub async fn list(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
+        self.describe(self.next_page(Filter::new(self.account, selection)?).await?).await
+    }
+
+    /// A page of messages, the latest deletion first, and the number of all. A large folder that is still being reaped
+    /// is there in part.
+    pub async fn list_latest(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
+        let filter = Filter::new(self.account, selection)?;
+        self.settle().await?;
+        let (found, count) = self.read(move |rows| filter.latest(rows)).await?;
+        Ok(DeletedPage { count, ..self.describe(found).await? })
+    }
+
+    /// Restores a page into an account of the same shard. `OverQuota` when it has no room for the page.
+    pub async fn restore(&self, selection: &Selection, into: &Account) -> Result<DeletedPage, StoreError> {
+        let filter = Filter::new(self.account, selection)?;
+        // Superseded drafts pass to the new account like all that was deleted before the removal.
+        let mut found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
+        let account = into.id;
+        if found.items.iter().any(|(_, item)| is_active_script(item))
+            && self.read(move |rows| has_active_script(rows, account)).await?
+        {
+            found.items.retain(|(_, item)| !is_active_script(item));
+        }
+        let next = found.cursor();
+        if found.items.is_empty() {
+            return Ok(DeletedPage { next, ..DeletedPage::default() });
+        }
+        self.check_quota(&found, into).await?;
+        let bodies = self.proposer.cluster.bodies();
+        let items = blocking(move || headers::thread_keys(&bodies, &found)).await.map_err(|_| StoreError::Internal)?;
+        let command = MailboxCommand::Undelete { account, source: self.account, items };
+        counted(&self.proposer.carry_out(into, self.proposer.operation(), command).await?, next)
+    }
+
+    /// Erases a page. An empty one is proposed too, so that the files of mail that has expired leave the disks as well.
+    pub async fn purge(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
+        let found = self.next_page(Filter::new(self.account, selection)?.with_superseded()).await?;
+        let ids = found.items.iter().map(|(id, _)| *id).collect();
+        let command = MailboxCommand::PurgeRetained { account: self.account, ids };
+        counted(&self.proposer.propose(self.shard, command).await?, found.cursor())
+    }
+
+    /// Whether nothing is retained.
+    pub async fn is_empty(&self) -> Result<bool, StoreError> {
+        let found = self.next_page(Filter::new(self.account, &Selection::default())?.with_superseded()).await?;
+        Ok(found.items.is_empty() && found.next.is_none())
+    }
+
+    async fn next_page(&self, filter: Filter) -> Result<Found, StoreError> {
+        if !self.settle().await? {
+            return Ok(Found { items: Vec::new(), next: Some(filter.start()) });
+        }
+        self.read(move |rows| filter.oldest(rows)).await
+    }
+
+    /// The mail of deleted folders and removed accounts is retained as it is reaped. Helps with that for a while, and
+    /// returns whether it is finished.
+    async fn settle(&self) -> Result<bool, StoreError> {
+        let (account, is_removed, began) = (self.account, self.is_removed, Instant::now());
+        while let Some(command) = self.read(move |rows| reaping_step(rows, account, is_removed)).await? {
+            if began.elapsed() > SETTLE_TIME_MAX {
+                return Ok(false);
+            }
+            match self.proposer.propose(self.shard, command).await {
+                // The reaper was faster, and the account is gone.
+                Ok(_) | Err(StoreError::NotPermitted) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(true)
+    }
+
+    async fn check_quota(&self, found: &Found, into: &Account) -> Result<(), StoreError> {
+        let returning = found.items.iter().filter(|(_, item)| !self.is_removed || item.cause == Cause::AccountRemoved);
+        let sizes: Vec<u64> = returning.filter_map(|(_, item)| Some(item.message()?.size)).collect();
+        let more = Usage { bytes: sizes.iter().sum(), messages: sizes.len() as u64 };
+        let (cluster, into) = (self.proposer.cluster.clone(), into.clone());
+        let has_room = self.read(move |rows| {
+            let quota = Quota::of(&read_directory(&cluster)?, into.id, &into.address)?;
+            Ok(quota.has_room(usage_of(rows, into.id)?, more))
+        });
+        if sizes.is_empty() || has_room.await? { Ok(()) } else { Err(StoreError::OverQuota) }
+    }
+
+    async fn describe(&self, found: Found) -> Result<DeletedPage, StoreError> {
+        let (bodies, next) = (self.proposer.cluster.bodies(), found.cursor());
+        let messages = blocking(move || headers::describe(&bodies, &found)).await.map_err(|_| StoreError::Internal)?;
+        Ok(DeletedPage { messages, count: 0, next })
+    }
+
+    async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let rows = read_until(&self.proposer.cluster, self.shard, READ_PATIENCE).await;
+        let rows = rows.map_err(|_| StoreError::Unavailable)?;
+        blocking(move || read(&rows)).await.map_err(|_| StoreError::Internal)?.map_err(|error| {
+            tracing::warn!(shard = %self.shard, %error, "failed to read deleted mail");
+            StoreError::Unavailable
+        })
+    }
+}
+
+fn reaping_step(rows: &dyn Read, account: AccountId, is_removed: bool) -> Result<Option<MailboxCommand>, ReadError> {
+    let Some(row) = row::account(rows, account)? else { return Ok(None) };
+    if is_removed && !row.removed {
+        return Ok(Some(MailboxCommand::RemoveAccount { account }));
+    }
+    let garbage = key::garbage_of(account);
+    let is_pending = !first_in(rows, &garbage..&prefix_end(&garbage), 1)?.is_empty();
+    Ok((is_pending || row.removed).then_some(MailboxCommand::ReapPart { account, count: FILES_PER_ENTRY as u32 }))
+}
+
+/// An account has one active script at most, and its own has precedence.
+fn has_active_script(rows: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
+    Ok(object::objects(rows, account, Kind::SIEVE_SCRIPT, None, usize::MAX)?
+        .iter()
+        .any(|(_, row)| is_active(&row.value)))
+}
+
+fn is_active_script(retained: &Retained) -> bool {
+    matches!(&retained.item, Item::Object { kind: Kind::SIEVE_SCRIPT, value, .. } if is_active(value))
+}
+
+fn is_active(script: &[u8]) -> bool {
+    serde_json::from_slice::<serde_json::Value>(script).is_ok_and(|script| script["isActive"] == true)
+}
+
+fn counted(reply: &Reply, next: Option<String>) -> Result<DeletedPage, StoreError> {
+    let Reply::Counted { messages } = reply else { return Err(StoreError::Internal) };
+    Ok(DeletedPage { messages: Vec::new(), count: *messages, next })
+}

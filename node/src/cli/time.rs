@@ -1,0 +1,63 @@
+//! Points in time as operators type them.
+
+use chrono::{DateTime, Local, NaiveDate, NaiveDateTime, TimeZone};
+use cluster::{Clock, SystemClock};
+use model::UnixMillis;
+
+const EXPECTED: &str = "expected an age (2h, 3d), a local time (2027-01-31, \"2027-01-31 14:30\") or RFC 3339";
+const LOCAL_FORMATS: [&str; 2] = ["%Y-%m-%d %H:%M:%S%.f", "%Y-%m-%d %H:%M"];
+
+/// Parses RFC 3339, a date with or without a time in the local zone, or an age such as `2h`. A local time that occurs
+/// twice is the earlier one.
+pub fn parse_time(text: &str) -> Result<UnixMillis, String> {
+    parse(text.trim(), SystemClock.now(), &Local)
+}
+
+fn parse(text: &str, now: UnixMillis, zone: &impl TimeZone) -> Result<UnixMillis, String> {
+    let millis = if let Ok(time) = DateTime::parse_from_rfc3339(text) {
+        u64::try_from(time.timestamp_millis()).ok()
+    } else if let Some(local) = without_zone(text) {
+        let times = zone.from_local_datetime(&local).map(|time| time.timestamp_millis());
+        let time = times.earliest().min(times.latest()).ok_or("this time does not exist in the local time zone")?;
+        u64::try_from(time).ok()
+    } else {
+        let age = humantime::parse_duration(text).map_err(|_| EXPECTED)?;
+        u64::try_from(age.as_millis()).ok().and_then(|age| now.checked_sub(age))
+    };
+    millis.ok_or_else(|| "the time is before 1970".to_owned())
+}
+
+fn without_zone(text: &str) -> Option<NaiveDateTime> {
+    let text = text.replacen('T', " ", 1);
+    let with_time = LOCAL_FORMATS.iter().find_map(|format| NaiveDateTime::parse_from_str(&text, format).ok());
+    with_time.or_else(|| NaiveDate::parse_from_str(&text, "%Y-%m-%d").ok()?.and_hms_opt(0, 0, 0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use chrono::FixedOffset;
+
+    /// 2027-01-15T08:00:00Z.
+    const NOW: UnixMillis = 1_800_000_000_000;
+    const HOUR: u64 = 3_600_000;
+
+    #[test]
+    fn times_dates_and_ages_are_parsed() {
+        let parse = |text| parse(text, NOW, &FixedOffset::east_opt(3600).unwrap());
+        for (text, expected) in [
+            ("2027-01-15T08:00:00.250999Z", NOW + 250),
+            ("2027-01-15T10:00:00+02:00", NOW),
+            ("2027-01-15 09:00", NOW),
+            ("2027-01-15T09:00:01.5", NOW + 1500),
+            ("2027-01-15", NOW - 9 * HOUR),
+            ("2h", NOW - 2 * HOUR),
+            ("3d", NOW - 72 * HOUR),
+        ] {
+            assert_eq!(parse(text), Ok(expected), "{text}");
+        }
+        for text in ["", "5", "-2h", "yesterday", "2027-02-30", "2027-01-15 25:00", "1969-01-01", "100y"] {
+            assert!(parse(text).is_err(), "{text}");
+        }
+    }
+}
