@@ -1,5 +1,6 @@
 <!-- The settings: a list of sections and the chosen one. -->
 <script lang="ts">
+  import ArchiveRestore from "@lucide/svelte/icons/archive-restore";
   import ArrowLeft from "@lucide/svelte/icons/arrow-left";
   import Filter from "@lucide/svelte/icons/list-filter";
   import Folder from "@lucide/svelte/icons/folder";
@@ -10,6 +11,7 @@
   import Filters from "../filters/Filters.svelte";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
+  import DeletedMail from "./DeletedMail.svelte";
   import Folders from "./Folders.svelte";
   import General from "./General.svelte";
   import Identities from "./Identities.svelte";
@@ -27,6 +29,7 @@
     filters: { icon: Filter, view: Filters, label: "settings.filters" },
     identities: { icon: PenLine, view: Identities, label: "settings.identities" },
     vacation: { icon: Plane, view: Vacation, label: "settings.vacation" },
+    deleted: { icon: ArchiveRestore, view: DeletedMail, label: "settings.deleted" },
     security: { icon: Shield, view: Security, label: "settings.security" },
   } as const;
   const shown = $derived(section in sections ? (section as keyof typeof sections) : "general");

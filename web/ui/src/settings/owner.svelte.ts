@@ -46,14 +46,14 @@ export interface NewSecret {
 /** What a request returned, or why it failed. */
 export type Answer<T> = { value: T; failure: null } | { value: null; failure: string };
 
-const KNOWN = ["wrong", "wrong-code", "not-found", "limit", "disabled", "passkey"];
+const KNOWN = ["wrong", "wrong-code", "not-found", "limit", "disabled", "passkey", "over-quota"];
 
 function failure(error: { error?: string; reason?: string } | null): string {
   if (error?.error === "weak") return t("settings.weak", { reason: error.reason ?? "" });
   return t(`settings.error.${KNOWN.includes(error?.error ?? "") ? error!.error : "other"}` as Key);
 }
 
-async function ask<T>(method: string, path: string, body?: object): Promise<Answer<T>> {
+export async function ask<T>(method: string, path: string, body?: object): Promise<Answer<T>> {
   const headers = { "Content-Type": "application/json" };
   const init = body ? { method, headers, body: JSON.stringify(body) } : { method };
   const response = await fetch(`/account${path}`, init).catch(() => null);

@@ -65,6 +65,7 @@
   {/if}
   <Menu label={t("list.sort")} {items}><ArrowDownWideNarrow size={19} /></Menu>
 </header>
+{#if view.mailbox?.role === "trash"}<a href="#/settings/deleted">{t("deleted.title")}</a>{/if}
 {#if here.kind === "search"}<SearchChips text={here.text} />{/if}
 
 <style>
@@ -92,5 +93,12 @@
     color: var(--ink-3);
     font-size: var(--text-s);
     line-height: 1.3;
+  }
+  a {
+    display: block;
+    padding: var(--space-2) var(--space-4);
+    border-block-end: 1px solid var(--line);
+    color: var(--accent-ink);
+    font-size: var(--text-s);
   }
 </style>

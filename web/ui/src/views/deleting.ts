@@ -1,4 +1,4 @@
-// Deleting moves to Trash; in Trash it asks first and is final.
+// Deleting moves to Trash; in Trash it asks first and destroys.
 import { moveToTrash } from "../mail/actions";
 import { view } from "../mail/view.svelte";
 import { openDialog } from "./dialogs.svelte";

@@ -85,8 +85,8 @@ export const mail = {
   "action.editDraft": "Weiterschreiben",
   "destroy.title": "Endgültig löschen?",
   "destroy.text": {
-    one: "{count} Nachricht kann danach nicht wiederhergestellt werden.",
-    other: "{count} Nachrichten können danach nicht wiederhergestellt werden.",
+    one: "{count} Nachricht kann danach höchstens für begrenzte Zeit wiederhergestellt werden.",
+    other: "{count} Nachrichten können danach höchstens für begrenzte Zeit wiederhergestellt werden.",
   },
   "done.archived": { one: "Archiviert", other: "{count} archiviert" },
   "done.deleted": { one: "In den Papierkorb verschoben", other: "{count} in den Papierkorb verschoben" },

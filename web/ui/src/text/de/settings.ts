@@ -18,6 +18,25 @@ export const settings = {
   "settings.name": "Name",
   "settings.notLoaded": "Das konnte nicht geladen werden.",
 
+  "settings.deleted": "Gelöschte E-Mails",
+  "settings.error.over-quota": "Dafür ist in Ihrem Postfach nicht genug Platz.",
+  "deleted.title": "Gelöschte E-Mails wiederherstellen",
+  "deleted.hint":
+    "Gelöschte Nachrichten werden in der Regel zwei Wochen aufbewahrt und belegen Ihren Speicher nicht. Sie kehren in den Ordner zurück, aus dem sie gelöscht wurden.",
+  "deleted.period": "Gelöscht",
+  "deleted.hour": "In der letzten Stunde",
+  "deleted.day": "In den letzten 24 Stunden",
+  "deleted.week": "In den letzten 7 Tagen",
+  "deleted.all": "Jederzeit",
+  "deleted.none": "Es gibt nichts wiederherzustellen.",
+  "deleted.recoverOne": "{subject} wiederherstellen",
+  "deleted.recoverAll": "Alle zurückholen",
+  "deleted.more": "Mehr anzeigen",
+  "deleted.recovered": {
+    one: "{count} Nachricht wiederhergestellt",
+    other: "{count} Nachrichten wiederhergestellt",
+  },
+
   "settings.appearance": "Darstellung",
   "settings.theme": "Farben",
   "settings.system": "Wie das System",
@@ -50,8 +69,8 @@ export const settings = {
   "settings.editFolder": "{name} bearbeiten",
   "settings.deleteFolder": "{name} löschen",
   "settings.deleteFolderText": {
-    one: "Der Ordner und die Nachricht darin werden endgültig gelöscht.",
-    other: "Der Ordner und seine {count} Nachrichten werden endgültig gelöscht.",
+    one: "Der Ordner und die Nachricht darin werden gelöscht.",
+    other: "Der Ordner und seine {count} Nachrichten werden gelöscht.",
   },
   "settings.deleteEmptyFolder": "Der Ordner ist leer.",
 

@@ -84,8 +84,8 @@ export const mail = {
   "action.editDraft": "Continue writing",
   "destroy.title": "Delete permanently?",
   "destroy.text": {
-    one: "{count} message cannot be restored afterwards.",
-    other: "{count} messages cannot be restored afterwards.",
+    one: "{count} message will be deleted. Recovery is possible for a limited time at most.",
+    other: "{count} messages will be deleted. Recovery is possible for a limited time at most.",
   },
   "done.archived": { one: "Archived", other: "{count} archived" },
   "done.deleted": { one: "Moved to Trash", other: "{count} moved to Trash" },

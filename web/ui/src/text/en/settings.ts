@@ -18,6 +18,22 @@ export const settings = {
   "settings.name": "Name",
   "settings.notLoaded": "This could not be loaded.",
 
+  "settings.deleted": "Deleted mail",
+  "settings.error.over-quota": "Your mailbox does not have enough space for this.",
+  "deleted.title": "Recover deleted mail",
+  "deleted.hint":
+    "Deleted messages are usually kept for two weeks and use none of your storage. They return to the folder that they were deleted from.",
+  "deleted.period": "Deleted",
+  "deleted.hour": "In the last hour",
+  "deleted.day": "In the last 24 hours",
+  "deleted.week": "In the last 7 days",
+  "deleted.all": "At any time",
+  "deleted.none": "There is nothing to recover.",
+  "deleted.recoverOne": "Recover {subject}",
+  "deleted.recoverAll": "Recover all",
+  "deleted.more": "Show more",
+  "deleted.recovered": { one: "{count} message recovered", other: "{count} messages recovered" },
+
   "settings.appearance": "Appearance",
   "settings.theme": "Theme",
   "settings.system": "Same as the system",
@@ -50,8 +66,8 @@ export const settings = {
   "settings.editFolder": "Edit {name}",
   "settings.deleteFolder": "Delete {name}",
   "settings.deleteFolderText": {
-    one: "The folder and the message in it will be permanently deleted.",
-    other: "The folder and its {count} messages will be permanently deleted.",
+    one: "The folder and the message in it will be deleted.",
+    other: "The folder and its {count} messages will be deleted.",
   },
   "settings.deleteEmptyFolder": "The folder is empty.",
 

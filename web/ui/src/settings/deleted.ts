@@ -1,0 +1,34 @@
+// Deleted mail that the node still keeps, by `/account/deleted`.
+import { ask, type Answer } from "./owner.svelte";
+
+export interface DeletedMessage {
+  id: string;
+  deleted: string;
+  folder: string;
+  from: string;
+  subject: string;
+}
+
+export interface DeletedPage {
+  messages: DeletedMessage[];
+  /** The messages of all pages of a list, or those that one request recovered. */
+  count: number;
+  next: string | null;
+}
+
+/** A page of what was deleted since a time in milliseconds, the latest first. */
+export const listDeleted = (since: number, cursor: string | null) =>
+  ask<DeletedPage>("GET", `/deleted?since=${since}${cursor ? `&cursor=${cursor}` : ""}`);
+
+/** Recovers page after page. Returns how many messages are back, and why the others are not. */
+export async function recover(selection: { since: number } | { ids: string[] }) {
+  let count = 0;
+  let cursor: string | null = null;
+  do {
+    const answer: Answer<DeletedPage> = await ask("POST", "/deleted", { ...selection, cursor });
+    if (answer.failure !== null) return { count, failure: answer.failure };
+    count += answer.value.count;
+    cursor = answer.value.next;
+  } while (cursor);
+  return { count, failure: null };
+}
