@@ -141,6 +141,23 @@ groups:
           summary: "p99 log sync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}, which slows down accepting mail"
           command: "iostat -x 5    # on that machine"
 
+      - alert: MailnodeDamage
+        expr: mailnode_bodies_damaged > 0 or mailnode_replicas_diverged > 0 or mailnode_database_damaged > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data that it cannot repair"
+          command: "mailnode status"
+
+      - alert: MailnodeDamageRepaired
+        expr: increase(mailnode_bodies_repaired_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} repaired damaged or missing messages; its disk may be failing"
+          command: "mailnode verify"
+
       - alert: MailnodeOpenFiles
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) mailnode_build_info
         for: 10m

@@ -3,6 +3,22 @@ rule_files: [../docs/alerts.yml]
 evaluation_interval: 1m
 
 tests:
+  - name: each kind of damage, a repair, and damage that was repaired at once and long ago
+    interval: 1m
+    input_series:
+      - {series: 'mailnode_bodies_damaged{job="mailnode",instance="a"}', values: '1x120'}
+      - {series: 'mailnode_replicas_diverged{job="mailnode",instance="b"}', values: '1x120'}
+      - {series: 'mailnode_database_damaged{job="mailnode",instance="c"}', values: '1x120'}
+      - {series: 'mailnode_bodies_repaired_total{job="mailnode",instance="d"}', values: '0x60 1x60'}
+      - {series: 'mailnode_bodies_damaged{job="mailnode",instance="e"}', values: '0x72 1x2 0x40'}
+      - {series: 'mailnode_bodies_repaired_total{job="mailnode",instance="e"}', values: '3x120'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - {labels: '{alertname="MailnodeDamage"}', value: 3}
+          - {labels: '{alertname="MailnodeDamageRepaired"}', value: 1}
+
   - name: a healthy cluster of three, with some mail waiting and now and then a wrong password
     interval: 1m
     input_series:

@@ -2,6 +2,7 @@
 //! background tasks need. The public handle is [`crate::Cluster`].
 
 use crate::authority::Authority;
+use crate::body_transfer::BodyRepair;
 use crate::clock::Clock;
 use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
@@ -14,6 +15,7 @@ use crate::raft::{PeerClient, Proposal};
 use crate::replicas::{Directory, LocalReplicas};
 use crate::routing::{ReadView, Router};
 use crate::runtime::{self, Instant, random_bytes, timeout_at};
+use crate::scrub_state::ScrubState;
 use crate::shard_cache::ShardCache;
 use crate::status::ClusterStatus;
 use crate::transport::Transport;
@@ -50,6 +52,8 @@ pub(crate) struct NodeContext {
     pub notices: Notices,
     /// Answers the questions of other nodes.
     pub questions: Questions,
+    pub body_repair: Arc<BodyRepair>,
+    pub scrub: ScrubState,
     /// One permit for each byte of a proposal in flight.
     pub in_flight: Semaphore,
     pub stopping: CancellationToken,

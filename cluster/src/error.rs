@@ -73,7 +73,7 @@ pub enum StartError {
         reason: String,
     },
     /// A replica that existed before has nothing on disk. Starting it empty could lose acknowledged mail (C10).
-    #[error("{group}: the log and state of replica {replica} are missing from this node; restore the data directory")]
+    #[error("{group}: the log and state of replica {replica} are missing from this node")]
     ReplicaLost {
         /// The group.
         group: GroupId,

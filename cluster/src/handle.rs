@@ -1,7 +1,7 @@
 //! The public handle of this node's part of the cluster: propose, read, watch, status. Cheap to clone.
 
 use crate::authority::Authority;
-use crate::body_transfer::{Push, QuorumState};
+use crate::body_transfer::{BodyFallback, Push, QuorumState};
 use crate::context::NodeContext;
 use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
@@ -140,6 +140,11 @@ impl Cluster {
     /// The bodies on this node: stage a body before proposing an entry that names it.
     pub fn bodies(&self) -> Arc<Bodies> {
         self.context.store.bodies()
+    }
+
+    /// From now on readers and the scrub ask `fallback` for the bodies of local replicas that no node can provide.
+    pub fn set_body_fallback(&self, fallback: Arc<dyn BodyFallback>) {
+        self.context.body_repair.set_fallback(Some(fallback));
     }
 
     /// Keeps the bodies that a command names while it may be retried: an entry that rejects it releases them.

@@ -106,6 +106,12 @@ impl Identity {
         Ok(Some(Self::decode(&bytes).map_err(damaged)?))
     }
 
+    /// An encoded record without its replicas. Their ids stay used (C10).
+    pub fn without_replicas(bytes: &[u8]) -> Result<Vec<u8>, FileError> {
+        let identity = Identity { replicas: BTreeMap::new(), ..Self::decode(bytes).map_err(damaged)? };
+        Ok(codec::encode_as(FORMAT, &identity))
+    }
+
     fn decode(bytes: &[u8]) -> Result<Self, model::ReadError> {
         if bytes.first() != Some(&FORMAT_OF_ONE_NODE) {
             return codec::decode_as(FORMAT, bytes);

@@ -39,6 +39,8 @@ mod replicas;
 mod routing;
 mod rpc_handler;
 pub mod runtime;
+pub mod scrub;
+mod scrub_state;
 mod shard_cache;
 pub mod status;
 #[cfg(test)]
@@ -46,7 +48,7 @@ mod testing;
 pub mod transport;
 pub mod watch;
 
-pub use body_transfer::Push;
+pub use body_transfer::{BodyFallback, Push};
 pub use clock::{Clock, SystemClock};
 pub use error::{ProposeError, ReadError, StartError};
 pub use files::FileError;

@@ -2,6 +2,7 @@
 //! it joins), opens the cluster port and then every group, a few at a time, with progress.
 
 use crate::authority::Authority;
+use crate::body_transfer::BodyRepair;
 use crate::compaction;
 use crate::context::NodeContext;
 use crate::error::StartError;
@@ -19,6 +20,8 @@ use crate::replicas::{Directory, LocalReplicas};
 use crate::routing::Router;
 use crate::rpc_handler::RpcHandler;
 use crate::runtime::{self, blocking_with, ticks, timeout};
+use crate::scrub;
+use crate::scrub_state::ScrubState;
 use crate::shard_cache::ShardCache;
 use crate::transport::{Peer, Transport, TransportError, TransportOptions};
 use model::directory::row::NodeFacts;
@@ -61,7 +64,8 @@ impl Cluster {
         let store = options.store.clone();
         let replicas = LocalReplicas::new(store.clone(), identity, shared.clone(), stopping.clone(), tasks.clone());
         let router = Router::new(node, replicas.clone(), shared.peer_client.clone(), store.bodies(), stopping.clone());
-        router.fetch_missing_bodies();
+        let body_repair = BodyRepair::new(store.clone());
+        router.fetch_missing_bodies(Arc::downgrade(&body_repair));
         let rpc_handler = RpcHandler::new(replicas.clone(), router.clone(), shared.peer_client.clone(), store.bodies());
         let handler = rpc_handler.clone();
         let network = options.network.clone();
@@ -86,6 +90,8 @@ impl Cluster {
             shards: options.shards,
             notices: Notices::default(),
             questions: Questions::default(),
+            body_repair,
+            scrub: ScrubState::default(),
             in_flight: Semaphore::new(PROPOSED_BYTES_MAX),
             stopping,
             tasks,
@@ -114,6 +120,9 @@ impl Cluster {
         runtime::spawn(context.tasks.track_future(compaction));
         members::register_founder(context).await?;
         members::start(context, peers);
+        if let Some(replicas) = context.replicas.given_up().await {
+            context.spawn(scrub::release_lost(context.clone(), replicas));
+        }
         context.tasks.close();
         self.wait_for_directory().await
     }
@@ -123,7 +132,7 @@ impl Cluster {
         let mut watch = self.context().directory.watch();
         let known = async {
             let mut is_logged = false;
-            while self.context().directory.rows().await.is_none_or(|rows| !rows.nodes.contains_key(&self.node())) {
+            while !self.has_directory().await {
                 if !is_logged {
                     tracing::info!("waiting for the directory to be replicated to this node");
                     is_logged = true;
@@ -138,6 +147,13 @@ impl Cluster {
             }
             () = self.removed() => Err(StartError::Removed),
         }
+    }
+
+    /// A new replica replays the directory's past, with old passwords, and a rebuilt node is listed early in it.
+    async fn has_directory(&self) -> bool {
+        let (rows, group) = (self.context().directory.rows().await, self.context().group(GroupId::DIRECTORY));
+        rows.zip(group)
+            .is_some_and(|(rows, group)| rows.nodes.contains_key(&self.node()) && rows.drawn >= group.context().replica)
     }
 
     /// Rejects new proposals, waits for those in flight, transfers leadership, then stops every group. Everything
@@ -162,6 +178,8 @@ impl Cluster {
         context.transport.shutdown().await;
         context.peer_client.disconnect();
         context.replicas.close();
+        // It may hold a handle of this cluster.
+        context.body_repair.set_fallback(None);
     }
 }
 

@@ -58,11 +58,13 @@ impl Handler for RpcHandler {
                 Service::Status => Ok(codec::encode(&members::local_status(&context)).into()),
                 Service::DeferredNames => Ok(codec::encode(&members::deferred_names(&context)).into()),
                 Service::Configure => members::released_replicas(&context, &request).await,
+                Service::Handover => members::take_over_bodies(&context, &request).await,
                 Service::Members => members::known_members(&context).await,
                 Service::Notice => {
                     context.notices.handle(&request);
                     Ok(Bytes::new())
                 }
+                Service::Scrub => crate::scrub::handle(&context, from, &request).await,
                 Service::Question => context.questions.answer(request).await,
                 _ => Err(format!("node {} requested unsupported service {service:?}", from.0)),
             }

@@ -61,10 +61,14 @@ pub enum Fault {
     ReportIdRandom = 24,
     /// A deleted message is retained without a hold on its body (I2).
     RetainedBodyNotHeld = 25,
+    /// A body is served without comparing it with its hash (I15).
+    DamageServed = 26,
+    /// The scrub does not compare the rows of replicas (I15).
+    ChecksumsIgnored = 27,
 }
 
 /// All of them.
-pub const ALL: [Fault; 25] = [
+pub const ALL: [Fault; 27] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -90,6 +94,8 @@ pub const ALL: [Fault; 25] = [
     Fault::AdminReadsStale,
     Fault::ReportIdRandom,
     Fault::RetainedBodyNotHeld,
+    Fault::DamageServed,
+    Fault::ChecksumsIgnored,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -140,6 +146,8 @@ impl Fault {
             Fault::AdminReadsStale => "admin-reads-stale",
             Fault::ReportIdRandom => "report-id-random",
             Fault::RetainedBodyNotHeld => "retained-body-not-held",
+            Fault::DamageServed => "damage-served",
+            Fault::ChecksumsIgnored => "checksums-ignored",
         }
     }
 

@@ -171,8 +171,6 @@ pub const REAP_RETRY_WAIT: Duration = Duration::from_secs(1);
 pub const HEAVY_SLICE: Duration = Duration::from_millis(25);
 /// Accounts whose turns are remembered before those that are done are looked for: each entry is some 30 bytes.
 pub const TURNS_SWEEP_MIN: usize = 1_024;
-/// Bodies up to this size are read whole while they are rendered or searched; larger ones by ranges.
-pub const BODY_KEPT_BYTES_MAX: u64 = 128 * 1024;
 /// Bytes of one read of a body that is sent to a client.
 pub const BODY_PIECE_BYTES: usize = 128 * 1024;
 /// Messages that are read at once for a POP3 client that takes one after the other: a thread switch costs more than a small file.

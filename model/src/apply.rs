@@ -37,6 +37,7 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         Command::Queue(command) if !group.is_directory() => {
             queue::apply(txn, entry.proposed_at, command, &mut outcome)?
         }
+        Command::Checksum => return Ok(Outcome { reply: Reply::Done, ..outcome }),
         _ => Reply::Refused(Refusal::WrongGroup),
     };
     dedupe::remember(txn, entry, &outcome.reply)?;

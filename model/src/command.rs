@@ -37,6 +37,8 @@ pub enum Command {
     /// As `MailboxBy`, with the thread keys of the new messages: one list for `Deliver`, one per message for `Append`
     /// (format 5).
     Threaded(Rules, Vec<ThreadKeys>, MailboxCommand),
+    /// For any group. Changes no row: it marks the index at which the replicas compare their rows (format 13).
+    Checksum,
 }
 
 impl Command {
@@ -59,13 +61,14 @@ impl Command {
                 command.feature()
             }
             Command::Queue(command) => command.feature(),
+            Command::Checksum => Some(Feature::Scrub),
         }
     }
 
     /// The bodies this command names: each must be durable here before the entry counts as stored (I1).
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {
-            Command::Directory(_) => Vec::new(),
+            Command::Directory(_) | Command::Checksum => Vec::new(),
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
                 command.bodies()
             }
@@ -80,7 +83,7 @@ impl Command {
                 use MailboxCommand::{AppendByName, Deliver, DeliverUnfiltered};
                 matches!(command, Deliver { .. } | DeliverUnfiltered { .. } | AppendByName { .. })
             }
-            Command::Directory(_) | Command::Queue(_) => false,
+            Command::Directory(_) | Command::Queue(_) | Command::Checksum => false,
         }
     }
 
@@ -96,6 +99,7 @@ impl fmt::Display for Entry {
             Command::Directory(_) => "directory",
             Command::Mailbox(_) | Command::MailboxBy(..) | Command::Threaded(..) => "mailbox",
             Command::Queue(_) => "queue",
+            Command::Checksum => "checksum",
         };
         write!(out, "{kind} {}", self.operation)
     }

@@ -196,6 +196,9 @@ pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail::limits::admin::ADMIN_PAGE_BYTES
 pub const ADMIN_CONNECTIONS_MAX: usize = 16;
 /// How long an admin connection may be silent.
 pub const ADMIN_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The default interval of scrubs, as for ZFS and Linux RAID: a second copy rarely fails within it.
+pub const SCRUB_INTERVAL: Duration = Duration::from_secs(30 * 86_400);
 /// How long a connection that copies mail may be silent: the command line may wait for a slow server to send it.
 pub const TRANSFER_IDLE_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Bytes of a message that are sent at a time when mail is copied.

@@ -1,5 +1,6 @@
 //! The page that `/metrics` serves: counters of the services (`mail::metrics`), and what is read when the page is asked for.
 
+mod damage;
 mod exposition;
 mod legacy;
 mod page;

@@ -25,7 +25,7 @@ pub use log::{Bounds, GroupLog, LogRecord, LogSize, Metrics, SyncClock};
 pub use rows::RowsFigures;
 pub use snapshot::{Install, Manifest, Snapshot};
 pub use state::{ApplyItem, DeferredNames, GroupState, ReadView};
-pub use store::{IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store};
+pub use store::{BodyName, ClosedStore, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store};
 
 /// Reads the entry in a log record; `None` when it holds none (a membership, say). Asked only after a crash.
 pub type Decode = std::sync::Arc<dyn Fn(&[u8]) -> std::io::Result<Option<model::Entry>> + Send + Sync>;

@@ -105,3 +105,22 @@ pub const DEFERRED_ROUNDS_MAX: u32 = 64;
 pub const DEFERRED_NAMES_SHOWN: usize = 20;
 /// Locks that order the first link and the last unlink of a body; a power of two.
 pub const BODY_LOCKS: usize = 64;
+
+/// A body up to this size is read, verified and kept when it is opened, so that most mail is hashed only once.
+pub const BODY_IN_MEMORY_BYTES_MAX: u64 = 128 * 1024;
+/// The unit in which larger bodies are verified: a power of two, and enough for BLAKE3's widest instructions.
+pub const BODY_BLOCK_BYTES: usize = 32 * 1024;
+/// Block hashes kept for further partial fetches: 2 MiB of them cover 2 GiB of bodies.
+pub const CACHED_BLOCK_HASHES_MAX: usize = 64 * 1024;
+/// Bodies that wait for the background repair. The scrub or the next reader finds any others.
+pub const SUSPECT_BODIES_MAX: usize = 10_000;
+/// Damaged body files kept for diagnosis. A failing disk must not be filled with them.
+pub const SET_ASIDE_FILES_MAX: usize = 100;
+/// Names that one step of the scrub checks: about a second on a spinning disk.
+pub const SCRUB_STEP_NAMES: usize = 128;
+/// A step of the scrub also ends after this many bytes.
+pub const SCRUB_STEP_BYTES: u64 = 8 * 1024 * 1024;
+/// Bodies that the scrub does not read again for another name: about 5 MiB of hashes.
+pub const SCRUBBED_BODIES_REMEMBERED: usize = 100_000;
+/// Messages that are reported for one damaged body. Mail to a list can have thousands.
+pub const SHOWN_NAMES_PER_BODY_MAX: usize = 100;

@@ -3,6 +3,7 @@
 
 mod clients;
 mod company_day;
+mod damage;
 mod diagnostics;
 mod documents;
 mod failed_logins;

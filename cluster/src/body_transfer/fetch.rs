@@ -26,7 +26,7 @@ pub enum FetchError {
     Io(#[from] io::Error),
 }
 
-/// Those of `hashes` that are not on this node, without duplicates.
+/// Those of `hashes` that have no sound copy on this node, without duplicates.
 pub async fn missing(bodies: &Arc<Bodies>, hashes: Vec<BodyHash>) -> io::Result<Vec<BodyHash>> {
     if hashes.is_empty() {
         return Ok(hashes);
@@ -36,7 +36,7 @@ pub async fn missing(bodies: &Arc<Bodies>, hashes: Vec<BodyHash>) -> io::Result<
         let mut seen = HashSet::new();
         let mut absent = Vec::new();
         for hash in hashes.into_iter().filter(|hash| seen.insert(*hash)) {
-            if !bodies.contains(&hash)? {
+            if !bodies.contains_sound(&hash)? {
                 absent.push(hash);
             }
         }

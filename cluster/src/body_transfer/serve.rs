@@ -22,8 +22,8 @@ impl BodiesRequest {
     }
 }
 
-/// Sends every body of `hashes`, in order and within `rate`; a missing one is reported as absent. Calls `taken` for
-/// every frame that the peer has received.
+/// Sends every body of `hashes`, in order and within `rate`; a missing or damaged one is reported as absent.
+/// Calls `taken` for every frame that the peer has received.
 pub async fn serve(
     bodies: &Arc<Bodies>,
     hashes: Vec<BodyHash>,
@@ -77,7 +77,7 @@ impl Packer {
                 let Some(hash) = self.waiting.next() else { return Ok(None) };
                 match self.bodies.open_here(&hash) {
                     Ok(reader) => (hash, reader, 0),
-                    Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Some(BodyChunk::Absent(hash))),
+                    Err(error) if storage::bodies::is_unusable(&error) => return Ok(Some(BodyChunk::Absent(hash))),
                     Err(error) => return Err(error),
                 }
             }

@@ -9,6 +9,7 @@
 
 mod admit;
 mod balance;
+mod body_handover;
 mod format_version;
 mod join;
 mod leaders;
@@ -26,6 +27,7 @@ mod token;
 
 pub use admit::admit;
 pub use balance::step_down_all;
+pub use body_handover::take_over_bodies;
 pub use format_version::check_supported;
 pub use join::{Join, check_belongs, join};
 pub use operations::TokenError;
@@ -35,7 +37,6 @@ pub use registration::register_founder;
 pub use replica_gc::released_replicas;
 pub use status_poll::{deferred_names, local_status};
 
-use crate::body_transfer::repair;
 use crate::context::NodeContext;
 use crate::transport::Peer;
 use model::NodeId;
@@ -50,7 +51,7 @@ pub(crate) fn start(context: &Arc<NodeContext>, peers: BTreeMap<NodeId, Peer>) {
     context.spawn(reconcile::run(context.clone()));
     context.spawn(placement_controller::run(context.clone()));
     context.spawn(balance::run(context.clone()));
-    context.spawn(repair::run(context.store.clone(), context.transport.clone()));
+    context.spawn(context.body_repair.clone().run(context.transport.clone()));
     context.spawn(format_version::run(context.clone()));
     context.spawn(quorum_check::run(context.clone()));
 }

@@ -4,6 +4,7 @@
 
 use crate::context::NodeContext;
 use crate::limits::{REPLICA_GC_INTERVAL, REPLICA_GC_TIMEOUT};
+use crate::members::body_handover::hand_over;
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::runtime::Instant;
 use crate::transport::Service;
@@ -59,7 +60,9 @@ async fn delete_released(context: &NodeContext, candidates: &Replicas) {
     }));
     let answers = asked.await.into_iter().filter_map(|answer| codec::decode::<Replicas>(&answer.ok()?).ok());
     for (group, replica) in answers.flatten().collect::<Replicas>().intersection(candidates) {
-        if let Err(error) = context.replicas.erase(*group, *replica).await {
+        if let Err(error) = hand_over(context, *group).await {
+            tracing::info!(%group, replica, %error, "released replica is kept for now");
+        } else if let Err(error) = context.replicas.erase(*group, *replica).await {
             tracing::error!(%group, replica, %error, "released replica could not be deleted, will retry");
         }
     }

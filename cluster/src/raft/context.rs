@@ -3,6 +3,7 @@
 
 use crate::error::StartError;
 use crate::metrics::Counters;
+use crate::raft::checksums::Checksums;
 use crate::raft::compaction_trigger::{CompactionTrigger, LogBounds};
 use crate::raft::heartbeat_batch::HeartbeatBatches;
 use crate::raft::heartbeat_ticker::HeartbeatTicker;
@@ -48,6 +49,8 @@ pub struct ReplicaContext {
     pub space: SpaceWatch,
     /// Notifies the watchers of the group.
     pub changes: Changes,
+    /// The checksums of its rows that the scrub has asked for.
+    pub checksums: Arc<Checksums>,
     /// Triggers the compaction of a log that exceeds its limit.
     pub compaction_trigger: Arc<CompactionTrigger>,
     /// The counters of the node.
@@ -132,6 +135,7 @@ impl ReplicaContext {
             bodies: store.bodies(),
             space: store.space_watch(),
             changes: Changes::new(),
+            checksums: Arc::default(),
             compaction_trigger: Arc::new(CompactionTrigger::new(shared.compaction_notify.clone(), shared.log_bounds)),
             counters: shared.counters.clone(),
             replay: shared.replay.clone(),

@@ -10,6 +10,7 @@
 //! ```
 
 mod append_receiver;
+mod checksums;
 pub mod codec;
 mod commit_delay;
 mod compact;
@@ -40,6 +41,7 @@ mod state_machine;
 mod tests;
 mod types;
 
+pub use checksums::Checksum;
 pub use compaction_trigger::LogBounds;
 #[cfg(test)]
 pub use completion::completed;

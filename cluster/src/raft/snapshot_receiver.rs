@@ -2,7 +2,7 @@
 //! staged, then consensus decides whether the snapshot is installed. An aborted transfer leaves the group unchanged,
 //! and the bodies that have arrived need not be sent again.
 
-use crate::body_transfer::{FetchError, IncomingBodies};
+use crate::body_transfer::{FetchError, IncomingBodies, connected_first, fetch};
 use crate::limits::{BODIES_PER_REQUEST_MAX, MANIFEST_NAMES_MAX};
 use crate::raft::codec;
 use crate::raft::message::{SnapshotFrame, SnapshotHeader, SnapshotReply};
@@ -32,7 +32,18 @@ pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) ->
     .await?;
     let (group, count) = (head.to.group, missing.len());
     tracing::info!(%group, missing = count, "received snapshot rows, fetching message bodies");
-    take_bodies(&context.bodies, missing, &mut sender, &mut receiver).await?;
+    let absent = take_bodies(&context.bodies, missing, &mut sender, &mut receiver).await?;
+    if !absent.is_empty() {
+        let transport = context.peer_client.transport()?;
+        match fetch(&transport, connected_first(&transport), &context.bodies, absent).await {
+            // A message that is lost on every node must not keep its shard from getting a replica.
+            Err(error @ FetchError::Absent(_)) => {
+                tracing::warn!(%group, %error, "installing a snapshot with lost bodies")
+            }
+            // An unreachable node may have the last sound copy, and be released once this replica counts.
+            fetched => fetched?,
+        }
+    }
     let received = Box::new(Received { install, hold });
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(received) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
@@ -56,13 +67,15 @@ async fn take_rows(install: Install, receiver: &mut FrameReceiver) -> Result<(In
     }
 }
 
-/// Requests the next bodies while the last ones are still arriving, so that the peer is never idle.
+/// Requests the next bodies while the last ones are still arriving, so that the peer is never idle. Returns those
+/// of which it has no sound copy.
 async fn take_bodies(
     bodies: &Arc<Bodies>,
     missing: Vec<BodyHash>,
     sender: &mut FrameSender,
     receiver: &mut FrameReceiver,
-) -> Result<(), FetchError> {
+) -> Result<Vec<BodyHash>, FetchError> {
+    let mut absent = Vec::new();
     let mut request = missing.chunks(BODIES_PER_REQUEST_MAX);
     let coming = missing.chunks(BODIES_PER_REQUEST_MAX);
     ask(request.next(), sender).await?;
@@ -72,11 +85,9 @@ async fn take_bodies(
         while incoming.waits() {
             incoming = incoming.take(next(receiver).await?).await?;
         }
-        if let Some(absent) = incoming.absent().first() {
-            return Err(FetchError::Absent(*absent));
-        }
+        absent.extend(incoming.absent());
     }
-    Ok(())
+    Ok(absent)
 }
 
 async fn ask(hashes: Option<&[BodyHash]>, sender: &mut FrameSender) -> Result<(), CallError> {

@@ -5,6 +5,7 @@
 
 use crate::limits::{APPLY_ENTRIES_MAX, READ_BYTES_MAX};
 use crate::metrics::Counters;
+use crate::raft::checksums::Checksums;
 use crate::raft::codec;
 use crate::raft::completion::completed;
 use crate::raft::context::{Replay, ReplicaContext};
@@ -12,7 +13,7 @@ use crate::raft::snapshot::{SnapshotData, Snapshots, meta_of};
 use crate::raft::types::{ApplyResponse, LogEntry, LogId, SnapshotMeta, StoredMembership, TypeConfig};
 use crate::watch::Changes;
 use futures::{Stream, StreamExt};
-use model::Outcome;
+use model::{Command, OperationId, Outcome};
 use openraft::alias::SnapshotOf;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
@@ -27,6 +28,7 @@ pub struct StateMachine {
     state: GroupState,
     snapshots: Snapshots,
     changes: Changes,
+    checksums: Arc<Checksums>,
     counters: Arc<Counters>,
     replay: Arc<Replay>,
     /// Locked while storage applies, even when the caller is gone: a rebuilt state machine waits for it, so that it
@@ -41,6 +43,8 @@ struct Batch {
     /// The responder of each item, and whether the item is a proposal.
     responders: Vec<Option<(ApplyResponder<TypeConfig>, bool)>>,
     bytes: usize,
+    /// The operation and index of its last entry, if that asks for a checksum.
+    checksum: Option<(OperationId, u64)>,
 }
 
 impl StateMachine {
@@ -50,6 +54,7 @@ impl StateMachine {
             state: context.state.clone(),
             snapshots: Snapshots::new(context.state.clone(), context.bodies.clone()),
             changes: context.changes.clone(),
+            checksums: context.checksums.clone(),
             counters: context.counters.clone(),
             replay: context.replay.clone(),
             turn: context.turn.clone(),
@@ -72,6 +77,11 @@ impl StateMachine {
         let outcomes = outcomes.await?;
         if outcomes.len() != count {
             return Err(io::Error::other(format!("{count} entries produced {} results", outcomes.len())));
+        }
+        if let Some((operation, index)) = batch.checksum
+            && let Ok(rows) = self.state.read()
+        {
+            self.checksums.compute(operation, index, rows);
         }
         self.counters.applied_batches.fetch_add(1, Relaxed);
         self.counters.applied_entries.fetch_add(count as u64, Relaxed);
@@ -97,6 +107,9 @@ impl Batch {
                 self.bytes += proposal.encoded().len();
                 item.entry = Some(proposal.entry().clone());
                 is_proposal = true;
+                if matches!(proposal.entry().command, Command::Checksum) {
+                    self.checksum = Some((proposal.entry().operation, index));
+                }
             }
             EntryPayload::Membership(membership) => {
                 let stored = StoredMembership::new(Some(entry.log_id), membership);
@@ -108,7 +121,7 @@ impl Batch {
     }
 
     fn is_full(&self) -> bool {
-        self.items.len() >= APPLY_ENTRIES_MAX || self.bytes >= READ_BYTES_MAX
+        self.items.len() >= APPLY_ENTRIES_MAX || self.bytes >= READ_BYTES_MAX || self.checksum.is_some()
     }
 }
 

@@ -199,6 +199,14 @@ impl LocalReplicas {
         identity.replicas.iter().map(|(group, record)| (*group, record.replica)).collect()
     }
 
+    /// The ids of the replicas that this node no longer has, if that of the directory is among them: after a rebuild.
+    pub async fn given_up(&self) -> Option<BTreeMap<GroupId, u64>> {
+        let identity = self.identity.lock().await;
+        let mut gone = identity.highest.clone();
+        gone.retain(|group, _| !identity.replicas.contains_key(group));
+        gone.contains_key(&GroupId::DIRECTORY).then_some(gone)
+    }
+
     /// Stops a replica and deletes its data on this node. Its group must have released it.
     pub async fn erase(&self, group: GroupId, replica: u64) -> Result<(), StartError> {
         let mut identity = self.identity.lock().await;

@@ -8,4 +8,4 @@ mod planner_tests;
 
 pub use directory::{DesiredGroup, Directory, DirectoryRows};
 pub use local::LocalReplicas;
-pub use planner::{PlacementInput, Step, plan, voters};
+pub use planner::{PlacementInput, SHARD_REPLICAS, Step, plan, voters};

@@ -1,7 +1,7 @@
-//! Bodies of groups without a local replica, and bodies that a disk has lost: fetched from peers when they are read
-//! (I2).
+//! Bodies of groups without a local replica, and bodies that a disk has lost or damaged: fetched from peers when they
+//! are read (I2, I15).
 
-use crate::body_transfer::{self, FetchError};
+use crate::body_transfer::{self, BodyRepair, FetchError, connected_first};
 use crate::limits::REMOTE_BODIES_MAX;
 use crate::routing::Router;
 use crate::runtime::Waiter;
@@ -12,20 +12,16 @@ use storage::Lender;
 use tokio::sync::Semaphore;
 
 impl Router {
-    /// From now on a local reader of a missing body gets it from the peers.
-    pub fn fetch_missing_bodies(self: &Arc<Self>) {
+    /// From now on a local reader of a missing body gets it from the peers, or else from `repair`.
+    pub fn fetch_missing_bodies(self: &Arc<Self>, repair: Weak<BodyRepair>) {
         let (router, waiter) = (Arc::downgrade(self), Waiter::here());
-        self.bodies.borrow_from(Box::new(Peers { router, waiter, turns: Semaphore::new(REMOTE_BODIES_MAX) }));
+        self.bodies.borrow_from(Box::new(Peers { router, repair, waiter, turns: Semaphore::new(REMOTE_BODIES_MAX) }));
     }
 
     /// Stages a body from any peer that has it; `false` when none has.
     async fn fetch_body(&self, hash: BodyHash) -> io::Result<bool> {
         let Ok(transport) = self.peer_client.transport() else { return Ok(false) };
-        let mut peers = transport.peers();
-        // A peer that is not connected may only be slow to respond.
-        peers.sort_by_key(|peer| !peer.connected);
-        let nodes = peers.into_iter().map(|peer| peer.node);
-        match body_transfer::fetch(&transport, nodes, &self.bodies, vec![hash]).await {
+        match body_transfer::fetch(&transport, connected_first(&transport), &self.bodies, vec![hash]).await {
             Ok(()) => Ok(true),
             Err(FetchError::Absent(_)) => Ok(false),
             Err(error) => Err(io::Error::other(error)),
@@ -36,6 +32,7 @@ impl Router {
 struct Peers {
     /// Weak: the store outlives the cluster that uses it.
     router: Weak<Router>,
+    repair: Weak<BodyRepair>,
     waiter: Waiter,
     turns: Semaphore,
 }
@@ -44,8 +41,14 @@ impl Lender for Peers {
     fn lend(&self, hash: &BodyHash) -> io::Result<bool> {
         let Some(router) = self.router.upgrade() else { return Ok(false) };
         let lent = self.waiter.wait(async {
-            let _turn = self.turns.acquire().await.map_err(io::Error::other)?;
-            router.fetch_body(*hash).await
+            let turn = self.turns.acquire().await.map_err(io::Error::other)?;
+            let fetched = router.fetch_body(*hash).await;
+            // A slow backup must not hold up reads from peers.
+            drop(turn);
+            match self.repair.upgrade().filter(|_| !matches!(fetched, Ok(true))) {
+                Some(repair) if repair.stage_without_peers(*hash).await? => Ok(true),
+                _ => fetched,
+            }
         });
         lent.flatten()
     }

@@ -113,7 +113,7 @@ impl Node {
             handler.raft_service.set(RaftService::new(shared.peer_client.clone(), store.bodies(), replicas.clone()));
         let router = Router::new(id, replicas.clone(), shared.peer_client.clone(), store.bodies(), stopping.clone());
         let _ = handler.router.set(Arc::downgrade(&router));
-        router.fetch_missing_bodies();
+        router.fetch_missing_bodies(std::sync::Weak::new());
         let key = authority.node_key_hash();
         let options = TransportOptions {
             bind: ([127, 0, 0, 1], 0).into(),

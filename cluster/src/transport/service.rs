@@ -40,6 +40,10 @@ pub enum Service {
     DeferredNames = 18,
     /// A call: a question between the services on the nodes, which is opaque here. Nodes of earlier releases refuse it.
     Question = 19,
+    /// A call: scrubbing, and the replacement of damaged replicas. Nodes before format 13 refuse it.
+    Scrub = 20,
+    /// A call: verify bodies whose copies the caller is about to erase. Nodes before format 13 refuse it.
+    Handover = 21,
 }
 
 /// A connection of its own per peer, with its own congestion control.
@@ -52,7 +56,7 @@ pub enum Lane {
 }
 
 impl Service {
-    const ALL: [Service; 18] = [
+    const ALL: [Service; 20] = [
         Service::Vote,
         Service::PreVote,
         Service::Append,
@@ -71,6 +75,8 @@ impl Service {
         Service::Notice,
         Service::DeferredNames,
         Service::Question,
+        Service::Scrub,
+        Service::Handover,
     ];
 
     /// The service of a number on the wire.
@@ -106,7 +112,7 @@ mod tests {
     #[test]
     fn numbers_name_one_service_each_and_others_none() {
         let known: Vec<u8> = (0..=u8::MAX).filter(|number| Service::of_number(*number).is_some()).collect();
-        assert_eq!(known, (1..=19).filter(|number| *number != 14).collect::<Vec<u8>>());
+        assert_eq!(known, (1..=21).filter(|number| *number != 14).collect::<Vec<u8>>());
         assert!(known.iter().all(|number| Service::of_number(*number).map(|service| service as u8) == Some(*number)));
     }
 

@@ -1,6 +1,7 @@
 //! Faults: each begins, may act while it lasts, and ends; each says what it did and what shows that it met something.
 
 mod clock;
+mod damage;
 mod disk;
 mod kill;
 mod members;
@@ -26,7 +27,7 @@ pub trait Fault {
 }
 
 /// All kinds, with what they are.
-pub const KINDS: [(&str, &str); 18] = [
+pub const KINDS: [(&str, &str); 19] = [
     ("kill-one", "kill -9 of a random node"),
     ("kill-leader", "kill -9 of the node that leads the watched account's shard"),
     ("kill-majority", "kill -9 of a majority at once"),
@@ -42,6 +43,7 @@ pub const KINDS: [(&str, &str); 18] = [
     ("loss", "a fifth of the packets lost at every node"),
     ("clock", "the wall clock of a node jumps by up to five minutes, back and forth"),
     ("disk-full", "the disk of a node is full"),
+    ("damage", "body files of a node are flipped, cut and deleted"),
     ("drain", "a node is drained, stopped, started and undrained"),
     ("rolling", "all nodes are stopped and started in turn"),
     ("members", "a node is removed for good, forgets all, and joins as a new one"),
@@ -91,6 +93,7 @@ pub fn begin(kind: &str, world: &mut World, random: &mut Rng, watched: &str) -> 
         "loss" => slow::lost(world)?,
         "clock" => clock::jump(world, random)?,
         "disk-full" => disk::full(world, random)?,
+        "damage" => damage::bodies(world),
         "drain" => members::drain(world, random)?,
         "rolling" => members::rolling(world),
         "members" => members::exchange(world, random)?,

@@ -211,6 +211,11 @@ impl World {
         self.members.get(node).map_or("", |member| &member.name)
     }
 
+    /// The data directory of a node.
+    pub fn data(&self, node: usize) -> Option<&Path> {
+        self.members.get(node).map(|member| member.place.data.as_path())
+    }
+
     /// Runs a CLI command against a node; `None` when it does not answer.
     pub fn cli(&self, node: usize, arguments: &[&str], input: &str) -> Option<Output> {
         let member = self.members.get(node)?;

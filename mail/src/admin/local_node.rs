@@ -12,6 +12,7 @@ pub enum LocalCommand {
     DnsRecords { domain: String, check: bool },
     Trace { about: String },
     ReportList { domain: Option<String> },
+    Verify { start: bool },
     ShardRepair { shard: u32, write: bool, skip_entry: Option<u64> },
 }
 

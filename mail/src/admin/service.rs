@@ -189,6 +189,7 @@ impl Admin {
             NodeReplace { old, new } => membership::replace(self, &old, &new).await,
             ShardList => membership::shards(self).await,
             ShardMove { shard, from, to } => membership::move_shard(self, shard, &from, &to).await,
+            Verify { start } => local(LocalCommand::Verify { start }).await,
             ShardRepair { shard, write, skip_entry } => {
                 local(LocalCommand::ShardRepair { shard, write, skip_entry }).await
             }
@@ -208,6 +209,7 @@ fn changes_directory(command: &AdminCommand) -> bool {
             | Transfer { .. }
             | QueueChange { .. }
             | NodeAddress { .. }
+            | Verify { .. }
             | ShardRepair { .. }
             | ShardRebalance { .. }
     );

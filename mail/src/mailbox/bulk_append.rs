@@ -42,10 +42,12 @@ impl Mailboxes {
     /// The bytes of a message, from whichever node has them.
     ///
     /// # Errors
-    /// `Unavailable` when no node has them now, or the file has another length.
+    /// `Unavailable` when no node has a sound copy now.
     pub async fn body(&self, hash: BodyHash, size_bytes: u64) -> Result<Download, StoreError> {
         let bodies = self.proposer.cluster.bodies();
         on_blocking_thread(move || {
+            // An export must not begin a message that it cannot finish.
+            bodies.forget_verification(&hash);
             bodies.open_whole(&hash, size_bytes).map(Download::whole).map_err(|error| {
                 tracing::warn!(%error, hash = hash.to_hex(), "failed to read a message");
                 StoreError::Unavailable

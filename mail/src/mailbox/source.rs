@@ -1,7 +1,7 @@
 //! The bytes of one message as the MIME views and FETCH read them: small bodies are read once and kept, large ones by
 //! ranges. Blocks on the disk: for blocking threads.
 
-use crate::limits::{BODY_KEPT_BYTES_MAX, BODY_PIECE_BYTES};
+use crate::limits::BODY_PIECE_BYTES;
 use cluster::{Bodies, BodyReader};
 use model::{BodyHash, BodyRef};
 use protocols::mime::ReadAt;
@@ -73,13 +73,7 @@ impl<'a> MessageSource<'a> {
 
     fn read_in(&self) -> io::Result<Open> {
         let (bodies, hash, size) = self.body.ok_or_else(|| io::Error::other("body read without a prior lookup"))?;
-        let reader = bodies.open_whole(&hash, size)?;
-        if size > BODY_KEPT_BYTES_MAX {
-            return Ok(Open::File(Arc::new(reader)));
-        }
-        let mut bytes = vec![0; usize::try_from(size).unwrap_or_default()];
-        read_exact(&reader, 0, &mut bytes)?;
-        Ok(Open::Kept(bytes))
+        Ok(bodies.open_whole(&hash, size)?.into_memory().map_or_else(|large| Open::File(Arc::new(large)), Open::Kept))
     }
 
     /// Opens the body now rather than when it is first read.

@@ -3,11 +3,11 @@
 
 use super::imported_ids;
 use crate::accounts::Account;
-use crate::limits::{BODY_KEPT_BYTES_MAX, READ_AHEAD_BYTES, READ_AHEAD_MESSAGES};
+use crate::limits::{READ_AHEAD_BYTES, READ_AHEAD_MESSAGES};
 use crate::mailbox::download::Download;
 use crate::mailbox::parts::{self, PartOf};
 use crate::mailbox::throttle::Pace;
-use crate::mailbox::{Mailboxes, on_blocking_thread, source, unread};
+use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
 use cluster::runtime::{JoinHandle, spawn};
 use cluster::{Bodies, ReadView};
 use faults::Fault;
@@ -268,7 +268,7 @@ fn find(
     for (index, message) in wanted {
         let row = rows.iter().find(|(uid, ..)| *uid == message.uid);
         let octets = match row {
-            Some((_, hash, size)) => bodies.open_whole(hash, *size).and_then(octets),
+            Some((_, hash, size)) => bodies.open_whole(hash, *size).map(octets),
             None if found.is_empty() => return Ok(Found::NoRow),
             None => continue,
         };
@@ -286,11 +286,6 @@ fn find(
     Ok(Found::Messages(found))
 }
 
-fn octets(body: cluster::BodyReader) -> io::Result<Octets> {
-    if body.len() > BODY_KEPT_BYTES_MAX {
-        return Ok(Octets::Large(Download::whole(body)));
-    }
-    let mut octets = vec![0; usize::try_from(body.len()).unwrap_or_default()];
-    source::read_exact(&body, 0, &mut octets)?;
-    Ok(Octets::Whole(octets))
+fn octets(body: cluster::BodyReader) -> Octets {
+    body.into_memory().map_or_else(|large| Octets::Large(Download::whole(large)), Octets::Whole)
 }

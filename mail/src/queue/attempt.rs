@@ -234,7 +234,7 @@ impl Worker {
             self.learn(job, known, places.map(|place| moved.result(place)).collect());
         }
         let sending = FuturesUnordered::new();
-        let body = match self.open(job).await.and_then(|body| body.check_len(job.row.size).map(|()| body)) {
+        let body = match self.open(job).await {
             Ok(body) => body,
             Err(error) => {
                 tracing::error!(id = %job.message, %error, "failed to read the body of a queued message");

@@ -28,6 +28,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
         1 Queue(QueueCommand::Retry { message: id(1) }),
         4 MailboxBy(Rules::Format4, reap()),
         5 Threaded(Rules::Format5, vec![keys(9)], reap()),
+        13 Checksum,
     ));
     encoded.add(mailbox_commands());
     encoded.add(queue_commands());

@@ -16,6 +16,7 @@ mod socket;
 mod status;
 mod trace;
 mod transfer;
+mod verify;
 
 pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;

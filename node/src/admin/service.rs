@@ -1,6 +1,6 @@
 //! Executes the admin commands about this machine, for [`mail::admin::Admin`].
 
-use super::{AdminError, AdminReply, ListenerItem, dns, repair, reports, status, trace};
+use super::{AdminError, AdminReply, ListenerItem, dns, repair, reports, status, trace, verify};
 use crate::config::relay::{self, Route};
 use crate::context::Services;
 use crate::net::Permits;
@@ -59,6 +59,7 @@ impl LocalNode for NodeAdmin {
                 }
                 LocalCommand::Trace { about } => trace::show(self, &about).await,
                 LocalCommand::ReportList { domain } => reports::list(self, domain.as_deref()).await,
+                LocalCommand::Verify { start } => Ok(verify::verify(self, start).await),
                 LocalCommand::ShardRepair { shard, write, skip_entry } => {
                     repair::repair(self, shard, write, skip_entry).await
                 }

@@ -1,9 +1,9 @@
 //! How the node stands, in numbers and in plain words.
 
 use super::readiness::obstacle;
-use super::repair;
 use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, StatusReport};
+use super::{repair, verify};
 use crate::limits::BACKLOG_SHOWN_MIN;
 use crate::search::Backlog;
 use cluster::recover::Recovered;
@@ -31,7 +31,9 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
     let (domains, accounts, aliases) = cluster_admin.read_directory(counts).await?;
     let from_check = cluster_admin.read_directory(FromCheck::read).await?;
     let space = services.cluster.store().space();
-    let ClusterOverview { nodes, shards, elsewhere } = cluster_overview(cluster_admin).await?;
+    let (overview, damage) = tokio::join!(cluster_overview(cluster_admin), verify::notes(admin));
+    let ClusterOverview { nodes, shards, elsewhere } = overview?;
+    let scrub = services.cluster.scrub_progress();
     let obstacle = obstacle(services);
     // Nothing else is held up when this cannot be read.
     let recovered = services.cluster.recovered().await.ok().flatten();
@@ -51,6 +53,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .map(|obstacle| format!("this node is not accepting mail: {obstacle}"))
             .into_iter()
             .chain(notes(&cluster, space))
+            .chain(damage)
             .chain(repair::notes(admin, &cluster.groups))
             .chain(admin.facts.unavailable_listeners.iter().map(ToString::to_string))
             .chain(elsewhere)
@@ -71,6 +74,8 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         queued: queued.count,
         disk_free_bytes: space.space.map(|space| space.free),
         disk_full: space.full,
+        scrubbed_at: scrub.finished_at.map(rfc3339),
+        scrubbing: scrub.position.is_some(),
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),
         unavailable_listeners: admin.facts.unavailable_listeners.clone(),

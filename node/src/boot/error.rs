@@ -34,6 +34,9 @@ pub enum BootError {
     /// The data directory was copied and the other copy runs.
     #[error("stopping: {0}. Remove this copy; to add a node, start one with an empty data directory and --join")]
     Displaced(String),
+    /// The database is damaged, and the other nodes have everything.
+    #[error("{0}. The other nodes have sound replicas: start this node again, and it rebuilds itself from them")]
+    Damaged(String),
     /// The node was removed from the cluster.
     #[error(
         "this node was removed from the cluster and is stopping; its data directory {data} is no longer needed. To \

@@ -2,6 +2,7 @@
 //! The only place that knows every part.
 
 mod banner;
+mod damage;
 mod error;
 mod first_start;
 mod founding;
@@ -65,7 +66,7 @@ pub async fn run(config: Config, sockets: Sockets) -> Result<(), BootError> {
     let config = Arc::new(config);
     let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
     let started = tokio::select! {
-        started = start(&config, sockets) => started?,
+        started = start(&config, sockets) => started.map_err(|error| damage::with_remedy(error, &config.data))?,
         reason = signals.next() => {
             // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
             tracing::info!(reason, "shutdown requested during startup");
@@ -73,18 +74,19 @@ pub async fn run(config: Config, sockets: Sockets) -> Result<(), BootError> {
         }
     };
     let cluster = started.services.cluster.clone();
-    let (reason, removed) = tokio::select! {
+    let (reason, failure) = tokio::select! {
         reason = signals.next() => (reason, None),
         why = cluster.evicted() => {
             // Sessions are not waited for: what they ask is the other process's to answer.
             return Err(BootError::Displaced(why));
         }
+        damage = cluster.rebuild_scheduled() => ("damaged database", Some(BootError::Damaged(damage))),
         () = cluster.removed() => ("removed from the cluster", Some(BootError::Removed(config.data.clone()))),
     };
     tracing::info!(reason, "stopping");
     signals.end_at_once_when_told_again();
     let stopped = stop(started).await;
-    removed.map_or(stopped, Err)
+    failure.map_or(stopped, Err)
 }
 
 /// Everything that runs, in the order it was started.
@@ -100,6 +102,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootE
     founding::check(config)?;
     make_data_directory(&config.data)?;
     raise_file_limit();
+    damage::rebuild_if_scheduled(&config.data).await?;
     let store = open_store(&config.data, config.block_cache_bytes).await?;
     let files = certificate_files(config)?;
     let mut tls = Tls::load(&files)?;
@@ -382,6 +385,7 @@ fn start_background(services: &Services, files: &CertificateFiles) {
     let in_background = |work: BoxFuture<'static, ()>| {
         services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(work));
     };
+    services.cluster.start_scrubbing(services.config.scrub_interval);
     in_background(revocation::watch(services.clone()).boxed());
     in_background(node_state::watch(services.clone()).boxed());
     in_background(node_state::watch_quorums(services.clone()).boxed());

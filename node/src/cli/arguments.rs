@@ -149,6 +149,10 @@ pub enum Command {
         #[arg(long, conflicts_with = "target")]
         off: bool,
     },
+    /// Check all stored mail on all nodes now, and repair damage
+    #[command(after_help = "The exit code is 1 when damage remains, and 4 when something could not be checked.\n\
+        The nodes continue when the command is interrupted.")]
+    Verify(Listing),
     /// Show node status, cluster status and fault tolerance
     Status {
         /// How it is shown

@@ -15,6 +15,7 @@ mod members;
 mod password;
 mod queue;
 mod quota;
+mod rebuild;
 mod recover;
 #[cfg(test)]
 mod reference;
@@ -25,6 +26,7 @@ mod sieve_global;
 mod status;
 mod time;
 mod undelete;
+mod verify;
 mod waiting;
 
 pub use arguments::Arguments;
@@ -56,6 +58,9 @@ pub fn main() -> Exit {
         }
         Some(command) => match Config::data_directory(arguments.settings) {
             Ok(data) => match command {
+                Command::Cluster(ClusterCommand::Rebuild { yes }) => {
+                    rebuild::run(&data, yes).unwrap_or_else(Failure::tell)
+                }
                 Command::Cluster(ClusterCommand::Recover { yes }) => recover::run(&data, yes),
                 command => run::run(&data, command).unwrap_or_else(|failure| failure.tell()),
             },

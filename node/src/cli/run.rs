@@ -48,6 +48,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::CatchAll { domain, target, off: _ } => done(&mut client, AdminCommand::CatchAll { domain, target }),
         Command::Status { listing: how, watch: false } => status(&mut client, how),
         Command::Status { listing: how, watch: true } => watch(data, how),
+        Command::Verify(how) => super::verify::run(&mut client, how),
         Command::Token(command) => members::token(&mut client, command),
         Command::Node(command) => members::node(&mut client, command),
         Command::Shard(command) => members::shard(&mut client, command),

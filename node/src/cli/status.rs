@@ -28,6 +28,9 @@ fn text(report: &StatusReport) -> String {
     if let Some(free) = report.disk_free_bytes {
         let _ = writeln!(text, "disk      {} MiB free", free / (1024 * 1024));
     }
+    let scrubbed =
+        report.scrubbed_at.as_ref().map_or("none finished yet".to_owned(), |at| format!("last finished {at}"));
+    let _ = writeln!(text, "scrub     {}{scrubbed}", if report.scrubbing { "running, " } else { "" });
     let _ = writeln!(text, "groups    leading {} of {}", report.groups_led, report.groups);
     let _ = writeln!(text, "logs      {} entries, {} KiB", report.log_entries, report.log_bytes / 1024);
     let domains = count(report.domains, "domain", "domains");

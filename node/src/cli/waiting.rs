@@ -7,7 +7,7 @@ use crate::limits::CLI_WAIT_INTERVAL;
 
 /// Returns when `look` finds nothing more to wait for; until then it gives what is left.
 #[expect(clippy::disallowed_methods, reason = "an interval between questions, on a thread of its own")]
-fn until_done(mut look: impl FnMut() -> Result<Option<String>, Failure>) -> Result<Exit, Failure> {
+pub(super) fn until_done(mut look: impl FnMut() -> Result<Option<String>, Failure>) -> Result<Exit, Failure> {
     let mut last = String::new();
     while let Some(left) = look()? {
         if left != last {

@@ -62,6 +62,7 @@ pub(super) const KEYS: &[&str] = &[
     "queue-expiry",
     "queue-delay-notice",
     "catch-up-rate",
+    "scrub-interval",
     "block-cache",
     "search-index",
     "metrics",
@@ -171,6 +172,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "queue-expiry" => settings.queue_expiry = Some(one(name, value, parse::duration)?),
         "queue-delay-notice" => settings.queue_delay_notice = Some(one(name, value, parse::duration_or_never)?),
         "catch-up-rate" => settings.catch_up_rate = Some(one(name, value, parse::megabytes)?),
+        "scrub-interval" => settings.scrub_interval = Some(one(name, value, parse::scrub_interval)?),
         "block-cache" => settings.block_cache = Some(one(name, value, parse::cache_megabytes)?),
         "search-index" => settings.search_index = Some(one(name, value, parse::boolean)?),
         "metrics" => settings.metrics = Some(one(name, value, parse::socket_address)?),
@@ -289,6 +291,7 @@ mod tests {
             queue-expiry = "3d"
             queue-delay-notice = "never"
             catch-up-rate = 20
+            scrub-interval = "7d"
             block-cache = 256
             search-index = false
             metrics = "192.0.2.1:7024"

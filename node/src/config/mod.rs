@@ -119,6 +119,8 @@ pub struct Config {
     pub queue_delay_notice: Option<Duration>,
     /// What this node gives per second to others that catch up; `None` is the cluster's own.
     pub catch_up_bytes_per_second: Option<u64>,
+    /// The time from the start of one scrub to the next; `None` for never.
+    pub scrub_interval: Option<Duration>,
     /// The user to run as when started by root; `None` is [`crate::boot::privileges::DEFAULT_USER`] where there is one.
     pub user: Option<String>,
     /// Memory for the block cache of the rows; `None` takes a part of the machine's.
@@ -251,6 +253,10 @@ impl Config {
             queue_expiry: settings.queue_expiry,
             queue_delay_notice: settings.queue_delay_notice,
             catch_up_bytes_per_second: settings.catch_up_rate.map(|megabytes| megabytes.saturating_mul(1_000_000)),
+            scrub_interval: settings
+                .scrub_interval
+                .or(Some(crate::limits::SCRUB_INTERVAL))
+                .filter(|interval| *interval != Duration::MAX),
             user: settings.user,
             block_cache_bytes: settings.block_cache.and_then(|megabytes| usize::try_from(megabytes << 20).ok()),
             search_index: settings.search_index.unwrap_or(true),

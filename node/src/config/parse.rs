@@ -177,6 +177,12 @@ pub(super) fn duration_or_never(text: &str) -> Result<Duration, String> {
     if text == "never" { Ok(Duration::MAX) } else { duration(text) }
 }
 
+pub(super) fn scrub_interval(text: &str) -> Result<Duration, String> {
+    let interval = if text == "never" { Some(Duration::MAX) } else { humantime::parse_duration(text).ok() };
+    let interval = interval.filter(|interval| interval.as_secs() > 0);
+    interval.ok_or_else(|| "expected a duration such as 7d or 90d, or \"never\"".to_owned())
+}
+
 pub(super) fn points(text: &str) -> Result<u32, String> {
     let points = text.parse().ok().filter(|points| (1..=100).contains(points));
     points.ok_or_else(|| "expected a score from 1 to 100".to_owned())

@@ -242,6 +242,11 @@ pub struct Settings {
     #[arg(help_heading = STORAGE)]
     #[arg(long, value_name = "BOOL", env = "MAILNODE_SEARCH_INDEX", hide_env = true)]
     pub search_index: Option<bool>,
+    /// How often this node checks all its stored mail for damage, such as 7d, or "never" [default: 30d]
+    #[arg(help_heading = STORAGE)]
+    #[arg(long, value_name = "TIME", env = "MAILNODE_SCRUB_INTERVAL", hide_env = true)]
+    #[arg(value_parser = parse::scrub_interval)]
+    pub scrub_interval: Option<Duration>,
     /// Log format: text or json [default: text]
     #[arg(help_heading = MONITORING)]
     #[arg(long, value_name = "FORMAT", env = "MAILNODE_LOG_FORMAT", hide_env = true, value_parser = parse::log_format)]
@@ -311,6 +316,7 @@ impl Settings {
             queue_expiry: self.queue_expiry.or(base.queue_expiry),
             queue_delay_notice: self.queue_delay_notice.or(base.queue_delay_notice),
             catch_up_rate: self.catch_up_rate.or(base.catch_up_rate),
+            scrub_interval: self.scrub_interval.or(base.scrub_interval),
             block_cache: self.block_cache.or(base.block_cache),
             search_index: self.search_index.or(base.search_index),
             metrics: self.metrics.or(base.metrics),

@@ -2,7 +2,7 @@
 //! few of the nodes. docs/reference/metrics.md explains every name.
 
 use super::exposition::Exposition;
-use super::{legacy, process};
+use super::{damage, legacy, process};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
 use crate::tls;
@@ -43,6 +43,7 @@ impl Page {
         self.proposals(&mut out);
         self.log(&mut out);
         self.rows(&mut out);
+        damage::write(&mut out, &self.services.cluster);
         self.disk(&mut out);
         self.certificates(&mut out);
         process::write(&mut out, self.started);

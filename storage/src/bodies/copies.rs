@@ -49,7 +49,7 @@ impl Bodies {
         }
     }
 
-    fn is_name_of(&self, hash: &BodyHash, path: &str) -> io::Result<bool> {
+    pub(crate) fn is_name_of(&self, hash: &BodyHash, path: &str) -> io::Result<bool> {
         let inode = self.disk.stat(path)?.map(|stat| stat.inode);
         if self.disk.stat(&place(hash))?.map(|stat| stat.inode) == inode {
             return Ok(true);
@@ -91,18 +91,7 @@ impl Bodies {
     }
 
     fn pour(&self, hash: &BodyHash, into: &dyn DiskFile) -> io::Result<()> {
-        let from = self.disk.open(&place(hash))?;
-        let mut piece = vec![0; COPY_PIECE_BYTES];
-        let mut offset = 0;
-        loop {
-            match from.read_at(offset, &mut piece)? {
-                0 => return Ok(()),
-                read => {
-                    into.write_at(offset, piece.get(..read).unwrap_or_default())?;
-                    offset += read as u64;
-                }
-            }
-        }
+        copy_file(&*self.disk.open(&place(hash))?, into).map(drop)
     }
 
     /// Makes copies that a crash tore whole again, without changing their inodes: their names are repaired with them.
@@ -120,4 +109,19 @@ impl Bodies {
 
 fn file(hash: &BodyHash, number: u32) -> String {
     if number == 0 { place(hash) } else { format!("{}.{number}", place(hash)) }
+}
+
+/// Writes all of `from` over the start of `into`, and returns its length.
+pub(super) fn copy_file(from: &dyn DiskFile, into: &dyn DiskFile) -> io::Result<u64> {
+    let mut piece = vec![0; COPY_PIECE_BYTES];
+    let mut offset = 0;
+    loop {
+        match from.read_at(offset, &mut piece)? {
+            0 => return Ok(offset),
+            read => {
+                into.write_at(offset, piece.get(..read).unwrap_or_default())?;
+                offset += read as u64;
+            }
+        }
+    }
 }

@@ -61,7 +61,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::open(directory.path()).unwrap());
         Bodies::directories().for_each(|made| ensure_directory(&*disk, &made).unwrap());
-        let bodies = Arc::new(Bodies::new(disk));
+        let bodies = Bodies::new(disk);
         let mut staged = bodies.stage();
         staged.write(b"held").unwrap();
         let hash = staged.finish_as_file().unwrap();

@@ -1,8 +1,10 @@
 //! Bodies in their place: put there from staging or from the bytes at hand, mended after a crash, removed with their last
 //! name. Who needs a body is not decided here.
 
+use super::damage::set_aside_path;
+use super::reader::hash_all;
 use super::staging::staged_path;
-use super::{Bodies, BodyReader, place};
+use super::{Bodies, place};
 use crate::disk;
 use model::BodyHash;
 use model::limits::INLINE_BODY_BYTES_MAX;
@@ -140,12 +142,12 @@ impl Bodies {
     }
 
     pub(super) fn is_whole(&self, path: &str, hash: &BodyHash) -> io::Result<bool> {
-        let reader = match self.disk.open(path) {
-            Ok(file) => BodyReader::new(file)?,
+        let file = match self.disk.open(path) {
+            Ok(file) => file,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
             Err(error) => return Err(error),
         };
-        Ok(reader.hash()? == *hash)
+        Ok(hash_all(|offset, into| file.read_at(offset, into))? == *hash)
     }
 
     /// Removes a body that has no other name and that nothing waits for. The caller sees to it that no apply runs.
@@ -171,6 +173,8 @@ impl Bodies {
             debug_assert_eq!(*only, place(hash));
             return Ok(Removal::Unneeded);
         }
+        // Deleted mail must not live on as a damaged copy.
+        disk::ensure_unlinked(&*self.disk, &set_aside_path(hash))?;
         files.iter().try_for_each(|file| disk::ensure_unlinked(&*self.disk, file))?;
         Ok(Removal::Removed)
     }
@@ -192,7 +196,7 @@ mod tests {
             staged.write(b"text").unwrap();
             staged
         };
-        let bodies = Arc::new(Bodies::new(disk.clone()));
+        let bodies = Bodies::new(disk.clone());
         let hash = stage(&bodies).finish().unwrap().hash;
         let first = disk.operations() + 1;
         disk.fail(Failure { errno: Errno::ROFS, first, count: u64::MAX, under: String::new(), changes_only: true });
@@ -200,7 +204,7 @@ mod tests {
         disk.heal();
         assert_eq!(std::fs::read(directory.path().join(place(&hash))).unwrap(), b"");
 
-        let bodies = Arc::new(Bodies::new(disk));
+        let bodies = Bodies::new(disk);
         assert!(!bodies.contains(&hash).unwrap());
         assert_eq!(bodies.open_here(&hash).err().map(|error| error.kind()), Some(io::ErrorKind::NotFound));
         assert_eq!(bodies.make_durable(&[hash]).unwrap(), [hash]);

@@ -70,12 +70,17 @@ impl Bodies {
 
     /// Gives an arrived file its name.
     pub(super) fn staged(&self, temporary: &str, hash: BodyHash) -> io::Result<()> {
+        self.overwrite_damaged(temporary, &hash)?;
         let mut waiting = self.waiting.lock();
         match waiting.staged.get_mut(&hash) {
             Some(there) => {
                 there.fresh_since = Some(Instant::now());
                 there.placed = false;
-                disk::ensure_unlinked(&*self.disk, temporary)
+                if self.disk.stat(&staged_path(&hash))?.is_some() {
+                    return disk::ensure_unlinked(&*self.disk, temporary);
+                }
+                there.durable = false;
+                self.disk.rename(temporary, &staged_path(&hash))
             }
             None => {
                 self.disk.rename(temporary, &staged_path(&hash))?;

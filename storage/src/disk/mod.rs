@@ -48,6 +48,10 @@ pub trait DiskFile: Send + Sync {
     fn set_len(&self, size: u64) -> io::Result<()>;
     /// Length in bytes.
     fn size(&self) -> io::Result<u64>;
+    /// When it was last written, if the disk records that.
+    fn modified(&self) -> Option<std::time::SystemTime> {
+        None
+    }
 }
 
 /// A tree of files and directories. Nothing is durable before a sync says so.

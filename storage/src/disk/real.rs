@@ -146,6 +146,10 @@ impl DiskFile for RealFile {
         self.0.set_len(size)
     }
 
+    fn modified(&self) -> Option<std::time::SystemTime> {
+        self.0.metadata().ok()?.modified().ok()
+    }
+
     fn size(&self) -> io::Result<u64> {
         Ok(self.0.metadata()?.len())
     }

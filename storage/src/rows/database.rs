@@ -5,7 +5,7 @@
 //! Batches that were not synced are written again, so what the rows' owners remember is never ahead of the rows.
 
 use super::unsynced::Unsynced;
-use super::{Batch, Change, Column, Sync, WalKind, tuning};
+use super::{Batch, Change, Column, DAMAGED, Sync, WalKind, tuning};
 use crate::limits;
 use parking_lot::{Condvar, Mutex, RwLock};
 use rocksdb::{
@@ -13,7 +13,7 @@ use rocksdb::{
 };
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 /// How often, a millisecond apart, [`Database::revive`] looks whether the last reader has finished.
@@ -31,6 +31,24 @@ pub struct Database {
     views: Mutex<Vec<Weak<Moment>>>,
     disk: Mutex<DiskState>,
     changed: Condvar,
+    pub damage: Damage,
+}
+
+/// The first error that showed a file of the database to be damaged. Clones share it.
+#[derive(Clone, Default)]
+pub struct Damage(Arc<OnceLock<String>>);
+
+impl Damage {
+    /// Remembers an error of [`broken`] if it shows damage.
+    pub fn note(&self, error: &io::Error) {
+        if error.kind() == io::ErrorKind::InvalidData {
+            self.0.get_or_init(|| error.to_string());
+        }
+    }
+
+    pub fn get(&self) -> Option<String> {
+        self.0.get().cloned()
+    }
 }
 
 #[derive(Default)]
@@ -66,6 +84,7 @@ impl Database {
             views: Mutex::default(),
             disk: Mutex::default(),
             changed: Condvar::new(),
+            damage: Damage::default(),
         })
     }
 
@@ -134,6 +153,7 @@ impl Database {
 
     fn failed(&self, error: &rocksdb::Error, sync: Sync) -> io::Error {
         let error = broken(error);
+        self.damage.note(&error);
         if error.kind() == io::ErrorKind::StorageFull {
             let was_full = std::mem::replace(&mut self.disk.lock().is_full, true);
             if !was_full {
@@ -142,6 +162,9 @@ impl Database {
         } else if sync == Sync::Yes {
             // As with files: what the kernel dropped after a failed sync cannot be had back by trying again.
             tracing::error!(%error, "log sync failed; stopping to avoid acknowledging unsaved data");
+            if error.kind() == io::ErrorKind::InvalidData {
+                tracing::error!("{DAMAGED}; run: mailnode cluster rebuild (on a single node: mailnode restore)");
+            }
             std::process::abort();
         }
         error
@@ -277,6 +300,12 @@ fn encoded(db: &DB, batch: &Batch) -> io::Result<WriteBatch> {
 /// RocksDB gives the text of the error only.
 pub fn broken(error: &rocksdb::Error) -> io::Error {
     let text = error.to_string();
+    let is_unreadable = ["Input/output error", "No such file or directory"].iter().any(|said| text.contains(said));
+    if error.kind() == rocksdb::ErrorKind::Corruption
+        || (is_unreadable && text.contains(".sst") && text.contains("read"))
+    {
+        return io::Error::new(io::ErrorKind::InvalidData, format!("{DAMAGED}: {text}"));
+    }
     let is_full = ["No space left on device", "Disk quota exceeded"].iter().any(|said| text.contains(said));
     io::Error::new(if is_full { io::ErrorKind::StorageFull } else { io::ErrorKind::Other }, format!("database: {text}"))
 }

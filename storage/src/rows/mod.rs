@@ -16,6 +16,9 @@ pub use sim::SimRows;
 use std::io;
 use std::ops::{ControlFlow, Range};
 
+/// How the text of every error begins that is caused by a damaged file of the database.
+pub const DAMAGED: &str = "the database is damaged";
+
 /// A set of rows with a purpose and a life of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Column {
@@ -113,6 +116,10 @@ pub trait RowsRead: Send + std::marker::Sync {
     fn get(&self, column: Column, key: &[u8]) -> io::Result<Option<Vec<u8>>>;
     /// Visits the rows with `start <= key < end`, ascending.
     fn scan(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()>;
+    /// As [`Self::scan`], for many rows that are read once: they do not evict others from the cache.
+    fn scan_uncached(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
+        self.scan(column, range, visit)
+    }
     /// The last row with `start <= key < end`.
     fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>>;
 }
@@ -161,6 +168,10 @@ pub trait Rows: RowsRead {
     fn snapshot(&self) -> Box<dyn RowsRead>;
     /// Bytes the store takes on disk for a range of keys, roughly.
     fn size(&self, column: Column, range: Range<&[u8]>) -> u64;
+    /// The first error that showed a file to be damaged.
+    fn damage(&self) -> Option<String> {
+        None
+    }
     /// Changes ever written.
     fn written(&self) -> u64 {
         0

@@ -1,6 +1,6 @@
 //! The real rows: one RocksDB for the whole node, so that one sync of its write-ahead log covers every column.
 
-use super::database::{Database, Moment, broken, column_of};
+use super::database::{Damage, Database, Moment, broken, column_of};
 use super::{Batch, Column, Rows, RowsFigures, RowsRead, Sync, Visit};
 use rocksdb::{DB, DBRawIterator, FlushOptions, ReadOptions, properties, statistics::Ticker};
 use std::io;
@@ -35,6 +35,10 @@ impl RocksRows {
         self.database.get()
     }
 
+    fn with<T>(&self, read: impl FnOnce(&DB) -> io::Result<T>) -> io::Result<T> {
+        read(&*self.database()?).inspect_err(|error| self.database.damage.note(error))
+    }
+
     /// The sum over all columns; 0 while the database is being opened again.
     fn property(&self, name: &properties::PropName) -> u64 {
         let Some(db) = self.database.get_now() else { return 0 };
@@ -45,18 +49,19 @@ impl RocksRows {
 
 impl RowsRead for RocksRows {
     fn get(&self, column: Column, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
-        let db = self.database()?;
-        db.get_cf(column_of(&db, column)?, key).map_err(|error| broken(&error))
+        self.with(|db| db.get_cf(column_of(db, column)?, key).map_err(|error| broken(&error)))
     }
 
     fn scan(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
-        let db = self.database()?;
-        walk(db.raw_iterator_cf_opt(column_of(&db, column)?, bounded(&range)), range.start, visit)
+        self.with(|db| walk(db.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)), range.start, visit))
+    }
+
+    fn scan_uncached(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
+        self.with(|db| walk(db.raw_iterator_cf_opt(column_of(db, column)?, uncached(&range)), range.start, visit))
     }
 
     fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
-        let db = self.database()?;
-        last_of(db.raw_iterator_cf_opt(column_of(&db, column)?, bounded(&range)))
+        self.with(|db| last_of(db.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range))))
     }
 }
 
@@ -83,6 +88,10 @@ impl Rows for RocksRows {
 
     fn give_up(&self) {
         self.database.give_up();
+    }
+
+    fn damage(&self) -> Option<String> {
+        self.database.damage.get()
     }
 
     fn written(&self) -> u64 {
@@ -116,7 +125,7 @@ impl Rows for RocksRows {
     }
 
     fn snapshot(&self) -> Box<dyn RowsRead> {
-        Box::new(RocksView(self.database.snapshot()))
+        Box::new(RocksView(self.database.snapshot(), self.database.damage.clone()))
     }
 
     fn size(&self, column: Column, range: Range<&[u8]>) -> u64 {
@@ -127,13 +136,15 @@ impl Rows for RocksRows {
     }
 }
 
-struct RocksView(Arc<Moment>);
+struct RocksView(Arc<Moment>, Damage);
 
 impl RocksView {
     fn with<T>(&self, read: impl FnOnce(&DB, &rocksdb::Snapshot<'_>) -> io::Result<T>) -> io::Result<T> {
         // Recursive: what visits a row may read others of the same moment.
         match &*self.0.read_recursive() {
-            Some(snapshot) => read(snapshot.borrow_owner(), snapshot.borrow_dependent()),
+            Some(snapshot) => {
+                read(snapshot.borrow_owner(), snapshot.borrow_dependent()).inspect_err(|error| self.1.note(error))
+            }
             None => Err(io::Error::other("the database was reopened after the disk was full; retry the read")),
         }
     }
@@ -150,6 +161,12 @@ impl RowsRead for RocksView {
         })
     }
 
+    fn scan_uncached(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
+        self.with(|db, snapshot| {
+            walk(snapshot.raw_iterator_cf_opt(column_of(db, column)?, uncached(&range)), range.start, visit)
+        })
+    }
+
     fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
         self.with(|db, snapshot| last_of(snapshot.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range))))
     }
@@ -159,6 +176,12 @@ fn bounded(range: &Range<&[u8]>) -> ReadOptions {
     let mut options = ReadOptions::default();
     options.set_iterate_lower_bound(range.start);
     options.set_iterate_upper_bound(range.end);
+    options
+}
+
+fn uncached(range: &Range<&[u8]>) -> ReadOptions {
+    let mut options = bounded(range);
+    options.fill_cache(false);
     options
 }
 

@@ -22,8 +22,9 @@ pub(crate) use background::Background;
 pub use cache::VisitCache;
 pub use defer::DeferredNames;
 pub(crate) use local::{LocalRows, MessageOnDisk, Redo};
-pub(crate) use project::{Projection, Touches};
+pub(crate) use project::{Projection, Touches, path_of};
 pub(crate) use recover::files_synced_at_start;
+pub(crate) use repair::for_names;
 pub(crate) use settle::when_settled;
 pub use view::ReadView;
 pub(crate) use view::{encode_applied, get_under, io_error, scan_under};
@@ -229,15 +230,10 @@ impl GroupState {
         ReadView::new(self.shared.group, self.shared.core.rows.snapshot())
     }
 
-    /// Gives a body that was missing and is staged now its place and names, on the group's apply thread.
-    pub(crate) fn repair(&self, hash: BodyHash, done: Done<()>) {
+    /// Gives repaired bodies their names, on the group's apply thread.
+    pub(crate) fn repair(&self, hashes: BTreeSet<BodyHash>, done: Done<()>) {
         let shared = self.shared.clone();
-        self.shared.executor.run(Box::new(move || done(repair::repair(&shared, &hash))));
-    }
-
-    /// Whether rows name a body.
-    pub(crate) fn names_body(&self, hash: &BodyHash) -> io::Result<bool> {
-        Ok(!repair::names_of(&self.shared, hash)?.is_empty())
+        self.shared.executor.run(Box::new(move || done(repair::repair(&shared, &hashes))));
     }
 
     pub(crate) fn shared(&self) -> &Arc<Shared> {

@@ -444,6 +444,19 @@ impl<'a> Projection<'a> {
     }
 }
 
+/// Where the local rows say that a message's file, or a hold on a body, is.
+pub fn path_of(local: &LocalRows<'_>, touch: &Touch) -> io::Result<Option<String>> {
+    Ok(match *touch {
+        Touch::Message(account, folder, uid) | Touch::Flags(account, folder, uid) => {
+            let home = local.account(account)?.zip(local.folder(account, folder)?);
+            let home = home.map(|(account, folder)| under(&mail(&account), &folder));
+            home.zip(local.message((account, folder, uid))?).map(|(home, message)| file(&home, &message.name))
+        }
+        Touch::Queue(message) => Some(format!("queue/{}", message.to_hex())),
+        Touch::Account(_) | Touch::Folder(..) => None,
+    })
+}
+
 fn mail(directory: &str) -> String {
     format!("mail/{directory}")
 }

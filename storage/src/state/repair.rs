@@ -1,31 +1,33 @@
-//! Gives a body that was missing, and has come from a peer, its place and its names.
+//! Finds the names of bodies, and links repaired bodies to them again.
 
 use super::Shared;
 use super::local::MessageOnDisk;
 use super::project::Touches;
-use crate::bodies::Placed;
 use crate::key::{self, Local};
-use crate::rows::{Batch, Column, Sync};
-use model::{BodyHash, OperationId, Touch, codec};
+use crate::rows::{Batch, Column, RowsRead, Sync};
+use model::{BodyHash, GroupId, OperationId, Touch, codec};
 use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 
-/// Links a staged body wherever the group's rows name it. `NotFound` when it is still not on this node.
-pub fn repair(shared: &Shared, hash: &BodyHash) -> io::Result<()> {
+/// Visits the key of a name's local row, what has the name, and its body.
+type VisitName<'a> = dyn FnMut(&[u8], Touch, BodyHash) -> ControlFlow<()> + 'a;
+
+/// Links bodies that are in their place wherever the group's rows name them.
+pub fn repair(shared: &Shared, hashes: &BTreeSet<BodyHash>) -> io::Result<()> {
     shared.recovered()?;
-    let core = &shared.core;
-    let _files = core.files.read();
-    // No record of the log will mend it: what is in its place after a crash must be whole.
-    let absent = !core.bodies.make_durable(&[*hash])?.is_empty();
-    if absent || core.bodies.place(hash, None, true)? == Placed::Missing {
-        return Err(io::Error::new(io::ErrorKind::NotFound, "the body is still missing"));
-    }
-    let touches = names_of(shared, hash)?;
+    let _files = shared.core.files.read();
+    let (mut touches, mut named) = (Touches::new(), BTreeSet::new());
+    for_names(&*shared.core.rows, shared.group, &[], &mut |_, touch, hash| {
+        if hashes.contains(&hash) {
+            touches.insert(touch, Vec::new());
+            named.insert(hash);
+        }
+        ControlFlow::Continue(())
+    })?;
     super::defer::repeat(shared, |projection| {
-        projection.run(&touches)?;
-        projection.local.set_missing(hash, false);
-        Ok(())
+        named.iter().for_each(|hash| projection.local.set_missing(hash, false));
+        projection.run(&touches)
     })
 }
 
@@ -47,40 +49,38 @@ pub fn skip(shared: &Shared, index: u64) -> io::Result<()> {
     Ok(())
 }
 
-/// Where the group's rows name a body.
-pub fn names_of(shared: &Shared, hash: &BodyHash) -> io::Result<Touches> {
-    let mut touches = Touches::new();
-    for_names(shared, &mut |touch, named| {
-        if named == *hash {
-            touches.insert(touch, Vec::new());
-        }
-    })?;
-    Ok(touches)
-}
-
 /// Those of `hashes` that the group's rows name.
 pub fn named_among(shared: &Shared, hashes: &BTreeSet<BodyHash>) -> io::Result<BTreeSet<BodyHash>> {
     let mut found = BTreeSet::new();
-    for_names(shared, &mut |_, named| found.extend(hashes.get(&named)))?;
+    for_names(&*shared.core.rows, shared.group, &[], &mut |_, _, named| {
+        found.extend(hashes.get(&named));
+        ControlFlow::Continue(())
+    })?;
     Ok(found)
 }
 
-/// Visits every name of a body that the group has. Reads all of them.
-fn for_names(shared: &Shared, visit: &mut dyn FnMut(Touch, BodyHash)) -> io::Result<()> {
-    let range = key::under(key::local(shared.group, Local::Message));
-    shared.core.rows.scan(Column::Local, &range.start..&range.end, &mut |key, value| {
-        let file: Option<MessageOnDisk> = codec::decode(value).ok();
-        if let (Some((account, folder, uid)), Some(file)) = (key::message_of(key), file) {
-            visit(Touch::Message(account, folder, uid), file.hash);
+/// Visits the names of bodies that a group has, in the order of their keys and from the key `from` on.
+pub fn for_names(rows: &dyn RowsRead, group: GroupId, from: &[u8], visit: &mut VisitName<'_>) -> io::Result<()> {
+    let mut flow = ControlFlow::Continue(());
+    for kind in [Local::Message, Local::Queue] {
+        let range = key::under(key::local(group, kind));
+        if flow.is_continue() && from < range.end.as_slice() {
+            rows.scan_uncached(Column::Local, from.max(&range.start)..&range.end, &mut |key, value| {
+                if let Some((touch, hash)) = name_in(kind, key, value) {
+                    flow = visit(key, touch, hash);
+                }
+                flow
+            })?;
         }
-        ControlFlow::Continue(())
-    })?;
-    let range = key::under(key::local(shared.group, Local::Queue));
-    shared.core.rows.scan(Column::Local, &range.start..&range.end, &mut |key, value| {
-        let message = key.get(key::LOCAL_BYTES..).and_then(|message| message.try_into().ok());
-        if let (Some(message), Ok(hash)) = (message, value.try_into()) {
-            visit(Touch::Queue(OperationId(message)), BodyHash(hash));
-        }
-        ControlFlow::Continue(())
-    })
+    }
+    Ok(())
+}
+
+fn name_in(kind: Local, key: &[u8], value: &[u8]) -> Option<(Touch, BodyHash)> {
+    if kind == Local::Queue {
+        let message = OperationId(key.get(key::LOCAL_BYTES..)?.try_into().ok()?);
+        return Some((Touch::Queue(message), BodyHash(value.try_into().ok()?)));
+    }
+    let (account, folder, uid) = key::message_of(key)?;
+    Some((Touch::Message(account, folder, uid), codec::decode::<MessageOnDisk>(value).ok()?.hash))
 }

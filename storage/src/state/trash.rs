@@ -43,7 +43,7 @@ pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, names_are_sure: &dyn F
             Some(hash) => {
                 // The file system frees the blocks of an open file when it is closed. That may wait for the disk, and happens
                 // after the lock that stops every apply is released.
-                let _open = shared.core.bodies.open_here(&hash);
+                let _open = shared.core.disk.open(&crate::bodies::place(&hash));
                 // No apply is between finding a body there and giving it a name.
                 let _files = shared.core.files.write();
                 if !names_are_sure() {

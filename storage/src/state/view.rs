@@ -31,6 +31,18 @@ impl ReadView {
         Ok(self.rows.get(Column::RaftMeta, &key::meta(self.group, Meta::Membership))?.map(Bytes::from))
     }
 
+    /// A hash of all replicated rows. Replicas of different releases compare it, so it must never change. Blocks.
+    pub fn checksum(&self) -> io::Result<[u8; 32]> {
+        let (mut hasher, range) = (blake3::Hasher::new(), key::under(self.prefix.clone()));
+        self.rows.scan_uncached(Column::Index, &range.start..&range.end, &mut |key, value| {
+            for part in [key.get(self.prefix.len()..).unwrap_or_default(), value] {
+                hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
+            }
+            ControlFlow::Continue(())
+        })?;
+        Ok(hasher.finalize().into())
+    }
+
     pub(crate) fn rows(&self) -> &dyn RowsRead {
         &*self.rows
     }

@@ -31,7 +31,7 @@ pub enum OpenError {
     #[error("the disk is full: {0}. Free some space and start again")]
     Full(#[source] io::Error),
     /// The database does not open: damage or a missing file. Nothing was changed.
-    #[error("cannot open the database: {0}. Restore this node from its peers rather than removing files")]
+    #[error("cannot open the database: {0}")]
     Rows(#[source] io::Error),
     /// Anything else.
     #[error(transparent)]

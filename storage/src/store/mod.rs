@@ -4,9 +4,13 @@ mod directory;
 mod erase;
 mod memory;
 mod rewrite;
+mod scrub;
+mod set_aside;
 
 pub use directory::{IDENTITY_FILE, OpenError};
 pub use rewrite::RewriteStatus;
+pub use scrub::{BodyName, ScrubStep};
+pub use set_aside::ClosedStore;
 
 use crate::Decode;
 use crate::bodies::Bodies;
@@ -20,7 +24,7 @@ use crate::rows::{Column, RocksRows, Rows, RowsFigures, WalKind};
 use crate::state::{Background, Core, GroupState};
 use bytes::Bytes;
 use directory::Lock;
-use model::{BodyHash, GroupId};
+use model::GroupId;
 use parking_lot::{Mutex, RwLock};
 use rewrite::Rewrite;
 use std::collections::{BTreeMap, HashSet};
@@ -28,7 +32,6 @@ use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::mpsc::channel;
 use std::thread::JoinHandle;
 
 /// Told how a slow start goes: groups ready, groups in all.
@@ -115,7 +118,7 @@ impl Store {
         if matches!(parts.way, Way::Threads) {
             directory::check_file_system(&*parts.disk)?;
         }
-        let bodies = Arc::new(Bodies::new(parts.disk.clone()));
+        let bodies = Bodies::new(parts.disk.clone());
         let metrics = Arc::new(Metrics::default());
         let mut threads = Vec::new();
         let has_threads = matches!(parts.way, Way::Threads);
@@ -278,32 +281,6 @@ impl Store {
     /// The bodies on this node.
     pub fn bodies(&self) -> Arc<Bodies> {
         self.inner.core.bodies.clone()
-    }
-
-    /// After a body of [`Bodies::missing`] was staged with [`crate::StagedBody::finish_as_file`]: gives it its names in
-    /// every group. Blocks. `NotFound` when it is not staged.
-    pub fn repair_body(&self, hash: BodyHash) -> io::Result<()> {
-        let states: Vec<GroupState> = self.inner.groups.lock().values().map(|(_, state)| state.clone()).collect();
-        for state in states {
-            let (sender, receiver) = channel();
-            state.repair(hash, Box::new(move |result| drop(sender.send(result))));
-            receiver.recv().map_err(io::Error::other)??;
-        }
-        self.inner.core.bodies.found(&hash);
-        Ok(())
-    }
-
-    /// Whether a body of [`Bodies::missing`] is still named by rows; one that is not is no longer missing. Reads all names.
-    /// Blocks.
-    pub fn is_missed(&self, hash: &BodyHash) -> io::Result<bool> {
-        // Before the rows are looked at: what is found missing meanwhile stays so.
-        self.inner.core.bodies.found(hash);
-        let states: Vec<GroupState> = self.inner.groups.lock().values().map(|(_, state)| state.clone()).collect();
-        let named = states.iter().map(|state| state.names_body(hash)).find(|named| !matches!(named, Ok(false)));
-        if named.is_some() {
-            self.inner.core.bodies.add_missing(*hash);
-        }
-        named.unwrap_or(Ok(false))
     }
 
     /// Counters.

@@ -71,7 +71,7 @@ fn a_body_that_was_missing_is_still_missed_after_a_start() {
     let mut staged = driver.store.bodies().stage();
     staged.write(&body_bytes(3)).unwrap();
     staged.finish_as(body.hash).unwrap();
-    driver.store.repair_body(body.hash).unwrap();
+    driver.store.repair_bodies(&[body.hash]).unwrap();
     driver = reopened(driver, data.path());
     assert_eq!(driver.store.bodies().missing(), []);
     assert_eq!(driver.store.bodies().open_here(&body.hash).unwrap().hash().unwrap(), body.hash);

@@ -168,7 +168,7 @@ fn a_missing_body_is_repaired_while_names_wait() {
     let mut staged = driver.store.bodies().stage();
     staged.write(&body_bytes(3)).unwrap();
     staged.finish_as(missing.hash).unwrap();
-    driver.store.repair_body(missing.hash).unwrap();
+    driver.store.repair_bodies(&[missing.hash]).unwrap();
     assert_eq!(driver.store.bodies().missing(), []);
     assert!(driver.store.state(GROUP).unwrap().has_names_due());
     checks::bodies_whole(&driver.store).unwrap();

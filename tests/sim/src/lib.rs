@@ -17,6 +17,7 @@ mod book;
 mod changes;
 pub mod checks;
 mod client;
+mod damage;
 pub mod executor;
 mod imap_responses;
 mod nemesis;

@@ -11,7 +11,7 @@ use super::network::{Machine, address_of};
 use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
 use super::world::{SHARDS, World, shard_of};
-use super::{administration, nemesis, upgrade};
+use super::{administration, damage, nemesis, upgrade};
 use crate::audits::{same_mail, send_as, sequential, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
@@ -48,6 +48,8 @@ pub struct Settings {
     pub jmap_percent: u64,
     /// How many seeds in a hundred have disks that fail. Those that have none are as they are with 0.
     pub disk_errors_percent: u64,
+    /// How many seeds in a hundred have damaged files and a scrub. Those that have none are as they are with 0.
+    pub damage_percent: u64,
     /// How many seeds in a hundred have an administrator instead of mailbox clients. The others are as they are with 0.
     pub admin_percent: u64,
     /// How many seeds in a hundred, of those without an administrator, start at the format of an earlier release and
@@ -66,6 +68,7 @@ impl Default for Settings {
             sessions_percent: 50,
             jmap_percent: 50,
             disk_errors_percent: 50,
+            damage_percent: 20,
             admin_percent: 15,
             upgrade_percent: 30,
         }
@@ -105,6 +108,8 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
     let has_jmap = !has_admin && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
+    let mut damage = Random::new(seed ^ 0x6461_6d61_6765);
+    let damage = damage.chance(settings.damage_percent).then_some(damage);
     let mut upgrade = Random::new(seed ^ 0x0075_7067_7261_6465);
     let upgrade = (!has_admin && upgrade.chance(settings.upgrade_percent)).then_some(upgrade);
     let ended = executor.run(async move {
@@ -112,7 +117,7 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
         if has_admin {
             world.administration.get_or_init(Administration::new);
         }
-        live(&world, plan, settings, (has_sessions, has_jmap), disks, upgrade).await;
+        live(&world, plan, settings, (has_sessions, has_jmap), (disks, damage), upgrade).await;
         let book = world.book.lock();
         let counts = [book.done, book.unknown, book.reads, book.commands];
         let faults = book.faults.clone();
@@ -138,7 +143,7 @@ async fn live(
     mut plan: Random,
     settings: Settings,
     (has_sessions, has_jmap): (bool, bool),
-    disks: Option<Random>,
+    (disks, mut damage): (Option<Random>, Option<Random>),
     mut upgrade: Option<Random>,
 ) {
     // The released formats. Format 2 has no JMAP.
@@ -222,6 +227,9 @@ async fn live(
     if let Some(disks) = disks {
         spawn(nemesis::spoil_disks(world.clone(), disks, settings.length * times));
     }
+    if let Some(random) = &mut damage {
+        spawn(damage::run(world.clone(), random.fork(), settings.length * times));
+    }
     let upgrading = async {
         if let Some(random) = upgrade {
             upgrade::run(world.clone(), random, settings.machines, settings.length * times).await;
@@ -260,6 +268,10 @@ async fn live(
     index::check(world).await;
     liveness::check(world).await;
     watch.abort();
+    if let Some(random) = damage {
+        replicas::check(world);
+        damage::scrub(world, random).await;
+    }
     replicas::check(world);
     acknowledged::check(world);
     if has_jmap {

@@ -36,8 +36,21 @@ fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
 }
 
 #[test]
+fn damaged_files_and_rows_are_never_served_and_are_repaired() {
+    let settings = Settings { damage_percent: 100, admin_percent: 0, ..Settings::default() };
+    let (first, second) = (run(3, settings), run(3, settings));
+    assert_eq!(first, second, "two runs differ");
+    assert_eq!(first.violations, Vec::<String>::new());
+    assert!(first.faults.keys().any(|fault| fault.ends_with(" body")), "{:?}", first.faults);
+    assert!(first.faults.contains_key("changed row") && first.faults.contains_key("all copies damaged"));
+}
+
+#[test]
 fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
-    assert_eq!(run(7805, Settings { admin_percent: 0, ..Settings::default() }).violations, Vec::<String>::new());
+    assert_eq!(
+        run(7805, Settings { damage_percent: 0, admin_percent: 0, ..Settings::default() }).violations,
+        Vec::<String>::new()
+    );
 }
 
 #[test]
@@ -53,7 +66,7 @@ fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
 
 #[test]
 fn a_deleted_message_that_falls_due_after_a_clock_jump_is_cancelled() {
-    let outcome = run(1095, Settings::default());
+    let outcome = run(1095, Settings { damage_percent: 0, ..Settings::default() });
     assert_eq!(outcome.violations, Vec::<String>::new());
 }
 
@@ -76,8 +89,14 @@ fn rolling_upgrades_during_faults_break_no_promise() {
 }
 
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
-    let settings =
-        Settings { sessions_percent, jmap_percent: 0, admin_percent: 0, disk_errors_percent, ..Settings::default() };
+    let settings = Settings {
+        sessions_percent,
+        jmap_percent: 0,
+        admin_percent: 0,
+        damage_percent: 0,
+        disk_errors_percent,
+        ..Settings::default()
+    };
     let (first, second) = (run(seed, settings), run(seed, settings));
     assert_eq!(first, second, "seed {seed}: two runs differ");
     assert_eq!(first.violations, Vec::<String>::new(), "seed {seed}");

@@ -320,6 +320,11 @@ pub enum AdminCommand {
         /// The name of the node that gets it.
         to: String,
     },
+    /// Reports the scrub of every node.
+    Verify {
+        /// Start a new one first.
+        start: bool,
+    },
     /// Shows what is wrong with the replica on this node, and repairs it.
     ShardRepair {
         /// The group.
@@ -371,6 +376,7 @@ impl AdminCommand {
                 | TokenList
                 | NodeList
                 | ShardList
+                | Verify { start: false }
                 | ShardRepair { write: false, .. }
                 | ShardRebalance { dry_run: true }
         )

@@ -82,6 +82,7 @@ impl Display for AdminCommand {
             NodeReplace { old, new } => write!(out, "node replace {old} {new}"),
             ShardList => write!(out, "shard list"),
             ShardMove { shard, from, to } => write!(out, "shard move {shard} {from} {to}"),
+            Verify { .. } => write!(out, "verify"),
             ShardRepair { shard, write, skip_entry } => {
                 write!(out, "shard repair {shard}{}{}", flag("write", *write), option("skip-entry", *skip_entry))
             }

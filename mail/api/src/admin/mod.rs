@@ -15,6 +15,7 @@ mod roster;
 mod sieve;
 mod trace;
 mod transfer;
+mod verify;
 
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
 pub use command::{AdminCommand, Page};
@@ -32,3 +33,4 @@ pub use roster::{
 pub use sieve::SieveFailureItem;
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{Adopt, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest};
+pub use verify::{DamagedMessage, VerifyItem};

@@ -88,6 +88,8 @@ pub enum AdminReply {
     Left(Option<u64>),
     /// Every invitation that is remembered.
     Invitations(Vec<InvitationItem>),
+    /// The scrub of each node.
+    Verify(Vec<super::VerifyItem>),
     /// What is wrong with a replica, and what was done.
     Repair(Box<RepairReport>),
 }
@@ -148,6 +150,12 @@ pub struct StatusReport {
     pub disk_free_bytes: Option<u64>,
     /// Whether new mail is refused because the disk is nearly full.
     pub disk_full: bool,
+    /// When this node last finished a scrub (RFC 3339).
+    #[serde(default)]
+    pub scrubbed_at: Option<String>,
+    /// Whether it is scrubbing now.
+    #[serde(default)]
+    pub scrubbing: bool,
     /// Fingerprint of the cluster's authority.
     pub cluster: String,
     /// Where it listens.

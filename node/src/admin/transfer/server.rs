@@ -208,6 +208,10 @@ impl Session {
         };
         let mut body = match opened {
             Ok(body) => body,
+            Err(StoreError::Unavailable) => {
+                let reason = "the message is damaged, or no reachable node has it; see: mailnode verify";
+                return self.reply(Err(AdminError::Unavailable(reason.to_owned()))).await;
+            }
             Err(error) => return self.reply(Err(in_words(error))).await,
         };
         self.reply(Ok(TransferReply::Done)).await?;

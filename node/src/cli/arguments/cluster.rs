@@ -135,6 +135,14 @@ pub enum ShardCommand {
 /// `cluster …`
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
+    /// Replace the damaged database of a stopped node with new replicas from the other nodes
+    #[command(after_help = "Stop the node first, and start it afterwards. Its old data is set aside, not deleted.\n\
+        Example:\n  mailnode cluster rebuild --data /srv/mail")]
+    Rebuild {
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
     /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(
         after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nExample:\n  mailnode cluster recover --data /srv/mail"

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use storage::disk::{Failure, FlawedDisk, SimDisk};
-use storage::rows::SimRows;
+use storage::rows::{self, Batch, Column, Rows, RowsRead, SimRows};
 use storage::sim::Power;
 use storage::{Store, SyncClock};
 
@@ -176,6 +176,20 @@ impl Host {
         {
             store.groups().into_iter().for_each(|group| cluster.rebuild_now(group));
         }
+    }
+
+    /// Adds a row to a group behind its last one, as a bug in apply or bad memory could.
+    pub fn add_stray_row(&self, group: model::GroupId) -> std::io::Result<()> {
+        let range = storage::key::under(group.0.to_be_bytes().to_vec());
+        let mut key = Vec::new();
+        // The first generation is the one that is read.
+        self.rows.scan(Column::Index, &range.start..&range.end, &mut |first, _| {
+            key.extend(first.iter().take(storage::key::generation(group, 0).len()).chain(b"~stray"));
+            std::ops::ControlFlow::Break(())
+        })?;
+        let mut batch = Batch::default();
+        batch.put(Column::Index, key, Vec::new());
+        self.rows.write(batch, rows::Sync::Yes)
     }
 
     /// Sets its clock before or behind the others.

@@ -1,0 +1,23 @@
+//! Finds damage that no reader has met, and replaces damaged replicas (I15).
+//!
+//! Each node scrubs its own disk and decides only about its own replicas.
+//!
+//! ```text
+//! pass (schedule, bodies)  →  compare (rows, by checksum)  →  replace (one shard, while the node runs)
+//! rebuild (the whole database, across a restart)           →  replace
+//! rpc (requests to other nodes), service (their handling)
+//! ```
+
+mod compare;
+mod pass;
+mod rebuild;
+mod replace;
+mod rpc;
+mod service;
+
+pub use crate::body_transfer::LostMessage;
+pub use crate::scrub_state::{Finding, ScrubProgress};
+pub use rebuild::{Rebuild, RebuildError, Remedy};
+pub(crate) use replace::release_lost;
+pub use rpc::DamageReport;
+pub(crate) use service::handle;

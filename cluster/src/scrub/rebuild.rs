@@ -1,0 +1,165 @@
+//! Rebuilds a node whose database is damaged. All replicas of a node share its files, so all are replaced.
+//!
+//! While the node is stopped, its data is set aside and its identity keeps only the ids that it must never use again
+//! (C10). At the next start it has its peers release those replicas, and receives new ones like a node that has joined.
+
+use super::rpc::{Request, SoundGroups, call};
+use crate::context::NodeContext;
+use crate::files::{self, FileError, Files};
+use crate::handle::Cluster;
+use crate::identity::Identity;
+use crate::limits::{DAMAGE_CHECK_INTERVAL, QUESTION_TIMEOUT, REBUILD_SPACE_PERCENT};
+use crate::members::load_peers;
+use crate::quorum::is_majority;
+use crate::runtime::{blocking, blocking_with, sleep};
+use crate::scrub_state::ScrubProgress;
+use futures::future::join_all;
+use model::{GroupId, NodeId, UnixMillis};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::{fmt, io};
+use storage::disk::ensure_unlinked;
+use storage::{ClosedStore, OpenError};
+
+/// Exists from a node's decision to rebuild itself until its data is set aside.
+const MARKER: &str = "rebuild";
+
+/// What the operator of a node with a damaged database can do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Remedy {
+    /// There is no other node.
+    Restore,
+    /// The only other node has no quorum without this one.
+    Recover,
+    /// The other nodes can replace its replicas.
+    Rebuild,
+}
+
+impl Remedy {
+    /// For a cluster of so many nodes.
+    pub fn for_nodes(count: usize) -> Self {
+        match count {
+            0 | 1 => Remedy::Restore,
+            2 => Remedy::Recover,
+            _ => Remedy::Rebuild,
+        }
+    }
+
+    /// For the node of a data directory, by the peers that it last knew. Blocks.
+    pub fn for_directory(data: &Path) -> Result<Self, RebuildError> {
+        let disk = std::sync::Arc::new(storage::disk::RealDisk::open(data)?);
+        Ok(Self::for_nodes(load_peers(&Files::open(disk)?)?.len()))
+    }
+}
+
+impl fmt::Display for Remedy {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(match self {
+            Remedy::Restore => {
+                "no other node has a copy; keep this data directory, and restore the backup into an empty one: \
+                 mailnode restore TARGET"
+            }
+            Remedy::Recover => "stop both nodes, then run on the sound one: mailnode cluster recover",
+            Remedy::Rebuild => {
+                "with the other nodes running, stop the damaged one and run there: mailnode cluster rebuild"
+            }
+        })
+    }
+}
+
+/// Why a node is not rebuilt.
+#[derive(Debug, thiserror::Error)]
+pub enum RebuildError {
+    /// The other nodes are no majority.
+    #[error("a rebuild needs two other nodes, so nothing was changed; {0}")]
+    TooFewNodes(Remedy),
+    /// The data directory is in use, or of another release.
+    #[error(transparent)]
+    Open(#[from] OpenError),
+    /// The identity or the list of peers is unusable.
+    #[error(transparent)]
+    File(#[from] FileError),
+    /// The disk failed.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+/// The rebuild of a stopped node. Its methods block.
+pub struct Rebuild {
+    data: PathBuf,
+    store: ClosedStore,
+    identity: Vec<u8>,
+}
+
+impl Rebuild {
+    /// Whether the node stopped in order to be rebuilt at its next start.
+    pub fn is_scheduled(data: &Path) -> bool {
+        data.join(files::path(MARKER)).exists()
+    }
+
+    /// Locks the data directory and checks that the node can be rebuilt. Changes nothing.
+    pub fn prepare(data: &Path) -> Result<Self, RebuildError> {
+        let store = ClosedStore::lock(data)?;
+        let identity = Identity::without_replicas(&store.identity()?.unwrap_or_default())?;
+        match Remedy::for_directory(data)? {
+            Remedy::Rebuild => Ok(Rebuild { data: data.to_owned(), store, identity }),
+            other => Err(RebuildError::TooFewNodes(other)),
+        }
+    }
+
+    /// Sets the node's data aside, and returns where it is now.
+    pub fn set_aside(self, now: UnixMillis) -> Result<PathBuf, RebuildError> {
+        let (directory, disk) = (self.store.set_aside(&self.identity)?, self.store.disk());
+        ensure_unlinked(&*disk, &files::path(MARKER))?;
+        // The findings were about the old data. This also syncs the marker's directory.
+        ScrubProgress { started_at: now, ..ScrubProgress::default() }.save(&Files::open(disk)?)?;
+        Ok(self.data.join(directory))
+    }
+}
+
+impl Cluster {
+    /// Waits until the database is damaged and the node can safely be rebuilt, and schedules that for the next start.
+    /// Returns the damage. The caller stops the node.
+    pub async fn rebuild_scheduled(&self) -> String {
+        let (context, mut logged, mut stored_bytes) = (self.context(), None, None);
+        loop {
+            sleep(DAMAGE_CHECK_INTERVAL).await;
+            let Some(damage) = context.store.database_damage() else { continue };
+            let Err(obstacle) = schedule(context, &mut stored_bytes).await else { return damage };
+            let obstacle = obstacle.to_string();
+            if logged.as_ref() != Some(&obstacle) {
+                let remedy = Remedy::for_nodes(context.transport.peers().len() + 1);
+                tracing::error!(damage, obstacle, "this node cannot rebuild its damaged database by itself; {remedy}");
+                logged = Some(obstacle);
+            }
+        }
+    }
+}
+
+/// A node reports its own damage before it asks, so two damaged nodes never count on each other.
+async fn schedule(context: &NodeContext, stored_bytes: &mut Option<u64>) -> io::Result<()> {
+    let asked = context.transport.peers().into_iter().map(|peer| async move {
+        (peer.node, call(context, peer.node, &Request::SoundGroups, QUESTION_TIMEOUT).await.unwrap_or_default())
+    });
+    let peers: BTreeMap<NodeId, SoundGroups> = join_all(asked).await.into_iter().collect();
+    if let Some(group) = context.replicas.ids().await.into_keys().find(|group| !has_sound_majority(&peers, *group)) {
+        return Err(io::Error::other(format!("{group} has no sound majority on other nodes")));
+    }
+    let stored = match *stored_bytes {
+        Some(bytes) => bytes,
+        None => *stored_bytes.insert(blocking_with(&context.store, |store| store.stored_bytes()).await?),
+    };
+    let status = context.store.space();
+    if status.full || status.space.is_some_and(|space| space.free < stored / 100 * REBUILD_SPACE_PERCENT) {
+        return Err(io::Error::other("the disk has no room for a second copy of the data"));
+    }
+    let disk = context.store.disk();
+    blocking(move || Files::open(disk)?.write(MARKER, &[])).await?.map_err(io::Error::other)
+}
+
+fn has_sound_majority(peers: &BTreeMap<NodeId, SoundGroups>, group: GroupId) -> bool {
+    let views: Vec<_> = peers.values().filter_map(|sound| sound.get(&group)).collect();
+    views
+        .first()
+        .is_some_and(|voters| views.iter().all(|other| other == voters) && is_majority(views.len(), voters.len()))
+}

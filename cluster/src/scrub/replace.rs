@@ -1,0 +1,64 @@
+//! Gives up damaged replicas. They are only removed from the directory: as with any move, the leader then drops them,
+//! their node erases them after that, and the planner places new ones under new ids (C10).
+
+use super::rpc::{Request, call};
+use crate::body_transfer::connected_first;
+use crate::context::NodeContext;
+use crate::limits::{REPLACE_POLL, REPLACE_TIMEOUT, REPLICA_GC_INTERVAL};
+use crate::replicas::SHARD_REPLICAS;
+use crate::runtime::{blocking, sleep, timeout};
+use model::directory::members::MemberCommand;
+use model::directory::view;
+use model::{GroupId, NodeId, Reply};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Gives up this node's replica of a shard and waits a while for it to stop.
+pub async fn replace(context: &NodeContext, group: GroupId, replica: u64) -> Result<(), String> {
+    if group.is_directory() {
+        return Err("a node cannot serve without its replica of the directory".into());
+    }
+    release(context, context.node, &[(group, replica)].into()).await?;
+    let stopped = async {
+        while context.group(group).is_some_and(|held| held.context().replica == replica) {
+            sleep(REPLACE_POLL).await;
+        }
+    };
+    // A large shard takes longer, and needs nothing more from here.
+    let _ = timeout(REPLACE_TIMEOUT, stopped).await;
+    Ok(())
+}
+
+/// Removes the replicas of `node` up to the given ids from the directory. That of the directory goes last, so a node
+/// with a new one has nothing left to release.
+pub async fn release(context: &NodeContext, node: NodeId, replicas: &BTreeMap<GroupId, u64>) -> Result<(), String> {
+    let rows = context.read(GroupId::DIRECTORY).await.map_err(|error| error.to_string())?;
+    let groups = blocking(move || view::groups(&rows)).await.map_err(|error| error.to_string())?;
+    for (group, row) in groups.map_err(|error| error.to_string())?.into_iter().rev() {
+        if !row.replicas.iter().any(|place| place.node == node && Some(&place.replica) <= replicas.get(&group)) {
+            continue;
+        }
+        if row.replicas.len() < SHARD_REPLICAS {
+            return Err(format!("{group} has too few other replicas"));
+        }
+        let command = MemberCommand::Place { group, revision: row.revision, add: None, remove: Some(node) };
+        if context.change_members(command).await.map_err(|error| error.to_string())? != Reply::Done {
+            return Err(format!("the placement of {group} is changing"));
+        }
+    }
+    Ok(())
+}
+
+/// After a rebuild: asks peers to release the replicas that this node has set aside, until one has done so.
+pub async fn release_lost(context: Arc<NodeContext>, replicas: BTreeMap<GroupId, u64>) {
+    let request = Request::Release(replicas);
+    loop {
+        for peer in connected_first(&context.transport) {
+            match call::<()>(&context, peer, &request, REPLACE_TIMEOUT).await {
+                Ok(()) => return tracing::info!("the former replicas of this node are released"),
+                Err(error) => tracing::info!(peer = peer.0, error, "former replicas not released yet, will retry"),
+            }
+        }
+        sleep(REPLICA_GC_INTERVAL).await;
+    }
+}

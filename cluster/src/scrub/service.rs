@@ -1,0 +1,80 @@
+//! Answers what other nodes and the administrator ask about damage.
+
+use super::rpc::{DamageReport, Request, SoundGroups, call};
+use super::{compare, replace};
+use crate::context::NodeContext;
+use crate::handle::Cluster;
+use crate::scrub_state::{Finding, ScrubProgress};
+use bytes::Bytes;
+use futures::future::join_all;
+use model::{GroupId, NodeId, codec};
+use std::time::Duration;
+
+impl Cluster {
+    /// Each member's name and its report, or why there is none. With `start`, each first starts an unpaced scrub.
+    pub async fn damage_reports(&self, start: bool, timeout: Duration) -> Vec<(String, Result<DamageReport, String>)> {
+        let context = self.context();
+        let rows = context.directory.rows().await.unwrap_or_default();
+        let others = rows.members().filter(|(node, _)| *node != context.node).map(|(node, row)| async move {
+            (row.facts.name.clone(), call(context, node, &Request::Report { start }, timeout).await)
+        });
+        let mut reports = join_all(others).await;
+        reports.push((context.facts.name.clone(), Ok(report(context, start).await)));
+        reports.sort_by(|one, other| one.0.cmp(&other.0));
+        reports
+    }
+
+    /// The running or last scrub of this node.
+    pub fn scrub_progress(&self) -> ScrubProgress {
+        self.context().scrub.progress.lock().clone()
+    }
+
+    /// The number of bodies of which this node found no sound copy.
+    pub fn lost_bodies(&self) -> u64 {
+        self.context().body_repair.lost_count()
+    }
+}
+
+/// Handles a request of the node `from`.
+pub async fn handle(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
+    let response = match codec::decode(request).map_err(|error| error.to_string())? {
+        Request::Report { start } => codec::encode(&report(context, start).await),
+        Request::Checksum(group, operation) => codec::encode(&compare::local_checksum(context, group, operation)),
+        Request::SoundGroups => codec::encode(&sound_groups(context)),
+        Request::Release(replicas) => codec::encode(&replace::release(context, from, &replicas).await?),
+    };
+    Ok(response.into())
+}
+
+async fn report(context: &NodeContext, start: bool) -> DamageReport {
+    if start {
+        *context.scrub.is_pending.lock() = true;
+        context.scrub.requested.notify_one();
+    }
+    let is_pending = *context.scrub.is_pending.lock();
+    let scrub = match is_pending {
+        true => ScrubProgress { position: Some((GroupId::DIRECTORY, Vec::new())), ..ScrubProgress::default() },
+        false => context.scrub.progress.lock().clone(),
+    };
+    DamageReport {
+        scrub,
+        groups: context.replicas.groups().len() as u32,
+        lost_bodies: context.body_repair.lost_count(),
+        lost_messages: context.body_repair.lost_messages().await,
+        database: context.store.database_damage(),
+    }
+}
+
+fn sound_groups(context: &NodeContext) -> SoundGroups {
+    if context.store.database_damage().is_some() {
+        return SoundGroups::new();
+    }
+    let findings = context.scrub.progress.lock().findings.clone();
+    let sound = context.replicas.groups().into_iter().filter_map(|group| {
+        let (id, members) = (group.context().group, group.replica()?.members());
+        let voters = members.voters.iter().filter_map(|voter| members.nodes.get(voter).copied()).collect();
+        let has_diverged = matches!(findings.get(&id), Some(Finding::Outvoted | Finding::Disputed));
+        (members.settled && members.voters.contains(&group.context().replica) && !has_diverged).then_some((id, voters))
+    });
+    sound.collect()
+}

@@ -1,0 +1,50 @@
+//! The progress and findings of `verify`.
+
+use serde::{Deserialize, Serialize};
+
+/// The running or last scrub of one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct VerifyItem {
+    /// The node's name.
+    pub node: String,
+    /// Whether the scrub is still running.
+    pub running: bool,
+    /// The node's replicas.
+    pub groups: u32,
+    /// Those that are finished.
+    pub groups_done: u32,
+    /// Messages whose body was checked.
+    pub messages: u64,
+    /// Bytes of bodies that were read.
+    pub bytes: u64,
+    /// Bodies that were restored.
+    pub repaired_bodies: u64,
+    /// Shards whose replica differed from the majority and was given up for a new one.
+    pub replaced_replicas: Vec<u32>,
+    /// Bodies of which no sound copy was found.
+    pub damaged_bodies: u64,
+    /// The first messages with such bodies.
+    pub damaged_messages: Vec<DamagedMessage>,
+    /// Damage of the database that remains, each with its remedy.
+    pub problems: Vec<String>,
+    /// What could not be checked, and why.
+    pub unchecked: Vec<String>,
+}
+
+/// A message whose body has no sound copy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DamagedMessage {
+    /// Which it is, in words.
+    pub description: String,
+    /// Its account, or the sender of a queued message.
+    pub address: Option<String>,
+    /// Its folder, when it is in a mailbox.
+    pub folder: Option<String>,
+    /// Its UID there.
+    pub uid: Option<u32>,
+    /// Its id, when it is in the queue.
+    pub queue_id: Option<String>,
+    /// The body's file, relative to the data directory.
+    pub file: String,
+}

@@ -1,0 +1,67 @@
+//! `verify`: starts a scrub on every node, shows its progress, and then its findings.
+
+use super::arguments::Listing;
+use super::exit::{Exit, Failure};
+use super::listing::{json, print};
+use super::run::unexpected;
+use super::waiting::until_done;
+use crate::admin::{AdminCommand, AdminReply, Client};
+use crate::terminal::printable::printable;
+use indicatif::HumanBytes;
+use mail_api::admin::VerifyItem;
+
+/// Fails when damage remains, or when something could not be checked.
+pub(super) fn run(client: &mut Client, how: Listing) -> Result<Exit, Failure> {
+    let mut nodes = ask(client, true)?;
+    let mut shown = (None, String::new());
+    until_done(|| {
+        for now in ask(client, false)? {
+            // A node that missed the start would report an earlier scrub.
+            if let Some(item) = nodes.iter_mut().find(|item| item.node == now.node && item.running) {
+                *item = now;
+            }
+        }
+        let sum = |of: fn(&VerifyItem) -> u64| nodes.iter().map(of).sum::<u64>();
+        let (done, all) = (sum(|item| item.groups_done.into()), sum(|item| item.groups.into()));
+        let bytes = sum(|item| item.bytes);
+        // One line per replica or gibibyte.
+        let step = Some((done, bytes >> 30));
+        if shown.0 != step {
+            shown = (step, format!("verified {done} of {all} replicas, {}", HumanBytes(bytes)));
+        }
+        Ok(nodes.iter().any(|item| item.running).then(|| shown.1.clone()))
+    })?;
+    let (exit, summary) = if nodes.iter().any(|item| item.damaged_bodies > 0 || !item.problems.is_empty()) {
+        (Exit::Refused, "Damage remains.")
+    } else if nodes.iter().any(|item| !item.unchecked.is_empty()) {
+        (Exit::Unavailable, "Not everything could be checked; try again later.")
+    } else {
+        (Exit::Done, "No damage remains.")
+    };
+    let text = || nodes.iter().flat_map(lines).map(|line| format!("{}\n", printable(&line))).collect::<String>();
+    if how.json { json(&nodes) } else { print(&format!("{}{summary}\n", text())) }.map(|_| exit)
+}
+
+fn ask(client: &mut Client, start: bool) -> Result<Vec<VerifyItem>, Failure> {
+    match client.call(AdminCommand::Verify { start })? {
+        AdminReply::Verify(nodes) => Ok(nodes),
+        _ => Err(unexpected()),
+    }
+}
+
+fn lines(item: &VerifyItem) -> Vec<String> {
+    let VerifyItem { node, messages, repaired_bodies, damaged_bodies, .. } = item;
+    let (bytes, noun) = (HumanBytes(item.bytes), if *messages == 1 { "message" } else { "messages" });
+    let mut lines =
+        vec![format!("{node}: {messages} {noun} ({bytes}), {repaired_bodies} repaired, {damaged_bodies} damaged")];
+    lines.extend(item.damaged_messages.iter().map(|it| format!("  damaged: {} ({})", it.description, it.file)));
+    if item.damaged_messages.len() >= cluster::limits::LOST_MESSAGES_SHOWN_MAX {
+        lines.push("  the node's log names any further damaged messages".to_owned());
+    }
+    let replaced =
+        |shard| format!("  shard {shard}: its rows differed from the majority's; the replica is being replaced");
+    lines.extend(item.replaced_replicas.iter().map(replaced));
+    lines.extend(item.problems.iter().map(|problem| format!("  {problem}")));
+    lines.extend(item.unchecked.iter().map(|reason| format!("  not checked: {reason}")));
+    lines
+}
