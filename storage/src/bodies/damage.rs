@@ -5,7 +5,7 @@
 
 use super::copies::copy_file;
 use super::staging::staged_path;
-use super::{Bodies, Placed, place};
+use super::{Bodies, Placed, place, shelf};
 use crate::disk;
 use crate::limits::{COPY_PIECE_BYTES, SET_ASIDE_FILES_MAX, SUSPECT_BODIES_MAX};
 use model::BodyHash;
@@ -81,6 +81,7 @@ impl Bodies {
     /// Puts a staged body in its place, unless a sound file is there. `NotFound` when there is neither.
     pub(crate) fn reinstate(&self, hash: &BodyHash) -> io::Result<()> {
         let was_placed = self.is_placed(hash)?;
+        disk::ensure_directory(&*self.disk, &shelf(hash))?;
         if self.place(hash, None, true)? == Placed::Missing {
             return Err(io::Error::new(io::ErrorKind::NotFound, "the body is still missing"));
         }

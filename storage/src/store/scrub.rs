@@ -142,7 +142,12 @@ impl Store {
     }
 
     /// Gives staged or sound bodies their place, and their names in every group. `NotFound` when one is neither.
+    /// After an error all of them count as missing, so that the repair is retried.
     pub fn repair_bodies(&self, hashes: &[BodyHash]) -> io::Result<()> {
+        self.relink(hashes).inspect_err(|_| hashes.iter().for_each(|hash| self.inner.core.bodies.add_missing(*hash)))
+    }
+
+    fn relink(&self, hashes: &[BodyHash]) -> io::Result<()> {
         let bodies = &self.inner.core.bodies;
         // Their link counts are too low until the last group is done.
         let _hold = bodies.hold(hashes);

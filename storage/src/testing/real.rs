@@ -262,9 +262,10 @@ fn a_lost_body_is_reported_and_repaired_from_a_copy() {
     drop(view);
     let place = data.path().join(crate::bodies::place(&hash));
     let bytes = std::fs::read(&place).unwrap();
-    std::fs::remove_file(place).unwrap();
+    std::fs::remove_dir_all(place.parent().unwrap()).unwrap();
     assert!(driver.store.bodies().open_body(&hash).is_err());
     assert!(driver.store.repair_bodies(&[hash]).is_err());
+    assert_eq!(driver.store.bodies().missing(), [hash], "a failed repair is retried");
     let never_named = model::BodyHash([9; 32]);
     [hash, never_named].iter().for_each(|hash| driver.store.bodies().add_missing(*hash));
     assert!(driver.store.retain_named(&[hash, never_named].into()).unwrap().into_keys().eq([hash]));
