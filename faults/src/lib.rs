@@ -65,10 +65,12 @@ pub enum Fault {
     DamageServed = 26,
     /// The scrub does not compare the rows of replicas (I15).
     ChecksumsIgnored = 27,
+    /// A segment of the backup is written although its pack was not.
+    BackupIgnoresError = 28,
 }
 
 /// All of them.
-pub const ALL: [Fault; 27] = [
+pub const ALL: [Fault; 28] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -96,6 +98,7 @@ pub const ALL: [Fault; 27] = [
     Fault::RetainedBodyNotHeld,
     Fault::DamageServed,
     Fault::ChecksumsIgnored,
+    Fault::BackupIgnoresError,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -148,6 +151,7 @@ impl Fault {
             Fault::RetainedBodyNotHeld => "retained-body-not-held",
             Fault::DamageServed => "damage-served",
             Fault::ChecksumsIgnored => "checksums-ignored",
+            Fault::BackupIgnoresError => "backup-ignores-error",
         }
     }
 

@@ -11,6 +11,7 @@ pub const TRACE: &str = "trace";
 pub mod accounts;
 pub mod admin;
 pub mod auth;
+pub mod backup;
 pub mod body;
 pub mod delivery;
 pub mod directory;

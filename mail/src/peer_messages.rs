@@ -14,6 +14,8 @@ pub enum Broadcast {
     Greylist = 3,
     /// How many recipients accounts have written to.
     SendingRate = 4,
+    /// The progress of the backup.
+    Backup = 5,
 }
 
 /// A request for the state of one node.
@@ -33,7 +35,7 @@ pub enum Query {
 impl Broadcast {
     /// The kind of a message; `None` when it is empty or from a later release.
     pub fn of(message: &[u8]) -> Option<Broadcast> {
-        let all = [Self::Logins, Self::MtaStsPolicies, Self::Greylist, Self::SendingRate];
+        let all = [Self::Logins, Self::MtaStsPolicies, Self::Greylist, Self::SendingRate, Self::Backup];
         all.into_iter().find(|kind| message.first() == Some(&kind.tag()))
     }
 
@@ -66,9 +68,12 @@ mod tests {
 
     #[test]
     fn released_tags_keep_their_meaning() {
-        use Broadcast::{Greylist, Logins, MtaStsPolicies, SendingRate};
+        use Broadcast::{Backup, Greylist, Logins, MtaStsPolicies, SendingRate};
         use Query::{Reports, SourceAddresses, Tlsa, Trace};
-        assert_eq!(known(Broadcast::of), [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate)]);
+        assert_eq!(
+            known(Broadcast::of),
+            [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate), (5, Backup)]
+        );
         assert_eq!(known(Query::of), [(1, Trace), (2, Reports), (b'K', Tlsa), (b'S', SourceAddresses)]);
         assert_eq!((Broadcast::of(&[]), Query::of(&[])), (None, None));
     }

@@ -5,8 +5,17 @@ use model::UnixMillis;
 
 /// RFC 3339 in UTC.
 pub fn rfc3339(at: UnixMillis) -> String {
+    format(at, SecondsFormat::Secs)
+}
+
+/// As [`rfc3339`], for a time that may be given back exactly.
+pub fn rfc3339_millis(at: UnixMillis) -> String {
+    format(at, SecondsFormat::Millis)
+}
+
+fn format(at: UnixMillis, precision: SecondsFormat) -> String {
     let at = i64::try_from(at).ok().and_then(DateTime::from_timestamp_millis);
-    at.map(|at| at.to_rfc3339_opts(SecondsFormat::Secs, true)).unwrap_or_default()
+    at.map(|at| at.to_rfc3339_opts(precision, true)).unwrap_or_default()
 }
 
 #[cfg(test)]

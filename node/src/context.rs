@@ -7,6 +7,7 @@ use crate::reports::Reports;
 use crate::tls::Tls;
 use cluster::{Clock, Cluster};
 use mail::auth::passwords::Passwords;
+use mail::backup::Backup;
 use mail::directory::Directory;
 use mail::inbound::Greylist;
 use mail::metrics::Metrics;
@@ -36,6 +37,8 @@ pub struct Services {
     pub sending: SendingRate,
     /// What is counted for reports to other hosts, and what those report.
     pub reports: Reports,
+    /// This node's part of the backup.
+    pub backup: Backup,
     /// Counters.
     pub metrics: Arc<Metrics>,
     /// Whether sessions are taken.

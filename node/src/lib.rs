@@ -4,6 +4,7 @@
 
 mod actors;
 pub mod admin;
+pub mod backup;
 pub mod boot;
 pub mod cli;
 pub mod config;

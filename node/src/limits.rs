@@ -201,6 +201,24 @@ pub const ADMIN_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 pub const SCRUB_INTERVAL: Duration = Duration::from_secs(30 * 86_400);
 /// How long a connection that copies mail may be silent: the command line may wait for a slow server to send it.
 pub const TRANSFER_IDLE_TIMEOUT: Duration = Duration::from_secs(3600);
+/// How often `backup` and `restore` update their progress.
+pub const TRANSFER_DISPLAY_INTERVAL: Duration = Duration::from_millis(500);
+/// The largest key file: a larger one was named by mistake.
+pub const KEY_FILE_BYTES_MAX: usize = 4_096;
+/// The age from which an unfinished file in a backup directory has no writer any more.
+pub const ABANDONED_UPLOAD_AGE: Duration = Duration::from_secs(24 * 3600);
+/// How long an S3 service may be silent during a request.
+pub const S3_SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
+/// The slowest upload to it, in bytes per second: four of them share a line of 1 Mbit/s.
+pub const S3_UPLOAD_RATE_MIN: u64 = 32 * 1024;
+/// Retries of a request, and the time after which none starts. The backup's next upload tries again anyway.
+pub const S3_RETRIES_MAX: usize = 4;
+/// See [`S3_RETRIES_MAX`].
+pub const S3_RETRY_TIMEOUT: Duration = Duration::from_secs(20);
+/// Connections kept for reuse: as many as a restore uses at once.
+pub const S3_IDLE_CONNECTIONS_MAX: usize = 8;
+/// A connection that was idle for longer may have been dropped by a NAT.
+pub const S3_IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Bytes of a message that are sent at a time when mail is copied.
 pub const TRANSFER_PIECE_BYTES_MAX: usize = 128 * 1024;
 /// UIDs whose messages are listed at a time when mail is copied: 170 bytes each.

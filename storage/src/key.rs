@@ -19,6 +19,8 @@ pub enum Meta {
     Membership = b'm' as isize,
     /// The generation that is read.
     Generation = b'g' as isize,
+    /// The last record that the backup has saved.
+    Retained = b'b' as isize,
     /// The last entry whose files are durable.
     FilesSynced = b'f' as isize,
     /// Entries that an operator has this replica pass over.

@@ -42,6 +42,12 @@ pub const UNSYNCED_BYTES_MAX: usize = 32 * 1024 * 1024;
 pub const REOPEN_BYTES: u64 = 16 * 1024 * 1024;
 /// Rows of a snapshot sent in one piece, in bytes.
 pub const SNAPSHOT_CHUNK_BYTES_MAX: usize = 1024 * 1024;
+/// Names on disk that a restore creates per batch of rows: under a megabyte of memory.
+pub const IMPORT_NAMES_PER_BATCH: usize = 1_000;
+/// Temporary rows kept in memory, in bytes; also the write buffer and the cache of those that have spilled to disk.
+pub const SCRATCH_BUFFER_BYTES: usize = 2 * 1024 * 1024;
+/// Memory of a temporary row beside its key and value, in bytes: two allocations and their share of a tree node.
+pub const SCRATCH_ROW_OVERHEAD_BYTES: usize = 96;
 /// Bodies that one log record may name: as many as an entry can deliver.
 pub const BODIES_PER_RECORD_MAX: usize = u16::MAX as usize;
 /// Memory for RocksDB's block cache when nothing is set: this part of the machine's memory, within the two bounds below. 24 GiB

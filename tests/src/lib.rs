@@ -11,5 +11,6 @@ pub mod programs;
 pub mod real_mail;
 pub mod relay;
 pub mod rspamd;
+pub mod s3;
 pub mod scrape;
 pub mod sink;

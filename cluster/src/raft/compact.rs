@@ -19,6 +19,7 @@ impl Replica {
             &self.metrics().borrow_watched(),
             context.log.size(),
             context.compaction_trigger.bounds().away,
+            context.log.retained_after(),
         );
         let done = match upto {
             Some(upto) => self.purge(upto).await,
@@ -54,11 +55,11 @@ impl Replica {
     }
 }
 
-/// The last entry that no replica is expected to need; `None` when nothing can be purged.
-fn last_to_purge(metrics: &Metrics, size: LogSize, away: LogSize) -> Option<u64> {
+/// The last entry that neither a replica nor the backup is expected to need; `None` when nothing can be purged.
+fn last_to_purge(metrics: &Metrics, size: LogSize, away: LogSize, retained_after: Option<u64>) -> Option<u64> {
     let is_alone = metrics.membership_config.membership().nodes().count() <= 1;
     let kept = if is_alone { LOG_ENTRIES_KEPT.min(size.entries / 8) } else { size.entries / 2 };
-    let mut upto = metrics.last_applied?.index.checked_sub(kept)?;
+    let mut upto = metrics.last_applied?.index.checked_sub(kept)?.min(retained_after.unwrap_or(u64::MAX));
     let is_bounded = size.entries <= away.entries && size.bytes <= away.bytes;
     if let Some(replication) = metrics.replication.as_ref().filter(|_| is_bounded) {
         for matched in replication.values() {

@@ -20,6 +20,7 @@ mod config;
 mod context;
 mod heartbeat_batch;
 mod heartbeat_ticker;
+pub mod import;
 mod lease_guard;
 mod log;
 mod log_cache;

@@ -11,10 +11,12 @@ use super::{
 use crate::accounts::Account;
 use crate::auth::passkeys::Passkeys;
 use crate::auth::passwords::Passwords;
+use crate::backup::Backup;
 use crate::directory::Directory;
 use crate::dkim::KeyManager;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::mailbox::Mailboxes;
 use crate::replication::propose::propose_until;
 use cluster::{Clock, Cluster};
 use faults::Fault;
@@ -37,6 +39,10 @@ pub struct Services {
     pub passwords: Passwords,
     /// Passkeys of accounts, which are in their shards.
     pub passkeys: Passkeys,
+    /// Takes restored mail.
+    pub mailboxes: Mailboxes,
+    /// This node's part of the backup.
+    pub backup: Backup,
     /// Creates and rotates DKIM keys.
     pub dkim_keys: KeyManager,
     /// The wall clock.
@@ -129,6 +135,9 @@ impl Admin {
         let local = |command| self.services.local_node.execute(self, command);
         match command {
             Status => local(LocalCommand::Status).await,
+            Backup(command) => {
+                Ok(AdminReply::Backup(self.services.backup.execute(command, &self.services.mailboxes).await?))
+            }
             DomainAdd { name } => addresses::add_domain(self, &name).await,
             DomainRemove { name } => addresses::remove_domain(self, &name).await,
             DomainList(page) => addresses::list_domains(self, page).await,

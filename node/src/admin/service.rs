@@ -9,6 +9,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::admin::{Admin, LocalCommand, LocalNode};
 use mail::auth::passkeys::Passkeys;
+use mail::mailbox::Mailboxes;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -33,12 +34,14 @@ pub(super) struct NodeAdmin {
 }
 
 /// All admin commands of this node.
-pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys) -> Admin {
+pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailboxes: Mailboxes) -> Admin {
     Admin::new(mail::admin::Services {
         cluster: services.cluster.clone(),
         directory: services.directory.clone(),
         passwords: services.passwords.clone(),
         passkeys,
+        mailboxes,
+        backup: services.backup.clone(),
         dkim_keys: crate::dkim::key_manager(services),
         clock: Arc::clone(&services.clock),
         hostname: services.config.hostname.clone(),

@@ -34,6 +34,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
     let (overview, damage) = tokio::join!(cluster_overview(cluster_admin), verify::notes(admin));
     let ClusterOverview { nodes, shards, elsewhere } = overview?;
     let scrub = services.cluster.scrub_progress();
+    let backup = cluster::runtime::blocking_with(&services.backup, mail::backup::Backup::status).await?;
     let obstacle = obstacle(services);
     // Nothing else is held up when this cannot be read.
     let recovered = services.cluster.recovered().await.ok().flatten();
@@ -58,6 +59,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .chain(admin.facts.unavailable_listeners.iter().map(ToString::to_string))
             .chain(elsewhere)
             .chain((from_check == FromCheck::Log).then(|| FROM_CHECK_ONLY_LOGS.to_owned()))
+            .chain(backup.as_ref().and_then(|backup| backup.problem.clone()))
             .chain(relay_fault(&queued))
             .chain(rewriting(services.cluster.store().rewrite_status()))
             .chain(indexing(admin.facts.search.backlog()))
@@ -76,6 +78,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         disk_full: space.full,
         scrubbed_at: scrub.finished_at.map(rfc3339),
         scrubbing: scrub.position.is_some(),
+        backup,
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),
         unavailable_listeners: admin.facts.unavailable_listeners.clone(),

@@ -13,6 +13,12 @@ use std::path::Path;
 
 /// Refuses an empty data directory when the marker exists, unless the operator has asked to join or to begin anew.
 pub fn check(config: &Config) -> Result<(), BootError> {
+    if exists(&config.data.join(crate::backup::restoring::MARKER))? {
+        let data = config.data.display();
+        return Err(BootError::Other(format!(
+            "the restore into {data} has not finished; run `mailnode restore` again"
+        )));
+    }
     let has_data = has_identity(&config.data)?;
     if has_data && config.new_cluster {
         tracing::warn!("data directory already belongs to a cluster, ignoring --new-cluster");

@@ -254,6 +254,7 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, tls: Tls) -> Res
     };
     let stop = CancellationToken::new();
     Ok(Services {
+        backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data, stop.clone()).await,
         cluster,
         directory,
         passwords,
@@ -335,7 +336,7 @@ async fn serve(
         search,
     };
     let transfers = Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone() };
-    let commands = Arc::new(admin::commands(services, facts, passkeys));
+    let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });

@@ -1,6 +1,7 @@
 //! Flags and commands, with their help.
 
 mod access;
+mod backup;
 mod cluster;
 mod group;
 mod mail;
@@ -11,6 +12,7 @@ mod sieve;
 mod undelete;
 
 pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
+pub use backup::{AccessOptions, BackupCommand, Inspected, RestoreArguments};
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
 pub use group::GroupCommand;
 pub use mail::{ExportArguments, ImapArguments, ImportCommand, ImportOptions, PlaceOptions};
@@ -162,6 +164,12 @@ pub enum Command {
         #[arg(long)]
         watch: bool,
     },
+    /// Manage the continuous backup
+    #[command(subcommand)]
+    Backup(BackupCommand),
+    /// Restore everything, or one account, from a backup
+    #[command(after_help = backup::RESTORE_HELP)]
+    Restore(RestoreArguments),
     /// Manage join tokens for new nodes
     #[command(subcommand)]
     Token(TokenCommand),

@@ -3,6 +3,8 @@
 mod access;
 mod accounts_file;
 mod arguments;
+mod backup;
+mod backup_access;
 mod consent;
 mod exit;
 mod export;
@@ -19,6 +21,7 @@ mod rebuild;
 mod recover;
 #[cfg(test)]
 mod reference;
+mod restore;
 mod run;
 mod send_as;
 mod sieve;

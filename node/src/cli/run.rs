@@ -30,6 +30,8 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         }
         Command::Import(command) => return mail::import(data, command),
         Command::Export(arguments) => return mail::export(data, arguments),
+        Command::Backup(command) => return super::backup::run(data, command),
+        Command::Restore(arguments) => return super::restore::run(data, arguments),
         _ => {}
     }
     let mut client = Client::connect(data)?;
@@ -60,6 +62,8 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         // These are carried out before.
         Command::Import(_)
         | Command::Export(_)
+        | Command::Backup(_)
+        | Command::Restore(_)
         | Command::Completions { .. }
         | Command::Cluster(_)
         | Command::Sieve(_) => Ok(Exit::Done),

@@ -6,6 +6,7 @@ use super::listing::{json, print};
 use super::members::{node_rows, shard_rows};
 use crate::admin::StatusReport;
 use crate::terminal::table;
+use mail_api::admin::BackupStatus;
 use std::fmt::Write as _;
 
 /// How the node and its cluster stand.
@@ -37,6 +38,7 @@ fn text(report: &StatusReport) -> String {
     let accounts = count(report.accounts, "account", "accounts");
     let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
     let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
+    let _ = writeln!(text, "backup    {}", report.backup.as_ref().map_or("off".to_owned(), backup));
     let _ = writeln!(text, "sessions  {}", report.sessions);
     let _ = writeln!(text, "authority {}", report.cluster);
     for listener in &report.listeners {
@@ -48,7 +50,15 @@ fn text(report: &StatusReport) -> String {
     text
 }
 
-fn count(number: u64, singular: &str, plural: &str) -> String {
+fn backup(BackupStatus { target, paused, age_seconds, .. }: &BackupStatus) -> String {
+    match age_seconds {
+        _ if *paused => format!("{target}, paused"),
+        Some(age) => format!("{target}, last good backup {} ago", duration(*age)),
+        None => format!("{target}, the first backup is not complete"),
+    }
+}
+
+pub(super) fn count(number: u64, singular: &str, plural: &str) -> String {
     format!("{number} {}", if number == 1 { singular } else { plural })
 }
 

@@ -18,7 +18,7 @@ pub async fn tell(services: &Services, notice: Vec<u8>) {
 /// From now on notices are heard.
 pub fn hear(services: &Services, policies: Policies) {
     let logins = services.passwords.logins().clone();
-    let sending = services.sending.clone();
+    let (sending, backup) = (services.sending.clone(), services.backup.clone());
     let (greylist, clock) = (services.greylist.clone(), Arc::clone(&services.clock));
     services.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
         let heard = match Broadcast::of(notice) {
@@ -26,6 +26,7 @@ pub fn hear(services: &Services, policies: Policies) {
             Some(Broadcast::MtaStsPolicies) => policies.hear(notice),
             Some(Broadcast::Greylist) => greylist.as_ref().map_or(Ok(()), |list| list.hear(notice, clock.now())),
             Some(Broadcast::SendingRate) => sending.hear(notice, clock.now()),
+            Some(Broadcast::Backup) => backup.hear(notice),
             None => Err(ReadError("unknown kind of broadcast".into())),
         };
         if let Err(error) = heard {

@@ -46,6 +46,7 @@ impl Page {
         damage::write(&mut out, &self.services.cluster);
         self.disk(&mut out);
         self.certificates(&mut out);
+        self.backup(&mut out);
         process::write(&mut out, self.started);
         out.finish()
     }
@@ -53,6 +54,16 @@ impl Page {
     /// The frozen list of series that the HTTP port serves.
     pub fn write_legacy(&self) -> String {
         legacy::write(&self.services, &self.permits)
+    }
+
+    fn backup(&self, out: &mut Exposition) {
+        let backup = self.services.backup.status().ok().flatten();
+        out.gauge("mailnode_backup_enabled", "1 if a backup target is set.", u8::from(backup.is_some()));
+        let is_failing = backup.as_ref().is_some_and(|backup| backup.problem.is_some());
+        let help = "1 if the backup fails, is behind, is paused or lacks damaged messages.";
+        out.gauge("mailnode_backup_failing", help, u8::from(is_failing));
+        let mut age = out.gauges("mailnode_backup_age_seconds", "Age of the last good backup; absent without one.");
+        backup.and_then(|backup| backup.age_seconds).into_iter().for_each(|seconds| age.sample(&[], seconds));
     }
 
     fn mail(&self, out: &mut Exposition) {

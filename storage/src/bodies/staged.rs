@@ -105,6 +105,15 @@ impl StagedBody {
         Ok(true)
     }
 
+    /// Ends the body in its final place, without a log record and unsynced: for a restore.
+    pub fn finish_in_place(mut self) -> io::Result<()> {
+        let hash = BodyHash(self.hashing.finish());
+        match self.file.take() {
+            Some((path, _)) => self.bodies.disk.rename(&path, &super::place(&hash)),
+            None => self.bodies.place(&hash, Some(&self.memory), false).map(drop),
+        }
+    }
+
     /// The file, made and filled with what is in memory when there is none yet.
     fn file(&mut self) -> io::Result<&dyn DiskFile> {
         if self.file.is_none() {

@@ -8,6 +8,7 @@ mod purge;
 mod read;
 mod record;
 mod request;
+mod retention;
 mod simulated;
 mod state;
 mod tail;

@@ -33,6 +33,8 @@ pub struct LogState {
     pub refused_before: u64,
     /// The last record that may be purged now.
     pub purge_limit: Option<u64>,
+    /// The record after which the log is kept for the backup.
+    pub retained_after: Option<u64>,
     /// A purge that waits for the limit, with its position.
     pub deferred_purge: Option<(u64, Bytes)>,
 }
@@ -46,6 +48,8 @@ impl LogState {
             state.purged = Some(index);
             state.purged_total = total;
         }
+        let retained = rows.get(Column::RaftMeta, &key::meta(group, Meta::Retained))?;
+        state.retained_after = retained.and_then(|value| key::number_at(&value, 0));
         let range = key::record(group, 0)..key::record(group, u64::MAX);
         if let Some((name, value)) = rows.last(Column::RaftLog, range.start.as_slice()..range.end.as_slice())? {
             let index = key::record_index(&name).ok_or_else(record::broken)?;

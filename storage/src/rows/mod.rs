@@ -5,12 +5,14 @@
 mod database;
 mod old_tables;
 mod rocks;
+mod scratch;
 mod sim;
 mod tuning;
 mod unsynced;
 
 pub use old_tables::OldTables;
 pub use rocks::{RocksRows, WalKind};
+pub use scratch::Scratch;
 pub use sim::SimRows;
 
 use std::io;

@@ -46,7 +46,7 @@ pub(crate) fn build(shared: &Arc<Shared>, done: Done<Snapshot>) {
     }
 }
 
-fn capture(shared: &Arc<Shared>) -> io::Result<Snapshot> {
+pub(super) fn capture(shared: &Arc<Shared>) -> io::Result<Snapshot> {
     let view = ReadView::new(shared.group, shared.core.rows.snapshot())?;
     let (index, position) = view.applied()?.ok_or_else(|| io::Error::other("no entries have been applied yet"))?;
     let position = Position { index, position, membership: view.membership()? };
@@ -58,6 +58,11 @@ impl Snapshot {
     /// Where it stands.
     pub fn position(&self) -> &Position {
         &self.position
+    }
+
+    /// Its replicated rows.
+    pub fn rows(&self) -> &ReadView {
+        &self.view
     }
 
     /// The bodies it names.

@@ -18,8 +18,8 @@ const PER_STEP: usize = 500;
 
 /// A snapshot that is arriving. Dropped unfinished it leaves rows that the next installation or start removes.
 pub struct Install {
-    shared: Arc<Shared>,
-    generation: Generation,
+    pub(super) shared: Arc<Shared>,
+    pub(super) generation: Generation,
     pending: Mutex<Batch>,
 }
 
@@ -116,7 +116,7 @@ impl Install {
         let local = LocalRows::new(&*shared.core.rows, shared.group, self.generation);
         let mut intent = touches.keys().map(|touch| intent(rows, &local, touch)).collect::<io::Result<Vec<Redo>>>()?;
         for touch in touches.keys() {
-            intent.extend(body_of(rows, touch)?.map(Redo::Body));
+            intent.extend(model::backup::body_of(rows, touch).map_err(io_error)?.map(|(hash, _)| Redo::Body(hash)));
         }
         shared.write_with_redo(Batch::default(), &intent, Sync::Yes)?;
         let mut projection = Projection::new(shared, rows, local, thorough, index);
@@ -132,7 +132,7 @@ impl Install {
         Ok(())
     }
 
-    fn flip(&self, position: &Position) -> io::Result<()> {
+    pub(super) fn flip(&self, position: &Position) -> io::Result<()> {
         let group = self.shared.group;
         let mut batch = Batch::default();
         batch.put(Column::RaftMeta, key::meta(group, Meta::Generation), self.generation.to_le_bytes().to_vec());
@@ -169,17 +169,6 @@ impl Install {
         self.shared.move_purge_limit();
         Ok(())
     }
-}
-
-/// The body a touched thing will be a name of.
-fn body_of(rows: &NewRows<'_>, touch: &Touch) -> io::Result<Option<BodyHash>> {
-    Ok(match touch {
-        Touch::Message(account, folder, uid) | Touch::Flags(account, folder, uid) => {
-            maildir::message_file(rows, *account, *folder, *uid).map_err(io_error)?.map(|file| file.hash)
-        }
-        Touch::Queue(message) => model::held_body::body_of(rows, *message).map_err(io_error)?.map(|(hash, _)| hash),
-        Touch::Account(_) | Touch::Folder(..) => None,
-    })
 }
 
 /// The names a touched thing has and will have.

@@ -4,9 +4,11 @@
 //! bodies they name. Bodies travel beside it, and only those that are missing.
 
 mod export;
+mod import;
 mod install;
 
 pub use export::{Cursor, Manifest, Snapshot};
+pub use import::scan;
 pub use install::{Install, PIECE_BYTES_MAX};
 
 use crate::Done;
@@ -36,6 +38,11 @@ impl GroupState {
             Err(error) => done(Err(error)),
         };
         when_settled(self.shared(), Box::new(build));
+    }
+
+    /// A snapshot for a backup, which uses only [`Snapshot::rows`] and so need not wait for files. Blocks.
+    pub fn pin_rows(&self) -> io::Result<Snapshot> {
+        export::capture(self.shared())
     }
 
     /// Begins to take over a snapshot of another replica. The group goes on with its old rows until it is finished.

@@ -192,6 +192,11 @@ impl GroupState {
         self.shared.executor.run(Box::new(move || done(repair::skip(&shared, index))));
     }
 
+    /// Whether [`Self::skip`] was called for an entry.
+    pub fn is_skipped(&self, index: u64) -> bool {
+        self.shared.meta.lock().skipped.contains(&index)
+    }
+
     /// Tries now to bring such names in line.
     pub fn retry_deferred(&self, done: Done<()>) {
         let shared = self.shared.clone();

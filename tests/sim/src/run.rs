@@ -12,9 +12,10 @@ use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, upgrade};
-use crate::audits::{same_mail, send_as, sequential, undelete};
+use crate::audits::{backup, same_mail, send_as, sequential, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
+use crate::world::bucket::Bucket;
 use cluster::Join;
 use cluster::runtime::{sleep, spawn};
 use model::directory::DirectoryCommand;
@@ -50,6 +51,8 @@ pub struct Settings {
     pub disk_errors_percent: u64,
     /// How many seeds in a hundred have damaged files and a scrub. Those that have none are as they are with 0.
     pub damage_percent: u64,
+    /// How many seeds in a hundred run a backup to a target that fails. The others are as they are with 0.
+    pub backup_percent: u64,
     /// How many seeds in a hundred have an administrator instead of mailbox clients. The others are as they are with 0.
     pub admin_percent: u64,
     /// How many seeds in a hundred, of those without an administrator, start at the format of an earlier release and
@@ -69,6 +72,7 @@ impl Default for Settings {
             jmap_percent: 50,
             disk_errors_percent: 50,
             damage_percent: 20,
+            backup_percent: 20,
             admin_percent: 15,
             upgrade_percent: 30,
         }
@@ -116,6 +120,10 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
         let world = World::new(random);
         if has_admin {
             world.administration.get_or_init(Administration::new);
+        }
+        let mut bucket = Random::new(seed ^ 0x6261_636b_7570);
+        if bucket.chance(settings.backup_percent) {
+            world.bucket.get_or_init(|| Bucket::new(bucket));
         }
         live(&world, plan, settings, (has_sessions, has_jmap), (disks, damage), upgrade).await;
         let book = world.book.lock();
@@ -212,6 +220,9 @@ async fn live(
         begin(&running, pop3_user::run(world.clone(), steps));
         begin(&running, filed_mail::run(world.clone(), steps));
     }
+    if let Some(bucket) = world.bucket.get() {
+        begin(&running, backup::operate(world.clone(), bucket.clone(), settings.length * times));
+    }
     let watching = world.clone();
     let watch = spawn(async move {
         loop {
@@ -266,6 +277,9 @@ async fn live(
         accounts::check(world, administration).await;
     }
     index::check(world).await;
+    if let Some(bucket) = world.bucket.get() {
+        backup::check(world, bucket).await;
+    }
     liveness::check(world).await;
     watch.abort();
     if let Some(random) = damage {

@@ -80,6 +80,15 @@ fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
 }
 
 #[test]
+fn a_backup_during_faults_has_one_trace_and_restores_the_rows_of_the_replicas() {
+    let settings = Settings { backup_percent: 100, upgrade_percent: 0, ..Settings::default() };
+    let (first, second) = (run(3, settings), run(3, settings));
+    assert_eq!(first, second, "two runs differ");
+    assert_eq!(first.violations, Vec::<String>::new());
+    assert!(first.faults.contains_key("backup compared with a replica"));
+}
+
+#[test]
 fn rolling_upgrades_during_faults_break_no_promise() {
     for seed in 0..4 {
         let outcome = run(seed, Settings { upgrade_percent: 100, admin_percent: 0, ..Settings::default() });

@@ -1,6 +1,7 @@
 //! What an administrator can ask for. Plain data; a field is only ever added with a default.
 
 use super::access::AccessChange;
+use super::backup::BackupCommand;
 use super::identity::DkimChange;
 use super::items::ImportItem;
 use super::queue::{QueueChange, QueueFilter, SendingLimitChange};
@@ -14,6 +15,8 @@ use serde::{Deserialize, Serialize};
 pub enum AdminCommand {
     /// How the node stands.
     Status,
+    /// About backup and restore.
+    Backup(BackupCommand),
     /// Makes a domain local.
     DomainAdd {
         /// Its name.
@@ -345,6 +348,9 @@ impl AdminCommand {
     /// Whether it changes anything; the others only look.
     pub fn changes(&self) -> bool {
         use AdminCommand::*;
+        if let Backup(command) = self {
+            return command.changes();
+        }
         !matches!(
             self,
             Status

@@ -1,6 +1,7 @@
 //! Administration: commands, replies and what they are made of.
 
 mod access;
+mod backup;
 mod command;
 mod display;
 mod group;
@@ -18,6 +19,10 @@ mod transfer;
 mod verify;
 
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
+pub use backup::{
+    AccountRestore, BackupAccess, BackupCommand, BackupItem, BackupReply, BackupSize, BackupStatus, BackupTarget,
+    BackupVerified, RestoreOptions, RestoreReport,
+};
 pub use command::{AdminCommand, Page};
 pub use group::GroupItem;
 pub use identity::{DkimChange, DkimKeyItem, DnsCheckItem, DnsRecordItem};

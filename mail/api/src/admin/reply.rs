@@ -1,6 +1,7 @@
 //! What comes of a command. Plain data; a field is only ever added with a default.
 
 use super::access::{AccessItem, SecondFactorItem};
+use super::backup::{BackupReply, BackupStatus};
 use super::group::GroupItem;
 use super::identity::{DkimKeyItem, DnsRecordItem};
 use super::items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
@@ -23,6 +24,8 @@ pub enum AdminReply {
     Done,
     /// Done, under this password that the node made.
     Password(String),
+    /// About backup and restore.
+    Backup(BackupReply),
     /// Every session and app password of an account.
     Accesses(Vec<AccessItem>),
     /// A new second factor.
@@ -156,6 +159,9 @@ pub struct StatusReport {
     /// Whether it is scrubbing now.
     #[serde(default)]
     pub scrubbing: bool,
+    /// `None` when no backup is set.
+    #[serde(default)]
+    pub backup: Option<BackupStatus>,
     /// Fingerprint of the cluster's authority.
     pub cluster: String,
     /// Where it listens.

@@ -1,5 +1,6 @@
 //! Checks that run clients of their own, and therefore lie above `client` and `sessions`.
 
+pub mod backup;
 pub mod same_mail;
 pub mod send_as;
 pub mod sequential;

@@ -9,6 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;
 use mail::admin::{Admin, LocalCommand, LocalNode, Services};
 use mail::auth::passkeys::Passkeys;
+use mail::backup::Backup;
 use mail::delivery::Delivery;
 use mail::directory::{Directory, LocalDirectory};
 use mail::dkim::{KeyGenerator, KeyManager};
@@ -47,7 +48,7 @@ pub struct Node {
 }
 
 /// Must run as a task of the machine.
-pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailboxes) -> Node {
+pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailboxes, backup: Backup) -> Node {
     let (cluster, clock) = (mailboxes.proposer().cluster.clone(), mailboxes.proposer().clock.clone());
     let directory = Directory::new(LocalDirectory(cluster.clone()));
     let delivery = Delivery::new(cluster.clone(), clock, RETRY, Arc::default());
@@ -86,6 +87,8 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         directory: directory.clone(),
         passwords: administration.passwords.clone(),
         passkeys: Passkeys::new(administration.passwords.clone(), mailboxes.clone()),
+        mailboxes: mailboxes.clone(),
+        backup,
         dkim_keys,
         clock: true_clock(),
         hostname: format!("node.{DOMAIN}"),

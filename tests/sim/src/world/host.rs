@@ -8,6 +8,7 @@ use crate::random::Random;
 use cluster::runtime::simulation::Simulation;
 use cluster::runtime::{sleep, spawn};
 use cluster::{Clock, Cluster, Join, LogBounds, StartOptions};
+use mail::backup::Backup;
 use mail::inbound::Inbound;
 use mail::mailbox::Mailboxes;
 use model::UnixMillis;
@@ -19,6 +20,7 @@ use storage::disk::{Failure, FlawedDisk, SimDisk};
 use storage::rows::{self, Batch, Column, Rows, RowsRead, SimRows};
 use storage::sim::Power;
 use storage::{Store, SyncClock};
+use tokio_util::sync::DropGuard;
 
 /// When the simulated world begins, in milliseconds since 1970.
 const BEGINNING_MS: i64 = 1_800_000_000_000;
@@ -61,6 +63,8 @@ pub struct Life {
     pub mailboxes: Arc<Mutex<Option<Mailboxes>>>,
     /// What its SMTP sessions use, once the node has started.
     pub inbound: Arc<Mutex<Option<Arc<Inbound>>>>,
+    /// Its part of the backup, which runs until the guard is dropped.
+    pub backup: Arc<Mutex<Option<(Backup, DropGuard)>>>,
     /// Its administration and jobs, in seeds that have an administrator.
     pub admin: Arc<Mutex<Option<Arc<Node>>>>,
 }
@@ -226,6 +230,7 @@ impl Host {
             cluster: started.clone(),
             mailboxes: Arc::default(),
             inbound: Arc::default(),
+            backup: Arc::default(),
             admin: Arc::default(),
         });
         let executor = executor::current();

@@ -5,9 +5,11 @@ use cluster::Bodies;
 use cluster::runtime::{sleep, spawn};
 use futures::future::BoxFuture;
 use mail::accounts::Proposer;
+use mail::backup::Backup;
 use mail::directory::Directory;
 use mail::dns::Resolver;
 use mail::inbound::{Authenticator, DnsList, Greylist, Inbound, ReportIntake, Screening, Thresholds};
+use mail::peer_messages::Broadcast;
 use mail::sending_rate::SendingRate;
 use model::{BodyRef, MessageId, UnixMillis};
 use protocols::authentication::{Answer, Question, Results};
@@ -33,9 +35,9 @@ pub fn unlisted(network: u8) -> IpAddr {
 }
 
 /// Starts the inbound policy of a node, with an empty greylist.
-pub fn start(proposer: &Proposer) -> Arc<Inbound> {
+pub fn start(proposer: &Proposer, backup: Backup) -> Arc<Inbound> {
     let greylist = Greylist::new(&[7; 32]).waiting(GREYLIST_DELAY_MS);
-    share(&greylist, proposer);
+    share(&greylist, backup, proposer);
     let directory = Directory::new(Owners);
     Arc::new(Inbound {
         hostname: HOSTNAME.into(),
@@ -69,11 +71,13 @@ pub fn start(proposer: &Proposer) -> Arc<Inbound> {
     })
 }
 
-/// Exchanges the greylist's updates with the other nodes.
-fn share(greylist: &Greylist, proposer: &Proposer) {
+/// Exchanges the greylist's updates with the other nodes, and passes their progress to the backup.
+fn share(greylist: &Greylist, backup: Backup, proposer: &Proposer) {
     let (receiver, clock) = (greylist.clone(), proposer.clock.clone());
     proposer.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
-        receiver.hear(notice, clock.now()).expect("nodes send no other notices here");
+        let is_backup = Broadcast::of(notice) == Some(Broadcast::Backup);
+        let heard = if is_backup { backup.hear(notice) } else { receiver.hear(notice, clock.now()) };
+        heard.expect("nodes send no other notices here");
     }));
     let (greylist, cluster) = (greylist.clone(), proposer.cluster.clone());
     spawn(async move {

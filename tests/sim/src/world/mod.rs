@@ -3,6 +3,7 @@
 pub mod admin_node;
 pub mod administration;
 pub mod application;
+pub mod bucket;
 pub mod host;
 pub mod inbound;
 pub mod internet;
@@ -43,6 +44,8 @@ pub struct World {
     pub elsewhere: Mutex<Elsewhere>,
     /// Set before the first machine starts, in seeds that have an administrator.
     pub administration: OnceLock<Arc<Administration>>,
+    /// Set before the first machine starts, in seeds that have a backup.
+    pub bucket: OnceLock<Arc<bucket::Bucket>>,
     /// For whoever draws something.
     pub random: Mutex<Random>,
     /// When the last fault was over; no more come.
@@ -64,6 +67,7 @@ impl World {
             book: Mutex::default(),
             elsewhere: Mutex::default(),
             administration: OnceLock::new(),
+            bucket: OnceLock::new(),
             log_bounds: log_bounds(&mut random),
             random: Mutex::new(random),
             healed: Mutex::default(),
@@ -152,10 +156,13 @@ impl World {
                 };
                 queue::run(&world, machine, &cluster, &clock);
                 let mailboxes = application::start(cluster, clock);
-                *life.inbound.lock() = Some(inbound::start(mailboxes.proposer()));
+                let (backup, running) = bucket::start(world.bucket.get().cloned(), mailboxes.proposer());
+                *life.backup.lock() = Some((backup.clone(), running));
+                *life.inbound.lock() = Some(inbound::start(mailboxes.proposer(), backup.clone()));
                 match world.administration.get() {
                     Some(shared) => {
-                        *life.admin.lock() = Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone())))
+                        *life.admin.lock() =
+                            Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone(), backup)))
                     }
                     None => mail::jobs::start(&mailboxes),
                 }
@@ -186,6 +193,7 @@ impl World {
             life.mailboxes.lock().take();
             life.inbound.lock().take();
             life.admin.lock().take();
+            life.backup.lock().take();
             if let Started::Running(cluster) = running {
                 cluster.shutdown().await;
                 *life.cluster.lock() = Started::Starting;

@@ -1,0 +1,201 @@
+#!/usr/bin/env python3
+"""What backup and verified reads cost, each as a ratio within one run. Prints one line of JSON for each figure.
+
+    bench/backup.py mail BINARY OLD MAIL     rates, size against restic, incremental run, lag
+    bench/backup.py memory BINARY BENCH [--messages 100000 1000000]
+
+MAIL is a folder of messages with CRLF line ends, one per file. OLD is a release that does not verify what it reads.
+BENCH is the program `bench`. restic must be on the PATH. The target is a directory beside the data, in TMPDIR.
+"""
+
+import argparse
+import imaplib
+import json
+import os
+import re
+import secrets
+import smtplib
+import socket
+import statistics
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+
+from jmap_bench import Node
+
+USERS = 20
+PASSWORD = "benchmark-secret"
+# Two uploads of the log fall into a round.
+ROUND_S = 30
+
+
+def report(measured: str, **figures: float) -> None:
+    first, second = list(figures.values())[:2]
+    rounded = {name: round(value, 2) for name, value in figures.items()}
+    print(json.dumps({"measured": measured, **rounded, "ratio": round(first / second, 3)}), flush=True)
+
+
+@contextmanager
+def started(binary: str, directory: str, number: int) -> Iterator[Node]:
+    """Without a search index, whose work would fall into other rounds."""
+    node = Node(binary, directory, number, "--search-index", "false")
+    try:
+        users = "".join(f"u{user}@bench.test,{PASSWORD}\n" for user in range(USERS))
+        node.cli("account", "import", "-", text=f"address,password\n{users}")
+        yield node
+    finally:
+        node.process.terminate()
+        node.process.wait()
+
+
+def set_backup(node: Node) -> Path:
+    key, target = Path(f"{node.data}.key"), Path(f"{node.data}.backup")
+    key.write_text(secrets.token_hex(32))
+    node.cli("backup", "set", str(target), "--key-file", str(key))
+    return target
+
+
+def deliver(node: Node, messages: list[bytes]) -> None:
+    def send(user: int) -> None:
+        with smtplib.SMTP("127.0.0.1", node.port(25), "client.test") as client:
+            client.ehlo()
+            assert client.sock
+            client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            for message in messages[user::USERS]:
+                client.mail("s@outside.test")
+                client.rcpt(f"u{user}@bench.test")
+                client.docmd("DATA")
+                client.send(message)
+                assert client.getreply()[0] == 250
+
+    with ThreadPoolExecutor(USERS) as pool:
+        list(pool.map(send, range(USERS)))
+
+
+def fetch_all(session: imaplib.IMAP4) -> int:
+    session.sock.sendall(b"z FETCH 1:* BODY.PEEK[]\r\n")
+    received, tail = 0, b""
+    while b"\r\nz OK" not in tail:
+        piece = session.sock.recv(1 << 20)
+        assert piece
+        received, tail = received + len(piece), (tail + piece[-200:])[-200:]
+    return received
+
+
+def download_mb_per_s(node: Node, first_user: int) -> float:
+    sessions = [imaplib.IMAP4("127.0.0.1", node.port(143)) for _ in range(4)]
+    for user, session in enumerate(sessions, first_user):
+        session.login(f"u{user}@bench.test", PASSWORD)
+        session.select("INBOX", readonly=True)
+    with ThreadPoolExecutor(len(sessions)) as pool:
+        begun = time.monotonic()
+        return sum(pool.map(fetch_all, sessions)) / (time.monotonic() - begun) / 1e6
+
+
+def megabytes(directory: Path) -> float:
+    return sum(path.stat().st_size for path in directory.rglob("*") if path.is_file()) / 1e6
+
+
+def size_and_increment(node: Node, more: list[bytes]) -> None:
+    os.sync()
+    begun = time.monotonic()
+    target = set_backup(node)
+    node.cli("backup", "now")
+    first = time.monotonic() - begun
+    restic = ["restic", "--quiet", "--no-cache", "--repo", f"{node.data}.restic", "--password-file", f"{node.data}.key"]
+    for command in (["init"], ["backup", f"{node.data}/mail"]):
+        subprocess.run([*restic, *command], check=True, stdout=subprocess.DEVNULL)
+    sizes = {name: megabytes(Path(node.data + end)) for name, end in (("restic", ".restic"), ("maildir", "/mail"))}
+    report("size, MB", backup=megabytes(target), **sizes)
+    deliver(node, more)
+    begun = time.monotonic()
+    node.cli("backup", "now")
+    report("backup now, s", incremental=time.monotonic() - begun, first=first)
+
+
+def accept(binary: str, messages: list[bytes], has_backup: bool) -> tuple[float, int]:
+    """Messages per second at full speed, and the greatest age of the backup meanwhile."""
+    with tempfile.TemporaryDirectory() as directory, started(binary, directory, 0) as node:
+        if has_backup:
+            set_backup(node)
+            node.cli("backup", "now")
+        os.sync()
+        begun, accepted, age = time.monotonic(), 0, 0
+        while time.monotonic() - begun < ROUND_S:
+            deliver(node, messages)
+            accepted += len(messages)
+            age = max(age, (json.loads(node.cli("status", "--json"))["backup"] or {}).get("age_seconds", 0))
+        # What was accepted is saved within the measured time.
+        if has_backup:
+            node.cli("backup", "now")
+        return accepted / (time.monotonic() - begun), age
+
+
+def measure_mail(options: argparse.Namespace) -> None:
+    messages = [path.read_bytes().replace(b"\n.", b"\n..") + b".\r\n" for path in sorted(options.mail.iterdir())]
+    percent = len(messages) // 101
+    with tempfile.TemporaryDirectory() as directory, started(options.binary, directory, 0) as node:
+        with started(options.old, directory, 1) as old:
+            for each in (node, old):
+                deliver(each, messages[:-percent])
+            os.sync()
+            rounds = [[download_mb_per_s(each, user) for each in (node, old)] for user in range(0, USERS, 4)]
+        verified, unverified = map(statistics.median, zip(*rounds))
+        report("download, MB/s", verified=verified, unverified=unverified)
+        size_and_increment(node, messages[-percent:])
+    (off, _), (on, age) = map(partial(accept, options.binary, messages), (False, True))
+    report("accepted per second", with_backup=on, without=off, greatest_age_s=age)
+
+
+def peak_mib(pid: int) -> float:
+    return int(re.findall(r"VmHWM:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) / 1024
+
+
+def peaks(binary: str, bench: str, messages: int) -> tuple[float, float]:
+    """Peak memory in MiB of a restarted node during its first backup, and of the restore."""
+    with tempfile.TemporaryDirectory() as directory:
+        with started(binary, directory, 0) as node:
+            ports = ["--smtp", f"127.0.0.1:{node.port(25)}", "--imap", f"127.0.0.1:{node.port(143)}"]
+            fill = ["fill", "--messages", str(messages), "--users", "4", "--connections", "4"]
+            subprocess.run([bench, *ports, "--pid", str(node.process.pid), *fill], check=True, stdout=subprocess.DEVNULL)
+        with started(binary, directory, 0) as node:
+            # The start has replayed the write-ahead log; its memory is returned when the node is idle.
+            time.sleep(20)
+            Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")
+            target = set_backup(node)
+            node.cli("backup", "now")
+            backup = peak_mib(node.process.pid)
+        command = [binary, "restore", str(target), "--key-file", f"{node.data}.key", "--data", f"{directory}/restored"]
+        restore = subprocess.Popen(command, stdout=subprocess.DEVNULL)
+        _, status, usage = os.wait4(restore.pid, 0)
+        assert status == 0
+        return backup, usage.ru_maxrss / 1024
+
+
+def measure_memory(options: argparse.Namespace) -> None:
+    few, many = (peaks(options.binary, options.bench, messages) for messages in options.messages)
+    for name, small, large in zip(("backup", "restore"), few, many):
+        report(f"peak memory of {name}, MiB", many=large, few=small)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    commands = parser.add_subparsers(required=True)
+    mail, memory = commands.add_parser("mail"), commands.add_parser("memory")
+    for command, measure, second in ((mail, measure_mail, "old"), (memory, measure_memory, "bench")):
+        command.set_defaults(measure=measure)
+        command.add_argument("binary")
+        command.add_argument(second)
+    mail.add_argument("mail", type=Path)
+    memory.add_argument("--messages", type=int, nargs=2, default=[100_000, 1_000_000])
+    options = parser.parse_args()
+    options.measure(options)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,222 @@
+//! What a backup knows of one account: at one moment, or at any time.
+
+use super::point::RestorePoint;
+use super::replay::{Cutoff, Replay};
+use crate::backup::error::{BackupError, Result};
+use crate::backup::format::{Generation, GroupObjects, History, Kind, Repository};
+use model::directory::row::AccountRow;
+use model::directory::{access, view};
+use model::mailbox::email::{self, EmailId};
+use model::mailbox::row::{self, SpecialUse};
+use model::{AccountId, BodyHash, Flags, FolderId, GroupId, Read, Touch, Txn, UnixMillis, codec, key};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::ControlFlow::{self, Break, Continue};
+use storage::rows::Scratch;
+use storage::snapshot::scan;
+
+/// Follows the rows of a group through one chain.
+trait Follower {
+    /// `touched` is `None` for the first state.
+    fn see(&mut self, rows: &dyn Read, at: UnixMillis, touched: Option<&[Touch]>) -> Result<ControlFlow<()>>;
+}
+
+/// The states of a backup that are searched.
+pub struct Source {
+    pub point: RestorePoint,
+    /// Newest first; `None` for the restore point alone.
+    generations: Option<Vec<Generation>>,
+}
+
+impl Source {
+    pub fn new(repository: &Repository, point: RestorePoint, is_one_moment: bool) -> Result<Source> {
+        let generations =
+            if is_one_moment { None } else { Some(repository.generations()?.into_iter().rev().collect()) };
+        Ok(Source { point, generations })
+    }
+
+    /// Passes a follower through each chain of a group, newest first, and then to `finish` with the last state it saw.
+    fn follow<F: Follower>(
+        &mut self,
+        group: GroupId,
+        start: impl Fn() -> F,
+        mut finish: impl FnMut(F, &GroupObjects, Replay) -> Result<()>,
+    ) -> Result<()> {
+        let Some(generations) = &self.generations else {
+            let (mut follower, replay) = (start(), self.point.replay(group)?);
+            let _ = follower.see(&replay.rows, replay.at, None)?;
+            return finish(follower, &self.point.generation.group(group), replay);
+        };
+        for generation in generations {
+            let (objects, findings) = (generation.group(group), &mut self.point.findings);
+            let checkpoint = findings.survive(generation.checkpoint())?.flatten();
+            let saved = checkpoint.and_then(|checkpoint| checkpoint.groups.get(group.0 as usize).copied());
+            let history = History::read(&objects)?;
+            if let Some(saved) = saved.filter(|_| history.snapshots.is_empty()) {
+                findings.survive::<()>(Err(objects.missing(Kind::Snapshot, saved.snapshot)))?;
+            }
+            for chain in history.chains().iter().rev() {
+                findings.survive(history.check_end(&objects, chain, saved.unwrap_or_default().log))?;
+                let Some(mut replay) = findings.survive(Replay::load(&objects, chain.snapshot))? else { continue };
+                let mut follower = start();
+                if follower.see(&replay.rows, replay.at, None)?.is_continue() {
+                    let mut see =
+                        |rows: &dyn Read, at, outcome: &model::Outcome| follower.see(rows, at, Some(&outcome.touched));
+                    findings.survive(replay.apply(&objects, chain, Cutoff::NONE, &mut see))?;
+                }
+                finish(follower, &objects, replay)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The accounts that had an address, the latest first.
+    pub fn owners(&mut self, address: &str) -> Result<Vec<Owner>> {
+        let mut owners = Vec::new();
+        let start = || Owners { address, found: Vec::new() };
+        self.follow(GroupId::DIRECTORY, start, |follower, _, _| {
+            owners.extend(follower.found.into_iter().rev());
+            Ok(())
+        })?;
+        owners.dedup_by_key(|owner| owner.id);
+        Ok(owners)
+    }
+
+    /// Passes the account's mail in each chain to `visit`, newest first.
+    pub fn mail(
+        &mut self,
+        repository: &Repository,
+        owner: &Owner,
+        visit: impl FnMut(Mail, &GroupObjects, Replay) -> Result<()>,
+    ) -> Result<()> {
+        let start = || Mail { account: owner.id, folders: BTreeMap::new(), messages: repository.scratch() };
+        self.follow(owner.row.shard, start, visit)
+    }
+}
+
+/// An account as the directory last had it.
+pub struct Owner {
+    pub id: AccountId,
+    pub row: AccountRow,
+    pub has_second_factor: bool,
+    /// The last moment at which it is known to have existed.
+    pub until: UnixMillis,
+    exists: bool,
+}
+
+struct Owners<'a> {
+    address: &'a str,
+    found: Vec<Owner>,
+}
+
+impl Follower for Owners<'_> {
+    fn see(&mut self, rows: &dyn Read, at: UnixMillis, _: Option<&[Touch]>) -> Result<ControlFlow<()>> {
+        if let Some((id, row)) = view::account_by_address(rows, self.address)? {
+            let has_second_factor = access::second_factor(rows, id)?.is_some();
+            self.found.pop_if(|last| last.id == id);
+            self.found.push(Owner { id, row, has_second_factor, until: at, exists: true });
+        } else if let Some(last) = self.found.last_mut().filter(|last| last.exists) {
+            (last.until, last.exists) = (at.saturating_sub(1), false);
+        }
+        Ok(Continue(()))
+    }
+}
+
+/// Every folder and message that an account had during a chain, each as it last was.
+pub struct Mail {
+    account: AccountId,
+    pub folders: BTreeMap<FolderId, Folder>,
+    /// A [`Message`] under the key of its row.
+    pub messages: Scratch,
+}
+
+#[derive(Clone)]
+pub struct Folder {
+    pub name: String,
+    pub special_use: Option<SpecialUse>,
+    pub is_deleted: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct Message {
+    pub folder: FolderId,
+    pub hash: BodyHash,
+    pub internal_date: i64,
+    pub flags: Flags,
+    pub keywords: Vec<String>,
+    pub is_expunged: bool,
+}
+
+impl Follower for Mail {
+    fn see(&mut self, rows: &dyn Read, _: UnixMillis, touched: Option<&[Touch]>) -> Result<ControlFlow<()>> {
+        // What follows a removal only erases.
+        if row::account(rows, self.account)?.is_some_and(|row| row.removed) {
+            return Ok(Break(()));
+        }
+        match touched {
+            Some(touched) => touched.iter().try_for_each(|touch| self.record(rows, touch))?,
+            None => [b'F', b'M'].into_iter().try_for_each(|table| {
+                scan::<BackupError>(rows, &key::of_account(table, self.account), |key, _| {
+                    model::backup::touch_of(key).map_or(Ok(()), |touch| self.record(rows, &touch))
+                })
+            })?,
+        }
+        Ok(Continue(()))
+    }
+}
+
+impl Mail {
+    /// The key of the one record to restore for each message that was deleted, by its hash. It is empty if the account
+    /// had the message again at the end.
+    pub fn deleted_copies(&self, mut keys: Scratch) -> Result<Scratch> {
+        scan::<BackupError>(&self.messages, &[], |key, value| {
+            let message: Message = codec::decode(value)?;
+            if keys.get(&message.hash.0)?.is_none_or(|known| !known.is_empty()) {
+                keys.put(&message.hash.0, if self.is_deleted(&message) { key } else { &[] });
+            }
+            Ok(())
+        })?;
+        Ok(keys)
+    }
+
+    pub fn is_deleted(&self, message: &Message) -> bool {
+        message.is_expunged || self.folders.get(&message.folder).is_some_and(|folder| folder.is_deleted)
+    }
+
+    fn record(&mut self, rows: &dyn Read, touch: &Touch) -> Result<()> {
+        let (account, folder, uid) = match *touch {
+            Touch::Folder(account, folder) if account == self.account => (account, folder, None),
+            Touch::Message(account, folder, uid) | Touch::Flags(account, folder, uid) if account == self.account => {
+                (account, folder, Some(uid))
+            }
+            _ => return Ok(()),
+        };
+        let is_garbage = rows.get(&key::garbage(account, folder))?.is_some();
+        let Some(folder_row) = row::folder(rows, account, folder)?.filter(|_| !is_garbage) else {
+            self.folders.entry(folder).and_modify(|known| known.is_deleted = true);
+            return Ok(());
+        };
+        let row::FolderRow { name, special_use, keywords, .. } = folder_row;
+        self.folders.insert(folder, Folder { name, special_use, is_deleted: false });
+        let Some(uid) = uid else { return Ok(()) };
+        let key = key::message(account, folder, uid);
+        let present = row::message(rows, account, folder, uid)?.zip(row::state(rows, account, folder, uid)?);
+        if let Some((row::MessageRow { hash, internal_date, .. }, row::MessageState { flags, .. })) = present {
+            let set = keywords.into_iter().enumerate().filter(|(bit, _)| flags.has_keyword(*bit));
+            let keywords = set.map(|(_, keyword)| keyword).collect();
+            self.messages.put(
+                &key,
+                &codec::encode(&Message { folder, hash, internal_date, flags, keywords, is_expunged: false }),
+            );
+        } else if let Some(value) = self.messages.get(&key)? {
+            let gone: Message = codec::decode(&value)?;
+            // It was moved, or is one of the many versions of a draft.
+            if gone.flags.contains(Flags::DRAFT) || email::read(rows, account, EmailId::of(&gone.hash))?.is_some() {
+                self.messages.delete(&key);
+            } else {
+                self.messages.put(&key, &codec::encode(&Message { is_expunged: true, ..gone }));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,40 @@
+//! Where backups are stored. A target needs no conditional writes, locks or ranges.
+
+use mail_api::admin::BackupTarget;
+use std::io;
+use std::sync::Arc;
+
+/// A store of objects whose names are paths. Every method blocks.
+pub trait Target: Send + Sync {
+    /// Stores an object atomically and durably.
+    fn put(&self, name: &str, bytes: Vec<u8>) -> io::Result<()>;
+
+    /// Reads an object. `NotFound` when there is none, `InvalidData` when it is larger than any that is written.
+    fn get(&self, name: &str) -> io::Result<Vec<u8>>;
+
+    /// Reads several objects, concurrently where that is faster.
+    fn get_all(&self, names: &[String]) -> Vec<io::Result<Vec<u8>>> {
+        names.iter().map(|name| self.get(name)).collect()
+    }
+
+    /// The objects and directories directly in `directory`, in any order. One that does not exist is empty.
+    fn list(&self, directory: &str) -> io::Result<Vec<Listed>>;
+
+    /// Removes objects; an absent one is no error.
+    fn delete(&self, names: &[String]) -> io::Result<()>;
+
+    /// Removes a tree of directories that has no objects any more, where directories exist.
+    fn remove_empty(&self, _directory: &str) {}
+}
+
+/// An entry of a directory.
+#[derive(Clone, Debug)]
+pub struct Listed {
+    /// The last part of its path.
+    pub name: String,
+    /// The size of an object.
+    pub bytes: u64,
+}
+
+/// Creates the client of a target without contacting it; an error says what is wrong with the description. Blocks.
+pub type Connector = Arc<dyn Fn(&BackupTarget) -> Result<Arc<dyn Target>, String> + Send + Sync>;

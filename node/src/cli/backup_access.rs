@@ -1,0 +1,99 @@
+//! How `backup` and `restore` reach a backup: through the running node, or from this process.
+
+use super::arguments::AccessOptions;
+use super::exit::Failure;
+use super::run::unexpected;
+use crate::admin::{AdminCommand, AdminReply, Client, ClientError};
+use crate::limits::{KEY_FILE_BYTES_MAX, TRANSFER_DISPLAY_INTERVAL};
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
+use mail::backup::{BackupError, Key, Repository, Work};
+use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget};
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering::Relaxed;
+use tokio::signal::unix::{SignalKind, signal};
+
+/// Reads the key file, and for S3 the environment.
+pub fn read(url: String, options: AccessOptions) -> io::Result<BackupAccess> {
+    let is_s3 = url.starts_with("s3://");
+    if !is_s3 && (options.endpoint.is_some() || options.region.is_some()) {
+        return Err(io::Error::other("--endpoint and --region need a target of the form s3://BUCKET[/PREFIX]"));
+    }
+    let variable =
+        |name| std::env::var(name).ok().map(|value| value.trim().to_owned()).filter(|value| is_s3 && !value.is_empty());
+    let target = BackupTarget {
+        endpoint: options.endpoint.or_else(|| variable("AWS_ENDPOINT_URL")),
+        region: options.region.or_else(|| variable("AWS_REGION")).or_else(|| variable("AWS_DEFAULT_REGION")),
+        credentials: variable("AWS_ACCESS_KEY_ID").zip(variable("AWS_SECRET_ACCESS_KEY")),
+        url,
+    };
+    let key = options.key_file.map(|path| read_key(&path).map_err(|error| in_file(&path, &error)));
+    Ok(BackupAccess { target, key: key.transpose()? })
+}
+
+fn read_key(path: &Path) -> io::Result<Vec<u8>> {
+    let mut content = Vec::new();
+    if File::open(path)?.take(KEY_FILE_BYTES_MAX as u64 + 1).read_to_end(&mut content)? > KEY_FILE_BYTES_MAX {
+        return Err(io::Error::other(format!("a key file has at most {KEY_FILE_BYTES_MAX} bytes")));
+    }
+    Key::parse(&content).map_err(io::Error::other)?;
+    Ok(content)
+}
+
+/// Adds the path to an error.
+pub fn in_file(path: &Path, error: &io::Error) -> io::Error {
+    io::Error::other(format!("{}: {error}", path.display()))
+}
+
+/// Has the node of `data` execute a command, however long that takes.
+pub fn on_node(data: &Path, mut command: BackupCommand) -> Result<BackupReply, Failure> {
+    let (mut client, progress) = (Client::connect(data)?, progress());
+    loop {
+        match client.call(AdminCommand::Backup(command))? {
+            AdminReply::Backup(BackupReply::Running { task, bytes }) => {
+                progress.set_position(bytes);
+                command = BackupCommand::Poll { task };
+            }
+            AdminReply::Backup(reply) => return Ok(reply),
+            _ => return Err(unexpected()),
+        }
+    }
+}
+
+/// Runs an operation in this process. The first SIGINT or SIGTERM makes it fail, so that it removes its files.
+pub fn here<T>(
+    access: &BackupAccess,
+    scratch: PathBuf,
+    operation: impl FnOnce(&Repository) -> Result<T, BackupError>,
+) -> Result<T, Failure> {
+    let key = Key::parse(access.key.as_deref().unwrap_or_default()).map_err(io::Error::other)?;
+    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
+    let target = crate::backup::connect(&access.target, runtime.handle()).map_err(io::Error::other)?;
+    let work = Work { scratch: Some(scratch), ..Work::default() };
+    runtime.spawn(watch(work.clone()));
+    let result = operation(&Repository { target, url: access.target.url.clone(), key, work });
+    Ok(result.map_err(|error| ClientError::Node(error.into()))?)
+}
+
+async fn watch(work: Work) -> io::Result<()> {
+    let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
+    let progress = progress();
+    loop {
+        let signalled = async {
+            tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
+        };
+        match tokio::time::timeout(TRANSFER_DISPLAY_INTERVAL, signalled).await {
+            Ok(()) if work.cancelled.is_cancelled() => super::Exit::Unavailable.end_process(),
+            Ok(()) => work.cancelled.cancel(),
+            Err(_) => progress.set_position(work.transferred.load(Relaxed)),
+        }
+    }
+}
+
+/// Shown on a terminal only.
+fn progress() -> ProgressBar {
+    let style = ProgressStyle::with_template("{elapsed_precise}  {bytes} transferred by this machine");
+    let style = style.unwrap_or_else(|_| ProgressStyle::default_spinner());
+    ProgressBar::no_length().with_style(style).with_finish(ProgressFinish::AndClear)
+}

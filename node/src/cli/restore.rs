@@ -1,0 +1,107 @@
+//! `restore`: everything into an empty data directory, or one account into the running cluster.
+
+use super::arguments::{Listing, RestoreArguments};
+use super::backup_access::{self, here, in_file, on_node};
+use super::exit::{Exit, Failure, tell};
+use super::listing::{json, print};
+use super::run::unexpected;
+use super::status::count;
+use crate::backup::SCRATCH;
+use crate::backup::restoring::{Restoring, is_vacant};
+use crate::boot::privileges;
+use crate::terminal::printable::printable;
+use cluster::{Clock, SystemClock};
+use mail::backup::{BackupError, Repository, RestorePoint, restore_cluster};
+use mail_api::admin::{AccountRestore, BackupAccess, BackupCommand, BackupReply, RestoreOptions, RestoreReport};
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+use storage::{Options, Store};
+
+pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
+    let RestoreArguments { target, access, at, account, dry_run, skip_damaged, listing } = arguments;
+    if let Some(at) = at.filter(|at| *at > SystemClock.now()) {
+        return Ok(tell(&format!("{} is in the future", mail::time::rfc3339(at)), Exit::Usage));
+    }
+    let (access, options) = (backup_access::read(target, access)?, RestoreOptions { at, skip_damaged });
+    let Some(address) = account else { return everything(data, &access, options, listing) };
+    let command = BackupCommand::RestoreAccount { access, request: AccountRestore { address, options, dry_run } };
+    let BackupReply::Restored(report) = on_node(data, command)? else { return Err(unexpected()) };
+    let parts = [
+        (report.accounts > 0).then(|| "the account".to_owned()),
+        Some(count(report.messages, "message", "messages")),
+        Some(count(report.folders, "folder", "folders")),
+        (report.objects > 0).then(|| count(report.objects, "contact or setting", "contacts and settings")),
+    ];
+    let parts = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+    show(&report, &format!("{} {parts}\n", if dry_run { "would restore" } else { "restored" }), listing)
+}
+
+fn everything(data: &Path, access: &BackupAccess, options: RestoreOptions, how: Listing) -> Result<Exit, Failure> {
+    if !is_vacant(data).map_err(|error| in_file(data, &error))? {
+        let advice = "name an empty data directory with --data, or restore one account with --account";
+        return Ok(tell(&format!("{} is not empty; {advice}", data.display()), Exit::Refused));
+    }
+    if access.key.is_none() {
+        return Ok(tell(&"give the key of the backup with --key-file", Exit::Usage));
+    }
+    privileges::keep_files_private();
+    let existed = data.exists();
+    if existed {
+        privileges::become_owner(data).map_err(io::Error::other)?;
+    }
+    let restored = here(access, data.join(SCRATCH), |repository| {
+        let point = RestorePoint::find(repository, options)?;
+        let restoring = Restoring::begin(data).map_err(|error| in_file(data, &error))?;
+        let filled = fill(data, repository, access, point);
+        if filled.is_err() {
+            restoring.clear()?;
+        }
+        restoring.finish()?;
+        filled
+    });
+    if restored.is_err() && !existed {
+        let _ = std::fs::remove_dir(data);
+    }
+    let report = restored?;
+    show(&report, &next_steps(&report, &access.target.url), how)
+}
+
+fn fill(
+    data: &Path,
+    repository: &Repository,
+    access: &BackupAccess,
+    point: RestorePoint,
+) -> Result<RestoreReport, BackupError> {
+    let (decode, progress) = (Arc::new(cluster::decode_record), Box::new(|_, _| ()));
+    let block_cache_bytes = Some(storage::limits::BLOCK_CACHE_BYTES_MIN);
+    let store = Store::open(Options { data: data.to_owned(), decode, progress, block_cache_bytes })
+        .map_err(io::Error::other)?;
+    // Nobody frees space meanwhile, so a full disk is an error.
+    store.give_up_waiting();
+    let report = restore_cluster(repository, access.target.clone(), point, &store, &SystemClock);
+    let closed = store.close();
+    report.and_then(|report| Ok(closed.map(|()| report)?))
+}
+
+fn next_steps(report: &RestoreReport, url: &str) -> String {
+    let (accounts, messages) =
+        (count(report.accounts, "account", "accounts"), count(report.messages, "message", "messages"));
+    let until = report.until.as_ref().map_or(String::new(), |until| format!(", complete up to {until}"));
+    let mut text =
+        format!("restored {accounts} and {messages}{until}\nStart the node. Unless this is a trial, then:\n");
+    if report.held > 0 {
+        let held = count(report.held, "message", "messages");
+        text += &format!("- review the queue ({held} on hold), and run: mailnode queue release --all\n");
+    }
+    text + &format!("- resume the backup: mailnode backup set {}\n", printable(url))
+}
+
+fn show(report: &RestoreReport, summary: &str, how: Listing) -> Result<Exit, Failure> {
+    let lines = |label: &str, lines: &[String]| -> String {
+        lines.iter().map(|line| format!("{label}: {}\n", printable(line))).collect()
+    };
+    let text = lines("problem", &report.problems) + summary + &lines("note", &report.notes);
+    if how.json { json(report) } else { print(&text) }?;
+    Ok(if report.problems.is_empty() { Exit::Done } else { Exit::Refused })
+}

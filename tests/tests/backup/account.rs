@@ -1,0 +1,61 @@
+//! The backup helps a running node: with the mail of one account, and with a damaged body.
+
+use super::*;
+
+#[test]
+fn what_an_account_lacks_comes_back_once() {
+    let shell = Shell::new(None);
+    let (node, mut imap) = shell.start_live();
+    imap.ok("CREATE Work/Bills").unwrap();
+    append(&mut imap, "Work/Bills", "\\Flagged paid", &letter("bill", 100_000));
+    append(&mut imap, "INBOX", "\\Seen", &letter("deleted", 100));
+    append(&mut imap, "INBOX", "", &letter("moved", 100));
+    shell.run("live", "backup set target --key-file key").ok();
+    let moment = shell.save();
+    append(&mut imap, "INBOX", "\\Answered", &letter("later", 100));
+    append(&mut imap, "Drafts", "\\Draft", &letter("superseded", 100));
+    expunge(&mut imap, "Drafts", "1");
+    imap.ok("SELECT INBOX").unwrap();
+    imap.ok("MOVE 2 Archive").unwrap();
+    let all = |imap: &mut Imap| ["INBOX", "Archive", "Drafts", "Work/Bills"].map(|folder| content(imap, folder));
+    let expected = all(&mut imap);
+    expunge(&mut imap, "INBOX", "1:2");
+    imap.ok("DELETE Work/Bills").unwrap();
+    shell.save();
+
+    let restore = |more: &str| {
+        let report = shell.json("live", &format!("restore target --account Ann@example.org{more}"));
+        ["accounts", "folders", "messages"].map(|field| report[field].as_u64().unwrap())
+    };
+    assert_eq!(restore(" --dry-run"), [0, 1, 3]);
+    assert_eq!(restore(&format!(" --at {moment}")), [0, 1, 2]);
+    assert_eq!([restore(""), restore("")], [[0, 0, 1], [0, 0, 0]]);
+    assert_eq!(all(&mut imap), expected);
+
+    shell.run("live", &format!("account remove {ANN} --yes --wait")).ok();
+    shell.save();
+    assert_eq!(restore("")[2], 4);
+    assert_eq!(all(&mut login(&node, ANN)), expected);
+
+    shell.run("live", &format!("account remove {ANN} --yes")).ok();
+    node.add_account(ANN, PASSWORD);
+    assert_eq!(restore(""), [0, 0, 0], "a new owner of the address gets no mail of the former");
+    shell.fails("live", "restore target --account bob@example.org", 1, "no such account in the backup");
+}
+
+#[test]
+fn a_single_node_repairs_bodies_from_its_backup() {
+    let shell = Shell::new(None);
+    let (_node, mut imap) = shell.start_live();
+    append(&mut imap, "INBOX", "", &letter("in-the-snapshot", 100));
+    shell.run("live", "backup set target --key-file key").ok();
+    shell.save();
+    append(&mut imap, "INBOX", "", &letter("in-the-log", 700_000));
+    shell.save();
+    let expected = content(&mut imap, "INBOX");
+    let bodies = files(&shell.path("live/bodies"));
+    assert_eq!(bodies.len(), 2);
+    bodies.iter().for_each(|body| flip(body));
+    assert_eq!(content(&mut imap, "INBOX"), expected);
+    shell.run("live", "verify").ok();
+}
