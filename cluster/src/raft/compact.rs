@@ -31,10 +31,12 @@ impl Replica {
         done
     }
 
-    /// Purges the log up to the applied entry `upto` unless that is done, whatever other replicas still need.
+    /// Purges the log up to the applied entry `upto` unless that is done, whatever other replicas still need. Returns
+    /// `false` while the backup has not saved it.
     pub async fn ensure_purged(&self, upto: u64) -> bool {
         let purged = self.metrics().borrow_watched().purged;
-        purged.is_some_and(|purged| purged.index >= upto) || self.purge(upto).await
+        let is_saved = self.context().log.retained_after().is_none_or(|saved| saved >= upto);
+        purged.is_some_and(|purged| purged.index >= upto) || (is_saved && self.purge(upto).await)
     }
 
     /// Takes a snapshot and purges the log up to and including `upto`, which must be applied.

@@ -28,10 +28,11 @@ pub async fn run(proposer: Proposer) {
     loop {
         sleep(EXPIRY_INTERVAL).await;
         // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
-        purge_logs(cluster, &shards).await;
+        let is_purged = purge_logs(cluster, &shards).await;
         shards = read_shards(cluster).await;
         let Some(oldest) = shards.iter().filter_map(|shard| shard.oldest).min() else { continue };
-        if is_low(cluster) {
+        // While the backup holds a log, the space of the last round is still to come.
+        if is_low(cluster) && is_purged {
             let before = early_horizon(oldest, proposer.clock.now());
             let deleted_before = crate::time::rfc3339(before);
             tracing::warn!(deleted_before, "disk space is low, erasing deleted mail before its retention ends");
@@ -45,8 +46,10 @@ pub async fn run(proposer: Proposer) {
     }
 }
 
-async fn purge_logs(cluster: &Cluster, shards: &[Shard]) {
-    join_all(shards.iter().filter_map(|shard| Some(cluster.purge_log(shard.group, shard.erased_at?)))).await;
+/// Returns whether all are purged.
+async fn purge_logs(cluster: &Cluster, shards: &[Shard]) -> bool {
+    let purges = shards.iter().filter_map(|shard| Some(cluster.purge_log(shard.group, shard.erased_at?)));
+    !join_all(purges).await.contains(&false)
 }
 
 async fn read_shards(cluster: &Cluster) -> Vec<Shard> {

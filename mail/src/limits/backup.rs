@@ -25,7 +25,7 @@ pub const KEEP_S: u64 = 30 * 86_400;
 pub const SEGMENTS_PER_SNAPSHOT_MAX: usize = 5_000;
 /// Log that a replica keeps for the backup, per group. Beyond it the log is purged and the backup gets a gap.
 pub const RETAINED_LOG_BYTES_MAX: u64 = 256 * 1024 * 1024;
-/// The age from which `status` warns, and from which a full disk ends the retention of the log.
+/// The age from which `status` warns, and from which a full disk or an erasure ends the retention of the log.
 pub const STALE_MS: u64 = 5 * 60_000;
 /// Uploads of logs that a node runs at once. Each buffers a segment and a pack.
 pub const LOG_UPLOADS_MAX: usize = 4;

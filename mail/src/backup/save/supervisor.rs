@@ -11,6 +11,7 @@ use crate::limits::backup::{RETAINED_LOG_BYTES_MAX, STALE_MS, SUPERVISE_INTERVAL
 use crate::peer_messages::Broadcast;
 use cluster::DirectoryState;
 use cluster::runtime::{Instant, blocking_with, sleep, spawn};
+use model::mailbox::retained;
 use model::{GroupId, codec};
 use std::collections::BTreeMap;
 use storage::disk::{read_small, replace_durably};
@@ -106,13 +107,18 @@ fn start_jobs(mut context: Context, group: GroupId) -> DropGuard {
     stop.drop_guard()
 }
 
-/// A failing target must not fill the disk: beyond a bound the log is released, and the backup needs a snapshot.
+/// A failing target must neither fill the disk nor keep erased mail on it (C7). Then the log is released, and the
+/// backup needs a snapshot.
 fn retain_logs(backup: &Backup, is_on: bool) -> Result<()> {
     let (saved, now) = (backup.progress.borrow().groups.clone(), backup.clock.now());
     let is_full = backup.cluster.store().space().full;
     for (group, replica) in backup.cluster.groups().filter_map(|group| Some((group, backup.cluster.export(group)?))) {
         let (saved, log) = (saved.get(&group).copied().unwrap_or_default(), replica.log());
-        let is_stuck = is_full && now.saturating_sub(saved.until) > STALE_MS;
+        let delays_erasure = || {
+            let erased_at = replica.state().read().ok().and_then(|rows| retained::erased_at(&rows).ok()?);
+            erased_at > Some(saved.indexes.log)
+        };
+        let is_stuck = now.saturating_sub(saved.until) > STALE_MS && (is_full || delays_erasure());
         let retains = is_on && !is_stuck && log.size().bytes <= RETAINED_LOG_BYTES_MAX;
         log.retain_after(retains.then_some(saved.indexes.log))?;
     }
