@@ -99,6 +99,9 @@ pub const RESYNCED_PER_ENTRY: usize = 100;
 /// No account's MODSEQ rises faster, so a recovery continues at its time multiplied by this.
 /// The result is above [`MODSEQ_ELSEWHERE_MAX`] and, until the year 2255, exact as a JSON number.
 pub const MODSEQS_PER_MILLISECOND_MAX: u64 = 1_000;
+/// UIDs that each folder skips in a recovery. mbsync accepts the new UIDVALIDITY when it recognises the messages, and
+/// would then never fetch one with a UID that it has seen before.
+pub const UIDS_SKIPPED: u32 = 1_000_000;
 /// Seconds that a UIDVALIDITY may be ahead of the clock: one for each folder created in a burst, and a wrong time zone.
 pub const UIDVALIDITY_LEAD_MAX: u32 = 24 * 3600;
 /// Recipients of one queue message (RFC 5321 section 4.5.3.1.8 asks for at least 100).

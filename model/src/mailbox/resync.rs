@@ -9,7 +9,9 @@ use super::{kept_uids, view};
 use crate::codec;
 use crate::ids::{AccountId, ModSeq, UnixMillis};
 use crate::key;
-use crate::limits::{MODSEQS_PER_MILLISECOND_MAX, RESYNCED_PER_ENTRY, UIDVALIDITY_LEAD_MAX};
+use crate::limits::{
+    KEPT_UID_MAX, MODSEQS_PER_MILLISECOND_MAX, RESYNCED_PER_ENTRY, UIDS_SKIPPED, UIDVALIDITY_LEAD_MAX,
+};
 use crate::reply::Reply;
 use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
 use serde::{Deserialize, Serialize};
@@ -90,6 +92,7 @@ fn resync_account(txn: &mut dyn Txn, epoch: &Epoch, account: AccountId, mut row:
         // One each, because RENAME can give a folder the name of another.
         row.last_uidvalidity = row.last_uidvalidity.saturating_add(1);
         folder.row.uidvalidity = row.last_uidvalidity;
+        folder.row.uidnext = folder.row.uidnext.saturating_add(UIDS_SKIPPED).min(KEPT_UID_MAX).max(folder.row.uidnext);
         folder.row.highest_modseq = folder.row.highest_modseq.max(modseq);
         row::put_folder(txn, account, folder.id, &folder.row);
     }
