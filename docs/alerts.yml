@@ -141,6 +141,15 @@ groups:
           summary: "p99 log sync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}, which slows down accepting mail"
           command: "iostat -x 5    # on that machine"
 
+      - alert: MailnodeBackup
+        expr: mailnode_backup_failing > 0 or mailnode_backup_age_seconds > 300
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backup is failing, behind or paused, as seen by {{ $labels.instance }}"
+          command: "mailnode status"
+
       - alert: MailnodeDamage
         expr: mailnode_bodies_damaged > 0 or mailnode_replicas_diverged > 0 or mailnode_database_damaged > 0
         for: 5m

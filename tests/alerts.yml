@@ -3,6 +3,18 @@ rule_files: [../docs/alerts.yml]
 evaluation_interval: 1m
 
 tests:
+  - name: a failing backup, an old one, and a current one
+    interval: 1m
+    input_series:
+      - {series: 'mailnode_backup_failing{job="mailnode",instance="a"}', values: '1x120'}
+      - {series: 'mailnode_backup_age_seconds{job="mailnode",instance="b"}', values: '0+60x120'}
+      - {series: 'mailnode_backup_age_seconds{job="mailnode",instance="c"}', values: '15x120'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - {labels: '{alertname="MailnodeBackup"}', value: 2}
+
   - name: each kind of damage, a repair, and damage that was repaired at once and long ago
     interval: 1m
     input_series:

@@ -43,7 +43,7 @@ ROUTES = """
 /.well-known/jmap /.well-known/mta-sts.txt /.well-known/autoconfig/mail/config-v1.1.xml
 /jmap/session /jmap/api /jmap/upload/X /jmap/download/X/X/X /jmap/events /jmap/ws
 /account /account/password /account/preferences /account/app-passwords /account/app-passwords/X /account/sessions/X
-/account/second-factor /account/passkeys /account/passkeys/offer /account/passkeys/X
+/account/deleted /account/second-factor /account/passkeys /account/passkeys/offer /account/passkeys/X
 /import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
 """
 
@@ -97,6 +97,18 @@ STEPS = [
     f"import mbox {ANN} mail.mbox --json",
     f"export {ANN} exported --json",
     f"import maildir {ANN} exported --dry-run --json",
+    "verify --json",
+    "undelete --retention --json",
+    f"undelete {ANN} --list --json",
+    f"undelete {ANN} --json",
+    "backup set target",
+    "backup now --json",
+    "backup list --json",
+    "backup verify --json",
+    "backup prune --json",
+    f"restore target --account {ANN} --json",
+    "status --json",
+    "backup off",
     "account add dave@example.org --password-stdin < secret",
     "account add bob@example.org --generate --admin",
     "account password bob@example.org --password-stdin < secret",

@@ -49,7 +49,7 @@ fn work(node: &Node, word: &str) -> Known {
     ann.append("INBOX", "", format!("Subject: {word}\r\n\r\n{word}\r\n").as_bytes()).unwrap();
     ann.ok("CREATE New").unwrap();
     let selected = ann.ok("SELECT INBOX (CONDSTORE)").unwrap();
-    assert!(ann.ok("UID FETCH 2 ENVELOPE").unwrap().text().contains(word));
+    assert!(ann.ok("FETCH 2 ENVELOPE").unwrap().text().contains(word));
     for word in ["original", word] {
         let found = jmap(node, "Email/query", json!({ "filter": { "text": word } }));
         assert_eq!(found["ids"].as_array().map(Vec::len), Some(1), "{word}: {found}");
