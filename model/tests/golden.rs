@@ -323,7 +323,7 @@ fn so_have_undelete_and_resynchronisation_of_format_13() {
         DirectoryCommand::ForgetRetired { address: "dan@x".into(), account: AccountId(4) },
     ];
     states += &every_state(&mut Group::new(GroupId::DIRECTORY), directory_log(12).chain(log.map(Command::Directory)));
-    assert_eq!(format!("{:016x}", hash(states.bytes())), "39dbd5b4f902bd15");
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "2fc8319a07ba3b7b");
 }
 
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {

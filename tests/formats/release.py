@@ -348,6 +348,25 @@ def fill_format_12(node: Node) -> None:
     node.run("account", "send-as", "add", ANN, "scanner@example.org", "@shop.example")
 
 
+def fill_format_13(node: Node) -> None:
+    node.run("undelete", "--retention", "3650d")
+    imap = node.imap(BEN)
+    ok(imap.create("Deleted"))
+    ok(imap.append("Deleted", r"(\Flagged)", "", message("retained")))
+    ok(imap.delete("Deleted"))
+    wait_until("the message is retained", lambda: node.listing("undelete", BEN, "--list", "--folder", "Deleted"))
+    node.run("verify")
+    with tempfile.TemporaryDirectory() as target:
+        for command in ("set", target, "--keep", "9d"), ("now",), ("off",):
+            node.run("backup", *command)
+
+
+def use_format_13(node: Node, work: Path) -> None:
+    node.run("undelete", BEN, "--folder", "Deleted")
+    assert has_mail(node, BEN, "Deleted", "retained")
+    assert "kept for 9 d" in node.run("backup", "set", str(work / "backup"))
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -465,6 +484,8 @@ def make(binary: str, format: int, work: Path) -> None:
         secrets = fill_format_11(node) if format >= 11 else {}
         if format >= 12:
             fill_format_12(node)
+        if format >= 13:
+            fill_format_13(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -485,6 +506,8 @@ def check(binary: str, format: int, work: Path) -> None:
             use_format_11(node, expected["secrets"])
         if format >= 12:
             node.submit(ANN, message("granted", 1, "scanner@example.org"))
+        if format >= 13:
+            use_format_13(node, work)
 
 
 if __name__ == "__main__":

@@ -115,3 +115,8 @@ fn the_release_of_format_11_opens_whole() {
 fn the_release_of_format_12_opens_whole() {
     check_release(12);
 }
+
+#[test]
+fn the_release_of_format_13_opens_whole() {
+    check_release(13);
+}
