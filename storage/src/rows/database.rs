@@ -5,6 +5,7 @@
 //! Batches that were not synced are written again, so what the rows' owners remember is never ahead of the rows.
 
 use super::unsynced::Unsynced;
+use super::watermark::Watermark;
 use super::{Batch, Change, Column, DAMAGED, Sync, WalKind, tuning};
 use crate::limits;
 use parking_lot::{Condvar, Mutex, RwLock};
@@ -28,6 +29,7 @@ pub struct Database {
     /// `None` while there is no room to open it. Held for writing only by [`Self::revive`].
     open: RwLock<Option<Arc<DB>>>,
     unsynced: Mutex<Unsynced>,
+    watermark: Watermark,
     views: Mutex<Vec<Weak<Moment>>>,
     disk: Mutex<DiskState>,
     changed: Condvar,
@@ -76,6 +78,7 @@ impl Database {
         let (cache, options) = (tuning::block_cache(cache_bytes), tuning::database(wal));
         let db = open(path, &options, &cache)?;
         Ok(Database {
+            watermark: Watermark::check(path, db.latest_sequence_number())?,
             path: path.to_owned(),
             cache,
             options,
@@ -145,7 +148,9 @@ impl Database {
             return Ok(());
         }
         let upto = self.unsynced.lock().next();
+        let sequence = db.latest_sequence_number();
         db.flush_wal(true).map_err(|error| self.failed(&error, Sync::Yes))?;
+        self.watermark.raise(sequence);
         let synced = self.unsynced.lock().take_before(upto);
         drop(synced);
         Ok(())

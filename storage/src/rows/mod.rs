@@ -9,6 +9,7 @@ mod scratch;
 mod sim;
 mod tuning;
 mod unsynced;
+mod watermark;
 
 pub use old_tables::OldTables;
 pub use rocks::{RocksRows, WalKind};

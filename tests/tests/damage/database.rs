@@ -79,3 +79,20 @@ fn a_single_node_keeps_its_damaged_database_and_points_to_the_backup() {
     assert_has(&cli(&cluster, 0, &["cluster", "rebuild", "--yes"], 1), "mailnode restore");
     assert!(find(&cluster, 0, "bodies", &invoice(1, 1)).is_some());
 }
+
+#[test]
+fn a_node_does_not_start_with_less_than_it_acknowledged() {
+    let mut cluster = start(1, &[]);
+    cluster.imap(0, USER).unwrap().append("INBOX", "", invoice(2, 1_500).as_bytes()).unwrap();
+    cluster.kill(0);
+    let rows = cluster.data(0).join("rows");
+    let log = files(&rows).into_iter().filter(|path| path.extension().is_some_and(|it| it == "log")).max().unwrap();
+    let content = fs::read(&log).unwrap();
+    let at = content.windows(8).position(|bytes| bytes == b"item 000").unwrap();
+    fs::write(log, &content[..at]).unwrap();
+    cluster.spawn(0, &[]);
+    assert_has(&cluster.failed_start(0), "write-ahead log has lost");
+    fs::remove_file(rows.join("SYNCED")).unwrap();
+    cli(&cluster, 0, &["cluster", "recover", "--yes"], 0);
+    cluster.restart(0);
+}
