@@ -1,7 +1,8 @@
 //! FETCH: renders a plan on blocking threads, slice by slice, with the machine's own pure function.
 //!
 //! A message that is left out is one that does not exist: only rows that show everything acknowledged say so. What
-//! exists and cannot be had now, rows or bytes, is an error (I2).
+//! exists and cannot be had now, rows or bytes, is an error (I2). A lost body fails the command only after the other
+//! messages were sent.
 
 use super::fetch_output::{MessageSink, Piece, Slice};
 use crate::accounts::Account;
@@ -14,6 +15,7 @@ use cluster::runtime::Instant;
 use model::{AccountId, FolderId, GroupId, ReadError, Uid};
 use protocols::imap::fetch::{self, FetchItem, FetchNeeds, FetchPlan, FetchTarget, MessageFacts, RenderError};
 use protocols::imap::store::{Fetched, Reply, StoreError};
+use protocols::mime::is_lost;
 use std::fmt::Display;
 use std::io;
 use std::sync::Arc;
@@ -44,6 +46,8 @@ struct Work {
     /// Bytes of its response that went out already.
     sent: u64,
     fetched: Fetched,
+    /// A message was passed over because no node has a sound body.
+    has_lost: bool,
 }
 
 impl FetchRun {
@@ -59,8 +63,16 @@ impl FetchRun {
         let cancels = cancelled.clone().drop_guard();
         let lookup = mailboxes.lookup(owner, folder, patience, cancelled).await?;
         let (wanted, stale) = (wanted(plan.items.needs), lookup.stale);
-        let work =
-            Box::new(Work { lookup, plan, wanted, next: 0, looked_again: None, sent: 0, fetched: Fetched::default() });
+        let work = Box::new(Work {
+            lookup,
+            plan,
+            wanted,
+            next: 0,
+            looked_again: None,
+            sent: 0,
+            fetched: Fetched::default(),
+            has_lost: false,
+        });
         let (mailboxes, shard, account) = (mailboxes.clone(), owner.shard, owner.id);
         let answer = Ok(Fetched::default());
         Ok(FetchRun { mailboxes, shard, work: Some(work), answer, stale, account, _cancels: cancels })
@@ -81,6 +93,7 @@ impl FetchRun {
         })
         .await?;
         match rendered {
+            Ok(()) if work.is_over() && work.has_lost => self.answer = Err(StoreError::Unavailable),
             Ok(()) if work.is_over() => self.answer = Ok(work.fetched),
             Ok(()) => self.work = Some(work),
             Err(Failure::Store(error)) => self.answer = Err(error),
@@ -94,8 +107,9 @@ impl FetchRun {
     /// cannot be had.
     async fn look_again(&mut self, mut work: Box<Work>, uid: Uid) {
         if self.stale || work.looked_again == Some(uid) {
-            tracing::warn!(uid, "message body not found on any reachable node");
-            self.answer = Err(StoreError::Unavailable);
+            tracing::warn!(uid, "no reachable node has a sound copy of a message body");
+            (work.next, work.has_lost) = (work.next + 1, true);
+            self.work = Some(work);
             return;
         }
         match self.mailboxes.view(self.shard).await {
@@ -203,7 +217,7 @@ impl Work {
 
     /// A body could not be read.
     fn unreadable(&self, uid: Uid, error: &io::Error) -> Failure {
-        if error.kind() == io::ErrorKind::NotFound && self.sent == 0 {
+        if is_lost(error) && self.sent == 0 {
             return Failure::Absent(uid);
         }
         if !self.lookup.cancelled.is_cancelled() {

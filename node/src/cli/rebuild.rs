@@ -10,7 +10,7 @@ use std::path::Path;
 use storage::{IDENTITY_FILE, OpenError};
 
 const CONSEQUENCE: &str = "This node will set its data aside and copy everything from the other nodes.\n\
-    The other nodes must be running and sound; check on one of them: mailnode verify";
+    The other nodes must be running and sound: `mailnode verify` on one of them should miss only this node.";
 
 /// Without `consents` a person is asked.
 pub(super) fn run(data: &Path, consents: bool) -> Result<Exit, Failure> {

@@ -52,8 +52,8 @@ fn ask(client: &mut Client, start: bool) -> Result<Vec<VerifyItem>, Failure> {
 fn lines(item: &VerifyItem) -> Vec<String> {
     let VerifyItem { node, messages, repaired_bodies, damaged_bodies, .. } = item;
     let (bytes, noun) = (HumanBytes(item.bytes), if *messages == 1 { "message" } else { "messages" });
-    let mut lines =
-        vec![format!("{node}: {messages} {noun} ({bytes}), {repaired_bodies} repaired, {damaged_bodies} damaged")];
+    let counts = format!(" {messages} {noun} ({bytes}), {repaired_bodies} repaired, {damaged_bodies} damaged");
+    let mut lines = vec![format!("{node}:{}", if item.groups == 0 { "" } else { &counts })];
     lines.extend(item.damaged_messages.iter().map(|it| format!("  damaged: {} ({})", it.description, it.file)));
     if item.damaged_messages.len() >= cluster::limits::LOST_MESSAGES_SHOWN_MAX {
         lines.push("  the node's log names any further damaged messages".to_owned());

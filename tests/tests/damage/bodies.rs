@@ -125,6 +125,8 @@ fn a_single_node_refuses_and_names_a_damaged_message_until_it_arrives_again() {
     for (number, (text, _)) in (2..).zip(damaged) {
         cluster.imap(0, USER).unwrap().append("INBOX", "", text.as_bytes()).unwrap();
         assert_has(&imap(&cluster, 0, &format!("FETCH {number} BODY.PEEK[]")), text);
+        let all = imap(&cluster, 0, "FETCH 1:* BODY.PEEK[HEADER]");
+        assert!(all.contains("* 4 FETCH") && all.contains("NO [UNAVAILABLE]") == (number == 2), "{all}");
     }
     assert_eq!(verify(&cluster, 0)[0]["damaged_bodies"], 0);
 }

@@ -69,7 +69,7 @@ export async function startNode() {
   }
   const { listeners } = JSON.parse(readFileSync(join(data, "listeners.json"), "utf8"));
   const url = `https://${listeners.find(({ name }) => name === "https").address}`;
-  return { url, run, stop, listeners };
+  return { url, run, stop, listeners, data };
 }
 
 /** Calls the node as `name`, beside the browser; returns the arguments of the responses. */
@@ -140,6 +140,7 @@ export async function start() {
   const ann = caller(node.url, "ann");
   return {
     ann,
+    data: node.data,
     /** Destroys Ann's objects of a type, including one that a request of the last test's page creates meanwhile. */
     clear: (type) =>
       until(`no ${type} is left`, async () => {

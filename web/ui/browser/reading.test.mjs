@@ -1,5 +1,7 @@
 // Reading and sorting mail in a real browser against a real node.
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, beforeEach, test } from "node:test";
 import { start } from "./harness.mjs";
 
@@ -282,4 +284,19 @@ test("a message that its author's domain does not answer for is marked", async (
   await page.getByRole("button", { name: "Details" }).click();
   await page.getByText("bank.example confirms").waitFor();
   assert.equal(await page.getByRole("note").count(), 0);
+});
+
+test("a damaged message is marked and hides no other", async () => {
+  await receive({ subject: "Before" }, { subject: "Rotten", text: "1000 EUR" }, { subject: "After" });
+  const bodies = join(world.data, "bodies");
+  const names = readdirSync(bodies, { recursive: true }).filter((name) => name.includes("/"));
+  const file = names
+    .map((name) => join(bodies, name))
+    .find((path) => readFileSync(path).includes("1000 EUR"));
+  writeFileSync(file, readFileSync(file, "utf8").replace("1000 EUR", "9000 EUR"));
+  page = await world.open(context);
+  for (const text of ["Before", "cannot be read", "After"]) await row(text).waitFor();
+  await row("cannot be read").getByRole("checkbox").click();
+  await page.getByRole("toolbar").getByRole("button", { name: "Delete" }).click();
+  await page.getByText("moved to Trash").waitFor();
 });

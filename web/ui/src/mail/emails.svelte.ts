@@ -1,6 +1,14 @@
 // What lists know of Emails and conversations. Components that read an Email render again when it changes.
 import { SvelteMap } from "svelte/reactivity";
-import { jmap, type EmailAddress, type EmailSummary, type Id, type Invocation } from "../jmap/client";
+import {
+  jmap,
+  JmapError,
+  type EmailAddress,
+  type EmailSummary,
+  type Id,
+  type Invocation,
+} from "../jmap/client";
+import { t } from "../text";
 import { mailboxes } from "./mailboxes.svelte";
 
 const PROPERTIES = [
@@ -79,10 +87,30 @@ class Emails {
   /** Reads Emails again, in parts that a request may have. */
   async reload(ids: Id[]): Promise<void> {
     for (let start = 0; start < ids.length; start += 500) {
-      const part = ids.slice(start, start + 500);
-      const args = { ids: part, properties: summaryProperties() };
-      const { list } = await jmap.call<{ list: EmailSummary[] }>("Email/get", args);
-      this.put(list);
+      await this.#read(ids.slice(start, start + 500));
+    }
+  }
+
+  /** One damaged message fails a whole call, so it is found by halving, and shown with what its rows say. */
+  async #read(ids: Id[]): Promise<void> {
+    const get = async (properties: string[]) =>
+      (await jmap.call<{ list: EmailSummary[] }>("Email/get", { ids, properties })).list;
+    try {
+      this.put(await get(summaryProperties()));
+    } catch (error) {
+      if (!(error instanceof JmapError) || error.type !== "serverUnavailable") throw error;
+      // This fails too if the whole account is unavailable.
+      const bare = await get(["id", "threadId", "mailboxIds", "keywords", "receivedAt", "size"]);
+      const unreadable = {
+        from: null,
+        to: null,
+        subject: t("mail.unreadable"),
+        preview: "",
+        hasAttachment: false,
+      };
+      if (ids.length === 1) return this.put(bare.map((email) => ({ ...email, ...unreadable })));
+      await this.#read(ids.slice(0, ids.length / 2));
+      await this.#read(ids.slice(ids.length / 2));
     }
   }
 }

@@ -166,6 +166,7 @@ export class MailList {
     if (name === "error") throw new JmapError(result.type, result.description);
     emails.trim(this.ids.slice(...this.#range).filter((id) => id !== undefined));
     keepSummaries(responses);
+    if (responses[1]?.[0] === "error") await emails.reload(result.ids);
     const snippets: Snippet[] = responses.find(([, , call]) => call === "snippets")?.[1].list ?? [];
     for (const snippet of snippets) this.snippets.set(snippet.emailId, snippet);
     return { position, ids: result.ids, total: result.total };

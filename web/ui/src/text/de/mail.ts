@@ -57,6 +57,7 @@ export const mail = {
   "list.me": "ich",
   "list.to": "An: {names}",
   "mail.noSubject": "(kein Betreff)",
+  "mail.unreadable": "(Diese Nachricht ist nicht lesbar)",
   "mail.unread": "Ungelesen",
   "mail.answered": "Beantwortet",
   "mail.returned": "Zurück aus „Zurückgestellt“",

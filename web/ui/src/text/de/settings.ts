@@ -22,7 +22,7 @@ export const settings = {
   "settings.error.over-quota": "Dafür ist in Ihrem Postfach nicht genug Platz.",
   "deleted.title": "Gelöschte E-Mails wiederherstellen",
   "deleted.hint":
-    "Gelöschte Nachrichten werden in der Regel zwei Wochen aufbewahrt und belegen Ihren Speicher nicht. Sie kehren in den Ordner zurück, aus dem sie gelöscht wurden.",
+    "Gelöschte Nachrichten werden so lange aufbewahrt, wie Ihre Administration es festlegt, und belegen Ihren Speicher nicht. Sie kehren in den Ordner zurück, aus dem sie gelöscht wurden.",
   "deleted.period": "Gelöscht",
   "deleted.hour": "In der letzten Stunde",
   "deleted.day": "In den letzten 24 Stunden",

@@ -56,6 +56,7 @@ export const mail = {
   "list.me": "me",
   "list.to": "To: {names}",
   "mail.noSubject": "(no subject)",
+  "mail.unreadable": "(This message cannot be read)",
   "mail.unread": "Unread",
   "mail.answered": "Answered",
   "mail.returned": "Returned from Snoozed",

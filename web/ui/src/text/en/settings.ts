@@ -22,7 +22,7 @@ export const settings = {
   "settings.error.over-quota": "Your mailbox does not have enough space for this.",
   "deleted.title": "Recover deleted mail",
   "deleted.hint":
-    "Deleted messages are usually kept for two weeks and use none of your storage. They return to the folder that they were deleted from.",
+    "Deleted messages are kept for as long as your administrator allows, and use none of your storage. They return to the folder that they were deleted from.",
   "deleted.period": "Deleted",
   "deleted.hour": "In the last hour",
   "deleted.day": "In the last 24 hours",
