@@ -178,14 +178,15 @@ fn deleted_mail_makes_room_on_a_low_disk() {
     node.add_account(ANN, PASSWORD);
     let mut imap = session(&node, ANN, PASSWORD);
     imap.append("INBOX", "", &message("kept")).unwrap();
-    append_and_delete(&mut imap, &message("deleted"));
-    assert_eq!(subjects(&node, &[]), ["deleted"]);
+    let large = [message("deleted"), b"a line of text\r\n".repeat(800_000)].concat();
+    append_and_delete(&mut imap, &large);
+    append_and_delete(&mut imap, &message("newer"));
     let filler = File::create(disk.data().with_file_name("filler")).unwrap();
     let space = rustix::fs::fstatvfs(&filler).unwrap();
     let bytes = (space.f_bavail - space.f_blocks * 6 / 100) * space.f_frsize;
     rustix::fs::fallocate(&filler, rustix::fs::FallocateFlags::empty(), 0, bytes).unwrap();
-    wait_until("the body is gone", PATIENCE, || !has_body(&node, &message("deleted")));
-    assert!(subjects(&node, &[]).is_empty() && has_body(&node, &message("kept")));
+    wait_until("the body is gone", PATIENCE, || !has_body(&node, &large));
+    assert!(subjects(&node, &[]) == ["newer"] && has_body(&node, &message("kept")));
 }
 
 #[test]

@@ -64,3 +64,14 @@ pub struct AddressOwners {
     /// Removed accounts whose mail may be retained: id and time of removal in RFC 3339, the oldest first.
     pub removed: Vec<(u64, String)>,
 }
+
+/// A removed account that can still be restored.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RetainedAccount {
+    /// The address that it had.
+    pub address: String,
+    /// Its id.
+    pub id: u64,
+    /// When it was removed (RFC 3339).
+    pub removed: String,
+}

@@ -164,6 +164,7 @@ impl Admin {
             Undelete { address, removed, selection, action } => {
                 undelete::page(self, (&address, removed), &selection, action).await
             }
+            UndeleteRemoved => undelete::removed(self).await,
             UndeleteOwners { address } => undelete::owners(self, &address).await,
             UndeleteAccount { address, removed, new_address } => {
                 undelete::add_account(self, &address, removed, &new_address).await

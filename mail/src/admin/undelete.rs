@@ -8,7 +8,7 @@ use crate::limits::undelete::RETENTION_SECONDS_MAX;
 use crate::time::rfc3339;
 use crate::undelete::DeletedMail;
 use mail_api::admin::{AdminError, AdminReply};
-use mail_api::undelete::{AddressOwners, Selection, UndeleteAction};
+use mail_api::undelete::{AddressOwners, RetainedAccount, Selection, UndeleteAction};
 use model::Feature;
 use model::directory::undelete::{self, RETENTION_SETTING, Retired};
 use model::directory::{DirectoryCommand, view};
@@ -23,6 +23,12 @@ pub(super) async fn owners(admin: &Admin, name: &str) -> Result<AdminReply, Admi
         Ok(AddressOwners { exists: view::account_id(rows, &address)?.is_some(), removed })
     });
     Ok(AdminReply::Owners(owners.await?))
+}
+
+pub(super) async fn removed(admin: &Admin) -> Result<AdminReply, AdminError> {
+    let all = admin.read_directory(|rows| undelete::retired_before(rows, u64::MAX)).await?;
+    let item = |old: Retired| RetainedAccount { address: old.address, id: old.account.0, removed: rfc3339(old.at) };
+    Ok(AdminReply::RetainedAccounts(all.into_iter().map(item).collect()))
 }
 
 pub(super) async fn page(
@@ -86,13 +92,13 @@ async fn retired(admin: &Admin, name: &str, id: u64) -> Result<Retired, AdminErr
 }
 
 fn target(admin: &Admin, mail: &DeletedMail, name: &str) -> Result<Account, AdminError> {
-    let target = existing(admin, name)?;
-    let reason = if !mail.is_removed && target.id != mail.account {
+    let target = existing(admin, name);
+    let reason = if !mail.is_removed && !target.as_ref().is_ok_and(|target| target.id == mail.account) {
         "only the mail of a removed account can be restored into another one"
-    } else if target.shard != mail.shard {
+    } else if target.as_ref().is_ok_and(|target| target.shard != mail.shard) {
         "this account is in another shard than the deleted mail; name an unused address with --into"
     } else {
-        return Ok(target);
+        return target;
     };
     Err(AdminError::Refused(format!("{name}: {reason}")))
 }

@@ -12,6 +12,7 @@ pub mod snooze;
 pub use daily_reports::{ReportPoster, Reporter};
 pub use dkim_rotation::Rotation;
 pub(crate) use removed_accounts::remove_mailboxes;
+pub use retention::shortage;
 
 use crate::accounts::Proposer;
 use crate::dkim::KeyManager;

@@ -2,7 +2,7 @@
 //! disk is low, and every replica purges its log after an urgent erasure so that the files go (C7).
 
 use crate::accounts::Proposer;
-use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_PART_MS_MIN, LOW_DISK_PARTS, LOW_DISK_PERCENT};
+use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_MESSAGES_MAX, LOW_DISK_PERCENT};
 use crate::mailbox::throttle::Pace;
 use cluster::runtime::{Instant, blocking, sleep};
 use cluster::{Cluster, ReadView};
@@ -30,12 +30,21 @@ pub async fn run(proposer: Proposer) {
         // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
         let is_purged = purge_logs(cluster, &shards).await;
         shards = read_shards(cluster).await;
-        let Some(oldest) = shards.iter().filter_map(|shard| shard.oldest).min() else { continue };
+        if shards.iter().all(|shard| shard.oldest.is_none()) {
+            continue;
+        }
         // While the backup holds a log, the space of the last round is still to come.
-        if is_low(cluster) && is_purged {
-            let before = early_horizon(oldest, proposer.clock.now());
+        if let Some(shortage) = shortage(cluster).filter(|_| is_purged) {
+            let local = cluster.clone();
+            let Ok(Some((before, messages))) = blocking(move || early_horizon(&local, shortage)).await else {
+                continue;
+            };
             let deleted_before = crate::time::rfc3339(before);
-            tracing::warn!(deleted_before, "disk space is low, erasing deleted mail before its retention ends");
+            tracing::warn!(
+                messages,
+                deleted_before,
+                "disk space is low, erasing deleted mail before its retention ends"
+            );
             expire(&proposer, shards.iter().collect(), before, true).await;
             // The next round must see the space that this one frees.
             shards = read_shards(cluster).await;
@@ -62,14 +71,30 @@ async fn read_shards(cluster: &Cluster) -> Vec<Shard> {
     blocking(move || groups.into_iter().filter_map(read).collect()).await.unwrap_or_default()
 }
 
-fn is_low(cluster: &Cluster) -> bool {
-    let is_short = |free: u64, total: u64| free < total / 100 * LOW_DISK_PERCENT;
-    let space = cluster.store().space().space;
-    space.is_some_and(|space| is_short(space.free, space.total) || is_short(space.files_free, space.files))
+/// The bytes and inodes that the disk lacks; `None` unless it is low.
+pub fn shortage(cluster: &Cluster) -> Option<(u64, u64)> {
+    let lacking = |free: u64, total: u64| (total / 100 * LOW_DISK_PERCENT).saturating_sub(free);
+    let space = cluster.store().space().space?;
+    Some((lacking(space.free, space.total), lacking(space.files_free, space.files))).filter(|both| *both != (0, 0))
 }
 
-fn early_horizon(oldest: UnixMillis, now: UnixMillis) -> UnixMillis {
-    oldest + (now.saturating_sub(oldest) / LOW_DISK_PARTS).max(LOW_DISK_PART_MS_MIN)
+/// The time before which enough was deleted to make up a shortage, and the number of those messages. Blocks.
+fn early_horizon(cluster: &Cluster, (bytes, files): (u64, u64)) -> Option<(UnixMillis, u64)> {
+    let views: Vec<ReadView> = cluster.shards().filter_map(|shard| cluster.read_stale(shard).ok()).collect();
+    let ids = |rows| retained::oldest_ids(rows, LOW_DISK_MESSAGES_MAX).into_iter().flatten().map(move |id| (id, rows));
+    let mut oldest: Vec<_> = views.iter().flat_map(|rows| ids(rows)).collect();
+    oldest.sort_unstable_by_key(|(id, _)| *id);
+    let (mut before, mut freed, mut messages) = (None, 0, 0);
+    for (id, rows) in oldest.into_iter().take(LOW_DISK_MESSAGES_MAX) {
+        before = Some(id.millis() + 1);
+        if let Ok(Some((_, size))) = model::held_body::body_of(rows, id) {
+            (freed, messages) = (freed + size, messages + 1);
+        }
+        if freed >= bytes && messages >= files {
+            break;
+        }
+    }
+    Some((before?, messages))
 }
 
 /// What was deleted before this time has expired.

@@ -15,7 +15,5 @@ pub const SETTLE_TIME_MAX: Duration = Duration::from_secs(3);
 pub const EXPIRY_INTERVAL: Duration = Duration::from_secs(3);
 /// Below this share of free bytes or inodes retained mail is erased early. New mail is refused below 5 %.
 pub const LOW_DISK_PERCENT: u64 = 7;
-/// One round on a low disk erases the oldest of so many parts of the retained period: two weeks take 20 rounds.
-pub const LOW_DISK_PARTS: u64 = 4;
-/// The shortest such part, so that the rounds end.
-pub const LOW_DISK_PART_MS_MIN: u64 = 3600 * 1000;
+/// Messages that one round on a low disk weighs: more than a node accepts meanwhile.
+pub const LOW_DISK_MESSAGES_MAX: usize = 10_000;

@@ -19,6 +19,8 @@ use storage::{RewriteStatus, SpaceStatus};
 const FROM_CHECK_ONLY_LOGS: &str = "accounts can submit mail with any From address, which is only logged; allow \
     the ones in use (mailnode account send-as add), then run: mailnode account from-check enforce";
 
+const DISK_IS_LOW: &str = "disk space is low: deleted mail is erased before its retention ends";
+
 /// Queued messages are counted up to here.
 const QUEUE_COUNTED_MAX: u64 = 10_000;
 
@@ -55,6 +57,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .into_iter()
             .chain(notes(&cluster, space))
             .chain(damage)
+            .chain(mail::jobs::shortage(&services.cluster).map(|_| DISK_IS_LOW.to_owned()))
             .chain(repair::notes(admin, &cluster.groups))
             .chain(admin.facts.unavailable_listeners.iter().map(ToString::to_string))
             .chain(elsewhere)

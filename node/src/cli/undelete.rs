@@ -5,14 +5,16 @@ use super::exit::{Exit, Failure};
 use super::run::unexpected;
 use super::{consent, listing};
 use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError};
-use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, Selection, UndeleteAction};
+use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
 use serde_json::json;
 use std::time::Duration;
 
 const DAY_SECONDS: u64 = 24 * 3600;
 
 pub fn run(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
-    let Some(address) = &arguments.address else { return retention(client, arguments) };
+    let Some(address) = &arguments.address else {
+        return if arguments.list { removed_accounts(client, arguments) } else { retention(client, arguments) };
+    };
     let owners = owners(client, address)?;
     let mut removed = owners.removed.iter().map(|(id, _)| Some(*id));
     // `None` is the account that has the address now. It never gets an earlier owner's mail without --removed.
@@ -97,6 +99,9 @@ impl Undelete<'_> {
                 (false, _) => listing::print(&format!("{verb} {count} message{}\n", if count == 1 { "" } else { "s" })),
             }?;
         }
+        if done.is_ok() && count == 0 && !self.arguments.listing.json {
+            eprintln!("mailnode: note: no deleted message matches; --list without a selection shows what there is");
+        }
         done.map(|()| Exit::Done)
     }
 
@@ -137,6 +142,14 @@ fn owners(client: &mut Client, address: &str) -> Result<AddressOwners, Failure> 
     }
 }
 
+fn removed_accounts(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
+    let AdminReply::RetainedAccounts(items) = client.call(AdminCommand::UndeleteRemoved)? else {
+        return Err(unexpected());
+    };
+    let row = |item: &RetainedAccount| vec![item.address.clone(), item.id.to_string(), item.removed.clone()];
+    listing::show(&items, arguments.listing, &["ADDRESS", "ID", "REMOVED"], row)
+}
+
 fn retention(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
     let mut call = |seconds| match client.call(AdminCommand::UndeleteRetention { seconds })? {
         AdminReply::Retention(seconds) => Ok(seconds),
@@ -145,7 +158,13 @@ fn retention(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit,
     let mut seconds = call(None)?;
     if let Some(new) = arguments.retention.flatten() {
         if new < seconds {
-            consent::ask(arguments.consent, "Mail that was deleted longer ago will be erased for good.")?;
+            consent::ask(
+                arguments.consent,
+                &format!(
+                    "Mail that was deleted more than {} ago will be erased for good.",
+                    super::status::duration(new)
+                ),
+            )?;
         }
         seconds = call(Some(new))?;
     }

@@ -157,6 +157,8 @@ pub enum AdminCommand {
         /// What is done.
         action: UndeleteAction,
     },
+    /// Lists the removed accounts that can still be restored.
+    UndeleteRemoved,
     /// The accounts that have or had an address.
     UndeleteOwners {
         /// The address.
@@ -361,6 +363,7 @@ impl AdminCommand {
                 | Quota { change: QuotaChange::Show, .. }
                 | QuotaList
                 | Undelete { action: UndeleteAction::List, .. }
+                | UndeleteRemoved
                 | UndeleteOwners { .. }
                 | UndeleteRetention { seconds: None }
                 | GroupList

@@ -51,6 +51,7 @@ impl Display for AdminCommand {
                     UndeleteAction::Purge => write!(out, "undelete {address}{which} --purge"),
                 }
             }
+            UndeleteRemoved => write!(out, "undelete --list"),
             UndeleteOwners { address } => write!(out, "undelete {address} (look up)"),
             UndeleteAccount { address, removed, new_address } => {
                 write!(out, "undelete {address} --removed {removed} (create {new_address})")

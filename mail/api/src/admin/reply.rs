@@ -69,6 +69,8 @@ pub enum AdminReply {
     Owners(AddressOwners),
     /// For how many seconds deleted mail is retained.
     Retention(u64),
+    /// Removed accounts, by address.
+    RetainedAccounts(Vec<crate::undelete::RetainedAccount>),
     /// Quotas.
     Quotas(Vec<QuotaItem>),
     /// Limits on mail to destinations.

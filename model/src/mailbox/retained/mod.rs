@@ -124,8 +124,13 @@ pub fn visit(
 
 /// When the oldest item of a shard was deleted.
 pub fn oldest(from: &dyn Read) -> Result<Option<UnixMillis>, ReadError> {
+    Ok(oldest_ids(from, 1)?.first().map(|id| id.millis()))
+}
+
+/// The ids of the `count` oldest items of a shard.
+pub fn oldest_ids(from: &dyn Read, count: usize) -> Result<Vec<MessageId>, ReadError> {
     let all = key::retained_owners();
-    Ok(first_in(from, &all..&prefix_end(&all), 1)?.first().and_then(|(key, _)| id_in(key)).map(|id| id.millis()))
+    Ok(first_in(from, &all..&prefix_end(&all), count)?.iter().filter_map(|(key, _)| id_in(key)).collect())
 }
 
 /// The index of the latest entry whose erased bodies must leave the disks soon. They stay until a replica purges its

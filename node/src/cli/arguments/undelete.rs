@@ -18,7 +18,7 @@ Examples:
 #[derive(Debug, Args)]
 pub struct UndeleteArguments {
     /// Address of an existing or removed account
-    #[arg(required_unless_present = "retention")]
+    #[arg(required_unless_present_any = ["retention", "list"])]
     pub address: Option<String>,
     /// Only mail from this folder and its subfolders
     #[arg(long)]
@@ -29,7 +29,7 @@ pub struct UndeleteArguments {
     /// Only this message from --list; can be repeated
     #[arg(long)]
     pub id: Vec<String>,
-    /// List the mail instead of restoring it
+    /// List the mail instead of restoring it; without ADDRESS, the removed accounts
     #[arg(long, conflicts_with = "purge")]
     pub list: bool,
     /// Erase the mail for good instead of restoring it
