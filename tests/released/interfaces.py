@@ -115,6 +115,7 @@ STEPS = [
     "account password bob@example.org --generate",
     "alias add robert@example.org bob@example.org",
     "account remove bob@example.org",
+    "undelete --list --json",
     "alias remove robert@example.org",
     "catch-all example.com --off",
     "domain remove example.com",

@@ -7,7 +7,7 @@ use super::progress::{Job, Progress};
 use super::service::{Backup, paused};
 use super::settings::{Settings, State};
 use super::{inspect, prune, restore};
-use crate::limits::backup::POLL_WAIT;
+use crate::limits::backup::{FLUSH_TIMEOUT, POLL_WAIT};
 use crate::mailbox::Mailboxes;
 use cluster::runtime::{blocking_with, timeout};
 use futures::FutureExt;
@@ -29,6 +29,22 @@ impl Backup {
         self.tasks.poll(task).await
     }
 
+    /// Saves the last changes, then ends the jobs and commands of this node.
+    pub async fn stop(&self) {
+        if let Err(error) = self.flush().await {
+            tracing::warn!(%error, "the last changes are not in the backup yet");
+        }
+        self.stopped.cancel();
+    }
+
+    async fn flush(&self) -> Result<()> {
+        let settings = blocking_with(self, Backup::settings).await?;
+        let Some(settings) = settings.filter(|settings| settings.state == State::On) else { return Ok(()) };
+        self.enter(settings.generation);
+        let saved = timeout(FLUSH_TIMEOUT, self.request(settings.generation, false, &self.work())).await;
+        saved.map_err(|_| BackupError::Unavailable("the upload did not finish in time".into()))?.map(drop)
+    }
+
     async fn run_command(self, command: BackupCommand, mailboxes: Mailboxes, work: Work) -> Result<BackupReply> {
         match command {
             BackupCommand::Poll { task } => self.tasks.poll(task).await,
@@ -37,11 +53,20 @@ impl Backup {
             }
             BackupCommand::Off => {
                 let settings = self.latest_settings().await?.ok_or_else(not_set)?;
-                self.store(Settings { state: State::Off, ..settings }).await.map(|()| BackupReply::Done)
+                let unsaved = self.flush().await.err().map(|error| error.to_string());
+                self.store(Settings { state: State::Off, ..settings }).await.map(|()| BackupReply::Off(unsaved))
             }
             BackupCommand::Now { snapshot, full } => self.now(snapshot, full, &work).await,
             BackupCommand::List(access) => self.with(access, work, inspect::list).await.map(BackupReply::Listed),
-            BackupCommand::Verify(access) => self.with(access, work, inspect::verify).await.map(BackupReply::Verified),
+            BackupCommand::Verify(access) => {
+                let (generation, is_own) = (self.progress.borrow().generation, access.is_none());
+                let verified = self.with(access, work, inspect::verify).await?;
+                if is_own {
+                    let is_damaged = verified.damaged_generations.contains(&generation);
+                    self.update(generation, |progress| progress.verified = (self.clock.now(), is_damaged));
+                }
+                Ok(BackupReply::Verified(verified))
+            }
             BackupCommand::Prune { keep_seconds, dry_run } => {
                 let keep_s = keep_seconds.unwrap_or(self.active_settings().await?.keep_s);
                 let horizon = self.clock.now().saturating_sub(keep_s.saturating_mul(1000));

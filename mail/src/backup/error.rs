@@ -49,6 +49,11 @@ impl From<BackupError> for AdminError {
     }
 }
 
+/// Turns damage into `None`.
+pub fn unless_damaged<T>(result: Result<T>) -> Result<Option<T>> {
+    if matches!(result, Err(BackupError::Damaged(_))) { Ok(None) } else { result.map(Some) }
+}
+
 /// Distinct lines for a report, up to a bound.
 #[derive(Default)]
 pub struct Problems {
@@ -74,6 +79,10 @@ impl Problems {
             }
             result => result.map(Some),
         }
+    }
+
+    pub fn count(&self) -> u64 {
+        self.named.len() as u64 + self.unnamed
     }
 
     pub fn into_lines(mut self) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! The backup as the last source of a body that is damaged on every node (I15).
 
-use super::error::{BackupError, Problems, Result};
-use super::format::{Catalog, GroupObjects, Kind, Location, Name, PackReader, Segment};
+use super::error::{Result, unless_damaged};
+use super::format::PackReader;
 use super::service::Backup;
 use bytes::Bytes;
 use cluster::runtime::{Waiter, blocking, spawn};
@@ -37,25 +37,10 @@ fn read(backup: &Backup, group: GroupId, hash: BodyHash, write: impl FnMut(&[u8]
     let repository = backup.connect(&settings.target, settings.key, backup.work())?;
     for objects in repository.generations()?.iter().rev().map(|generation| generation.group(group)) {
         let mut packs = PackReader::new(&objects);
-        if let Some(location) = find(&objects, hash, &mut packs)? {
+        let mut is_sound = |location| unless_damaged(packs.read(location, |_| Ok(()))).map(|read| read.is_some());
+        if let Some(location) = objects.find_location(|location| Ok(location.hash == hash && is_sound(location)?))? {
             return packs.read(location, write).map(|()| true);
         }
     }
     Ok(false)
-}
-
-/// Searches the catalogs, which have most bodies, and then the log; each from the newest object on.
-fn find(objects: &GroupObjects, hash: BodyHash, packs: &mut PackReader) -> Result<Option<Location>> {
-    let newest_first = |kind| Ok::<Vec<Name>, BackupError>(objects.list(kind)?.into_keys().rev().collect());
-    let (catalogs, segments, mut ignored) =
-        (newest_first(Kind::Catalog)?, newest_first(Kind::Log)?, Problems::default());
-    let of_log = objects.get_all(Kind::Log, &segments).map(|read| read.map(|segment: Segment| segment.bodies));
-    for catalog in objects.get_all::<Catalog>(Kind::Catalog, &catalogs).chain(of_log) {
-        if let Some(location) = ignored.tolerate(catalog)?.into_iter().flatten().find(|location| location.hash == hash)
-            && ignored.tolerate(packs.read(location, |_| Ok(())))?.is_some()
-        {
-            return Ok(Some(location));
-        }
-    }
-    Ok(None)
 }

@@ -1,8 +1,8 @@
 //! `backup list` and `backup verify`. They need no node and change nothing. Both block.
 
-use super::error::{BackupError, Problems, Result};
+use super::error::{BackupError, Problems, Result, unless_damaged};
 use super::format::{
-    Catalog, GroupObjects, History, Kind, Manifest, PackReader, Repository, Rows, SavedGroup, Segment,
+    Catalog, Generation, GroupObjects, History, Kind, Manifest, PackReader, Repository, Rows, SavedGroup, Segment,
 };
 use super::restore::{Replay, describe, each_body};
 use crate::time::rfc3339_millis;
@@ -20,7 +20,7 @@ pub fn list(repository: &Repository) -> Result<Vec<BackupItem>> {
     let mut items = Vec::new();
     for generation in repository.generations()? {
         let mut item = BackupItem { generation: generation.id, from: None, until: None, size: BackupSize::default() };
-        if let Some(checkpoint) = Problems::default().tolerate(generation.checkpoint())?.flatten() {
+        if let Some(checkpoint) = unless_damaged(generation.checkpoint())?.flatten() {
             let from = generation.restorable_from(&checkpoint)?;
             (item.from, item.until) = (Some(rfc3339_millis(from)), Some(rfc3339_millis(checkpoint.at.max(from))));
         }
@@ -39,20 +39,30 @@ pub fn list(repository: &Repository) -> Result<Vec<BackupItem>> {
 /// # Errors
 /// As [`list`]. Damage is part of the result.
 pub fn verify(repository: &Repository) -> Result<BackupVerified> {
-    let (mut verifier, mut is_restorable) = (Verifier::default(), false);
-    verifier.problems.tolerate(repository.id())?;
+    let mut verifier = Verifier::default();
+    let has_header = verifier.problems.tolerate(repository.id())?.is_some();
+    let (mut damaged_generations, mut newest_is_sound, mut is_restorable) = (Vec::new(), false, false);
     for generation in repository.generations()? {
-        let checkpoint = verifier.problems.tolerate(generation.checkpoint())?;
-        is_restorable |= !matches!(checkpoint, Some(None));
-        let saved = checkpoint.flatten().map(|checkpoint| checkpoint.groups).unwrap_or_default();
-        for (at, objects) in generation.groups().enumerate() {
-            verifier.verify_group(&objects, saved.get(at).copied())?;
-        }
+        let before = verifier.problems.count();
+        let is_complete = verifier.verify_generation(&generation)?;
+        let is_damaged = verifier.problems.count() > before;
+        damaged_generations.extend(is_damaged.then_some(generation.id));
+        newest_is_sound = has_header && is_complete && !is_damaged;
+        is_restorable |= is_complete;
     }
+    let Verifier { bodies, bytes, mut problems, unsaved } = verifier;
     if !is_restorable {
-        verifier.problems.add("the first backup is not complete, so nothing can be restored yet".into());
+        problems.add("the first backup is not complete, so nothing can be restored yet".into());
     }
-    Ok(BackupVerified { bodies: verifier.bodies, bytes: verifier.bytes, problems: verifier.problems.into_lines() })
+    let problems = [problems.into_lines(), unsaved.into_lines()].concat();
+    Ok(BackupVerified { bodies, bytes, damaged_generations, newest_is_sound, problems })
+}
+
+/// Verifies one generation, and fails with its first problem.
+pub(super) fn ensure_sound(generation: &Generation) -> Result<()> {
+    let mut verifier = Verifier::default();
+    verifier.verify_generation(generation)?;
+    verifier.problems.into_lines().into_iter().next().map_or(Ok(()), |problem| Err(BackupError::Damaged(problem)))
 }
 
 #[derive(Default)]
@@ -60,9 +70,22 @@ struct Verifier {
     bodies: u64,
     bytes: u64,
     problems: Problems,
+    /// Messages that the backup lacks although its objects are sound.
+    unsaved: Problems,
 }
 
 impl Verifier {
+    /// Returns whether its first backup was completed.
+    fn verify_generation(&mut self, generation: &Generation) -> Result<bool> {
+        let checkpoint = self.problems.tolerate(generation.checkpoint())?;
+        let is_complete = !matches!(checkpoint, Some(None));
+        let saved = checkpoint.flatten().map(|checkpoint| checkpoint.groups).unwrap_or_default();
+        for (at, objects) in generation.groups().enumerate() {
+            self.verify_group(&objects, saved.get(at).copied())?;
+        }
+        Ok(is_complete)
+    }
+
     fn verify_group(&mut self, objects: &GroupObjects, saved: Option<SavedGroup>) -> Result<()> {
         let history = History::read(objects)?;
         let newest = history.snapshots.last().map(|snapshot| snapshot.upload.index);
@@ -83,7 +106,7 @@ impl Verifier {
         let Some(replay) = self.problems.tolerate(Replay::whole(objects, &chain))? else { return Ok(()) };
         each_body(objects.group, &replay.rows, |touch, hash, _| {
             if replay.locations.get(&hash)?.is_none() {
-                self.problems.add(format!("{} was already damaged when it was saved", describe(&replay.rows, touch)?));
+                self.unsaved.add(format!("{} was already damaged when it was saved", describe(&replay.rows, touch)?));
             }
             Ok(())
         })

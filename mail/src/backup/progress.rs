@@ -15,6 +15,8 @@ pub struct Progress {
     pub snapshot_request: u64,
     pub groups: BTreeMap<GroupId, Saved>,
     pub outcomes: BTreeMap<Job, Outcome>,
+    /// When the generation was last verified, and whether it was damaged.
+    pub verified: (UnixMillis, bool),
     /// The time of the newest checkpoint.
     pub checkpoint: Option<UnixMillis>,
 }
@@ -72,6 +74,7 @@ impl Progress {
             self.request = self.request.max(other.request);
             self.snapshot_request = self.snapshot_request.max(other.snapshot_request);
             self.checkpoint = self.checkpoint.max(other.checkpoint);
+            self.verified = self.verified.max(other.verified);
             self.groups.extend(other.groups);
             self.outcomes.extend(other.outcomes);
         }

@@ -3,8 +3,9 @@
 //! It is safe beside uploads: they are named by a log index that is not below the newest snapshot's, and refer only to
 //! bodies of that snapshot and later ones.
 
-use super::error::Result;
-use super::format::{Catalog, Generation, GroupObjects, History, Kind, Manifest, Name, Repository, Upload};
+use super::error::{BackupError, Result};
+use super::format::{Catalog, Generation, GroupObjects, History, Kind, Manifest, Name, Repository, Rows, Upload};
+use super::inspect::ensure_sound;
 use mail_api::admin::BackupSize;
 use model::UnixMillis;
 use std::collections::BTreeSet;
@@ -17,21 +18,30 @@ struct Pruner {
 pub fn prune(repository: &Repository, horizon: UnixMillis, dry_run: bool) -> Result<BackupSize> {
     repository.id()?;
     let mut pruner = Pruner { dry_run, deleted: BackupSize::default() };
-    let mut is_superseded = false;
-    for generation in repository.generations()?.iter().rev() {
-        if is_superseded {
-            pruner.delete_generation(generation)?;
-        } else if let Some(checkpoint) = generation.checkpoint()? {
-            is_superseded = generation.restorable_from(&checkpoint)? <= horizon;
-            for objects in generation.groups().take(checkpoint.groups.len()) {
-                pruner.prune_group(&objects, horizon.min(checkpoint.at))?;
-            }
+    pruner.prune(repository.generations()?, horizon).map_err(|error| match error {
+        BackupError::Damaged(problem) => {
+            BackupError::Damaged(format!("{problem}, so older data is not pruned; see: mailnode backup verify"))
         }
-    }
+        other => other,
+    })?;
     Ok(pruner.deleted)
 }
 
 impl Pruner {
+    fn prune(&mut self, mut older: Vec<Generation>, horizon: UnixMillis) -> Result<()> {
+        while let Some(generation) = older.pop() {
+            let Some(checkpoint) = generation.checkpoint()? else { continue };
+            for objects in generation.groups().take(checkpoint.groups.len()) {
+                self.prune_group(&objects, horizon.min(checkpoint.at))?;
+            }
+            if !older.is_empty() && generation.restorable_from(&checkpoint)? <= horizon {
+                ensure_sound(&generation)?;
+                return older.iter().try_for_each(|generation| self.delete_generation(generation));
+            }
+        }
+        Ok(())
+    }
+
     fn delete_generation(&mut self, generation: &Generation) -> Result<()> {
         if !self.dry_run {
             generation.delete_checkpoints_before(UnixMillis::MAX)?;
@@ -48,6 +58,9 @@ impl Pruner {
         let Some(oldest) = snapshots.iter().rposition(|snapshot| snapshot.number <= horizon) else { return Ok(()) };
         let (expired, kept) = snapshots.split_at(oldest);
         let since = kept[0].upload.index;
+        if !expired.is_empty() {
+            check_snapshot(objects, kept[0])?;
+        }
         let packs = needed_packs(objects, kept)?;
         let logs: BTreeSet<Upload> =
             segments.iter().filter(|name| name.number > since).map(|name| name.upload).collect();
@@ -73,6 +86,21 @@ impl Pruner {
         }
         Ok(())
     }
+}
+
+/// Checks that a snapshot can replace the older ones: its rows are sound, and its packs exist.
+fn check_snapshot(objects: &GroupObjects, snapshot: Name) -> Result<()> {
+    let (manifest, stored) = (objects.get::<Manifest>(Kind::Snapshot, snapshot)?, objects.list(Kind::Pack)?);
+    (0..manifest.rows)
+        .try_for_each(|number| objects.get::<Rows>(Kind::Rows, snapshot.upload.name(number)).map(drop))?;
+    for number in 0..manifest.catalogs {
+        let catalog: Catalog = objects.get(Kind::Catalog, snapshot.upload.name(number))?;
+        let mut extents = catalog.into_iter().flat_map(|location| location.extents());
+        if let Some((pack, _)) = extents.find(|(pack, _)| !stored.contains_key(pack)) {
+            return Err(objects.missing(Kind::Pack, pack.upload.index));
+        }
+    }
+    Ok(())
 }
 
 /// The packs of the kept snapshots, and of interrupted ones since, which the next snapshot continues. Damage ends the

@@ -28,8 +28,6 @@ pub struct Options {
     pub scratch: Option<PathBuf>,
     /// Between uploads of the log.
     pub interval: Duration,
-    /// Cancels commands when the node stops.
-    pub stop: CancellationToken,
 }
 
 /// This node's part of the backup. Clones share it.
@@ -45,6 +43,8 @@ pub struct Backup {
     pub(super) snapshot_uploads: Arc<Semaphore>,
     log_uploads: Arc<Semaphore>,
     pub(super) tasks: Arc<Tasks>,
+    /// Ends the jobs and commands.
+    pub(super) stopped: CancellationToken,
 }
 
 impl Backup {
@@ -60,14 +60,16 @@ impl Backup {
             snapshot_uploads: Arc::new(Semaphore::new(SNAPSHOT_UPLOADS_MAX)),
             log_uploads: Arc::new(Semaphore::new(LOG_UPLOADS_MAX)),
             tasks: Arc::default(),
+            stopped: CancellationToken::new(),
         }
     }
 
-    /// Saves the groups that this node leads whenever a target is set, and repairs bodies from it. Never ends.
+    /// Saves the groups that this node leads whenever a target is set, and repairs bodies from it. Ends with
+    /// [`Self::stop`].
     pub async fn run(self) {
         let shared = Arc::new(self.clone());
         self.cluster.set_body_fallback(Arc::new(Fallback(Arc::downgrade(&shared))));
-        super::save::supervise(self).await;
+        self.stopped.run_until_cancelled(super::save::supervise(self.clone())).await;
     }
 
     /// Takes a [`Broadcast::Backup`] of another node.
@@ -94,6 +96,7 @@ impl Backup {
         let problem = match progress.error_since(0) {
             _ if settings.state == State::Paused => Some(paused(&settings)),
             Some(error) => Some(format!("the backup is failing: {error}")),
+            None if progress.verified.1 => Some("the backup is damaged; see: mailnode backup verify".into()),
             None if age_ms > Some(STALE_MS) => {
                 Some("the backup is behind: its target is slow or a shard is down".into())
             }
@@ -119,7 +122,7 @@ impl Backup {
     }
 
     pub(super) fn work(&self) -> Work {
-        Work { cancelled: self.options.stop.child_token(), scratch: self.options.scratch.clone(), ..Work::default() }
+        Work { cancelled: self.stopped.child_token(), scratch: self.options.scratch.clone(), ..Work::default() }
     }
 
     /// Blocks.

@@ -5,6 +5,8 @@ use std::time::Duration;
 /// Between uploads of a group's log. With one failed upload and a change of leader, the backup still lags by less than
 /// a minute. A shorter one would cost more requests, which S3 services bill.
 pub const UPLOAD_INTERVAL: Duration = Duration::from_secs(15);
+/// How long a stopping node, or `backup off`, waits for the last upload. Docker kills a container after ten seconds.
+pub const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Between checks of the settings and of this node's leaderships.
 pub const SUPERVISE_INTERVAL: Duration = Duration::from_millis(250);
 /// Between checkpoints while nothing changes. They also show that the target is still there.

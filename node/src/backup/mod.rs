@@ -15,7 +15,6 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use tokio::runtime::Handle;
-use tokio_util::sync::CancellationToken;
 
 /// Temporary rows, in the data directory.
 pub const SCRATCH: &str = "scratch";
@@ -33,13 +32,13 @@ pub fn connect(target: &BackupTarget, runtime: &Handle) -> Result<Arc<dyn Target
 }
 
 /// This node's part of the backup.
-pub async fn service(cluster: &Cluster, clock: Arc<dyn Clock>, data: &Path, stop: CancellationToken) -> Backup {
+pub async fn service(cluster: &Cluster, clock: Arc<dyn Clock>, data: &Path) -> Backup {
     let (scratch, runtime) = (data.join(SCRATCH), Handle::current());
     if let Some(error) = tokio::fs::remove_dir_all(&scratch).await.err().filter(|error| !is_absent(error)) {
         tracing::warn!(path = %scratch.display(), %error, "failed to remove temporary files");
     }
     let connector = Arc::new(move |target: &BackupTarget| connect(target, &runtime));
-    Backup::new(cluster.clone(), clock, Options { connector, scratch: Some(scratch), interval: UPLOAD_INTERVAL, stop })
+    Backup::new(cluster.clone(), clock, Options { connector, scratch: Some(scratch), interval: UPLOAD_INTERVAL })
 }
 
 fn is_absent(error: &io::Error) -> bool {

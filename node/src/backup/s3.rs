@@ -111,6 +111,7 @@ fn explain(error: object_store::Error) -> io::Error {
     let cause = causes.last().map(ToString::to_string).unwrap_or_default();
     let element = |name: &str| Some(cause.split_once(&format!("<{name}>"))?.1.split_once('<')?.0.to_owned());
     let text = match (element("Code"), element("Message")) {
+        (Some(code), _) if code == "AuthorizationHeaderMalformed" => format!("{code}: check --region"),
         (Some(code), message) => format!("{code}: {}", message.unwrap_or_default()),
         (None, _) => cause.lines().next().unwrap_or_default().to_owned(),
     };

@@ -254,7 +254,7 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, tls: Tls) -> Res
     };
     let stop = CancellationToken::new();
     Ok(Services {
-        backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data, stop.clone()).await,
+        backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
         cluster,
         directory,
         passwords,
@@ -398,6 +398,7 @@ fn start_background(services: &Services, files: &CertificateFiles) {
 async fn stop(node: Node) -> Result<(), BootError> {
     let Node { store, services, running } = node;
     tokio::join!(running.network.stop(), running.queue.stop());
+    services.backup.stop().await;
     services.tasks.close();
     if tokio::time::timeout(STOP_TIMEOUT, services.tasks.wait()).await.is_err() {
         tracing::warn!(tasks = services.tasks.len(), "background tasks did not stop in time, aborting them");

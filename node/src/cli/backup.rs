@@ -16,7 +16,12 @@ use std::path::Path;
 pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
     match arguments {
         Arguments::Set { target, access, every, keep } => set(data, backup_access::read(target, access)?, every, keep),
-        Arguments::Off => on_node(data, BackupCommand::Off).map(|_| Exit::Done),
+        Arguments::Off => match on_node(data, BackupCommand::Off)? {
+            BackupReply::Off(Some(reason)) => {
+                Ok(tell(&format!("warning: the last changes are not saved: {reason}"), Exit::Done))
+            }
+            _ => Ok(Exit::Done),
+        },
         Arguments::Now { snapshot, full, listing } => {
             show(on_node(data, BackupCommand::Now { snapshot, full })?, listing)
         }
@@ -102,14 +107,19 @@ fn row(BackupItem { generation, from, until, size }: BackupItem) -> Vec<String> 
     vec![generation.to_string(), from, until, size.objects.to_string(), HumanBytes(size.bytes).to_string()]
 }
 
-fn verdict(BackupVerified { bodies, bytes, problems }: &BackupVerified) -> String {
+fn verdict(verified: &BackupVerified) -> String {
+    let BackupVerified { bodies, bytes, problems, .. } = verified;
     let lines: String = problems.iter().map(|problem| format!("{}\n", printable(problem))).collect();
-    let end = match problems.len() as u64 {
-        0 => "no problems".to_owned(),
-        found => format!(
-            "{}; to save everything again, run: mailnode backup now --full",
-            count(found, "problem", "problems")
-        ),
+    let advice = match (verified.damaged_generations.is_empty(), verified.newest_is_sound) {
+        (true, _) => "",
+        (false, true) => "The newest generation is sound. The damaged ones stay until they expire or are pruned.\n",
+        (false, false) => "To save everything again, run: mailnode backup now --full\n",
     };
-    format!("{lines}checked {}, {}: {end}\n", count(*bodies, "message", "messages"), HumanBytes(*bytes))
+    let found =
+        if problems.is_empty() { "no problems".into() } else { count(problems.len() as u64, "problem", "problems") };
+    format!(
+        "{lines}checked {}, {}: {found}\n{advice}",
+        count(*bodies, "stored body", "stored bodies"),
+        HumanBytes(*bytes)
+    )
 }

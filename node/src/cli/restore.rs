@@ -58,7 +58,12 @@ fn everything(data: &Path, access: &BackupAccess, options: RestoreOptions, how: 
             restoring.clear()?;
         }
         restoring.finish()?;
-        filled
+        filled.map_err(|error| match error {
+            BackupError::Unavailable(reason) => {
+                BackupError::Unavailable(format!("nothing was restored into {}: {reason}", data.display()))
+            }
+            other => other,
+        })
     });
     if restored.is_err() && !existed {
         let _ = std::fs::remove_dir(data);

@@ -10,6 +10,7 @@ fn what_an_account_lacks_comes_back_once() {
     append(&mut imap, "Work/Bills", "\\Flagged paid", &letter("bill", 100_000));
     append(&mut imap, "INBOX", "\\Seen", &letter("deleted", 100));
     append(&mut imap, "INBOX", "", &letter("moved", 100));
+    append(&mut imap, "Sent", "", &letter("deleted", 100));
     shell.run("live", "backup set target --key-file key").ok();
     let moment = shell.save();
     append(&mut imap, "INBOX", "\\Answered", &letter("later", 100));
@@ -27,14 +28,15 @@ fn what_an_account_lacks_comes_back_once() {
         let report = shell.json("live", &format!("restore target --account Ann@example.org{more}"));
         ["accounts", "folders", "messages"].map(|field| report[field].as_u64().unwrap())
     };
-    assert_eq!(restore(" --dry-run"), [0, 1, 3]);
+    assert_eq!(restore(" --dry-run"), [0, 1, 2]);
     assert_eq!(restore(&format!(" --at {moment}")), [0, 1, 2]);
     assert_eq!([restore(""), restore("")], [[0, 0, 1], [0, 0, 0]]);
     assert_eq!(all(&mut imap), expected);
 
     shell.run("live", &format!("account remove {ANN} --yes --wait")).ok();
     shell.save();
-    assert_eq!(restore("")[2], 4);
+    assert_eq!(shell.json("live", "undelete --list")[0]["address"], ANN);
+    assert_eq!(restore("")[2], 5);
     assert_eq!(all(&mut login(&node, ANN)), expected);
 
     shell.run("live", &format!("account remove {ANN} --yes")).ok();

@@ -51,8 +51,27 @@ fn a_wrong_key_or_a_bad_object_restores_nothing() {
     let mut imap = login(&rest, ANN);
     imap.ok("SELECT INBOX").unwrap();
     assert!(imap.ok("FETCH 1 BODY[]").unwrap().text().contains("Subject: first"));
+    shell.run("rest", &format!("{RESTORE} --account {ANN}")).ok();
+    assert_eq!(content(&mut imap, "INBOX").len(), 2, "a sound backup repairs the rest");
     let _other = shell.start("other");
     shell.fails("other", "backup set copy --key-file key", 1, "holds the backup of another cluster");
+}
+
+#[test]
+fn a_damaged_generation_is_reported_and_replaces_no_older_one() {
+    let shell = Shell::new(None);
+    let (node, mut imap) = shell.start_live();
+    append(&mut imap, "INBOX", "", &letter("first", 100));
+    shell.run("live", "backup set target --key-file key").ok();
+    shell.save();
+    shell.run("live", "backup now --full").ok();
+    flip(files(&shell.path("target")).iter().rfind(|path| path.parent().unwrap().ends_with("packs")).unwrap());
+    shell.fails("live", "backup prune --keep 0s", 1, "older data is not pruned");
+    shell.fails("live", "backup verify", 1, "backup now --full");
+    assert!(shell.run("live", "status").ok().contains("the backup is damaged"));
+    append(&mut imap, "INBOX", "", &letter("just-before-the-stop", 100));
+    let expected = if node.stop().1.contains("not in the backup yet") { "restored" } else { "and 2 messages" };
+    shell.fails("salvaged", &format!("{RESTORE} --skip-damaged"), 1, expected);
 }
 
 #[test]

@@ -38,7 +38,7 @@ pub enum BackupCommand {
         /// The retention; `None` leaves it.
         keep_seconds: Option<u64>,
     },
-    /// Stops it. The target keeps its content and the cluster the key.
+    /// Saves the last changes and stops it. The target keeps its content and the cluster the key.
     Off,
     /// Waits until everything acknowledged is saved.
     Now {
@@ -128,8 +128,8 @@ pub enum BackupReply {
         /// Transferred by this node so far.
         bytes: u64,
     },
-    /// Done.
-    Done,
+    /// The backup is off; with the reason, if the last changes could not be saved.
+    Off(Option<String>),
     /// The backup is set.
     Set {
         /// A key that was generated; it is never shown again.
@@ -193,6 +193,10 @@ pub struct BackupVerified {
     pub bodies: u64,
     /// Their size before compression.
     pub bytes: u64,
+    /// The generations that have problems.
+    pub damaged_generations: Vec<u64>,
+    /// Whether the newest is complete and has none.
+    pub newest_is_sound: bool,
     /// Empty when the backup is sound.
     pub problems: Vec<String>,
 }
@@ -200,7 +204,7 @@ pub struct BackupVerified {
 /// What a restore did.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RestoreReport {
-    /// Everything acknowledged before is restored; `None` when the checkpoint is lost.
+    /// Everything acknowledged before is restored; `None` when there are problems.
     pub until: Option<String>,
     /// Accounts that were created.
     pub accounts: u64,

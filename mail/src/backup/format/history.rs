@@ -1,8 +1,8 @@
 //! What a backup holds, from the names of its objects: generations, their checkpoints, and each group's chains.
 
-use super::objects::{Checkpoint, Kind, Name};
+use super::objects::{Checkpoint, Kind, Location, Manifest, Name, Segment};
 use super::repository::{GroupObjects, Repository};
-use crate::backup::error::{BackupError, Result};
+use crate::backup::error::{BackupError, Result, unless_damaged};
 use model::{GroupId, UnixMillis, codec};
 
 /// The backup of one unbroken history of the logs. A recovery or a restore starts another.
@@ -83,6 +83,24 @@ impl Generation {
     }
 }
 
+impl GroupObjects {
+    /// Searches the locations in all readable objects: first those of the catalogs,
+    /// which have most bodies, then those of the log, each from the newest on.
+    pub fn find_location(&self, mut is_wanted: impl FnMut(Location) -> Result<bool>) -> Result<Option<Location>> {
+        let newest_first = |kind| Ok::<Vec<Name>, BackupError>(self.list(kind)?.into_keys().rev().collect());
+        let (catalogs, segments) = (newest_first(Kind::Catalog)?, newest_first(Kind::Log)?);
+        let of_log = self.get_all(Kind::Log, &segments).map(|read| read.map(|segment: Segment| segment.bodies));
+        for catalog in self.get_all(Kind::Catalog, &catalogs).chain(of_log) {
+            for location in unless_damaged(catalog)?.into_iter().flatten() {
+                if is_wanted(location)? {
+                    return Ok(Some(location));
+                }
+            }
+        }
+        Ok(None)
+    }
+}
+
 /// The snapshots and segments of a group, each by log index.
 pub struct History {
     pub snapshots: Vec<Name>,
@@ -132,7 +150,7 @@ impl History {
     /// Fails if `chain` ends because a segment is missing. `saved` is the group's last entry by the checkpoint.
     pub fn check_end(&self, objects: &GroupObjects, chain: &Chain, saved: u64) -> Result<()> {
         let expected = match self.after(chain) {
-            Some(next) => objects.get::<super::objects::Manifest>(Kind::Snapshot, next)?.log_until,
+            Some(next) => objects.get::<Manifest>(Kind::Snapshot, next)?.log_until,
             None => self.segments.iter().map(|segment| segment.number).fold(saved, u64::max),
         };
         if chain.end() < expected { Err(objects.missing(Kind::Log, chain.end())) } else { Ok(()) }

@@ -166,19 +166,6 @@ impl Follower for Mail {
 }
 
 impl Mail {
-    /// The key of the one record to restore for each message that was deleted, by its hash. It is empty if the account
-    /// had the message again at the end.
-    pub fn deleted_copies(&self, mut keys: Scratch) -> Result<Scratch> {
-        scan::<BackupError>(&self.messages, &[], |key, value| {
-            let message: Message = codec::decode(value)?;
-            if keys.get(&message.hash.0)?.is_none_or(|known| !known.is_empty()) {
-                keys.put(&message.hash.0, if self.is_deleted(&message) { key } else { &[] });
-            }
-            Ok(())
-        })?;
-        Ok(keys)
-    }
-
     pub fn is_deleted(&self, message: &Message) -> bool {
         message.is_expunged || self.folders.get(&message.folder).is_some_and(|folder| folder.is_deleted)
     }

@@ -2,17 +2,18 @@
 
 use super::point::RestorePoint;
 use super::replay::{Replay, describe, each_body};
-use crate::backup::error::{BackupError, Result};
-use crate::backup::format::{Location, PackReader, Repository};
+use crate::backup::error::{BackupError, Problems, Result, unless_damaged};
+use crate::backup::format::{GroupObjects, Location, PackReader, Repository};
 use crate::backup::settings::{Settings, State};
 use crate::time::rfc3339;
 use cluster::Clock;
 use mail_api::admin::{BackupTarget, RestoreReport};
 use model::directory::view;
 use model::queue::{self, HELD};
-use model::{GroupId, Outcome, Touch, Txn, UnixMillis, codec};
-use storage::Store;
+use model::{GroupId, Outcome, Read, Touch, Txn, UnixMillis, codec};
+use std::sync::Arc;
 use storage::snapshot::scan;
+use storage::{Bodies, Store};
 
 /// Fills `store`, which must be closed afterwards, or discarded after an error. `target` describes `repository`.
 ///
@@ -40,9 +41,12 @@ pub fn restore_cluster(
     let command = settings.command(&directory.rows)?;
     model::directory::apply(&mut directory.rows, clock.now(), &command, &mut Outcome::default())?;
     cluster::restore::import(store, node, GroupId::DIRECTORY, &directory.rows, directory.index)?;
-    drop(directory);
     for shard in GroupId::shards().take(point.checkpoint.groups.len() - 1) {
+        let problems = point.findings.problems.count();
         let mut replay = point.replay(shard)?;
+        if point.findings.problems.count() > problems {
+            name_accounts(&directory.rows, shard, &mut point.findings.problems)?;
+        }
         report.held += hold_queue(&mut replay.rows, &mut point, clock.now())?;
         report.messages += fetch_bodies(&replay, &mut point, shard, store)?;
         cluster::restore::import(store, node, shard, &replay.rows, replay.index)?;
@@ -84,16 +88,11 @@ fn fetch_bodies(replay: &Replay, point: &mut RestorePoint, shard: GroupId, store
     let mut packs = PackReader::new(&objects);
     scan::<BackupError>(&sorted, &[], |_, location| {
         let location: Location = codec::decode(location)?;
-        if !bodies.contains(&location.hash)? {
-            let mut body = bodies.stage();
-            match point.findings.survive(packs.read(location, |piece| Ok(body.write(piece)?)))? {
-                Some(()) => body.finish_in_place()?,
-                None => is_whole = false,
-            }
-        }
+        is_whole &= point.findings.survive(place(&bodies, &mut packs, location))?.is_some();
         Ok(())
     })?;
     if !is_whole {
+        salvage(replay, &objects, &bodies)?;
         each_body(shard, &replay.rows, |touch, hash, _| {
             if !bodies.contains(&hash)? {
                 messages -= u64::from(matches!(touch, Touch::Message(..)));
@@ -103,4 +102,41 @@ fn fetch_bodies(replay: &Replay, point: &mut RestorePoint, shard: GroupId, store
         })?;
     }
     Ok(messages)
+}
+
+fn place(bodies: &Arc<Bodies>, packs: &mut PackReader, location: Location) -> Result<()> {
+    if !bodies.contains(&location.hash)? {
+        let mut body = bodies.stage();
+        packs.read(location, |piece| Ok(body.write(piece)?))?;
+        body.finish_in_place()?;
+    }
+    Ok(())
+}
+
+/// Looks for the bodies that are still absent in the other uploads of all generations.
+fn salvage(replay: &Replay, GroupObjects { repository, group, .. }: &GroupObjects, bodies: &Arc<Bodies>) -> Result<()> {
+    let mut absent = repository.scratch();
+    each_body(*group, &replay.rows, |_, hash, _| {
+        if !bodies.contains(&hash)? {
+            absent.put(&hash.0, &[]);
+        }
+        Ok(())
+    })?;
+    for objects in repository.generations()?.iter().rev().map(|generation| generation.group(*group)) {
+        let mut packs = PackReader::new(&objects);
+        objects.find_location(|location| {
+            if absent.get(&location.hash.0)?.is_some() {
+                unless_damaged(place(bodies, &mut packs, location))?;
+            }
+            Ok(false)
+        })?;
+    }
+    Ok(())
+}
+
+/// Names the accounts of a shard whose rows are incomplete.
+fn name_accounts(directory: &dyn Read, shard: GroupId, problems: &mut Problems) -> Result<()> {
+    let accounts = view::accounts(directory)?.into_iter().filter(|(_, row)| row.shard == shard);
+    accounts.for_each(|(_, row)| problems.add(format!("{} is in {shard} and may lack mail", row.address)));
+    Ok(())
 }

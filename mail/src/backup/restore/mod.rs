@@ -4,6 +4,7 @@
 mod account;
 mod account_history;
 mod account_objects;
+mod account_plan;
 mod cluster;
 mod point;
 mod replay;

@@ -109,7 +109,9 @@ impl RestorePoint {
 
     /// Adds the moment and the findings to a report.
     pub(super) fn finish(self, report: RestoreReport) -> RestoreReport {
-        let until = Some(self.complete_until()).filter(|until| *until > 0).map(rfc3339_millis);
+        let until = Some(self.complete_until())
+            .filter(|until| *until > 0 && self.findings.problems.count() == 0)
+            .map(rfc3339_millis);
         let Findings { problems, notes, .. } = self.findings;
         RestoreReport { until, problems: problems.into_lines(), notes: notes.into_lines(), ..report }
     }

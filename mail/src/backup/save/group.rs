@@ -2,7 +2,7 @@
 
 use super::snapshot::Uploader;
 use super::{Context, segment};
-use crate::backup::error::{BackupError, Problems, Result};
+use crate::backup::error::{BackupError, Result, unless_damaged};
 use crate::backup::format::{GroupObjects, History, Kind, Manifest, Name, SavedGroup, Upload};
 use crate::backup::progress::{Job, Saved};
 use crate::limits::backup::{SEGMENTS_PER_SNAPSHOT_MAX, SNAPSHOT_RETRY_MS, UNREADABLE_RETRY_MS};
@@ -146,7 +146,7 @@ impl Saver {
         let find = move || {
             context.check_target()?;
             let Some(chain) = History::read(&objects)?.newest() else { return Ok(Head::default()) };
-            let manifest = Problems::default().tolerate(objects.get::<Manifest>(Kind::Snapshot, chain.snapshot))?;
+            let manifest = unless_damaged(objects.get::<Manifest>(Kind::Snapshot, chain.snapshot))?;
             let saved = Saved {
                 indexes: SavedGroup { snapshot: chain.snapshot.upload.index, log: chain.end() },
                 snapshot_at: chain.snapshot.number,

@@ -9,7 +9,7 @@ mod supervisor;
 
 pub use supervisor::supervise;
 
-use super::error::{BackupError, Result};
+use super::error::{BackupError, Result, unless_damaged};
 use super::format::Repository;
 use super::service::Backup;
 use super::settings::Settings;
@@ -25,8 +25,10 @@ struct Context {
 impl Context {
     /// Checks that the target holds this cluster's backup, and that no other cluster continues it. Blocks.
     fn check_target(&self) -> Result<()> {
-        let url = &self.repository.url;
-        let problem = if self.repository.probe()?.as_ref() != Some(&self.settings.id) {
+        let (url, header) = (&self.repository.url, unless_damaged(self.repository.probe())?);
+        let problem = if header.is_none() {
+            "has lost its header. To write it again"
+        } else if header.flatten().as_ref() != Some(&self.settings.id) {
             "does not hold this cluster's backup; a directory must be mounted and shared by all nodes. To start over"
         } else if self.repository.generations()?.last().is_some_and(|newest| newest.id > self.settings.generation) {
             "was taken over by a restored or recovered copy of this cluster. To take it back"

@@ -1,7 +1,7 @@
 //! Uploads a group's rows, and those of their bodies that the backup lacks. Bodies in packs that are tiny or mostly
 //! dead are uploaded again, so that those packs expire. Blocks.
 
-use crate::backup::error::{BackupError, Problems, Result};
+use crate::backup::error::{BackupError, Result, unless_damaged};
 use crate::backup::format::{Catalog, GroupObjects, History, Kind, Location, Manifest, Name};
 use crate::backup::format::{PackWriter, Rows, Segment, Upload};
 use crate::backup::restore::{Locations, each_body};
@@ -100,14 +100,14 @@ impl Uploader<'_> {
     /// The bodies of the newest snapshot, of the log since, and of interrupted snapshots since: a prune keeps them all.
     /// Those whose objects are lost are left out, and so uploaded again.
     fn known_bodies(&self, stored: &BTreeMap<Name, u64>) -> Result<Locations> {
-        let (mut known, mut ignored) = (Locations::new(&self.objects.repository), Problems::default());
+        let mut known = Locations::new(&self.objects.repository);
         let newest = History::read(self.objects)?.newest();
         let (since, segments) = newest.map_or((0, Vec::new()), |chain| (chain.snapshot.upload.index, chain.segments));
         let mut catalogs: Vec<Name> = self.objects.list(Kind::Catalog)?.into_keys().collect();
         catalogs.retain(|name| name.upload.index >= since);
         let of_log = self.objects.get_all(Kind::Log, &segments).map(|read| read.map(|segment: Segment| segment.bodies));
         for catalog in of_log.chain(self.objects.get_all(Kind::Catalog, &catalogs)) {
-            let locations = ignored.tolerate(catalog)?.into_iter().flatten();
+            let locations = unless_damaged(catalog)?.into_iter().flatten();
             known.add(locations.filter(|location| location.extents().all(|(pack, _)| stored.contains_key(&pack))));
         }
         Ok(known)

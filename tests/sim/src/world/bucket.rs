@@ -27,7 +27,7 @@ pub struct Bucket {
 pub fn start(bucket: Option<Arc<Bucket>>, proposer: &Proposer) -> (Backup, DropGuard) {
     let (stop, runs) = (CancellationToken::new(), bucket.is_some());
     let connector = Arc::new(move |_: &_| Ok(bucket.clone().ok_or("this seed has no bucket")? as Arc<dyn Target>));
-    let options = Options { connector, scratch: None, interval: UPLOAD_INTERVAL, stop: stop.clone() };
+    let options = Options { connector, scratch: None, interval: UPLOAD_INTERVAL };
     let backup = Backup::new(proposer.cluster.clone(), proposer.clock.clone(), options);
     if runs {
         spawn(stop.clone().run_until_cancelled_owned(backup.clone().run()));
