@@ -19,9 +19,9 @@ import socket
 import statistics
 import subprocess
 import tempfile
+import threading
 import time
-from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
@@ -60,8 +60,20 @@ def set_backup(node: Node) -> Path:
     return target
 
 
-def deliver(node: Node, messages: list[bytes]) -> None:
-    def send(user: int) -> None:
+def side_by_side(count: int, work: Callable[[int], int]) -> int:
+    """The sum of the results. `concurrent.futures` would import the queue.py beside this file."""
+    results: list[int] = []
+    threads = [threading.Thread(target=lambda n: results.append(work(n)), args=(number,)) for number in range(count)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    assert len(results) == count
+    return sum(results)
+
+
+def deliver(node: Node, messages: list[bytes]) -> int:
+    def send(user: int) -> int:
         with smtplib.SMTP("127.0.0.1", node.port(25), "client.test") as client:
             client.ehlo()
             assert client.sock
@@ -72,9 +84,9 @@ def deliver(node: Node, messages: list[bytes]) -> None:
                 client.docmd("DATA")
                 client.send(message)
                 assert client.getreply()[0] == 250
+        return len(messages[user::USERS])
 
-    with ThreadPoolExecutor(USERS) as pool:
-        list(pool.map(send, range(USERS)))
+    return side_by_side(USERS, send)
 
 
 def fetch_all(session: imaplib.IMAP4) -> int:
@@ -92,9 +104,8 @@ def download_mb_per_s(node: Node, first_user: int) -> float:
     for user, session in enumerate(sessions, first_user):
         session.login(f"u{user}@bench.test", PASSWORD)
         session.select("INBOX", readonly=True)
-    with ThreadPoolExecutor(len(sessions)) as pool:
-        begun = time.monotonic()
-        return sum(pool.map(fetch_all, sessions)) / (time.monotonic() - begun) / 1e6
+    begun = time.monotonic()
+    return side_by_side(len(sessions), lambda number: fetch_all(sessions[number])) / (time.monotonic() - begun) / 1e6
 
 
 def megabytes(directory: Path) -> float:
@@ -127,8 +138,7 @@ def accept(binary: str, messages: list[bytes], has_backup: bool) -> tuple[float,
         os.sync()
         begun, accepted, age = time.monotonic(), 0, 0
         while time.monotonic() - begun < ROUND_S:
-            deliver(node, messages)
-            accepted += len(messages)
+            accepted += deliver(node, messages)
             age = max(age, (json.loads(node.cli("status", "--json"))["backup"] or {}).get("age_seconds", 0))
         # What was accepted is saved within the measured time.
         if has_backup:
