@@ -13,13 +13,21 @@ seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"
 failed=0
 
+# violations FAULT: those of the first seed that has any. Replicas whose logs a fault has forked can resend entries for
+# many minutes, so a seed that does not end soon is passed over.
+violations() {
+    for seed in $(seq 0 $((seeds - 1))); do
+        timeout 20 "$sim" --seed "$seed" --plant "$1" 2>&1 | grep '^seed [0-9]*:' && return
+    done
+}
+
 "$sim" --seeds "0..$control" >&2 &
 unplanted=$!
 
 echo '| fault | seeds until it was caught | what spoke |'
 echo '|---|---|---|'
 for fault in $("$sim" --faults); do
-    if told=$("$sim" --seeds "0..$seeds" --plant "$fault" 2>&1); then
+    if ! told=$(violations "$fault"); then
         echo "| $fault | not within $seeds | |"
         failed=1
     else
