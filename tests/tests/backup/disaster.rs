@@ -127,7 +127,9 @@ fn all_nodes_are_lost_and_every_saved_message_returns() {
     let queue = || shell.json("new", "queue list").as_array().unwrap().clone();
     assert!(queue().iter().all(|message| message["held"] == true), "{:?}", queue());
     shell.run("new", "queue release --all").ok();
-    wait_until("local mail has left the queue", PATIENCE, || !json!(queue()).to_string().contains(ANN));
+    wait_until("local mail has left the queue", PATIENCE, || {
+        queue().iter().all(|message| message.to_string().contains("far@example.net"))
+    });
     for user in USERS {
         let found = subjects(&node, user);
         let missing: Vec<_> = saved.iter().filter(|(to, subject)| *to == user && !found.contains(subject)).collect();
