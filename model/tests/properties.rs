@@ -18,8 +18,8 @@ fn marks(shard: &Group) -> BTreeMap<FolderId, (u32, u64, u32)> {
     folders.into_iter().map(|f| (f.id, (f.row.uidnext, f.row.highest_modseq, f.row.uidvalidity))).collect()
 }
 
-/// A folder that `has_kept_uids` of another server has gaps that no message ever filled.
-fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow, has_kept_uids: bool) {
+/// A folder that kept the UIDs of another server, or was recovered, `has_gaps` that no message ever filled.
+fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow, has_gaps: bool) {
     let states = view::states(&shard.rows, ANN, id).unwrap();
     let unseen = states.iter().filter(|s| !s.flags.contains(Flags::SEEN)).count() as u64;
     let deleted = states.iter().filter(|s| s.flags.contains(Flags::DELETED)).count() as u64;
@@ -35,7 +35,7 @@ fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow, has_kept_uids
     let everything = view::changes_since(&shard.rows, ANN, id, 0).unwrap().unwrap();
     assert_eq!(everything.changed, states, "the change index names exactly the messages there are");
     assert!(states.iter().all(|state| !everything.vanished.contains(state.uid)));
-    if !has_kept_uids {
+    if !has_gaps {
         assert_eq!(everything.vanished.len() + states.len() as u64, u64::from(row.uidnext) - 1, "no UID is forgotten");
     }
 }
@@ -91,12 +91,12 @@ proptest! {
         // Most logs are of the current format throughout; the others rise to it from format 1.
         let start = || if upgraded_at.is_some() { Group::first_shard() } else { Group::shard() };
         let (mut one, mut two) = (start(), start());
-        let (mut last, mut kept_uids) = (marks(&one), BTreeSet::new());
+        let (mut last, mut with_gaps) = (marks(&one), BTreeSet::new());
         for (at, command) in (0..).zip(commands) {
             let format = upgraded_at.filter(|end| at < *end).map_or(FORMAT, |end| 1 + at * (FORMAT - 1) / end);
             let is_adoption = matches!(command, MailboxCommand::Adopt { .. });
             if let MailboxCommand::AppendAt { folder, .. } = command {
-                kept_uids.insert(folder);
+                with_gaps.insert(folder);
             }
             let is_resync = matches!(command, MailboxCommand::Resync { .. });
             let command = with_retained_ids(&one, command);
@@ -106,10 +106,11 @@ proptest! {
             let outcome = one.apply_entry(&entry);
             prop_assert_eq!(&outcome, &two.apply_entry(&entry));
             if is_adoption && let Reply::Folder { folder, .. } = outcome.reply {
-                kept_uids.insert(folder);
+                with_gaps.insert(folder);
                 last.remove(&folder);
             }
             let now = marks(&one);
+            with_gaps.extend(now.keys().filter(|_| is_resync));
             for (folder, (uidnext, modseq, uidvalidity)) in &last {
                 if let Some(after) = now.get(folder) {
                     prop_assert!(after.0 >= *uidnext && after.1 >= *modseq, "I6");
@@ -120,7 +121,7 @@ proptest! {
         }
         prop_assert_eq!(one.rows.rows(), two.rows.rows(), "I3");
         for folder in view::folders(&one.rows, ANN).unwrap() {
-            check_folder(&one, folder.id, &folder.row, kept_uids.contains(&folder.id));
+            check_folder(&one, folder.id, &folder.row, with_gaps.contains(&folder.id));
         }
         check_held_bodies(&one);
     }

@@ -146,7 +146,7 @@ fn a_removed_account_returns_but_not_to_the_next_owner_of_its_address() {
     node.add_account(ANN, PASSWORD);
     assert_eq!(subjects(&node, &[]), NOTHING);
     let note = String::from_utf8(node.cli(&["undelete", ANN]).stderr).unwrap();
-    let id = note.split_once("--removed ").unwrap().1.trim();
+    let id = note.split_once("--removed ").unwrap().1.lines().next().unwrap();
     let restored = undelete(&node, &[ANN, "--removed", id, "--into", "former@example.org"]);
     assert_eq!((count("former@example.org", &restored["password"]), count(ANN, &PASSWORD.into())), (Some(1), Some(0)));
 

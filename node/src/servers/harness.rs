@@ -174,6 +174,8 @@ impl Node {
 
     /// Takes every body off the disk, as a replica that goes does; the rows stay.
     pub fn lose_bodies(&self) {
+        // Their other names would repair them.
+        std::fs::rename(self.data.path().join("data/mail"), self.data.path().join("lost")).unwrap();
         for folder in std::fs::read_dir(self.data.path().join("data/bodies")).unwrap() {
             for body in std::fs::read_dir(folder.unwrap().path()).unwrap() {
                 std::fs::remove_file(body.unwrap().path()).unwrap();
