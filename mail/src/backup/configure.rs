@@ -85,7 +85,18 @@ impl Backup {
     /// Writes the header, which also tries the target, and decides whether the generation continues. Blocks.
     fn claim(&self, mut settings: Settings, before: Option<Settings>, work: Work) -> Result<Settings> {
         let repository = self.connect(&settings.target, settings.key.clone(), work)?;
-        if let Some(newest) = repository.generations()?.pop() {
+        let newest = repository.generations()?.pop();
+        // A generation that was started a moment ago has no objects yet.
+        let is_starting = |before: &&Settings| {
+            (before.state, &before.target) == (State::On, &settings.target)
+                && newest.as_ref().is_none_or(|newest| newest.id < before.generation)
+                && !self.progress.borrow().is_complete(before.generation)
+        };
+        if let Some(before) = before.as_ref().filter(is_starting)
+            && repository.probe() == Ok(Some(settings.id.clone()))
+        {
+            settings.generation = before.generation;
+        } else if let Some(newest) = newest {
             let is_ours = match repository.probe() {
                 Ok(id) => id.as_ref() == Some(&settings.id),
                 Err(BackupError::Refused(_)) if before.is_none() => false,

@@ -80,6 +80,11 @@ impl Progress {
         }
     }
 
+    /// Whether a generation is known to have a checkpoint.
+    pub fn is_complete(&self, generation: UnixMillis) -> bool {
+        self.generation == generation && self.checkpoint.is_some()
+    }
+
     /// Everything acknowledged before this time can be restored.
     pub fn saved_until(&self) -> Option<UnixMillis> {
         let checkpoint = self.checkpoint?;

@@ -20,6 +20,11 @@ fn every_moment_is_restored_until_it_is_pruned(shell: &Shell, target: &str) {
     let moment = chrono::Utc::now().to_rfc3339();
     wait_until("a later millisecond", PATIENCE, || chrono::Utc::now().to_rfc3339()[..23] != moment[..23]);
     expunge(&mut imap, "INBOX", "1:2");
+    assert_eq!(
+        shell.json("live", "backup list").as_array().unwrap().len(),
+        1,
+        "setting it twice starts one generation"
+    );
     let size = || shell.json("live", "backup list")[0]["bytes"].as_u64().unwrap() as usize;
     shell.save();
     let before = size();
