@@ -131,12 +131,16 @@ fn a_node_whose_port_is_taken_does_not_join() {
 
 /// Everything below that others could open.
 fn open_to_others(path: &Path, found: &mut Vec<String>) {
-    let meta = fs::symlink_metadata(path).unwrap();
+    // The node renames and removes files meanwhile.
+    let meta = match fs::symlink_metadata(path) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return,
+        meta => meta.unwrap(),
+    };
     if !meta.is_symlink() && meta.permissions().mode() & 0o077 != 0 {
         found.push(format!("{} {:o}", path.display(), meta.permissions().mode()));
     }
     if meta.is_dir() {
-        fs::read_dir(path).unwrap().for_each(|entry| open_to_others(&entry.unwrap().path(), found));
+        fs::read_dir(path).into_iter().flatten().flatten().for_each(|entry| open_to_others(&entry.path(), found));
     }
 }
 
