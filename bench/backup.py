@@ -129,9 +129,9 @@ def size_and_increment(node: Node, more: list[bytes]) -> None:
     report("backup now, s", incremental=time.monotonic() - begun, first=first)
 
 
-def accept(binary: str, messages: list[bytes], has_backup: bool) -> tuple[float, int]:
+def accept(binary: str, directory: str, messages: list[bytes], has_backup: bool) -> tuple[float, int]:
     """Messages per second at full speed, and the greatest age of the backup meanwhile."""
-    with tempfile.TemporaryDirectory() as directory, started(binary, directory, 0) as node:
+    with started(binary, directory, 2 + has_backup) as node:
         if has_backup:
             set_backup(node)
             node.cli("backup", "now")
@@ -149,16 +149,18 @@ def accept(binary: str, messages: list[bytes], has_backup: bool) -> tuple[float,
 def measure_mail(options: argparse.Namespace) -> None:
     messages = [path.read_bytes().replace(b"\n.", b"\n..") + b".\r\n" for path in sorted(options.mail.iterdir())]
     percent = len(messages) // 101
-    with tempfile.TemporaryDirectory() as directory, started(options.binary, directory, 0) as node:
-        with started(options.old, directory, 1) as old:
-            for each in (node, old):
-                deliver(each, messages[:-percent])
-            os.sync()
-            rounds = [[download_mb_per_s(each, user) for each in (node, old)] for user in range(0, USERS, 4)]
-        verified, unverified = map(statistics.median, zip(*rounds))
-        report("download, MB/s", verified=verified, unverified=unverified)
-        size_and_increment(node, messages[-percent:])
-    (off, _), (on, age) = map(partial(accept, options.binary, messages), (False, True))
+    # Nothing is removed between rounds: ext4 creates files slowly among inodes that it has just freed.
+    with tempfile.TemporaryDirectory() as directory:
+        with started(options.binary, directory, 0) as node:
+            with started(options.old, directory, 1) as old:
+                for each in (node, old):
+                    deliver(each, messages[:-percent])
+                os.sync()
+                rounds = [[download_mb_per_s(each, user) for each in (node, old)] for user in range(0, USERS, 4)]
+            verified, unverified = map(statistics.median, zip(*rounds))
+            report("download, MB/s", verified=verified, unverified=unverified)
+            size_and_increment(node, messages[-percent:])
+        (off, _), (on, age) = map(partial(accept, options.binary, directory, messages), (False, True))
     report("accepted per second", with_backup=on, without=off, greatest_age_s=age)
 
 
