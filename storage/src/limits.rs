@@ -44,6 +44,8 @@ pub const REOPEN_BYTES: u64 = 16 * 1024 * 1024;
 pub const SNAPSHOT_CHUNK_BYTES_MAX: usize = 1024 * 1024;
 /// Names on disk that a restore creates per batch of rows: under a megabyte of memory.
 pub const IMPORT_NAMES_PER_BATCH: usize = 1_000;
+/// Write buffers that a restore fills before it flushes them, in bytes. Its rows come sorted, so more would gain little.
+pub const IMPORT_BUFFER_BYTES: u64 = 16 * 1024 * 1024;
 /// Temporary rows kept in memory, in bytes; also the write buffer and the cache of those that have spilled to disk.
 pub const SCRATCH_BUFFER_BYTES: usize = 2 * 1024 * 1024;
 /// Memory of a temporary row beside its key and value, in bytes: two allocations and their share of a tree node.

@@ -27,6 +27,8 @@ impl DirectoryTarget {
         let mut file = File::create_new(&temporary)?;
         let written = file.write_all(bytes).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&temporary, path));
         written.inspect_err(|_| drop(fs::remove_file(&temporary)))?;
+        // Only a hint: objects are rarely read, and would evict mail from the page cache.
+        let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
         File::open(directory)?.sync_all()
     }
 

@@ -127,6 +127,23 @@ pub trait RowsRead: Send + std::marker::Sync {
     fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>>;
 }
 
+/// Rows of which every scan is [`RowsRead::scan_uncached`].
+pub(crate) struct Uncached(pub Box<dyn RowsRead>);
+
+impl RowsRead for Uncached {
+    fn get(&self, column: Column, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
+        self.0.get(column, key)
+    }
+
+    fn scan(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
+        self.0.scan_uncached(column, range, visit)
+    }
+
+    fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
+        self.0.last(column, range)
+    }
+}
+
 /// Counters of a store of rows, for the metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RowsFigures {

@@ -47,7 +47,7 @@ pub(crate) fn build(shared: &Arc<Shared>, done: Done<Snapshot>) {
 }
 
 pub(super) fn capture(shared: &Arc<Shared>) -> io::Result<Snapshot> {
-    let view = ReadView::new(shared.group, shared.core.rows.snapshot())?;
+    let view = ReadView::new(shared.group, shared.core.rows.snapshot())?.uncached();
     let (index, position) = view.applied()?.ok_or_else(|| io::Error::other("no entries have been applied yet"))?;
     let position = Position { index, position, membership: view.membership()? };
     let pin = shared.pin(index);

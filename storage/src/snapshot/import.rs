@@ -4,7 +4,7 @@
 use super::Position;
 use super::install::Install;
 use crate::key;
-use crate::limits::{IMPORT_NAMES_PER_BATCH, SNAPSHOT_CHUNK_BYTES_MAX};
+use crate::limits::{IMPORT_BUFFER_BYTES, IMPORT_NAMES_PER_BATCH, SNAPSHOT_CHUNK_BYTES_MAX};
 use crate::rows::{Batch, Column, Sync};
 use crate::state::{GroupState, LocalRows, Projection, Touches, io_error};
 use model::backup::{PROJECTED_TABLES, touch_of};
@@ -37,19 +37,18 @@ impl GroupState {
 }
 
 fn copy_rows(install: &Install, rows: &dyn Read) -> io::Result<()> {
-    let (store, prefix) = (&install.shared.core.rows, key::generation(install.shared.group, install.generation));
+    let prefix = key::generation(install.shared.group, install.generation);
     let (mut batch, mut bytes) = (Batch::default(), 0);
     scan::<io::Error>(rows, &[], |key, value| {
         batch.put(Column::Index, [&prefix, key].concat(), value.to_vec());
         bytes += key.len() + value.len();
         if bytes >= SNAPSHOT_CHUNK_BYTES_MAX {
             bytes = 0;
-            // Unsynced batches would stay in memory.
-            store.try_write(take(&mut batch), Sync::Yes)?;
+            write(install, take(&mut batch))?;
         }
         Ok(())
     })?;
-    store.try_write(batch, Sync::No)
+    write(install, batch)
 }
 
 fn project(install: &Install, rows: &dyn Read, touches: &Touches, index: u64) -> io::Result<()> {
@@ -58,7 +57,14 @@ fn project(install: &Install, rows: &dyn Read, touches: &Touches, index: u64) ->
     let mut projection = Projection::new(shared, rows, local, false, index);
     projection.run(touches)?;
     shared.meta.lock().deferred = projection.deferred;
-    shared.core.rows.try_write(take(&mut projection.local.batch), Sync::No)
+    write(install, take(&mut projection.local.batch))
+}
+
+fn write(install: &Install, batch: Batch) -> io::Result<()> {
+    let rows = &install.shared.core.rows;
+    // Unsynced batches would stay in memory.
+    rows.try_write(batch, Sync::Yes)?;
+    if rows.figures().buffer_bytes > IMPORT_BUFFER_BYTES { rows.release_memory() } else { Ok(()) }
 }
 
 /// Visits the rows with a prefix until `visit` fails.

@@ -1,7 +1,7 @@
 //! A group's rows at one moment, as the rules and the protocols read them.
 
 use crate::key::{self, Meta};
-use crate::rows::{Column, RowsRead};
+use crate::rows::{Column, RowsRead, Uncached};
 use bytes::Bytes;
 use model::txn::Visit;
 use model::{GroupId, Read, ReadError};
@@ -41,6 +41,11 @@ impl ReadView {
             ControlFlow::Continue(())
         })?;
         Ok(hasher.finalize().into())
+    }
+
+    /// For a pass over all rows, which must not fill the block cache.
+    pub(crate) fn uncached(self) -> Self {
+        ReadView { rows: Box::new(Uncached(self.rows)), ..self }
     }
 
     pub(crate) fn rows(&self) -> &dyn RowsRead {

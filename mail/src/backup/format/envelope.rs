@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 use std::io::{self, Cursor};
 
 const HEAD_BYTES: usize = 33;
-const ZSTD_LEVEL: i32 = 3;
+/// On mail, level 3 takes a third longer to save 2 %.
+const ZSTD_LEVEL: i32 = 2;
 /// Spans a pack, so that an attachment that it has twice is stored once.
 const ZSTD_WINDOW_LOG: u32 = 23;
 

@@ -124,8 +124,12 @@ pub fn each_body(
     mut visit: impl FnMut(&Touch, BodyHash, u64) -> Result<()>,
 ) -> Result<()> {
     PROJECTED_TABLES.into_iter().filter(|_| !group.is_directory()).try_for_each(|table| {
-        scan(rows, &[table], |key, _| {
+        scan(rows, &[table], |key, value| {
             let Some(touch) = touch_of(key) else { return Ok(()) };
+            if let Touch::Message(..) = touch {
+                let message: row::MessageRow = codec::decode(value)?;
+                return visit(&touch, message.hash, message.size);
+            }
             body_of(rows, &touch)?.map_or(Ok(()), |(hash, size)| visit(&touch, hash, size))
         })
     })
