@@ -12,7 +12,6 @@ use crate::migration::{
     survey,
 };
 use crate::terminal::table;
-use indicatif::HumanBytes;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use std::fs::File;
@@ -86,10 +85,7 @@ fn show(report: &Report, done: Result<(), Stop>, how: Listing) -> Result<Exit, F
     if how.json {
         json(report)?;
     } else {
-        let Report { copied, bytes, already_there, problem_count, .. } = report;
-        let bytes = HumanBytes(*bytes);
-        let problems = if *problem_count == 1 { "problem" } else { "problems" };
-        print(&format!("{copied} copied ({bytes}), {already_there} already present, {problem_count} {problems}\n"))?;
+        print(&format!("{}\n", report.summary()))?;
     }
     if let Err(stop) = done {
         if report.copied + report.already_there > 0 {

@@ -2,6 +2,7 @@
 
 use crate::limits::REPORTED_PROBLEMS_MAX;
 use crate::terminal::printable::printable;
+use indicatif::HumanBytes;
 use serde::Serialize;
 use std::fmt::Write as _;
 
@@ -18,6 +19,12 @@ pub struct Report {
     pub problems: Vec<Problem>,
     /// How many there are in all.
     pub problem_count: u64,
+    /// Mail that was left out on purpose, such as what its owner had deleted. The first ones.
+    pub left_out: Vec<Problem>,
+    /// How many there are in all.
+    pub left_out_count: u64,
+    /// What loses nothing but is worth knowing, such as the new name of a folder. The first ones.
+    pub notes: Vec<Problem>,
 }
 
 /// A folder or message that could not be copied, or not wholly.
@@ -33,9 +40,18 @@ impl Report {
     /// Notes a problem.
     pub fn problem(&mut self, place: impl Into<String>, reason: impl Into<String>) {
         self.problem_count += 1;
-        if self.problems.len() < REPORTED_PROBLEMS_MAX {
-            self.problems.push(Problem { place: place.into(), reason: reason.into() });
-        }
+        list(&mut self.problems, place.into(), reason.into());
+    }
+
+    /// Counts mail that is left out on purpose.
+    pub fn leave_out(&mut self, place: impl Into<String>, reason: impl Into<String>) {
+        self.left_out_count += 1;
+        list(&mut self.left_out, place.into(), reason.into());
+    }
+
+    /// Adds a note.
+    pub fn note(&mut self, place: impl Into<String>, text: impl Into<String>) {
+        list(&mut self.notes, place.into(), text.into());
     }
 
     /// Keeps the first problems only.
@@ -44,17 +60,40 @@ impl Report {
         self.problems.truncate(usize::try_from(count).unwrap_or(usize::MAX));
     }
 
-    /// A line for each problem.
+    /// A line for each note, each message that was left out, and each problem.
     pub fn problem_lines(&self) -> String {
-        let mut text = String::new();
-        for Problem { place, reason } in &self.problems {
-            // Names and replies are those of others.
-            let _ = writeln!(text, "{}", printable(&format!("{place}: {reason}")));
-        }
-        let left = self.problem_count - self.problems.len() as u64;
-        if left > 0 {
-            let _ = writeln!(text, "and {left} more");
-        }
-        text
+        lines("note: ", &self.notes, 0)
+            + &lines("left out: ", &self.left_out, self.left_out_count)
+            + &lines("", &self.problems, self.problem_count)
     }
+
+    /// The counts in a line. It says "0 problems" only if nothing was left out.
+    pub fn summary(&self) -> String {
+        let (copied, bytes) = (self.copied, HumanBytes(self.bytes));
+        let mut text = format!("{copied} copied ({bytes}), {} already present", self.already_there);
+        if self.left_out_count > 0 {
+            let _ = write!(text, ", {} left out", self.left_out_count);
+        }
+        match self.problem_count {
+            0 if self.left_out_count > 0 => text,
+            1 => format!("{text}, 1 problem"),
+            count => format!("{text}, {count} problems"),
+        }
+    }
+}
+
+fn list(listed: &mut Vec<Problem>, place: String, reason: String) {
+    if listed.len() < REPORTED_PROBLEMS_MAX {
+        listed.push(Problem { place, reason });
+    }
+}
+
+fn lines(prefix: &str, listed: &[Problem], count: u64) -> String {
+    // Names and replies are those of others.
+    let line = |Problem { place, reason }: &Problem| format!("{prefix}{}\n", printable(&format!("{place}: {reason}")));
+    let mut text: String = listed.iter().map(line).collect();
+    if count > listed.len() as u64 {
+        let _ = writeln!(text, "{prefix}and {} more", count - listed.len() as u64);
+    }
+    text
 }
