@@ -4,6 +4,7 @@
 pub mod balancer;
 pub mod cluster;
 pub mod disk;
+pub mod dovecot;
 pub mod kills;
 pub mod name_server;
 pub mod node;

@@ -9,6 +9,7 @@ mod diagnostics;
 mod documents;
 mod failed_logins;
 mod formats;
+mod from_dovecot;
 mod full_disk;
 mod hardening;
 mod imap;
