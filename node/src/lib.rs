@@ -26,6 +26,8 @@ pub mod runtime;
 pub mod search;
 pub mod servers;
 mod state_file;
+pub mod table_file;
 pub mod terminal;
+pub mod text_file;
 pub mod tls;
 mod watchers;

@@ -28,6 +28,10 @@ pub const LISTENER_RESTART_WAIT_MAX: Duration = Duration::from_secs(10);
 pub const CERTIFICATE_POLL_INTERVAL: Duration = Duration::from_secs(10);
 /// A certificate or key file in bytes: a long chain is 20 kB.
 pub const CERTIFICATE_FILE_BYTES_MAX: u64 = 1024 * 1024;
+/// A file with settings, secrets or certificates, in bytes: a bundle of all public authorities is 250 kB.
+pub const SMALL_FILE_BYTES_MAX: u64 = 4 * 1024 * 1024;
+/// Lines of a table that are searched for its header: a title has a few.
+pub const TABLE_TITLE_LINES_MAX: usize = 50;
 /// How often a node that receives replicas looks how far it is.
 pub const ARRIVAL_LOOK_INTERVAL: Duration = Duration::from_secs(2);
 /// How often logins are checked for expiry, when the directory does not change.

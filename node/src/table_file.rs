@@ -1,0 +1,165 @@
+//! Tables with a header line, as spreadsheets save them and people type them. Finds the header and the delimiter, and
+//! gives cells by column name. What the cells mean is up to the caller. Errors never show a cell.
+
+mod records;
+
+use crate::limits::TABLE_TITLE_LINES_MAX;
+use crate::text_file::Text;
+use records::Record;
+
+const DELIMITERS: [u8; 4] = *b",;\t|";
+
+/// The wanted columns, each with the names that it may have, best first. The first name identifies the column, and
+/// the first column is required. Only the letters and digits of a name count, in any case.
+pub type Columns = &'static [&'static [&'static str]];
+
+/// The rows below the header.
+#[derive(Default)]
+pub struct Table {
+    /// Without empty rows, comments and repetitions of the header.
+    pub rows: Vec<Row>,
+    /// What was skipped or guessed, for the user. Quotes column names, so make it printable.
+    pub notes: Vec<String>,
+}
+
+/// One row.
+pub struct Row {
+    /// Where it begins, from 1.
+    pub line: usize,
+    /// Its cells, or why they cannot be read. A bad row spoils no other.
+    pub cells: Result<Cells, String>,
+}
+
+/// The cells of a row in the wanted columns.
+pub struct Cells(Vec<Cell>);
+
+struct Cell {
+    column: &'static str,
+    text: String,
+    /// It had blanks around it, unlike the header and the rest of its row.
+    is_padded_alone: bool,
+}
+
+impl Cells {
+    /// Without the blanks outside quotes. Empty if the table has no such column.
+    pub fn get(&self, column: &str) -> &str {
+        self.0.iter().find(|cell| cell.column == column).map_or("", |cell| &cell.text)
+    }
+
+    /// As [`Self::get`], for a password.
+    ///
+    /// # Errors
+    /// When it is unclear whether the blanks around it belong to it.
+    pub fn secret(&self, column: &str) -> Result<&str, String> {
+        if self.0.iter().any(|cell| cell.column == column && cell.is_padded_alone && !cell.text.is_empty()) {
+            return Err(format!("the {column} begins or ends with a space; remove it, or put the {column} in quotes"));
+        }
+        Ok(self.get(column))
+    }
+}
+
+/// Reads a table.
+///
+/// # Errors
+/// When no header names the first of `columns`, or it names a column twice.
+pub fn parse(text: &Text, columns: Columns) -> Result<Table, String> {
+    let required = columns.first().copied().unwrap_or_default();
+    let (header, delimiter) = find_header(text.as_str(), columns, required)?;
+    let names: Vec<&str> = header.cells.iter().collect();
+    let places = assign(&names, columns).map_err(|reason| format!("line {}: {reason}", header.line))?;
+    let is_key_first = names.first().is_some_and(|name| is_among(name, required));
+    let (mut table, mut body) = (Table::default(), text.as_str());
+    table.notes.extend(encoding_note(text));
+    for line in 1..=header.line {
+        let (skipped, rest) = body.split_once('\n').unwrap_or_default();
+        if line < header.line && skipped.contains(char::is_alphanumeric) {
+            table.notes.push(format!("line {line} is above the header and was skipped"));
+        }
+        body = rest;
+    }
+    let mut is_filled = vec![false; names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1)];
+    for record in records::read(body, delimiter, header.line + 1) {
+        let line = record.line;
+        if record.begins_with_number_sign && is_key_first {
+            table.notes.push(format!("line {line} is a comment and was skipped"));
+        } else if let Some(fault) = record.fault {
+            table.rows.push(Row { line, cells: Err(fault.to_owned()) });
+        } else if record.cells.iter().skip(is_filled.len()).any(|cell| !cell.is_empty()) {
+            let (found, named, delimiter) = (record.cells.len(), is_filled.len(), char::from(delimiter));
+            let reason = format!("found {found} fields, but the header has {named}; quote a field with {delimiter:?}");
+            table.rows.push(Row { line, cells: Err(reason) });
+        } else if !record.cells.as_slice().is_empty() && record.cells != header.cells {
+            is_filled.iter_mut().zip(&record.cells).for_each(|(is_filled, cell)| *is_filled |= !cell.is_empty());
+            table.rows.push(Row { line, cells: Ok(cells(&record, &header, &places)) });
+        }
+    }
+    for (at, (name, is_filled)) in names.iter().zip(is_filled).enumerate() {
+        if name.is_empty() && is_filled {
+            table.notes.push(format!("column {} has no name and was skipped", at + 1));
+        } else if !name.is_empty() && places.iter().all(|(_, place)| *place != at) {
+            table.notes.push(format!("unknown column {name:?} was skipped"));
+        }
+    }
+    Ok(table)
+}
+
+/// Says that the encoding was guessed, if it was.
+pub fn encoding_note(text: &Text) -> Option<String> {
+    let first = text.guessed_lines().first()?;
+    Some(format!("text that is not UTF-8 was read as Windows-1252, first on line {first}"))
+}
+
+/// The index in `names` of each wanted column that is there.
+///
+/// # Errors
+/// When a column is there twice under the same name.
+pub fn assign(names: &[&str], columns: Columns) -> Result<Vec<(&'static str, usize)>, String> {
+    let mut places = Vec::new();
+    for column in columns {
+        let Some(best) = column.iter().find(|name| is_among(name, names)) else { continue };
+        let mut found = names.iter().enumerate().filter(|(_, name)| is_among(name, &[best])).map(|(at, _)| at);
+        places.extend(column.first().copied().zip(found.next()));
+        if found.next().is_some() {
+            return Err(format!("duplicate column name {best}"));
+        }
+    }
+    Ok(places)
+}
+
+fn is_among(name: &str, names: &[&str]) -> bool {
+    fn letters(name: &str) -> impl Iterator<Item = char> {
+        name.chars().filter(|letter| letter.is_alphanumeric()).map(|letter| letter.to_ascii_lowercase())
+    }
+    names.iter().any(|other| letters(other).eq(letters(name)))
+}
+
+/// The first line that names the required column and another one, else the first that names the required one.
+fn find_header(text: &str, columns: Columns, required: &[&str]) -> Result<(Record, u8), String> {
+    if text.trim().is_empty() {
+        return Err("the file is empty".to_owned());
+    }
+    let mut found = None;
+    for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.is_empty()).take(TABLE_TITLE_LINES_MAX) {
+        for delimiter in DELIMITERS {
+            let Some(record) = records::read(line, delimiter, number).next() else { continue };
+            let has = |column: &[&str]| record.cells.iter().any(|name| is_among(name, column));
+            if has(required) && columns.iter().skip(1).any(|column| has(column)) {
+                return Ok((record, delimiter));
+            } else if has(required) && found.is_none() {
+                found = Some((record, delimiter));
+            }
+        }
+    }
+    let names: Vec<&str> = columns.iter().filter_map(|column| column.first().copied()).collect();
+    let first = names.first().copied().unwrap_or_default();
+    found.ok_or_else(|| format!("no header line names the column {first}; valid columns are {}", names.join(", ")))
+}
+
+fn cells(record: &Record, header: &Record, places: &[(&'static str, usize)]) -> Cells {
+    let cell = |(column, at): &(&'static str, usize)| Cell {
+        column,
+        text: record.cells.get(*at).unwrap_or_default().to_owned(),
+        is_padded_alone: header.padded.is_empty() && record.padded == [*at],
+    };
+    Cells(places.iter().map(cell).collect())
+}
