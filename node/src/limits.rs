@@ -239,9 +239,17 @@ pub const IMPORT_SETTLED_BYTES: u64 = 256 * 1024 * 1024;
 pub const IMPORT_READ_BYTES: usize = 64 * 1024;
 /// Problems that an import or export names; the others are counted.
 pub const REPORTED_PROBLEMS_MAX: usize = 10_000;
-/// Levels of folders in a Maildir that are looked at.
-pub const MAILDIR_DEPTH_MAX: usize = 32;
-/// Bytes of a line in the files that Dovecot keeps in a Maildir; what is longer is passed over.
+/// Levels of directories in a Maildir that are searched: each holds a file descriptor, of usually 1,024.
+pub const MAILDIR_DEPTH_MAX: usize = 100;
+/// The lowest number in a Maildir file name that is a time (1980), rather than a counter or a date like 20190305.
+pub const MAILDIR_NAME_TIME_MIN: i64 = 315_532_800;
+/// How much later than the time in its name a delivery may finish a file. Clients know the file's time, so it is kept.
+pub const MAILDIR_DELIVERY_SECONDS_MAX: i64 = 60;
+/// A block of a message that Dovecot has compressed with LZ4: Dovecot's own limit. It writes 64 KiB.
+pub const MAILDIR_LZ4_BLOCK_BYTES_MAX: usize = 1024 * 1024;
+/// Bytes of a stray file that show whether it is mail: its first header fields.
+pub const MAILDIR_SNIFFED_BYTES: u64 = 4096;
+/// Bytes of a line in the files that Dovecot keeps in a Maildir; a longer one is damage.
 pub const MAILDIR_LINE_BYTES_MAX: u64 = 16 * 1024;
 /// How long an IMAP server may be silent while mail is copied from it: some compute a listing for minutes.
 pub const IMPORT_SILENCE: Duration = Duration::from_secs(300);
@@ -253,7 +261,17 @@ pub const IMPORT_NESTING_MAX: usize = 8;
 pub const IMPORT_REQUESTED_MAX: usize = 32;
 /// How often in a row an IMAP server that ends the connection is tried again, without a message in between.
 pub const IMPORT_RECONNECTS_MAX: u32 = 5;
-/// The first pause before that; it doubles.
+/// The first pause after a connection has ended; it doubles. Short, because Dovecot ends it at each damaged message.
+pub const IMPORT_RETRY_WAIT: Duration = Duration::from_millis(100);
+/// The longest pause for a server that throttles without naming a time: what Microsoft 365 usually asks for.
+pub const IMPORT_THROTTLE_WAIT_MAX: Duration = Duration::from_secs(300);
+/// How long an import waits for a throttling server without progress: below [`TRANSFER_IDLE_TIMEOUT`].
+pub const IMPORT_THROTTLED_MAX: Duration = Duration::from_secs(45 * 60);
+/// Accounts that are imported at a time: each takes an admin connection, and other commands need some too.
+pub const IMPORT_JOBS_MAX: i64 = ADMIN_CONNECTIONS_MAX as i64 - 4;
+/// Failed logins, with no successful one, that end the import of a list: the server would soon ban this host.
+pub const IMPORT_FAILED_LOGINS_MAX: usize = 10;
+/// The first pause after a failure to connect or a temporary failure of the server; it doubles.
 pub const IMPORT_RECONNECT_WAIT: Duration = Duration::from_secs(2);
 /// Passwords in one request of an import that the node hashes, 40 ms each: the progress bar moves.
 pub const IMPORT_BATCH_PASSWORDS_MAX: usize = 32;

@@ -15,7 +15,7 @@ pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, Sessio
 pub use backup::{AccessOptions, BackupCommand, Inspected, RestoreArguments};
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
 pub use group::GroupCommand;
-pub use mail::{ExportArguments, ImapArguments, ImportCommand, ImportOptions, PlaceOptions};
+pub use mail::{ExportArguments, ImapAccountsArguments, ImapOptions, ImportCommand, ImportOptions, PlaceOptions};
 pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
 pub use send_as::{FromCheckMode, SendAsCommand};

@@ -10,6 +10,8 @@ mod exit;
 mod export;
 mod group;
 mod identity;
+mod imap_accounts;
+mod imap_server;
 mod import;
 mod listing;
 mod mail;

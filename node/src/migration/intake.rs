@@ -83,6 +83,12 @@ impl Intake {
         Intake { node, progress: Progress::new(0), report: Report::default(), unsettled: (0, 0), buffer, wishes }
     }
 
+    /// Names the account in the progress, for imports that run side by side.
+    pub fn named(self, address: &str) -> Intake {
+        self.progress.set_name(address);
+        self
+    }
+
     /// Copies everything. The report is complete also when it ends early.
     pub fn run(mut self, source: &mut dyn Source) -> (Report, Result<(), Stop>) {
         let done = self.copy_folders(source);
@@ -92,7 +98,7 @@ impl Intake {
 
     fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
         let folders = source.folders(&mut self.report)?;
-        self.progress = Progress::new(folders.iter().map(|folder| folder.messages).sum());
+        self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
         let targets = targets(&folders, &self.node.folders()?, self.wishes.below.as_deref());
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.

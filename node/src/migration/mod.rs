@@ -10,6 +10,7 @@
 //! ```
 
 mod export;
+mod folder_labels;
 mod imap;
 mod intake;
 mod kept_uids;
@@ -24,9 +25,10 @@ mod report;
 mod source;
 
 pub use export::{ExportFormat, export};
-pub use imap::{Certificate, ImapServer, ImapSource, Tls, Trust};
-pub use intake::{Intake, Wishes, survey};
+pub use imap::{Certificate, Credentials, ImapServer, ImapSource, Tls, Trust, read_token};
+pub use intake::{Intake, Surveyed, Wishes, survey};
 pub use maildir::MaildirSource;
 pub use mbox::MboxSource;
+pub use progress::print_line;
 pub use report::Report;
 pub use source::{Source, Stop};

@@ -1,7 +1,11 @@
 //! How far a copy is: a line that changes on a terminal, and a line for each folder anywhere.
 
 use crate::terminal::printable::printable;
-use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::{HumanBytes, MultiProgress, ProgressBar, ProgressStyle};
+use std::sync::LazyLock;
+
+/// The changing lines on standard error, one for each copy under way.
+static BARS: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
 /// See the module.
 pub struct Progress {
@@ -9,13 +13,29 @@ pub struct Progress {
     bytes: u64,
 }
 
+/// Writes a line to standard error, above the lines that change.
+pub fn print_line(text: &str) {
+    BARS.suspend(|| eprintln!("{}", printable(text)));
+}
+
 impl Progress {
     /// Of about so many messages.
     pub fn new(messages: u64) -> Progress {
-        let bar = ProgressBar::with_draw_target(Some(messages), ProgressDrawTarget::stderr());
-        let template = "{pos} of {len} messages, {msg}, {per_sec}, {eta} left";
+        let template = "{prefix}{pos} of {len} messages, {msg}, {per_sec}, {eta} left";
         let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
-        Progress { bar: bar.with_style(style), bytes: 0 }
+        let bar = ProgressBar::new(messages).with_style(style).with_message(HumanBytes(0).to_string());
+        Progress { bar: BARS.add(bar), bytes: 0 }
+    }
+
+    /// Begins each line with a name.
+    pub fn set_name(&self, name: &str) {
+        self.bar.set_prefix(format!("{}: ", printable(name)));
+    }
+
+    /// Sets the number of messages, once it is known.
+    pub fn set_total(&self, messages: u64) {
+        self.bar.set_length(messages);
+        self.bar.reset();
     }
 
     /// Some more messages are done, with so many bytes.
@@ -29,7 +49,7 @@ impl Progress {
 
     /// Writes a line to standard error.
     pub fn line(&self, text: &str) {
-        self.bar.suspend(|| eprintln!("{}", printable(text)));
+        print_line(&(self.bar.prefix() + text));
     }
 
     /// Removes the line that changes.

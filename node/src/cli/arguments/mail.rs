@@ -1,12 +1,14 @@
 //! What copies mail into and out of a mailbox.
 
 use super::Listing;
+use crate::limits::IMPORT_JOBS_MAX;
 use crate::migration::{ExportFormat, Tls};
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
 const MAILDIR_HELP: &str = "\
 Reads Maildir++ and Dovecot layouts, including flags, keywords, dates and subscriptions.
+Messages may be compressed with gzip, bzip2, lz4 or zstd.
 Run it as a user who can read both the Maildir and the node's data directory.
 Run it again to import mail that has arrived since.
 
@@ -20,7 +22,17 @@ Run the command again to import mail that has arrived since.
 
 Examples:
   mailnode import imap ann@example.org imap.example.net --user ann
-  mailnode import imap ann@example.org old.example.org --user 'ann*master' --password-file master";
+  mailnode import imap ann@example.org old.example.org --user ann --master-user admin
+  mailnode import imap ann@example.org imap.example.net --user ann@example.org --token-file token";
+
+const IMAP_ACCOUNTS_HELP: &str = "\
+The list is CSV with a header line. Columns: address (the account here), user (the name on the
+source server, if it differs), and password or token_file unless an option gives one for all.
+An account that fails does not stop the others. Run the command again to resume.
+
+Examples:
+  mailnode import imap-accounts list.csv old.example.org --master-user admin --password-file secret
+  mailnode import imap-accounts list.csv outlook.office365.com --token-file token --jobs 8";
 
 pub(super) const EXPORT_HELP: &str = "\
 A Maildir export keeps flags, keywords, dates, UIDs and subscriptions.
@@ -37,7 +49,7 @@ pub enum ImportCommand {
     Maildir {
         /// Account to import into
         address: String,
-        /// Maildir path (the directory that contains cur and new)
+        /// The Maildir, or the home directory that contains it
         directory: PathBuf,
         /// Where it goes
         #[command(flatten)]
@@ -63,6 +75,9 @@ pub enum ImportCommand {
     /// Import all folders of an account on an IMAP server
     #[command(after_help = IMAP_HELP)]
     Imap(ImapArguments),
+    /// Import the mail of a list of accounts from an IMAP server
+    #[command(after_help = IMAP_ACCOUNTS_HELP)]
+    ImapAccounts(ImapAccountsArguments),
 }
 
 /// `import imap …`
@@ -70,15 +85,43 @@ pub enum ImportCommand {
 pub struct ImapArguments {
     /// Account to import into
     pub address: String,
-    /// Source IMAP server
-    #[arg(value_name = "HOST[:PORT]")]
-    pub server: String,
     /// User name on the source server
     #[arg(long)]
     pub user: String,
+    /// The server and the rest
+    #[command(flatten)]
+    pub options: ImapOptions,
+}
+
+/// `import imap-accounts …`
+#[derive(Debug, Args)]
+pub struct ImapAccountsArguments {
+    /// List of accounts (CSV)
+    pub file: PathBuf,
+    /// Accounts to import at a time
+    #[arg(long, value_name = "N", default_value_t = 4)]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=IMPORT_JOBS_MAX))]
+    pub jobs: u8,
+    /// The server and the rest
+    #[command(flatten)]
+    pub options: ImapOptions,
+}
+
+/// What both imports from an IMAP server take.
+#[derive(Debug, Args)]
+pub struct ImapOptions {
+    /// Source IMAP server
+    #[arg(value_name = "HOST[:PORT]")]
+    pub server: String,
     /// Read the password from the first line of this file
     #[arg(long, value_name = "FILE")]
     pub password_file: Option<PathBuf>,
+    /// Log in with the password of this user, who may open the mailboxes of others
+    #[arg(long, value_name = "NAME")]
+    pub master_user: Option<String>,
+    /// Log in with the OAuth access token in this file, which is read again for each connection
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["password_file", "master_user"])]
+    pub token_file: Option<PathBuf>,
     /// TLS mode [default: starttls for port 143, otherwise implicit]
     #[arg(long)]
     pub tls: Option<Tls>,

@@ -1,16 +1,17 @@
 //! A connection that has logged in: commands with their responses.
 
 use super::ImapServer;
+use super::backoff::classify;
 use super::stream::{Stream, Tls};
 use super::value::{Value, literal_length, parse};
 use crate::limits::IMPORT_RESPONSE_BYTES_MAX;
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use std::io::{self, BufRead, BufReader, Read, Write};
 
 /// See the module.
 pub struct Connection {
     pub(super) stream: BufReader<Stream>,
+    /// The UIDVALIDITY of the folder that is selected.
+    pub(super) selected: Option<u32>,
     tag: u32,
     /// In upper case.
     capabilities: Vec<String>,
@@ -22,7 +23,7 @@ impl Connection {
         let mut new = Connection::over(Stream::connect(server)?);
         let greeting = new.response()?;
         if !greeting.starts_with(b"* OK") && !greeting.starts_with(b"* PREAUTH") {
-            return Err(refused(&greeting));
+            return Err(classify(&greeting));
         }
         if server.trust.tls == Tls::Starttls {
             new.command("STARTTLS", |_| {})?;
@@ -34,31 +35,19 @@ impl Connection {
         }
         new.ask_capabilities()?;
         if !greeting.starts_with(b"* PREAUTH") {
-            new.log_in(server)?;
+            new.log_in(server).map_err(|error| server.login_failure(&error))?;
             new.ask_capabilities()?;
         }
         Ok(new)
     }
 
     fn over(stream: Stream) -> Connection {
-        Connection { stream: BufReader::with_capacity(64 * 1024, stream), tag: 0, capabilities: Vec::new() }
-    }
-
-    fn log_in(&mut self, server: &ImapServer) -> io::Result<()> {
-        let refused = |error: io::Error| io::Error::other(format!("login as {} failed: {error}", server.user));
-        if !self.can("AUTH=PLAIN") {
-            let command = format!("LOGIN {} {}", quoted(&server.user)?, quoted(&server.password)?);
-            return self.command(&command, |_| {}).map_err(refused);
+        Connection {
+            stream: BufReader::with_capacity(64 * 1024, stream),
+            selected: None,
+            tag: 0,
+            capabilities: Vec::new(),
         }
-        // RFC 4616 section 2.
-        let secret = STANDARD.encode(format!("\0{}\0{}", server.user, server.password));
-        let tag = self.send("AUTHENTICATE PLAIN")?;
-        let asked = self.response()?;
-        if !asked.starts_with(b"+") {
-            return Err(refused(self::refused(&asked)));
-        }
-        self.stream.get_mut().write_all(format!("{secret}\r\n").as_bytes())?;
-        self.finish(&tag, |_| {}).map_err(refused)
     }
 
     fn ask_capabilities(&mut self) -> io::Result<()> {
@@ -113,7 +102,7 @@ impl Connection {
     pub fn complete(&mut self, whole: &mut Vec<u8>) -> io::Result<()> {
         let mut line = 0;
         while let Some(length) = literal_length(whole.get(line..).unwrap_or_default()) {
-            if length + whole.len() as u64 > IMPORT_RESPONSE_BYTES_MAX as u64 {
+            if length.saturating_add(whole.len() as u64) > IMPORT_RESPONSE_BYTES_MAX as u64 {
                 return Err(too_long());
             }
             self.stream.by_ref().take(length).read_to_end(whole)?;
@@ -137,18 +126,12 @@ impl Connection {
 
 /// The result of a command, if this is its tagged response.
 pub fn ending(response: &[u8], tag: &str) -> Option<io::Result<()>> {
-    if response.starts_with(b"* BYE") {
-        return Some(Err(refused(response)));
+    if response.get(..5).is_some_and(|start| start.eq_ignore_ascii_case(b"* BYE")) {
+        return Some(Err(classify(response)));
     }
     let rest = response.strip_prefix(tag.as_bytes())?.strip_prefix(b" ")?;
     let is_ok = rest.get(..2).is_some_and(|status| status.eq_ignore_ascii_case(b"OK"));
-    Some(if is_ok { Ok(()) } else { Err(refused(response)) })
-}
-
-/// What a server says, without the tag.
-fn refused(response: &[u8]) -> io::Error {
-    let text = String::from_utf8_lossy(response);
-    io::Error::other(text.trim_end().split_once(' ').map_or("", |(_, rest)| rest).to_owned())
+    Some(if is_ok { Ok(()) } else { Err(classify(response)) })
 }
 
 fn too_long() -> io::Error {
@@ -158,7 +141,7 @@ fn too_long() -> io::Error {
 /// A quoted string (RFC 9051 section 4.3).
 pub fn quoted(text: &str) -> io::Result<String> {
     if text.contains(['\r', '\n', '\0']) {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "a name or password contains a line break"));
+        return Err(io::Error::other("a name or password contains a line break"));
     }
     Ok(format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"")))
 }

@@ -1,10 +1,11 @@
 //! Folders of an IMAP server and the messages in them, without their bytes.
 
-use super::super::labels;
+use super::super::folder_labels::FolderLabels;
 use super::super::names::decode_level;
-use super::super::report::Problem;
-use super::super::source::{Item, Role, SourceFolder};
+use super::super::report::Report;
+use super::super::source::{Item, Role, SourceFolder, Stop};
 use super::connection::{Connection, quoted};
+use super::session::Session;
 use super::value::Value;
 use crate::admin::FolderUse;
 use chrono::DateTime;
@@ -41,34 +42,66 @@ const ROLES: [(&str, Role); 6] = [
     ("\\trash", Role::Use(FolderUse::Trash)),
 ];
 
-impl Connection {
-    /// Every folder that can have messages, and why others cannot be read.
-    pub fn mailboxes(&mut self) -> io::Result<(Vec<Mailbox>, Vec<Problem>)> {
-        let mut listed = Vec::new();
-        self.command("LIST \"\" \"*\"", |values| listed.extend(mailbox(values)))?;
-        let mut subscribed = HashSet::new();
-        self.command("LSUB \"\" \"*\"", |values| subscribed.extend(mailbox(values).map(|(mailbox, _)| mailbox.wire)))?;
+impl Session {
+    /// Every folder that can have messages. Those that are skipped are in the report.
+    pub fn mailboxes(&mut self, report: &mut Report) -> Result<Vec<Mailbox>, Stop> {
+        let listed = self.run(|connection| connection.list("LIST"))?.map_err(|error| self.stop(&error))?;
+        let subscribed = self.run(|connection| connection.list("LSUB"))?.unwrap_or_else(|error| {
+            report.problem("subscriptions", error.to_string());
+            Vec::new()
+        });
+        let subscribed: HashSet<String> = subscribed.into_iter().map(|(mailbox, _)| mailbox.wire).collect();
         let has_all = listed.iter().any(|(mailbox, _)| mailbox.folder.role == Some(Role::All));
-        let (mut mailboxes, mut problems) = (Vec::new(), Vec::new());
+        let mut mailboxes = Vec::new();
         for (mut mailbox, attributes) in listed {
             let is = |name: &str| attributes.iter().any(|attribute| attribute == name);
-            // Messages that are flagged or important are in the folder of all messages.
-            if is("\\noselect") || is("\\nonexistent") || has_all && (is("\\flagged") || is("\\important")) {
+            let place = mailbox.folder.levels.join("/");
+            if is("\\noselect") || is("\\nonexistent") {
+                continue;
+            }
+            if has_all && (is("\\flagged") || is("\\important")) {
+                report.leave_out(place, "this folder only shows messages of other folders");
                 continue;
             }
             mailbox.folder.subscribed = subscribed.contains(&mailbox.wire);
-            match self.count(&mailbox.wire) {
-                Ok(messages) => mailbox.folder.messages = messages,
-                Err(error) if error.kind() == io::ErrorKind::Other => {
-                    let place = mailbox.folder.levels.join("/");
-                    problems.push(Problem { place, reason: error.to_string() });
-                    continue;
+            match self.run(|connection| connection.count(&mailbox.wire))? {
+                Ok(messages) => {
+                    mailbox.folder.messages = messages;
+                    mailboxes.push(mailbox);
                 }
-                Err(error) => return Err(error),
+                Err(error) => report.problem(place, format!("the folder was skipped: {error}")),
             }
-            mailboxes.push(mailbox);
         }
-        Ok((mailboxes, problems))
+        Ok(mailboxes)
+    }
+
+    /// Selects a folder and lists its messages by UID. What is missing is in the report.
+    pub fn messages(&mut self, mailbox: &Mailbox, report: &mut Report) -> Result<Option<(Selected, Vec<Item>)>, Stop> {
+        let place = mailbox.folder.levels.join("/");
+        let listed = self.run(|connection| {
+            let (selected, mut labels) = (connection.examine(mailbox)?, FolderLabels::default());
+            let items = if selected.messages == 0 { Vec::new() } else { connection.list_messages(&mut labels)? };
+            Ok((selected, items, labels))
+        })?;
+        let skipped = |error| report.problem(&place, format!("the folder was skipped: {error}"));
+        let Ok((selected, items, labels)) = listed.map_err(skipped) else { return Ok(None) };
+        labels.report(&place, report);
+        if (items.len() as u64) < selected.messages {
+            report.problem(&place, format!("the server listed only {} of {} messages", items.len(), selected.messages));
+        }
+        let undated = items.iter().filter(|item| item.date.is_none()).count();
+        if undated > 0 {
+            report.problem(&place, format!("messages dated today, as they have no valid INTERNALDATE: {undated}"));
+        }
+        Ok(Some((selected, items)))
+    }
+}
+
+impl Connection {
+    fn list(&mut self, command: &str) -> io::Result<Vec<(Mailbox, Vec<String>)>> {
+        let mut listed = Vec::new();
+        self.command(&format!("{command} \"\" \"*\""), |values| listed.extend(mailbox(values)))?;
+        Ok(listed)
     }
 
     fn count(&mut self, name: &str) -> io::Result<u64> {
@@ -83,6 +116,7 @@ impl Connection {
     /// Selects a folder for reading alone.
     pub fn examine(&mut self, mailbox: &Mailbox) -> io::Result<Selected> {
         let mut selected = Selected::default();
+        self.selected = None;
         self.command(&format!("EXAMINE {}", quoted(&mailbox.wire)?), |values| match values {
             [_, count, kind, ..] if kind.text().eq_ignore_ascii_case("EXISTS") => {
                 selected.messages = count.number().unwrap_or_default();
@@ -95,15 +129,20 @@ impl Connection {
             }
             _ => {}
         })?;
+        self.selected = Some(selected.uidvalidity);
         Ok(selected)
     }
 
     /// The messages of the folder that is selected, by UID.
-    pub fn list_messages(&mut self) -> io::Result<Vec<(u32, Item)>> {
+    fn list_messages(&mut self, labels: &mut FolderLabels) -> io::Result<Vec<Item>> {
         let mut all = Vec::new();
-        self.command("UID FETCH 1:* (UID FLAGS INTERNALDATE RFC822.SIZE)", |values| all.extend(message(values)))?;
-        all.sort_by_key(|(uid, _)| *uid);
-        all.dedup_by_key(|(uid, _)| *uid);
+        self.command("UID FETCH 1:* (UID FLAGS INTERNALDATE RFC822.SIZE)", |values| {
+            all.extend(message(values, labels))
+        })?;
+        // An unsolicited FETCH response has only flags.
+        all.sort_by_key(|item| (item.uid, item.date.is_none(), item.size.is_none()));
+        all.dedup_by_key(|item| item.uid);
+        all.iter_mut().enumerate().for_each(|(at, item)| item.at = at);
         Ok(all)
     }
 }
@@ -127,21 +166,20 @@ fn mailbox(values: &[Value]) -> Option<(Mailbox, Vec<String>)> {
 }
 
 /// `* 12 FETCH (UID 5 FLAGS (\Seen) INTERNALDATE "17-Jul-1996 02:44:25 -0700" RFC822.SIZE 44827)`.
-fn message(values: &[Value]) -> Option<(u32, Item)> {
+fn message(values: &[Value], labels: &mut FolderLabels) -> Option<Item> {
     let [_, _, kind, attributes, ..] = values else { return None };
     if !kind.text().eq_ignore_ascii_case("FETCH") {
         return None;
     }
     let attributes = attributes.list();
-    let size: u64 = attribute(attributes, "RFC822.SIZE")?.number()?;
+    let uid = attribute(attributes, "UID")?.number()?;
+    let size: Option<u64> = attribute(attributes, "RFC822.SIZE").and_then(Value::number);
     let date = attribute(attributes, "INTERNALDATE").map(Value::text).unwrap_or_default();
     let date = DateTime::parse_from_str(date.trim(), "%d-%b-%Y %H:%M:%S %z").ok().map(|date| date.timestamp());
-    let mut item = Item { bytes: size, size: Some(size), date, ..Item::default() };
+    let mut item = Item { bytes: size.unwrap_or_default(), size, date, uid: Some(uid), ..Item::default() };
     let flags = attribute(attributes, "FLAGS").map(Value::list).unwrap_or_default();
-    flags.iter().for_each(|flag| labels::add(&mut item.labels, &flag.text()));
-    let uid = attribute(attributes, "UID")?.number()?;
-    item.uid = Some(uid);
-    Some((uid, item))
+    flags.iter().for_each(|flag| labels.add(&mut item.labels, &flag.text()));
+    Some(item)
 }
 
 /// The value behind a name in a list of pairs.

@@ -1,6 +1,7 @@
 //! The bytes of messages. Each is asked for by a command of its own, so that a server may refuse one of them; several commands are under way.
 
 use super::super::source::{Item, Offer, Stop, Take, Taken};
+use super::backoff::{REFUSED, THROTTLED, classify};
 use super::connection::{Connection, ending};
 use super::listing::attribute;
 use super::value::{Value, literal_length, parse};
@@ -8,96 +9,105 @@ use crate::limits::IMPORT_REQUESTED_MAX;
 use std::collections::VecDeque;
 use std::io::{self, Read};
 
-impl Connection {
-    /// Offers these messages, and counts in `next` those that are done. The inner error ends the connection.
-    pub fn fetch(
-        &mut self,
-        wanted: &[(u32, &Item)],
-        next: &mut usize,
-        place: &dyn Fn(u32) -> String,
-        take: &mut Take<'_>,
-    ) -> Result<io::Result<()>, Stop> {
-        let (mut tags, mut asked) = (VecDeque::new(), wanted.iter());
-        for (uid, item) in wanted {
-            while tags.len() < IMPORT_REQUESTED_MAX
-                && let Some((uid, _)) = asked.next()
-            {
-                match self.send(&format!("UID FETCH {uid} (BODY.PEEK[])")) {
-                    Ok(tag) => tags.push_back(tag),
-                    Err(error) => return Ok(Err(error)),
-                }
+const NOT_RETURNED: &str = "the server did not return the message; it may have been deleted";
+
+/// The messages of a folder that are still to be offered. Outlasts connections, so that none is offered twice.
+pub struct Download<'a, 'b> {
+    /// The folder's name, for the report.
+    pub folder: String,
+    /// With their UIDs, in order.
+    pub left: VecDeque<(u32, &'a Item)>,
+    /// Gets them.
+    pub take: &'a mut Take<'b>,
+}
+
+/// Why a download ends early.
+#[derive(Debug, thiserror::Error)]
+pub enum Interruption {
+    /// It may go on with a new connection.
+    #[error(transparent)]
+    Connection(#[from] io::Error),
+    /// The import ends.
+    #[error(transparent)]
+    Stop(#[from] Stop),
+}
+
+impl Download<'_, '_> {
+    /// Offers the messages that are left, from the folder that is selected.
+    pub fn run(&mut self, connection: &mut Connection) -> Result<(), Interruption> {
+        let mut unrequested = self.left.iter().map(|(uid, _)| *uid).collect::<Vec<_>>().into_iter();
+        // One command at first: a server that has just throttled gets no burst, and a failure has one possible cause.
+        let (mut pending, mut window) = (Vec::new(), 1);
+        loop {
+            for uid in unrequested.by_ref().take(window - pending.len()) {
+                pending.push((connection.send(&format!("UID FETCH {uid} (BODY.PEEK[])"))?, uid));
             }
-            let tag = tags.pop_front().unwrap_or_default();
-            match self.fetch_one(&tag, item, place(*uid), take)? {
-                Ok(()) => *next += 1,
-                Err(error) => return Ok(Err(error)),
+            if pending.is_empty() {
+                return Ok(());
             }
+            let line = connection.line()?;
+            let ended = pending.iter().enumerate().find_map(|(at, (tag, _))| Some((at, ending(&line, tag)?)));
+            let Some((at, result)) = ended else {
+                self.untagged(connection, line)?;
+                continue;
+            };
+            let missing = self.position(pending.remove(at).1);
+            match (result, missing) {
+                (Err(error), _) if error.kind() != REFUSED => return Err(error.into()),
+                (_, None) => {}
+                (Err(error), Some(at)) => self.give_up(at, error.to_string())?,
+                // Gmail: `OK Success [THROTTLED]`.
+                (Ok(()), Some(_)) if classify(&line).kind() == THROTTLED => return Err(classify(&line).into()),
+                (Ok(()), Some(at)) => self.give_up(at, NOT_RETURNED.to_owned())?,
+            }
+            window = IMPORT_REQUESTED_MAX.min(window + 1);
         }
+    }
+
+    /// Reports the message at this index of `left` as a problem.
+    pub fn give_up(&mut self, at: usize, reason: String) -> Result<(), Stop> {
+        self.offer(at, Err(reason)).map(drop)
+    }
+
+    fn offer(&mut self, at: usize, body: Result<&mut dyn Read, String>) -> Result<io::Result<()>, Stop> {
+        let Some((uid, item)) = self.left.get(at) else { return Ok(Ok(())) };
+        if let Taken::Broken(error) = (self.take)(item, Offer { place: format!("{}, UID {uid}", self.folder), body })? {
+            return Ok(Err(error));
+        }
+        self.left.remove(at);
         Ok(Ok(()))
     }
 
-    /// Reads to the end of one command.
-    fn fetch_one(
-        &mut self,
-        tag: &str,
-        item: &Item,
-        place: String,
-        take: &mut Take<'_>,
-    ) -> Result<io::Result<()>, Stop> {
-        let mut is_done = false;
-        loop {
-            let line = match self.line() {
-                Ok(line) => line,
-                Err(error) => return Ok(Err(error)),
-            };
-            let reason = match ending(&line, tag) {
-                Some(_) if line.starts_with(b"* BYE") => return Ok(Err(io::Error::other("the server sent BYE"))),
-                Some(_) if is_done => return Ok(Ok(())),
-                Some(Ok(())) => "the server did not return the message; it may have been deleted".to_owned(),
-                Some(Err(error)) => error.to_string(),
-                None => {
-                    match self.untagged(line, item, &place, is_done, take)? {
-                        Ok(offered) => is_done |= offered,
-                        Err(error) => return Ok(Err(error)),
-                    }
-                    continue;
-                }
-            };
-            take(item, Offer { place, body: Err(reason) })?;
-            return Ok(Ok(()));
-        }
+    /// The index in `left` of a message that was requested.
+    fn position(&self, uid: u32) -> Option<usize> {
+        self.left.iter().take(IMPORT_REQUESTED_MAX).position(|(left, _)| *left == uid)
     }
 
-    /// Reads the rest of an untagged response. Whether it had the message.
-    fn untagged(
-        &mut self,
-        mut line: Vec<u8>,
-        item: &Item,
-        place: &str,
-        is_done: bool,
-        take: &mut Take<'_>,
-    ) -> Result<io::Result<bool>, Stop> {
-        let place = place.to_owned();
-        if let Some(length) = literal_length(&line).filter(|_| !is_done && is_before_body(&line)) {
-            let mut body = self.stream.by_ref().take(length);
-            let taken = take(item, Offer { place, body: Ok(&mut Exact(&mut body)) })?;
-            if let Taken::Broken(error) = taken {
-                return Ok(Err(error));
+    /// Reads the rest of an untagged response, and offers the message in it.
+    fn untagged(&mut self, connection: &mut Connection, mut line: Vec<u8>) -> Result<(), Interruption> {
+        let length = literal_length(&line).filter(|_| is_before_body(&line));
+        if length.is_none() {
+            connection.complete(&mut line)?;
+        }
+        let values = parse(&line);
+        let attributes = values.get(3).map(Value::list).unwrap_or_default();
+        // Where the UID follows the message, only the order of the commands identifies it.
+        let at = attribute(attributes, "UID").and_then(Value::number).map_or(Some(0), |uid| self.position(uid));
+        if let Some(length) = length {
+            let mut body = connection.stream.by_ref().take(length);
+            if let Some(at) = at {
+                self.offer(at, Ok(&mut Exact(&mut body)))??;
             }
             // One that is refused is not read to its end.
-            let rest = io::copy(&mut Exact(&mut body), &mut io::sink());
-            let rest = rest.and_then(|_| self.response());
-            return Ok(rest.map(|_| true));
+            io::copy(&mut Exact(&mut body), &mut io::sink())?;
+            connection.response()?;
+        } else if let (Some(at), Some(Value::Text(body))) = (at, attribute(attributes, "BODY[]"))
+            && !body.eq_ignore_ascii_case(b"NIL")
+        {
+            // Small messages may come as strings.
+            self.offer(at, Ok(&mut body.as_slice()))??;
         }
-        if let Err(error) = self.complete(&mut line) {
-            return Ok(Err(error));
-        }
-        // Small messages may come as strings.
-        let values = parse(&line);
-        let body = values.get(3).and_then(|attributes| attribute(attributes.list(), "BODY[]"));
-        let Some(Value::Text(body)) = body.filter(|_| !is_done) else { return Ok(Ok(false)) };
-        take(item, Offer { place, body: Ok(&mut body.as_slice()) })?;
-        Ok(Ok(true))
+        Ok(())
     }
 }
 
@@ -113,7 +123,9 @@ struct Exact<'a, R>(&'a mut io::Take<R>);
 impl<R: Read> Read for Exact<'_, R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         match self.0.read(into)? {
-            0 if self.0.limit() > 0 && !into.is_empty() => Err(io::ErrorKind::UnexpectedEof.into()),
+            0 if self.0.limit() > 0 && !into.is_empty() => {
+                Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the server closed the connection within a message"))
+            }
             length => Ok(length),
         }
     }

@@ -1,9 +1,11 @@
 //! A server that says what real ones say on bad days.
 
+mod interruptions;
+
 use super::*;
 use crate::admin::{FolderUse, Labels};
-use crate::migration::source::Role;
-use std::io::{BufRead, BufReader, Write};
+use crate::migration::source::{Offer, Role, Taken};
+use std::io::{self, BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::thread;
 
@@ -48,7 +50,7 @@ fn serve(stream: TcpStream, is_first: bool) -> io::Result<()> {
     Ok(())
 }
 
-fn source() -> ImapSource {
+fn server(password: &str) -> ImapServer {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     thread::spawn(move || {
@@ -58,13 +60,13 @@ fn source() -> ImapSource {
         }
     });
     let trust = Trust { tls: Tls::None, certificate: Certificate::Known };
-    let (user, password) = ("ann".to_owned(), "a\"b".to_owned());
-    ImapSource::open(ImapServer { host: "127.0.0.1".to_owned(), port, trust, user, password }).unwrap()
+    let (user, credentials) = ("ann".to_owned(), Credentials::Password(password.to_owned()));
+    ImapServer { host: "127.0.0.1".to_owned(), port, trust, user, credentials }
 }
 
 #[test]
 fn everything_is_read_that_can_be_read() {
-    let (mut source, mut report) = (source(), Report::default());
+    let (mut source, mut report) = (ImapSource::open(server("a\"b")).unwrap(), Report::default());
     let folders = source.folders(&mut report).unwrap();
     let names: Vec<_> = folders.iter().map(|folder| folder.levels.join("/")).collect();
     assert_eq!(names, ["INBOX", "x/Sent &"]);
@@ -74,6 +76,7 @@ fn everything_is_read_that_can_be_read() {
 
     let items = source.items(0, &mut report).unwrap();
     assert_eq!(items.iter().map(|item| item.date).collect::<Vec<_>>(), [Some(0), Some(5), None, None, None]);
+    assert!(report.problems[1].reason.ends_with("no valid INTERNALDATE: 3"), "{report:?}");
     assert_eq!((source.uids(), items[1].uid), (Some((7, 9)), Some(2)));
     assert_eq!(items[1].labels, Labels { flags: 1, keywords: vec!["Work".to_owned()] });
 
@@ -98,8 +101,9 @@ fn everything_is_read_that_can_be_read() {
 
 #[test]
 fn a_refused_login_is_named() {
-    let mut server = source().server;
-    server.password = "wrong".to_owned();
-    let error = ImapSource::open(server).err().unwrap().to_string();
-    assert!(error.contains("login as ann failed: NO cannot read it"), "{error}");
+    let error = ImapSource::open(server("wrong ")).err().unwrap().to_string();
+    assert!(
+        error.contains("login as ann failed: NO cannot read it (the password begins or ends with a space)"),
+        "{error}"
+    );
 }

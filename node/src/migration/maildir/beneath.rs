@@ -1,28 +1,52 @@
 //! Files and directories beneath one directory. No symbolic link on the way is followed, and only regular files are read: the command runs
 //! as root, and the owner of the mail could name the files of others.
 
+use super::super::report::Report;
 use rustix::fs::{CWD, Dir, Mode, OFlags, openat};
 use std::ffi::OsString;
 use std::fs::File;
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::ffi::OsStringExt;
-use std::path::{Component, Path};
+use std::path::{Component, Path, PathBuf};
 
 /// See the module.
-pub struct Beneath(OwnedFd);
+pub struct Beneath {
+    directory: OwnedFd,
+    root: PathBuf,
+}
 
 const DIRECTORY: OFlags = OFlags::RDONLY.union(OFlags::DIRECTORY).union(OFlags::CLOEXEC);
 
 impl Beneath {
     /// Everything beneath this directory, which may itself be a link.
     pub fn open(root: &Path) -> io::Result<Beneath> {
-        Ok(Beneath(openat(CWD, root, DIRECTORY, Mode::empty())?))
+        Ok(Beneath { directory: openat(CWD, root, DIRECTORY, Mode::empty())?, root: root.to_owned() })
+    }
+
+    /// A path from there as the report shows it.
+    pub fn place(&self, path: &Path) -> String {
+        self.root.join(path).components().as_path().display().to_string()
+    }
+
+    /// The names in a directory that may be missing. Any other failure is reported.
+    pub fn list(&self, path: &Path, report: &mut Report) -> Vec<OsString> {
+        self.or_report(path, self.directory(path).and_then(|directory| Beneath::names(&directory)), report)
+    }
+
+    /// What was read from a path that may be missing. Any other failure is reported.
+    pub fn or_report<T>(&self, path: &Path, read: io::Result<Vec<T>>, report: &mut Report) -> Vec<T> {
+        read.unwrap_or_else(|error| {
+            if error.kind() != io::ErrorKind::NotFound {
+                report.problem(self.place(path), error.to_string());
+            }
+            Vec::new()
+        })
     }
 
     /// A directory by its path from there; the empty path is the directory itself.
     pub fn directory(&self, path: &Path) -> io::Result<OwnedFd> {
-        let mut at = self.0.try_clone()?;
+        let mut at = self.directory.try_clone()?;
         for component in path.components() {
             let Component::Normal(name) = component else { return Err(io::ErrorKind::InvalidInput.into()) };
             at = openat(&at, name, DIRECTORY | OFlags::NOFOLLOW, Mode::empty()).map_err(explained)?;

@@ -4,24 +4,24 @@
 mod beneath;
 mod file_name;
 mod folders;
+mod home;
+mod keywords;
+mod listing;
+mod lz4;
 mod message;
 mod side_files;
+mod strays;
 
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
 use beneath::Beneath;
-use file_name::FileName;
 use folders::{Found, find};
-use rustix::fs::{AtFlags, FileType, statat};
-use side_files::{Keywords, UidList};
-use std::ffi::OsString;
-use std::io;
-use std::os::unix::ffi::OsStrExt;
-use std::path::{Path, PathBuf};
+use listing::Listed;
+use side_files::UidList;
+use std::path::Path;
 
 /// See the module.
 pub struct MaildirSource {
-    root: PathBuf,
     top: Beneath,
     folders: Vec<Found>,
     /// Messages of the folder that was listed last, in the order of its items.
@@ -31,84 +31,31 @@ pub struct MaildirSource {
     pop3_ids: Vec<(u32, String)>,
 }
 
-/// A message before it is read.
-struct Listed {
-    is_new: bool,
-    name: OsString,
-}
-
 impl MaildirSource {
-    /// A Maildir at this path.
+    /// The Maildir at this path, or in this home directory.
     ///
     /// # Errors
     /// When it cannot be opened.
     pub fn open(root: &Path) -> Result<MaildirSource, Stop> {
         let top = Beneath::open(root).map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
-        Ok(MaildirSource {
-            root: root.to_owned(),
-            top,
-            folders: Vec::new(),
-            files: Vec::new(),
-            uids: None,
-            pop3_ids: Vec::new(),
-        })
+        Ok(MaildirSource { top, folders: Vec::new(), files: Vec::new(), uids: None, pop3_ids: Vec::new() })
     }
-
-    fn path(&self, folder: &Found, rest: &[&OsString]) -> String {
-        let path = self.root.join(&folder.path);
-        rest.iter().fold(path, |path, name| path.join(name)).display().to_string()
-    }
-
-    /// The messages in `cur` or `new` of a folder, with the numbers by which they are sorted.
-    fn list(&self, folder: &Found, is_new: bool, uids: &UidList, keywords: &Keywords) -> io::Result<Vec<Sorted>> {
-        let directory = self.top.directory(&folder.path.join(part(is_new)))?;
-        let mut found = Vec::new();
-        for name in Beneath::names(&directory)? {
-            if name.as_bytes().starts_with(b".") {
-                continue;
-            }
-            // One that is gone was moved or removed by its reader.
-            let Ok(stat) = statat(&directory, &name, AtFlags::SYMLINK_NOFOLLOW) else { continue };
-            if FileType::from_raw_mode(stat.st_mode) == FileType::Directory {
-                continue;
-            }
-            let parsed = FileName::parse(name.as_bytes());
-            let known = uids.get(parsed.unique);
-            let item = Item {
-                at: 0,
-                bytes: u64::try_from(stat.st_size).unwrap_or_default(),
-                size: parsed.size.or(known.and_then(|known| known.size)),
-                date: Some(stat.st_mtime),
-                labels: parsed.labels(keywords),
-                uid: known.map(|known| known.uid),
-            };
-            let order = (known.map_or(u32::MAX, |known| known.uid), parsed.delivered, name.clone());
-            found.push(Sorted { order, item, file: Listed { is_new, name } });
-        }
-        Ok(found)
-    }
-}
-
-/// A message with its place among others: by UID; without one by the time in its name.
-struct Sorted {
-    order: (u32, u64, OsString),
-    item: Item,
-    file: Listed,
-}
-
-fn part(is_new: bool) -> &'static str {
-    if is_new { "new" } else { "cur" }
 }
 
 impl Source for MaildirSource {
     fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
-        self.folders = find(&self.top, &self.root, report);
+        let maildir = home::locate(&self.top, report);
+        self.folders = find(&self.top, &maildir, report);
+        let root = self.top.place(&maildir);
         if self.folders.is_empty() {
-            let root = self.root.display();
             let text = format!("{root} is not a Maildir: no cur and new directories in it or its subdirectories");
             return Err(Stop::Source(text));
         }
-        let subscribed = side_files::subscriptions(&self.top);
+        let homes = self.folders.iter().filter(|folder| folder.path.ends_with("Maildir")).count();
+        if homes > 1 && !folders::is_folder(&self.top, &maildir) {
+            return Err(Stop::Source(format!("{root} holds the Maildirs of {homes} users; name one of them")));
+        }
+        let subscribed = side_files::subscriptions(&self.top, &maildir, report);
         let folder = |found: &Found| SourceFolder {
             levels: found.levels.clone(),
             role: None,
@@ -120,18 +67,8 @@ impl Source for MaildirSource {
 
     fn items(&mut self, folder: usize, report: &mut Report) -> Result<Vec<Item>, Stop> {
         let Some(folder) = self.folders.get(folder) else { return Ok(Vec::new()) };
-        let (uids, keywords) = (UidList::read(&self.top, &folder.path), Keywords::read(&self.top, &folder.path));
-        let mut all = Vec::new();
-        for is_new in [false, true] {
-            match self.list(folder, is_new, &uids, &keywords) {
-                Ok(found) => all.extend(found),
-                // Programs that only read leave out what is empty.
-                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                Err(error) => report.problem(self.path(folder, &[&part(is_new).into()]), error.to_string()),
-            }
-        }
-        all.sort_by(|one, other| one.order.cmp(&other.order));
-        let (items, files) = all.into_iter().enumerate().map(|(at, it)| (Item { at, ..it.item }, it.file)).unzip();
+        let uids = UidList::read(&self.top, &folder.path, report);
+        let (items, files) = listing::list(&self.top, &folder.path, &uids, report);
         self.files = files;
         self.uids = uids.uidvalidity.map(|uidvalidity| (uidvalidity, uids.uidnext));
         self.pop3_ids = uids.pop3_ids;
@@ -150,11 +87,11 @@ impl Source for MaildirSource {
         let Some(folder) = self.folders.get(folder) else { return Ok(()) };
         for item in items {
             let Some(file) = self.files.get(item.at) else { continue };
-            let place = self.path(folder, &[&part(file.is_new).into(), &file.name]);
+            let place = self.top.place(&file.path(&folder.path));
             let refuse = |place: String, reason: String, take: &mut Take<'_>| {
                 take(item, Offer { place, body: Err(reason) }).map(drop)
             };
-            let mut body = match message::open(&self.top, &folder.path, file) {
+            let mut body = match message::open(&self.top, &folder.path, file.part, &file.name) {
                 Ok(body) => body,
                 Err(error) => {
                     refuse(place, error.to_string(), take)?;

@@ -1,12 +1,13 @@
-//! What Dovecot and Courier keep beside the messages: UIDs, names of keywords, subscriptions. Whatever cannot be read there is as if it were
-//! missing.
+//! What Dovecot and Courier keep beside the messages: UIDs and subscriptions. A file that cannot be read is reported.
 
 use super::super::names::decode_level;
+use super::super::report::Report;
 use super::beneath::Beneath;
 use crate::limits::MAILDIR_LINE_BYTES_MAX;
 use model::mailbox::name::INBOX;
 use std::collections::{HashMap, HashSet};
-use std::io::{BufRead, BufReader, Read};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
 
 /// `dovecot-uidlist`: `3 V1275660208 N25022 …`, then `25006 W1394 :1276528487.M364837P9451.host,S=1355`.
@@ -31,9 +32,11 @@ pub struct Known {
 }
 
 impl UidList {
-    /// Of a folder.
-    pub fn read(top: &Beneath, folder: &Path) -> UidList {
-        UidList::parse(lines(top, &folder.join("dovecot-uidlist")))
+    /// Of a folder. Courier's file has the form of Dovecot's version 1.
+    pub fn read(top: &Beneath, folder: &Path, report: &mut Report) -> UidList {
+        let mut files =
+            ["dovecot-uidlist", "courierimapuiddb"].iter().map(|name| lines(top, &folder.join(name), report));
+        UidList::parse(files.find(|lines| !lines.is_empty()).unwrap_or_default())
     }
 
     /// Version 1 has neither letters nor colon: `1 1275660208 25022`, then `25006 1276528487.M364837P9451.host`.
@@ -77,37 +80,11 @@ impl UidList {
     }
 }
 
-/// `dovecot-keywords`: `0 $Forwarded`, `1 Work`, which are the letters `a` and `b` in names of messages.
-#[derive(Debug, Default, PartialEq)]
-pub struct Keywords(HashMap<u8, String>);
-
-impl Keywords {
-    /// Of a folder.
-    pub fn read(top: &Beneath, folder: &Path) -> Keywords {
-        Keywords::parse(lines(top, &folder.join("dovecot-keywords")))
-    }
-
-    fn parse(lines: impl IntoIterator<Item = Vec<u8>>) -> Keywords {
-        let entry = |line: Vec<u8>| {
-            let line = String::from_utf8(line).ok()?;
-            let (number, name) = line.split_once(' ')?;
-            let number: u8 = number.parse().ok().filter(|number| *number < 26)?;
-            Some((b'a' + number, name.to_owned()))
-        };
-        Keywords(lines.into_iter().filter_map(entry).collect())
-    }
-
-    /// The keyword of a letter.
-    pub fn name(&self, letter: u8) -> Option<&str> {
-        self.0.get(&letter).map(String::as_str)
-    }
-}
-
 /// Folders that the owner has subscribed to, by their levels. The inbox always counts as one.
-pub fn subscriptions(top: &Beneath) -> HashSet<Vec<String>> {
+pub fn subscriptions(top: &Beneath, maildir: &Path, report: &mut Report) -> HashSet<Vec<String>> {
     let mut all = HashSet::from([vec![INBOX.to_owned()]]);
     for file in ["subscriptions", "courierimapsubscribed"] {
-        all.extend(parse_subscriptions(lines(top, Path::new(file))));
+        all.extend(parse_subscriptions(lines(top, &maildir.join(file), report)));
     }
     all
 }
@@ -128,21 +105,28 @@ fn parse_subscriptions(lines: impl IntoIterator<Item = Vec<u8>>) -> Vec<Vec<Stri
     lines.filter(|line| !line.is_empty()).map(levels).collect()
 }
 
-/// The lines of a file, without their ends. One that is too long is passed over.
-fn lines(top: &Beneath, path: &Path) -> Vec<Vec<u8>> {
-    let Ok(file) = top.file(path) else { return Vec::new() };
-    let (mut file, mut all, mut is_rest) = (BufReader::new(file), Vec::new(), false);
-    loop {
-        let mut line = Vec::new();
-        match file.by_ref().take(MAILDIR_LINE_BYTES_MAX).read_until(b'\n', &mut line) {
-            Ok(0) | Err(_) => return all,
-            Ok(_) => {}
+/// The lines of a file that may be missing, without their ends.
+pub fn lines(top: &Beneath, path: &Path, report: &mut Report) -> Vec<Vec<u8>> {
+    top.or_report(path, top.file(path).and_then(read_lines), report)
+}
+
+fn read_lines(file: File) -> io::Result<Vec<Vec<u8>>> {
+    let (mut file, mut all, mut line) = (BufReader::new(file), Vec::new(), Vec::new());
+    while file.by_ref().take(MAILDIR_LINE_BYTES_MAX).read_until(b'\n', &mut line)? > 0 {
+        if line.len() as u64 == MAILDIR_LINE_BYTES_MAX || line.contains(&0) {
+            return Err(io::Error::other(format!(
+                "line {} is too long or not UTF-8; the file is ignored",
+                all.len() + 1
+            )));
         }
-        let is_whole = line.pop_if(|last| *last == b'\n').is_some();
-        if !std::mem::replace(&mut is_rest, !is_whole) {
-            all.push(line);
+        let mut text = line.as_slice();
+        while let [0xef, 0xbb, 0xbf, rest @ ..] | [rest @ .., b'\r' | b'\n'] = text {
+            text = rest;
         }
+        all.push(text.to_vec());
+        line.clear();
     }
+    Ok(all)
 }
 
 #[cfg(test)]
@@ -168,12 +152,6 @@ mod tests {
         assert_eq!((old.uidvalidity, old.uidnext), (Some(1_173_189_136), 20_221));
         assert_eq!(old.get(b"1173189200.P1.host"), Some(Known { uid: 20_220, size: None }));
         assert_eq!(UidList::parse(lines("9 V1 N2\n1 :a\n")), UidList::default());
-    }
-
-    #[test]
-    fn keywords_have_letters() {
-        let keywords = Keywords::parse(lines("0 $Forwarded\n1 Work\n26 Over\nx\n"));
-        assert_eq!([b'a', b'b', b'c'].map(|letter| keywords.name(letter)), [Some("$Forwarded"), Some("Work"), None]);
     }
 
     #[test]

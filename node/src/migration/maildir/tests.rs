@@ -1,9 +1,11 @@
 //! Maildirs in a temporary directory, good ones and hostile ones.
 
+mod as_copied;
+
 use super::*;
 use crate::admin::Labels;
 use std::fs::{self, Permissions};
-use std::io::Write;
+use std::io::{self, Write};
 use std::os::unix::fs::{PermissionsExt, symlink};
 
 fn write(root: &Path, path: &str, text: &str) {
@@ -22,7 +24,10 @@ fn read(root: &Path, report: &mut Report) -> Vec<(String, Vec<String>)> {
         let mut texts = Vec::new();
         let mut take = |_: &Item, offer: Offer<'_>| {
             match offer.body {
-                Ok(body) => texts.push(io::read_to_string(body).unwrap()),
+                Ok(body) => match io::read_to_string(body) {
+                    Ok(text) => texts.push(text),
+                    Err(error) => return Ok(Taken::Broken(error)),
+                },
                 Err(reason) => report.problem(offer.place, reason),
             }
             Ok(Taken::Done)
@@ -37,10 +42,9 @@ fn read(root: &Path, report: &mut Report) -> Vec<(String, Vec<String>)> {
 fn folders_of_both_layouts_are_found_with_flags_and_order() {
     let directory = tempfile::tempdir().unwrap();
     let root = directory.path();
-    write(root, "cur/5.b.host,S=1,W=2:2,FSab", "second");
+    write(root, "cur/5.b.host,S=1,W=2:2,FSa", "second");
     write(root, "cur/9.a.host:2,RT", "first");
     write(root, "new/7.c.host", "third");
-    write(root, "cur/.hidden", "no");
     write(root, "dovecot-keywords", "0 Work\n");
     write(root, "dovecot-uidlist", "3 V9 N9\n1 W7 :9.a.host:2,\n2 :5.b.host,S=1,W=2:2,\n");
     write(root, "subscriptions", "V\t2\n\nWork\tA&-B\n");
@@ -95,9 +99,11 @@ fn compressed_messages_are_read_or_named() {
     fs::create_dir_all(root.join("cur")).unwrap();
     fs::write(root.join("cur/1.gzip"), gzip.finish().unwrap()).unwrap();
     fs::write(root.join("cur/2.zstd"), b"\x28\xb5\x2f\xfdxxxxxxxx").unwrap();
+    fs::write(root.join("cur/3.lz4"), [lz4::MAGIC, b"\0\x01\0\0\xff\xff\xff\xff"].concat()).unwrap();
     let mut report = Report::default();
     assert_eq!(read(root, &mut report)[0].1, ["A: b\n\ntext\n"]);
     assert!(report.problems[0].reason.contains("zstd"), "{report:?}");
+    assert_eq!(report.problems[1].reason, "cannot decompress lz4: invalid block length 4294967295");
 }
 
 #[test]

@@ -1,0 +1,126 @@
+//! The messages of one folder, in order and without their bytes. All else in `cur`, `new` and `tmp` is reported.
+
+use super::super::folder_labels::FolderLabels;
+use super::super::report::Report;
+use super::super::source::Item;
+use super::beneath::Beneath;
+use super::file_name::FileName;
+use super::folders::PARTS;
+use super::keywords::Keywords;
+use super::side_files::UidList;
+use super::strays::is_hidden;
+use mail::limits::MESSAGE_BYTES_MAX;
+use rustix::fs::{AtFlags, FileType, statat};
+use rustix::io::Errno;
+use std::cmp::Reverse;
+use std::ffi::OsString;
+use std::io::{self, Read};
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+
+/// The file of a message.
+pub struct Listed {
+    /// `cur` or `new`.
+    pub part: &'static str,
+    /// Its name there.
+    pub name: OsString,
+    bytes: u64,
+    /// UTC seconds; `None` when it was renamed or removed while the folder was listed.
+    modified: Option<i64>,
+    /// When it got its name, UTC seconds.
+    changed: i64,
+}
+
+impl Listed {
+    /// Its path, given that of its folder.
+    pub fn path(&self, folder: &Path) -> PathBuf {
+        folder.join(self.part).join(&self.name)
+    }
+
+    fn parsed(&self) -> FileName<'_> {
+        FileName::parse(self.name.as_bytes())
+    }
+}
+
+/// The messages and their files: by UID, and without one by the time in the name.
+pub fn list(top: &Beneath, folder: &Path, uids: &UidList, report: &mut Report) -> (Vec<Item>, Vec<Listed>) {
+    let files = files(top, folder, uids, report);
+    let (keywords, mut labels) = (Keywords::read(top, folder, report), FolderLabels::default());
+    let (mut items, mut previous, mut redated) = (Vec::with_capacity(files.len()), None, 0);
+    for (at, file) in files.iter().enumerate() {
+        let name = file.parsed();
+        // Of two messages with one name, only the first can have its UID.
+        let known = uids.get(name.unique).filter(|_| previous.replace(name.unique) != Some(name.unique));
+        let date = name.received(file.modified.unwrap_or_else(|| chrono::Utc::now().timestamp()));
+        redated += u64::from(Some(date) != file.modified);
+        items.push(Item {
+            at,
+            bytes: file.bytes,
+            size: name.size.or(known.and_then(|known| known.size)),
+            date: Some(date),
+            labels: name.labels(&keywords, &mut labels),
+            uid: known.map(|known| known.uid),
+        });
+    }
+    labels.report(&top.place(folder), report);
+    if redated > 0 {
+        report.note(top.place(folder), format!("dates taken from file names, as the file times are later: {redated}"));
+    }
+    (items, files)
+}
+
+fn files(top: &Beneath, folder: &Path, uids: &UidList, report: &mut Report) -> Vec<Listed> {
+    let mut files = Vec::new();
+    // `new` first: a message that moves to `cur` meanwhile is seen twice rather than never.
+    for part in PARTS.into_iter().rev() {
+        let found = read_part(top, folder, part, report);
+        files.extend(top.or_report(&folder.join(part), found, report));
+    }
+    for name in top.list(&folder.join("tmp"), report) {
+        report.leave_out(top.place(&folder.join("tmp").join(name)), "an unfinished delivery");
+    }
+    files.sort_by_cached_key(|file| {
+        let name = file.parsed();
+        let uid = uids.get(name.unique).map_or(u32::MAX, |known| known.uid);
+        (uid, name.delivered, name.unique.to_vec(), file.part, Reverse((file.changed, file.name.len())))
+    });
+    // A second rsync without --delete leaves a message under its old flags too.
+    files.dedup_by(|older, newer| {
+        let is_copy = older.parsed().unique == newer.parsed().unique
+            && match hash(top, &older.path(folder)) {
+                Ok(older) => hash(top, &newer.path(folder)).is_ok_and(|newer| older == newer),
+                Err(error) => error.kind() == io::ErrorKind::NotFound,
+            };
+        if is_copy {
+            report.leave_out(top.place(&older.path(folder)), format!("an older copy of {}", newer.name.display()));
+        }
+        is_copy
+    });
+    files
+}
+
+fn read_part(top: &Beneath, folder: &Path, part: &'static str, report: &mut Report) -> io::Result<Vec<Listed>> {
+    let (directory, mut files) = (top.directory(&folder.join(part))?, Vec::new());
+    for name in Beneath::names(&directory)? {
+        let file = Listed { part, name, bytes: 0, modified: None, changed: 0 };
+        let place = || top.place(&file.path(folder));
+        match statat(&directory, &file.name, AtFlags::SYMLINK_NOFOLLOW) {
+            _ if is_hidden(&file.name) => report.leave_out(place(), "a hidden file"),
+            Ok(stat) if FileType::from_raw_mode(stat.st_mode).is_dir() => {
+                report.problem(place(), format!("a directory inside {part}; import it separately if it holds mail"));
+            }
+            Ok(stat) => {
+                let bytes = u64::try_from(stat.st_size).unwrap_or_default();
+                files.push(Listed { bytes, modified: Some(stat.st_mtime), changed: stat.st_ctime, ..file });
+            }
+            // Reading finds its new name, or reports it.
+            Err(Errno::NOENT) => files.push(file),
+            Err(error) => report.problem(place(), error.to_string()),
+        }
+    }
+    Ok(files)
+}
+
+fn hash(top: &Beneath, path: &Path) -> io::Result<blake3::Hash> {
+    Ok(blake3::Hasher::new().update_reader(top.file(path)?.take(MESSAGE_BYTES_MAX + 1))?.finalize())
+}

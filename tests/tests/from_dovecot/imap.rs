@@ -1,0 +1,114 @@
+//! Dovecot's ways to log in: tokens, a master user, and no password at all. Lists of accounts.
+
+use super::*;
+use base64::Engine as _;
+use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
+use ring::hmac;
+use serde_json::json;
+
+const MAILDIR: &str = "maildir:~/Maildir";
+const BOB: &str = "bob@example.org";
+const KEY: &[u8] = b"the key that signs access tokens";
+
+/// A JSON Web Token for `ann` that is valid for so many more seconds.
+fn token(seconds: i64) -> String {
+    let now = chrono::Utc::now().timestamp();
+    let claims = json!({"sub": "ann", "iat": now - 7200, "nbf": now - 7200, "exp": now + seconds});
+    let signed =
+        [json!({"alg": "HS256", "typ": "JWT"}), claims].map(|it| URL_SAFE_NO_PAD.encode(it.to_string())).join(".");
+    let signature = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, KEY), signed.as_bytes());
+    format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
+}
+
+fn with_tokens(mechanisms: &str) -> Option<Dovecot> {
+    let settings = format!(
+        "auth_mechanisms = {mechanisms}\n\
+         passdb {{\ndriver = oauth2\nmechanisms = xoauth2 oauthbearer\nargs = $DIRECTORY/oauth2\n}}"
+    );
+    let oauth2 = "introspection_mode = local\nusername_attribute = sub\n\
+                  local_validation_key_dict = fs:posix:prefix=$DIRECTORY/keys/\n";
+    Dovecot::start_with(
+        MAILDIR,
+        &settings,
+        &[("oauth2", oauth2), ("keys/default/HS256/default", &STANDARD.encode(KEY))],
+    )
+}
+
+fn with_master_user() -> Option<Dovecot> {
+    let settings = "passdb {\ndriver = passwd-file\nmaster = yes\nargs = $DIRECTORY/masters\n}";
+    Dovecot::start_with(MAILDIR, settings, &[("masters", "admin:{PLAIN}opens all\n")])
+}
+
+#[test]
+fn a_token_logs_in_by_either_mechanism_until_it_expires() {
+    let (to, mail) = (Destination::start(&[ANN, BOB]), real_mail(0));
+    for (mechanisms, address) in [("plain xoauth2", ANN), ("plain oauthbearer", BOB)] {
+        let Some(dovecot) = with_tokens(mechanisms) else { return };
+        dovecot.fill("ann", &FOLDERS, &mail[..9]);
+        let import = |token: &str, code| {
+            to.import_from(
+                &dovecot,
+                &["imap", address, "--user", "ann", "--token-file", &to.file("token", token)],
+                code,
+            )
+        };
+        import(&token(3600), 0);
+        assert_eq!(dovecot.assert_same("ann", &mut to.log_in(address)), 9);
+        let expired = token(-3600);
+        let (_, said) = import(&expired, 2);
+        assert!(said.contains("login as ann failed: NO [AUTHENTICATIONFAILED]") && !said.contains(&expired), "{said}");
+    }
+}
+
+#[test]
+fn no_password_is_sent_against_logindisabled() {
+    let Some(dovecot) = with_tokens("xoauth2") else { return };
+    let to = Destination::start(&[ANN]);
+    let import = ["imap", ANN, "--user", "ann", "--password-file", &to.file("password", PASSWORD)];
+    for more in [&[][..], &["--master-user", "admin"]] {
+        let (_, said) = to.import_from(&dovecot, &[&import, more].concat(), 2);
+        assert!(said.contains("(LOGINDISABLED), so none was sent; use --token-file"), "{said}");
+    }
+    to.file("token", &token(3600));
+    to.import_from(
+        &dovecot,
+        &["imap-accounts", &to.file("list", &format!("address,user,token_file\n{ANN},ann,token"))],
+        0,
+    );
+}
+
+#[test]
+fn a_master_user_imports_a_list_and_bad_rows_spoil_no_other() {
+    let Some(dovecot) = with_master_user() else { return };
+    let (to, mail) = (Destination::start(&[ANN, BOB]), real_mail(20));
+    dovecot.fill("ann", &FOLDERS, &mail[5..]);
+    dovecot.fill(BOB, &FOLDERS, &mail[..5]);
+    let list = to.file("list", &format!("Address;User;Room\n{ANN};ann;1\nnobody@example.org;;\n{BOB};;2\n{ANN};x;"));
+    let import = ["imap-accounts", &list, "--master-user", "admin", "--password-file", &to.file("master", "opens all")];
+    let (rows, _) = to.import_from(&dovecot, &[&import[..], &["--dry-run"]].concat(), 1);
+    assert_eq!(rows[2]["folders"].as_array().unwrap().len(), FOLDERS.len(), "{rows}");
+
+    let (rows, said) = to.import_from(&dovecot, &import, 1);
+    let brief = |row: &Value| json!([row["line"], row["copied"], row["error"].is_string()]);
+    let expected = json!([[2, mail.len() - 5, false], [3, 0, true], [4, 5, false], [5, 0, true]]);
+    assert_eq!(rows.as_array().unwrap().iter().map(brief).collect::<Value>(), expected, "{said}");
+    for text in ["[4/4] ", "bob@example.org: Sent: 1 of 1", "\"Room\"", "line 2 has the same address"] {
+        assert!(said.contains(text), "{text}: {said}");
+    }
+    dovecot.assert_same("ann", &mut to.log_in(ANN));
+    dovecot.assert_same(BOB, &mut to.log_in(BOB));
+
+    let list = to.file("list", &format!("address, password\n{BOB}, {PASSWORD}"));
+    assert_eq!(to.import_from(&dovecot, &["imap-accounts", &list], 0).0[0]["already_there"], 5);
+}
+
+#[test]
+fn a_list_ends_when_no_login_succeeds() {
+    let Some(dovecot) = Dovecot::start(MAILDIR, "") else { return };
+    let addresses: Vec<String> = (0..11).map(|number| format!("user{number}@example.org")).collect();
+    let to = Destination::start(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
+    let (list, token) = (to.file("list", &format!("address\n{}", addresses.join("\n"))), to.file("token", "a.b"));
+    let (rows, said) = to.import_from(&dovecot, &["imap-accounts", &list, "--token-file", &token, "--jobs", "1"], 1);
+    assert_eq!(said.matches("so the token was not sent").count(), 10, "{said}");
+    assert_eq!(rows[10]["error"], "not tried, because the first 10 logins failed");
+}
