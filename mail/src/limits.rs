@@ -45,9 +45,13 @@ pub const FOREIGN_ARGON2_PASSES_MAX: u32 = 10;
 pub const FOREIGN_ARGON2_LANES_MAX: u32 = 16;
 /// bcrypt cost of an imported hash, the logarithm of its rounds: about two seconds.
 pub const FOREIGN_BCRYPT_COST_MAX: u32 = 15;
-/// Rounds of an imported hash of SHA-256-crypt or SHA-512-crypt: about a second.
+/// Rounds of an imported hash of SHA-1-crypt, SHA-256-crypt or SHA-512-crypt: about a second.
 pub const FOREIGN_SHA_CRYPT_ROUNDS_MAX: u32 = 1_000_000;
-/// Rounds of an imported hash of PBKDF2-HMAC-SHA-1: about a second.
+/// Memory in KiB of an imported hash of yescrypt or scrypt, summed over its lanes: a table of 256 MiB and its buffers.
+pub const FOREIGN_SCRYPT_KIB_MAX: u32 = 257 * 1024;
+/// Rounds of an imported hash of BSDi's DES: under a second.
+pub const FOREIGN_DES_ROUNDS_MAX: u32 = 1_000_000;
+/// Rounds of an imported hash of PBKDF2, SCRAM or OTP: about a second.
 pub const FOREIGN_PBKDF2_ROUNDS_MAX: u32 = 1_000_000;
 
 // Proposing and reading.

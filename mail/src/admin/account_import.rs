@@ -15,7 +15,7 @@ use cluster::runtime::Instant;
 use futures::StreamExt;
 use mail_api::admin::{AdminError, AdminReply, AliasItem, ImportItem, ImportOutcome};
 use model::directory::import::NewAccount;
-use model::directory::row::Credentials;
+use model::directory::row::{Credentials, NodeRow, NodeState};
 use model::directory::{DirectoryCommand, domain_of, send_as, view};
 use model::limits::{ACCOUNT_NAME_BYTES_MAX, ALIASES_PER_IMPORTED_MAX};
 use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
@@ -57,6 +57,11 @@ impl Checked {
     /// Why its password is easy to guess; it is imported all the same.
     pub fn weakness(&self) -> Option<strength::Weak> {
         self.weakness
+    }
+
+    /// Why its hash is easy to break; it is imported all the same.
+    pub fn hash_weakness(&self) -> Option<&'static str> {
+        if let Secret::Hash(hash) = &self.secret { foreign::weakness(hash) } else { None }
     }
 
     /// Whether a password is to be hashed.
@@ -150,17 +155,22 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
     if !directory.catch_up().await {
         return Err(AdminError::Unavailable("a majority of the nodes is unreachable".to_owned()));
     }
+    let nodes = Vec::from_iter(directory.with_rows(|rows| view::nodes(rows)).map_err(unreadable)?.into_values());
     let outcome = |item: &ImportItem| match check_alone(item) {
         Err(reason) => Ok((ImportOutcome::Wrong(reason), None)),
-        Ok(checked) => Ok((standing(directory, &checked)?, Some(checked))),
+        Ok(checked) => Ok((standing(directory, &nodes, &checked)?, Some(checked))),
     };
     items.iter().map(outcome).collect::<Result<_, ReadError>>().map_err(unreadable)
 }
 
 /// What the directory says to an account that is to be made.
-fn standing(directory: &Directory, new: &Checked) -> Result<ImportOutcome, ReadError> {
+fn standing(directory: &Directory, nodes: &[NodeRow], new: &Checked) -> Result<ImportOutcome, ReadError> {
     if directory.account(&new.address)?.is_some() {
         return Ok(ImportOutcome::AlreadyThere);
+    }
+    if let Some(node) = node_that_cannot_verify(nodes, new) {
+        let reason = format!("node {node} cannot verify this kind of hash; upgrade it and run the import again");
+        return Ok(ImportOutcome::Wrong(reason));
     }
     directory.with_rows(|rows| {
         if let Some(reason) = not_local(rows, &new.address)? {
@@ -176,6 +186,14 @@ fn standing(directory: &Directory, new: &Checked) -> Result<ImportOutcome, ReadE
         }
         Ok(ImportOutcome::Made)
     })
+}
+
+/// A hash is opaque in the stored format, so the release of a node decides and not the format of the cluster.
+fn node_that_cannot_verify<'a>(nodes: &'a [NodeRow], new: &Checked) -> Option<&'a str> {
+    let Secret::Hash(hash) = &new.secret else { return None };
+    let members = nodes.iter().filter(|node| node.state != NodeState::Removed).map(|node| &node.facts);
+    let mut others = members.filter(|facts| facts.version != env!("CARGO_PKG_VERSION"));
+    others.find(|facts| !foreign::is_verified_by(&facts.version, hash)).map(|facts| facts.name.as_str())
 }
 
 fn alias_obstacle(rows: &dyn Read, alias: &str, target: &str) -> Result<Option<String>, ReadError> {
@@ -359,6 +377,20 @@ mod tests {
         assert!(check_alone(&ImportItem { aliases, ..item(Some("secret-word"), None) }).is_err());
         assert!(check_alone(&ImportItem { name: "a\nb".into(), ..item(Some("secret-word"), None) }).is_err());
         assert!(!format!("{:?}", item(Some("secret-word"), Some("{PLAIN}secret-word"))).contains("secret-word"));
+    }
+
+    #[test]
+    fn a_hash_waits_until_every_node_can_verify_it() {
+        let obstacle = |version: &str, state, hash| {
+            let mut node = NodeRow { facts: Default::default(), state };
+            (node.facts.name, node.facts.version) = ("b".into(), version.into());
+            node_that_cannot_verify(&[node], &check_alone(&item(None, Some(hash))).unwrap()).map(str::to_owned)
+        };
+        let des = "{CRYPT}bQHLn4P3r3GPc";
+        assert_eq!(obstacle("0.2.0", NodeState::Draining, des), Some("b".into()));
+        assert_eq!(obstacle("0.2.0", NodeState::Removed, des), None);
+        assert_eq!(obstacle("0.10.0", NodeState::Active, des), None);
+        assert_eq!(obstacle("0.2.0", NodeState::Active, "{SSHA}1XLy9pJZ6jlWxSsFNi4DjewXw0Pq7gZ1"), None);
     }
 
     #[test]

@@ -1,9 +1,17 @@
 //! Password hashes of other servers in Dovecot's notation `{SCHEME}value`: parses them and bounds what checking one may
 //! cost. Checks nothing itself, see [`super::checks`].
 
+mod crypt;
+mod crypt_check;
+mod digests;
+mod rating;
+
+pub use crypt::Crypt;
+pub use digests::Function;
+pub use rating::{is_verified_by, weakness};
+
 use crate::limits::{
-    FOREIGN_ARGON2_LANES_MAX, FOREIGN_ARGON2_MEMORY_KIB_MAX, FOREIGN_ARGON2_PASSES_MAX, FOREIGN_BCRYPT_COST_MAX,
-    FOREIGN_PBKDF2_ROUNDS_MAX, FOREIGN_SHA_CRYPT_ROUNDS_MAX,
+    FOREIGN_ARGON2_LANES_MAX, FOREIGN_ARGON2_MEMORY_KIB_MAX, FOREIGN_ARGON2_PASSES_MAX, FOREIGN_PBKDF2_ROUNDS_MAX,
 };
 use base64::Engine as _;
 use base64::alphabet;
@@ -22,10 +30,32 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 pub enum Foreign {
     /// `$argon2id$…` or `$argon2i$…`: a PHC string.
     Argon2(String),
-    /// `$2a$`, `$2b$`, `$2x$` or `$2y$`.
-    Bcrypt(String),
-    /// `$5$…` or `$6$…`.
-    ShaCrypt(String),
+    /// A hash of crypt(5).
+    Crypt(Crypt),
+    /// MD5 of `user:realm:password`.
+    DigestMd5(Vec<u8>),
+    /// The keys of SCRAM.
+    Scram {
+        /// SHA-1 or SHA-256.
+        function: Function,
+        /// Iterations.
+        rounds: u32,
+        /// Decoded.
+        salt: Vec<u8>,
+        /// The StoredKey.
+        key: Vec<u8>,
+    },
+    /// A one-time password, which is checked against the pass phrase that it was derived from.
+    Otp {
+        /// MD4, MD5 or SHA-1.
+        function: Function,
+        /// Iterations after the first.
+        sequence: u32,
+        /// The salt.
+        seed: String,
+        /// 64 bits.
+        key: Vec<u8>,
+    },
     /// PBKDF2 with HMAC-SHA-1.
     Pbkdf2 {
         /// Its bytes go in as they are written.
@@ -44,28 +74,6 @@ pub enum Foreign {
         /// Empty for an unsalted scheme.
         salt: Vec<u8>,
     },
-}
-
-/// A hash function of a [`Foreign::Digest`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Function {
-    /// SHA-1.
-    Sha1,
-    /// SHA-256.
-    Sha256,
-    /// SHA-512.
-    Sha512,
-}
-
-impl Function {
-    /// Bytes of a digest.
-    pub fn bytes(self) -> usize {
-        match self {
-            Function::Sha1 => 20,
-            Function::Sha256 => 32,
-            Function::Sha512 => 64,
-        }
-    }
 }
 
 /// What an import gives for a password, in one of Dovecot's notations.
@@ -89,6 +97,9 @@ pub enum ForeignError {
     /// The value does not have the form of its scheme.
     #[error("not a valid {{{0}}} hash")]
     Value(String),
+    /// It is well-formed, but no login could be checked against it.
+    #[error("{0}; set a new password instead")]
+    Unusable(&'static str),
     /// Checking it would take too long.
     #[error("{0}")]
     Cost(String),
@@ -107,15 +118,33 @@ pub fn given(text: &str) -> Result<Given, ForeignError> {
     }
     let with_scheme = if text.starts_with('{') { text.to_owned() } else { with_scheme_of_crypt(text)? };
     let (scheme, encoding, value) = split(&with_scheme)?;
-    if matches!(scheme.as_str(), "PLAIN" | "CLEARTEXT" | "CLEAR") {
-        let plain = match encoding {
-            None => Some(value.to_owned()),
-            Some(encoding) => encoding.decode(value).and_then(|bytes| String::from_utf8(bytes).ok()),
-        };
-        return plain.map(Given::Plain).ok_or(ForeignError::Value(scheme));
+    let plain = || decoded(encoding, value).ok_or_else(|| ForeignError::Value(scheme.clone()));
+    match scheme.as_str() {
+        "PLAIN" | "CLEARTEXT" | "CLEAR" => plain().map(Given::Plain),
+        "PLAIN-TRUNC" => untruncated(&plain()?).map(|password| Given::Plain(password.to_owned())),
+        _ => parse(with_scheme.trim_end()).map(|_| Given::Hash(with_scheme.trim_end().to_owned())),
     }
-    parse(&with_scheme)?;
-    Ok(Given::Hash(with_scheme))
+}
+
+/// Whether a text is meant as a hash, usable or not, rather than as a password.
+pub fn is_hash(text: &str) -> bool {
+    match given(text) {
+        Ok(_) | Err(ForeignError::Cost(_) | ForeignError::Unusable(_)) => true,
+        Err(ForeignError::Value(_)) => text.starts_with('{'),
+        Err(ForeignError::Scheme(scheme)) => scheme.len() > 2 && text.starts_with(&format!("{{{scheme}}}")),
+        Err(ForeignError::NoScheme | ForeignError::Long) => false,
+    }
+}
+
+/// `LENGTH-password`, where a password of just that length may be truncated. `doveadm pw` omits the length.
+fn untruncated(value: &str) -> Result<&str, ForeignError> {
+    match value.split_once('-').map(|(length, password)| (length.parse::<usize>(), password)) {
+        Some((Ok(length), password)) if length == password.len() => {
+            Err(ForeignError::Unusable("this {PLAIN-TRUNC} value may be only the start of the password"))
+        }
+        Some((Ok(_), password)) => Ok(password),
+        _ => Ok(value),
+    }
 }
 
 /// Parses a hash in the stored notation.
@@ -133,24 +162,30 @@ pub fn parse(text: &str) -> Result<Foreign, ForeignError> {
         "SSHA" => return digest(Function::Sha1, true),
         "SSHA256" => return digest(Function::Sha256, true),
         "SSHA512" => return digest(Function::Sha512, true),
+        "PLAIN-MD4" => return digest(Function::Md4, false),
+        "PLAIN-MD5" | "LDAP-MD5" => return digest(Function::Md5, false),
+        "MD5" if digest(Function::Md5, false).is_ok() => return digest(Function::Md5, false),
+        "SMD5" => return digest(Function::Md5, true),
+        "CRAM-MD5" | "HMAC-MD5" => return digest(Function::CramMd5, false),
+        "DIGEST-MD5" => {
+            let digest = encoding.unwrap_or(Encoding::Hex).decode(value).filter(|digest| digest.len() == 16);
+            return digest.map(Foreign::DigestMd5).ok_or(ForeignError::Value(scheme));
+        }
         _ => {}
     }
     // The other schemes are text; an encoding around it is decoded first.
-    let decoded = match encoding {
-        None => Some(value.to_owned()),
-        Some(encoding) => encoding.decode(value).and_then(|bytes| String::from_utf8(bytes).ok()),
-    };
-    let Some(value) = decoded else { return Err(ForeignError::Value(scheme)) };
-    let starts = |prefixes: &[&str]| prefixes.iter().any(|prefix| value.starts_with(prefix));
-    const BCRYPT: &[&str] = &["$2a$", "$2b$", "$2x$", "$2y$"];
+    let Some(value) = decoded(encoding, value) else { return Err(ForeignError::Value(scheme)) };
+    // As in Dovecot, the value selects the method within a family.
     let parsed = match scheme.as_str() {
-        "ARGON2ID" if starts(&["$argon2id$"]) => argon2(value)?,
-        "ARGON2I" if starts(&["$argon2i$"]) => argon2(value)?,
-        "BLF-CRYPT" | "CRYPT" if starts(BCRYPT) => bcrypt(value)?,
-        "SHA512-CRYPT" | "CRYPT" if starts(&["$6$"]) => sha_crypt(value, 86)?,
-        "SHA256-CRYPT" | "CRYPT" if starts(&["$5$"]) => sha_crypt(value, 43)?,
+        "ARGON2" | "ARGON2I" | "ARGON2ID" => argon2(value)?,
+        "CRYPT" | "BLF-CRYPT" | "SHA512-CRYPT" | "SHA256-CRYPT" | "DES-CRYPT" => {
+            crypt::parse(&value)?.map(Foreign::Crypt)
+        }
+        "MD5" | "MD5-CRYPT" => crypt::parse(&value)?.filter(|_| value.starts_with("$1$")).map(Foreign::Crypt),
         "PBKDF2" => pbkdf2(&value)?,
-        "CRYPT" | "ARGON2ID" | "ARGON2I" | "BLF-CRYPT" | "SHA512-CRYPT" | "SHA256-CRYPT" => None,
+        "SCRAM-SHA-1" => scram(Function::Sha1, &value)?,
+        "SCRAM-SHA-256" => scram(Function::Sha256, &value)?,
+        "OTP" => otp(&value)?,
         _ => return Err(ForeignError::Scheme(scheme)),
     };
     parsed.ok_or(ForeignError::Value(scheme))
@@ -158,12 +193,13 @@ pub fn parse(text: &str) -> Result<Foreign, ForeignError> {
 
 /// Some tools leave the scheme out where the value itself names it (crypt(5), PHC strings).
 fn with_scheme_of_crypt(text: &str) -> Result<String, ForeignError> {
-    let scheme = match text {
-        _ if ["$2a$", "$2b$", "$2x$", "$2y$"].iter().any(|prefix| text.starts_with(prefix)) => "BLF-CRYPT",
-        _ if text.starts_with("$6$") => "SHA512-CRYPT",
-        _ if text.starts_with("$5$") => "SHA256-CRYPT",
-        _ if text.starts_with("$argon2id$") => "ARGON2ID",
-        _ if text.starts_with("$argon2i$") => "ARGON2I",
+    let scheme = match text.strip_prefix('$').and_then(|rest| rest.split_once(['$', ','])).unwrap_or_default().0 {
+        "2a" | "2b" | "2x" | "2y" => "BLF-CRYPT",
+        "6" => "SHA512-CRYPT",
+        "5" => "SHA256-CRYPT",
+        "y" | "gy" | "7" | "sha1" | "md5" | "1" | "3" => "CRYPT",
+        "argon2id" => "ARGON2ID",
+        "argon2i" => "ARGON2I",
         _ => return Err(ForeignError::NoScheme),
     };
     Ok(format!("{{{scheme}}}{text}"))
@@ -204,6 +240,10 @@ impl Encoding {
     }
 }
 
+fn decoded(encoding: Option<Encoding>, value: &str) -> Option<String> {
+    encoding.map_or_else(|| Some(value.to_owned()), |encoding| String::from_utf8(encoding.decode(value)?).ok())
+}
+
 /// Without an encoding Dovecot takes an unsalted value for hexadecimal when it has the length of that, else for Base64.
 fn digest(function: Function, salted: bool, encoding: Option<Encoding>, value: &str) -> Option<Foreign> {
     let is_hex = !salted && value.len() == 2 * function.bytes();
@@ -219,7 +259,7 @@ fn digest(function: Function, salted: bool, encoding: Option<Encoding>, value: &
 fn argon2(value: String) -> Result<Option<Foreign>, ForeignError> {
     let Ok(hash) = argon2::password_hash::phc::PasswordHash::new(&value) else { return Ok(None) };
     let Ok(params) = argon2::Params::try_from(&hash) else { return Ok(None) };
-    if hash.salt.is_none() || hash.hash.is_none() {
+    if hash.salt.is_none() || hash.hash.is_none() || !matches!(hash.algorithm.as_str(), "argon2i" | "argon2id") {
         return Ok(None);
     }
     bound("argon2 memory in KiB", params.m_cost(), FOREIGN_ARGON2_MEMORY_KIB_MAX)?;
@@ -228,32 +268,30 @@ fn argon2(value: String) -> Result<Option<Foreign>, ForeignError> {
     Ok(Some(Foreign::Argon2(value)))
 }
 
-fn bcrypt(value: String) -> Result<Option<Foreign>, ForeignError> {
-    let Ok(parts) = value.parse::<bcrypt::HashParts>() else { return Ok(None) };
-    if !(4..=31).contains(&parts.get_cost()) {
+/// `rounds,salt,StoredKey,ServerKey`, the last three in Base64.
+fn scram(function: Function, value: &str) -> Result<Option<Foreign>, ForeignError> {
+    let fields: Vec<&str> = value.split(',').collect();
+    let [rounds, salt, key, _] = fields.as_slice() else { return Ok(None) };
+    let (Ok(rounds @ 1..), Ok(salt), Ok(key)) = (rounds.parse::<u32>(), BASE64.decode(salt), BASE64.decode(key)) else {
         return Ok(None);
-    }
-    bound("bcrypt cost", parts.get_cost(), FOREIGN_BCRYPT_COST_MAX)?;
-    Ok(Some(Foreign::Bcrypt(value)))
+    };
+    bound("SCRAM iterations", rounds, FOREIGN_PBKDF2_ROUNDS_MAX)?;
+    Ok((key.len() == function.bytes()).then_some(Foreign::Scram { function, rounds, salt, key }))
 }
 
-/// `$id$[rounds=N$]salt$hash`, the hash of so many characters.
-fn sha_crypt(value: String, characters: usize) -> Result<Option<Foreign>, ForeignError> {
-    let is_crypt = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"./".contains(&byte));
-    let mut fields = value.split('$').skip(2).peekable();
-    if let Some(rounds) = fields.peek().and_then(|field| field.strip_prefix("rounds=")) {
-        match rounds.parse::<u32>() {
-            // crypt(5) raises a smaller number to 1,000 when it makes a hash, so there is none.
-            Ok(rounds) if rounds >= 1_000 => bound("sha-crypt rounds", rounds, FOREIGN_SHA_CRYPT_ROUNDS_MAX)?,
-            _ => return Ok(None),
-        }
-        fields.next();
-    }
-    let (salt, hash, end) = (fields.next(), fields.next(), fields.next());
-    let valid = salt.is_some_and(|salt| salt.len() <= 16 && is_crypt(salt))
-        && hash.is_some_and(|hash| hash.len() == characters && is_crypt(hash))
-        && end.is_none();
-    Ok(valid.then_some(Foreign::ShaCrypt(value)))
+/// `function sequence seed key`, the key in hexadecimal.
+fn otp(value: &str) -> Result<Option<Foreign>, ForeignError> {
+    let fields: Vec<&str> = value.split(' ').collect();
+    let [function, sequence, seed, key] = fields.as_slice() else { return Ok(None) };
+    let function = match *function {
+        "md4" => Function::Md4,
+        "md5" => Function::Md5,
+        "sha1" => Function::Sha1,
+        _ => return Ok(None),
+    };
+    let (Ok(sequence), Some(key)) = (sequence.parse(), hex::decode_vec(key)) else { return Ok(None) };
+    bound("OTP sequence number", sequence, FOREIGN_PBKDF2_ROUNDS_MAX)?;
+    Ok((key.len() == 8).then(|| Foreign::Otp { function, sequence, seed: (*seed).to_owned(), key }))
 }
 
 /// `$1$salt$rounds$key`, the key in hexadecimal.

@@ -304,7 +304,8 @@ impl Passwords {
         password: &Password,
     ) -> Result<Option<(Account, Grant)>, AuthError> {
         let hash = hash_of(known).unwrap_or(&self.shared.nobody);
-        let correct = self.check(queue, hash.to_owned(), password.clone()).await?;
+        let address = known.map(|(_, row)| row.address.clone()).unwrap_or_default();
+        let correct = self.check(queue, address, hash.to_owned(), password.clone()).await?;
         let Some((id, row)) = known.filter(|_| correct) else { return Ok(None) };
         if !row.enabled {
             return Err(disabled(row));
@@ -422,14 +423,14 @@ impl Passwords {
         Ok(Credentials { argon2: hash(prepared.as_bytes(), salt_prefix)?, scram })
     }
 
-    async fn check(&self, queue: Queue, hash: String, password: Password) -> Result<bool, AuthError> {
+    async fn check(&self, queue: Queue, address: String, hash: String, password: Password) -> Result<bool, AuthError> {
         let turn = timeout(CHECK_PATIENCE, self.shared.logins.turns().take(queue)).await;
         let _turn = turn.ok().flatten().ok_or(AuthError::Unavailable)?;
         // A mail program opens several connections at once: another one's check may have ended during the wait.
         if self.remembers(&self.memory_of(&hash, &password)) {
             return Ok(true);
         }
-        let check = blocking(move || checks::fits(password.as_bytes(), &hash));
+        let check = blocking(move || checks::fits(&address, password.as_bytes(), &hash));
         check.await.map_err(|_| AuthError::Unavailable)
     }
 
