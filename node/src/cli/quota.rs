@@ -9,7 +9,16 @@ use crate::admin::{AdminCommand, AdminReply, Client, QuotaChange};
 pub fn run(client: &mut Client, command: QuotaCommand) -> Result<Exit, Failure> {
     match command {
         QuotaCommand::Set { of, size, messages, unlimited: _ } => {
-            done(client, AdminCommand::Quota { of, change: QuotaChange::Set { bytes: size, messages } })
+            // As in Dovecot, 0 is no limit.
+            let limit = |given: Option<u64>| given.filter(|limit| *limit > 0);
+            let change = QuotaChange::Set { bytes: limit(size), messages: limit(messages) };
+            done(client, AdminCommand::Quota { of, change })?;
+            match (size, messages) {
+                (Some(0), Some(0)) => listing::print("0 means no limit on the size and number of messages\n"),
+                (Some(0), _) => listing::print("0 means no limit on the total size\n"),
+                (_, Some(0)) => listing::print("0 means no limit on the number of messages\n"),
+                _ => Ok(Exit::Done),
+            }
         }
         QuotaCommand::Remove { of } => done(client, AdminCommand::Quota { of, change: QuotaChange::Remove }),
         QuotaCommand::Show { of, listing: how } => {
