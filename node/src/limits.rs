@@ -26,8 +26,6 @@ pub const LISTENER_RESTART_WAIT_MIN: Duration = Duration::from_millis(100);
 pub const LISTENER_RESTART_WAIT_MAX: Duration = Duration::from_secs(10);
 /// How often certificate files are looked at for a new modification time.
 pub const CERTIFICATE_POLL_INTERVAL: Duration = Duration::from_secs(10);
-/// A certificate or key file in bytes: a long chain is 20 kB.
-pub const CERTIFICATE_FILE_BYTES_MAX: u64 = 1024 * 1024;
 /// A file with settings, secrets or certificates, in bytes: a bundle of all public authorities is 250 kB.
 pub const SMALL_FILE_BYTES_MAX: u64 = 4 * 1024 * 1024;
 /// Lines of a table that are searched for its header: a title has a few.

@@ -2,13 +2,15 @@
 //! Errors name the cause and the line, never the content; callers add the path. Blocks.
 
 mod pem;
+#[cfg(test)]
+pub(crate) mod tests;
 
 pub use pem::{certificates, private_key};
 
 use crate::limits::SMALL_FILE_BYTES_MAX;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
 use zeroize::Zeroizing;
 
@@ -87,7 +89,24 @@ pub fn read(path: &Path) -> io::Result<Text> {
 /// # Errors
 /// As [`read`], and when there is no such line.
 pub fn secret(path: &Path) -> io::Result<String> {
-    read(path)?.secret_lines().next().ok_or_else(|| invalid("the file is empty"))?.map(str::to_owned)
+    first_line(BufReader::new(File::open(path)?))?.ok_or_else(|| invalid("the file is empty"))
+}
+
+/// As [`secret`], from a pipe that its writer may keep open. `None` if all lines are blank.
+///
+/// # Errors
+/// As [`read`].
+pub fn first_line(source: impl BufRead) -> io::Result<Option<String>> {
+    let (mut source, mut read) = (source.take(SMALL_FILE_BYTES_MAX + 1), Zeroizing::new(Vec::new()));
+    loop {
+        let start = read.len();
+        let is_end = source.read_until(b'\n', &mut read)? == 0;
+        // In UTF-16 this byte can be half of another character, so that is read to the end.
+        if is_end || utf16(&read).is_none() && !Text::from_lines(read.split_at(start).1).as_str().trim().is_empty() {
+            let text = Text::decode(&bytes(read.as_slice(), SMALL_FILE_BYTES_MAX)?)?;
+            return text.secret_lines().next().map(|line| line.map(str::to_owned)).transpose();
+        }
+    }
 }
 
 /// Reads to the end.

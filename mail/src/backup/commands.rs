@@ -90,13 +90,14 @@ impl Backup {
         operation: impl FnOnce(&Repository) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         let run = move |backup: &Backup| {
+            let other_keys = access.as_ref().map(|access| access.other_keys.clone()).unwrap_or_default();
             let (target, key) = match (access, backup.settings()?) {
                 (Some(access), known) => (target_of(&access, known.as_ref()), key_of(&access, known.as_ref())?),
                 (None, Some(settings)) => (settings.target, Some(settings.key)),
                 (None, None) => return Err(not_set()),
             };
             let key = key.ok_or_else(|| BackupError::Refused("give the key of the backup with --key-file".into()))?;
-            operation(&backup.connect(&target, key, work)?)
+            operation(&backup.connect(&target, key, work)?.or_with_keys(&other_keys))
         };
         blocking_with(self, run).await
     }

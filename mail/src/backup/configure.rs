@@ -70,7 +70,8 @@ impl Backup {
             every_s: every_s.or(earlier.map(|earlier| earlier.every_s)).unwrap_or(SNAPSHOT_EVERY_S),
             keep_s: keep_s.or(earlier.map(|earlier| earlier.keep_s)).unwrap_or(KEEP_S),
         };
-        let settings = blocking_with(self, |backup| backup.claim(settings, before, work)).await?;
+        let settings =
+            blocking_with(self, move |backup| backup.claim(settings, before, &access.other_keys, work)).await?;
         let (every_seconds, keep_seconds) = (settings.every_s, settings.keep_s);
         // The entry may be applied although it timed out, and then nobody would have seen the key.
         self.store(settings).await.map_err(|error| match &new_key {
@@ -83,8 +84,15 @@ impl Backup {
     }
 
     /// Writes the header, which also tries the target, and decides whether the generation continues. Blocks.
-    fn claim(&self, mut settings: Settings, before: Option<Settings>, work: Work) -> Result<Settings> {
-        let repository = self.connect(&settings.target, settings.key.clone(), work)?;
+    fn claim(
+        &self,
+        mut settings: Settings,
+        before: Option<Settings>,
+        other_keys: &[String],
+        work: Work,
+    ) -> Result<Settings> {
+        let repository = self.connect(&settings.target, settings.key.clone(), work)?.or_with_keys(other_keys);
+        settings.key = repository.key.clone();
         let newest = repository.generations()?.pop();
         // A generation that was started a moment ago has no objects yet.
         let is_starting = |before: &&Settings| {

@@ -5,11 +5,12 @@ use super::exit::Failure;
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client, ClientError};
 use crate::limits::{KEY_FILE_BYTES_MAX, TRANSFER_DISPLAY_INTERVAL};
+use crate::text_file::{self, Text};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use mail::backup::{BackupError, Key, Repository, Work};
 use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget};
 use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::signal::unix::{SignalKind, signal};
@@ -29,16 +30,22 @@ pub fn read(url: String, options: AccessOptions) -> io::Result<BackupAccess> {
         url,
     };
     let key = options.key_file.map(|path| read_key(&path).map_err(|error| in_file(&path, &error)));
-    Ok(BackupAccess { target, key: key.transpose()? })
+    let key = key.transpose()?;
+    Ok(BackupAccess { target, other_keys: key.as_deref().map(other_readings).unwrap_or_default(), key })
 }
 
+/// Any bytes can be a key, so they are not decoded.
 fn read_key(path: &Path) -> io::Result<Vec<u8>> {
-    let mut content = Vec::new();
-    if File::open(path)?.take(KEY_FILE_BYTES_MAX as u64 + 1).read_to_end(&mut content)? > KEY_FILE_BYTES_MAX {
-        return Err(io::Error::other(format!("a key file has at most {KEY_FILE_BYTES_MAX} bytes")));
-    }
+    let content = text_file::bytes(File::open(path)?, KEY_FILE_BYTES_MAX as u64)?;
     Key::parse(&content).map_err(io::Error::other)?;
-    Ok(content)
+    Ok(content.to_vec())
+}
+
+/// What the key was, if an editor has saved it in another encoding, with other line ends or among other lines.
+fn other_readings(file: &[u8]) -> Vec<String> {
+    let Ok(text) = Text::decode(file) else { return Vec::new() };
+    let differs = |reading: &&str| Key::parse(reading.as_bytes()).is_ok_and(|key| Key::parse(file) != Ok(key));
+    text.as_str().lines().chain([text.as_str()]).filter(differs).map(str::to_owned).collect()
 }
 
 /// Adds the path to an error.
@@ -72,7 +79,8 @@ pub fn here<T>(
     let target = crate::backup::connect(&access.target, runtime.handle()).map_err(io::Error::other)?;
     let work = Work { scratch: Some(scratch), ..Work::default() };
     runtime.spawn(watch(work.clone()));
-    let result = operation(&Repository { target, url: access.target.url.clone(), key, work });
+    let repository = Repository { target, url: access.target.url.clone(), key, work };
+    let result = operation(&repository.or_with_keys(&access.other_keys));
     Ok(result.map_err(|error| ClientError::Node(error.into()))?)
 }
 

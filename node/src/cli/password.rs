@@ -1,15 +1,14 @@
 //! Asking for a password: from standard input for scripts, from the terminal, without showing it, for people.
 
+use crate::text_file;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::io::{self, BufRead, IsTerminal, Write};
 
-/// The first line of standard input.
+/// The first line of standard input that is not blank.
 pub fn from_standard_input() -> io::Result<String> {
-    let line = read_line()?;
-    if line.is_empty() {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "no password on standard input"));
-    }
-    Ok(line)
+    let line = text_file::first_line(io::stdin().lock());
+    let line = line.map_err(|error| io::Error::new(error.kind(), format!("standard input: {error}")))?;
+    line.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidInput, "no password on standard input"))
 }
 
 /// Asks twice on the terminal; `None` when nothing was typed or there is no terminal: the node then makes one.

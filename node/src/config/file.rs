@@ -5,6 +5,7 @@ use super::listeners::{Service, services};
 use super::parse;
 use super::settings::Settings;
 use super::suggest::did_you_mean;
+use crate::text_file::{self, Text};
 use std::net::SocketAddr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -101,10 +102,25 @@ struct Wrong {
 
 /// Reads the file.
 pub(super) fn read(path: &Path) -> Result<Settings, FileError> {
-    let text = std::fs::read_to_string(path).map_err(|error| FileError::Read { path: path.to_owned(), error })?;
-    parse_text(&text).map_err(|Wrong { at, reason }| {
+    let text = text_file::read(path).map_err(|error| FileError::Read { path: path.to_owned(), error })?;
+    if let Some(line) = guessed_value(&text) {
+        let reason = "this value is not UTF-8; save the file as UTF-8".to_owned();
+        return Err(FileError::Wrong { path: path.to_owned(), line, reason });
+    }
+    let text = text.as_str();
+    parse_text(text).map_err(|Wrong { at, reason }| {
         let line = 1 + text.bytes().take(at).filter(|byte| *byte == b'\n').count();
         FileError::Wrong { path: path.to_owned(), line, reason }
+    })
+}
+
+/// The first line whose unknown encoding matters: in a comment it does not, but a path must be exact.
+fn guessed_value(text: &Text) -> Option<usize> {
+    let values = text.as_str().parse::<toml::Table>().ok()?;
+    text.guessed_lines().iter().copied().find(|guessed| {
+        let lines = (1..).zip(text.as_str().split_inclusive('\n'));
+        let certain = lines.flat_map(|(number, line)| line.chars().filter(move |c| number != *guessed || c.is_ascii()));
+        certain.collect::<String>().parse::<toml::Table>().ok().as_ref() != Some(&values)
     })
 }
 
@@ -237,6 +253,16 @@ mod tests {
         std::fs::write(file.path(), text).unwrap();
         let error = read(file.path()).unwrap_err().to_string();
         error.strip_prefix(&format!("{}:", file.path().display())).unwrap().to_owned()
+    }
+
+    #[test]
+    fn the_encoding_matters_only_in_values() {
+        use crate::text_file::tests::{file, saved};
+        for bytes in saved("# Büro\ndata = '/a'\n").into_iter().chain([b"# B\xfcro\ndata = '/a' # \xe4".to_vec()]) {
+            assert_eq!(read(&file(bytes)).unwrap().data, Some("/a".into()));
+        }
+        let error = read(&file(b"# B\xfcro\ndata = '/#\xe4'")).unwrap_err().to_string();
+        assert!(error.contains(":2: this value is not UTF-8"), "{error}");
     }
 
     #[test]

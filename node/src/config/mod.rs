@@ -8,6 +8,7 @@ mod filter;
 mod listeners;
 mod parse;
 pub mod relay;
+mod secrets;
 mod settings;
 mod suggest;
 
@@ -21,14 +22,13 @@ pub use settings::Settings;
 
 use crate::tls::CertificateFiles;
 use ipnet::IpNet;
-use protocols::sasl::Password;
 use relay::{Relay, Route};
+use secrets::{login_in, token_in};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use zeroize::Zeroizing;
 
 /// The settled configuration of a node.
 #[derive(Clone, Debug, PartialEq)]
@@ -307,13 +307,6 @@ fn join(
     }
 }
 
-/// Reads a token that was kept out of the list of processes and of the shell's history.
-fn token_in(path: PathBuf) -> Result<Token, ConfigError> {
-    let read = std::fs::read_to_string(&path).map_err(|error| error.to_string());
-    let token = read.and_then(|text| parse::token(&text));
-    token.map_err(|reason| ConfigError::Named { path, reason })
-}
-
 /// All next hops, with the logins for them.
 fn routes(
     (relay, relay_login): (Option<HostPort>, Option<PathBuf>),
@@ -341,18 +334,6 @@ fn routes(
     }
 }
 
-/// Two lines: user name and password.
-fn login_in(path: PathBuf) -> Result<(String, Password), ConfigError> {
-    let read = std::fs::read_to_string(&path).map(Zeroizing::new).map_err(|error| error.to_string());
-    let login = read.and_then(|text| match text.lines().map(str::trim_end).collect::<Vec<_>>().as_slice() {
-        [user, password] if !user.is_empty() && !password.is_empty() => {
-            Ok(((*user).to_owned(), Password::new((*password).to_owned())))
-        }
-        _ => Err("expected two lines: user name and password".to_owned()),
-    });
-    login.map_err(|reason| ConfigError::Named { path, reason })
-}
-
 fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
     match settings.config.clone() {
         Some(path) => Ok(settings.over(file::read(&path)?)),
@@ -364,6 +345,7 @@ fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
 mod tests {
     use super::*;
     use clap::Parser;
+    use protocols::sasl::Password;
 
     #[derive(clap::Parser)]
     struct Line {

@@ -1,4 +1,4 @@
-//! Certificates and private keys in PEM (RFC 7468), also indented, joined without a line break or among other text.
+//! Certificates and private keys in PEM, also indented, joined without a line break or among other text.
 
 use super::{Text, bytes, invalid};
 use crate::limits::SMALL_FILE_BYTES_MAX;
@@ -48,7 +48,7 @@ pub fn private_key(path: &Path) -> io::Result<PrivateKeyDer<'static>> {
 fn read(path: &Path) -> io::Result<Text> {
     let bytes = bytes(File::open(path)?, SMALL_FILE_BYTES_MAX)?;
     match bytes.as_slice() {
-        // A SEQUENCE that begins with version 3 (RFC 7292 section 4).
+        // A SEQUENCE that begins with version 3.
         [0x30, 0x82, _, _, 2, 1, 3, ..] | [0x30, 0x80, 2, 1, 3, ..] => {
             Err(invalid("this is PKCS #12, not PEM; convert it with: openssl pkcs12 -nodes -in FILE -out NEW"))
         }

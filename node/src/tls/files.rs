@@ -1,18 +1,17 @@
 //! Reading certificate and key files (PEM), with errors that name the file.
 
-use crate::limits::CERTIFICATE_FILE_BYTES_MAX;
+use super::chain;
+use crate::text_file;
 use rustls::crypto::ring;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
-use std::io::{self, Read};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 /// Where certificate and key are.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateFiles {
-    /// The chain, the server's own certificate first.
+    /// The chain, in any order.
     pub certificate: PathBuf,
     /// The private key.
     pub private_key: PathBuf,
@@ -49,21 +48,23 @@ impl CertificateFiles {
     /// Both files, checked against each other.
     pub(super) fn read(&self) -> Result<CertifiedKey, TlsError> {
         let content = |path: &Path, reason: String| TlsError::Content { path: path.to_owned(), reason };
-        let pem = read_bounded(&self.certificate)?;
-        let chain: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
-        let chain = chain.map_err(|error| content(&self.certificate, error.to_string()))?;
-        if chain.is_empty() {
-            return Err(content(&self.certificate, "no certificate in this file".to_owned()));
-        }
-        let key = PrivateKeyDer::from_pem_slice(&read_bounded(&self.private_key)?)
-            .map_err(|error| content(&self.private_key, error.to_string()))?;
-        CertifiedKey::from_der(chain, key, &ring::default_provider()).map_err(|error| match error {
-            rustls::Error::InconsistentKeys(_) => content(
+        let failed = |path: &Path, error| TlsError::File { path: path.to_owned(), error };
+        let chain = text_file::certificates(&self.certificate).map_err(|error| failed(&self.certificate, error))?;
+        let key = text_file::private_key(&self.private_key).map_err(|error| failed(&self.private_key, error))?;
+        let key = ring::sign::any_supported_type(&key).map_err(|_| {
+            let supported = "RSA with 2048 to 4096 bits, ECDSA with P-256 or P-384, or Ed25519";
+            content(&self.private_key, format!("the key is damaged or of an unsupported type; use {supported}"))
+        })?;
+        let chain = chain::ordered(chain, key.public_key().as_deref().unwrap_or_default());
+        let certified = CertifiedKey::new(chain, key);
+        match certified.keys_match() {
+            Ok(()) => Ok(certified),
+            Err(rustls::Error::InconsistentKeys(_)) => Err(content(
                 &self.private_key,
                 format!("the key does not match the certificate in {}", self.certificate.display()),
-            ),
-            error => content(&self.private_key, error.to_string()),
-        })
+            )),
+            Err(error) => Err(content(&self.certificate, format!("not a valid X.509 version 3 certificate ({error})"))),
+        }
     }
 
     /// Modification times of both, to notice that they changed; `None` for a file that cannot be seen.
@@ -71,12 +72,4 @@ impl CertificateFiles {
         let of = |path: &Path| std::fs::metadata(path).and_then(|meta| meta.modified()).ok();
         [of(&self.certificate), of(&self.private_key)]
     }
-}
-
-fn read_bounded(path: &Path) -> Result<Vec<u8>, TlsError> {
-    let failed = |error| TlsError::File { path: path.to_owned(), error };
-    let mut bytes = Vec::new();
-    let file = std::fs::File::open(path).map_err(failed)?;
-    file.take(CERTIFICATE_FILE_BYTES_MAX).read_to_end(&mut bytes).map_err(failed)?;
-    Ok(bytes)
 }

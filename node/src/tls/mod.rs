@@ -1,5 +1,6 @@
 //! The server's TLS: one rustls configuration whose certificate can be exchanged while the node runs.
 
+mod chain;
 mod files;
 mod reload;
 mod self_signed;

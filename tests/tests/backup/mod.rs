@@ -4,6 +4,7 @@ mod account;
 mod disaster;
 mod errors;
 mod history;
+mod key_files;
 
 use clients::imap::Imap;
 use serde_json::Value;

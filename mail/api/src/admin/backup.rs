@@ -23,6 +23,9 @@ pub struct BackupAccess {
     pub target: BackupTarget,
     /// The content of the key file.
     pub key: Option<Vec<u8>>,
+    /// Other readings of the key file, tried only on an existing backup that rejects `key`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_keys: Vec<String>,
 }
 
 /// A command about backups. It has no `Debug`, since it carries secrets (I14).

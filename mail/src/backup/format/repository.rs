@@ -60,6 +60,16 @@ pub struct Repository {
 }
 
 impl Repository {
+    /// If the backup rejects the key, takes the one of `others` that it accepts, if any.
+    pub fn or_with_keys(self, others: &[String]) -> Repository {
+        if others.is_empty() || !matches!(self.probe(), Err(BackupError::Refused(_))) {
+            return self;
+        }
+        let keys = others.iter().filter_map(|other| Key::parse(other.as_bytes()).ok());
+        let found = keys.map(|key| Repository { key, ..self.clone() }).find(|other| other.id().is_ok());
+        found.unwrap_or(self)
+    }
+
     /// Checks version and key, and returns the id of the backup; `None` when the target has no backup.
     pub(in crate::backup) fn probe(&self) -> Result<Option<String>> {
         let bytes = match self.target.get(HEADER) {

@@ -92,8 +92,11 @@ fn copy(group: GroupId, rows: &dyn Read) -> MemoryTxn {
 }
 
 fn set() -> BackupCommand {
-    let access =
-        BackupAccess { target: BackupTarget { url: "bucket".into(), ..Default::default() }, key: Some(KEY.into()) };
+    let access = BackupAccess {
+        target: BackupTarget { url: "bucket".into(), ..Default::default() },
+        key: Some(KEY.into()),
+        other_keys: Vec::new(),
+    };
     BackupCommand::Set { access, every_seconds: Some(4), keep_seconds: Some(6) }
 }
 
