@@ -126,13 +126,14 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
     let expected = [
         "away@example.net: example.net is not a local domain; see: mailnode domain add",
         "unterminated quoted field",
-        "md5@example.org: the scheme {MD5-CRYPT} is not supported",
+        "md5@example.org: not a valid {MD5-CRYPT} hash",
         "GIVEN@example.org: given@example.org already appears on line",
         "alias@example.org: given@example.org already appears on line",
         "none@example.org: a password or a hash is required",
-        "found 2 fields, but the header has 5",
+        "few@example.org: a password or a hash is required",
     ];
-    assert_eq!(named.lines().count(), expected.len(), "{named}");
+    assert_eq!(named.lines().count(), expected.len() + 1, "{named}");
+    assert!(named.ends_with("sha512@example.org: warning: weak hash accepted until the first login (no salt)\n"));
     for ((number, line), expected) in (first_wrong..).zip(named.lines()).zip(expected) {
         assert!(line.starts_with(&format!("{}:{number}:", path.display())) && line.contains(expected), "{line}");
     }

@@ -1,6 +1,7 @@
 //! The built binary from outside, and the repository's own rules. One program, so that it is linked once and its
 //! tests run side by side.
 
+mod account_files;
 mod backup;
 mod clients;
 mod company_day;

@@ -58,11 +58,11 @@ Exit codes:
   6  node was removed from the cluster";
 
 const IMPORT_HELP: &str = "\
-CSV needs a header line.
+CSV needs a header line, and may use commas, semicolons or tabs.
 Columns, in any order: address, name, password or hash, aliases, admin, disabled, send_as.
-JSON Lines uses the same field names.
+JSON Lines and JSON arrays use the same field names. Other columns are reported and skipped.
 Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
-Aliases and send-as entries are separated by spaces or semicolons in CSV, and are arrays in JSON.
+Aliases and send-as entries are separated by spaces, commas or semicolons, or are JSON arrays.
 
 The whole file is validated first. Invalid lines are reported and skipped.
 Existing accounts are not changed, so running the command again resumes an interrupted import.
@@ -370,12 +370,12 @@ pub enum AccountCommand {
         #[arg(long)]
         wait: bool,
     },
-    /// Create accounts from a CSV or JSON Lines file
+    /// Create accounts from CSV, JSON or Dovecot's passwd-file
     #[command(after_help = IMPORT_HELP)]
     Import {
         /// File to read, or - for standard input
         file: PathBuf,
-        /// File format [default: detected from the file name or the first byte]
+        /// File format [default: detected from the content]
         #[arg(long)]
         format: Option<FileFormat>,
         /// Validate the file without creating accounts

@@ -15,7 +15,7 @@ use std::path::Path;
 
 /// Exports to a file or to standard output.
 pub fn run(client: &mut Client, file: Option<&Path>, format: Option<FileFormat>, force: bool) -> Result<Exit, Failure> {
-    let format = format.unwrap_or_else(|| accounts_file::format_of(file.unwrap_or(Path::new("")), b""));
+    let format = format.unwrap_or_else(|| accounts_file::format_of(file.unwrap_or(Path::new(""))));
     let mut aliases = aliases_by_target(client)?;
     match file {
         None => write(client, &mut aliases, &mut io::stdout().lock(), format)?,

@@ -1,7 +1,7 @@
 //! `account import`: reads and checks a whole file, has the node check it, then has the good lines made, batch by batch.
 //! Reports by line; the same command continues an import that was cut short.
 
-use super::accounts_file::{self, Line, Wrong};
+use super::accounts_file::{self, Accounts, Line, Wrong};
 use super::arguments::{FileFormat, Listing};
 use super::exit::{Exit, Failure};
 use super::listing::json;
@@ -9,14 +9,16 @@ use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome, check_alone};
 use crate::limits::{IMPORT_BATCH_PASSWORDS_MAX, IMPORT_FILE_BYTES_MAX};
 use crate::terminal::printable::printable;
+use crate::text_file;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use mail::auth::passwords::strength::Weak;
 use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX};
 use serde::Serialize;
 use std::collections::HashMap;
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, Write};
 use std::path::Path;
+use zeroize::Zeroizing;
 
 /// A line that is right as far as is known.
 struct Entry {
@@ -24,6 +26,7 @@ struct Entry {
     item: ImportItem,
     has_password: bool,
     weakness: Option<Weak>,
+    hash_weakness: Option<&'static str>,
 }
 
 /// What became of the file.
@@ -34,6 +37,10 @@ struct Report {
     wrong: Vec<WrongLine>,
     /// Lines that are imported although their password is easy to guess.
     weak_passwords: Vec<WrongLine>,
+    /// Lines that are imported although their hash is easy to break.
+    weak_hashes: Vec<WrongLine>,
+    /// Columns and lines that were skipped, and a guessed encoding.
+    notes: Vec<String>,
 }
 
 /// A line with an error or a warning.
@@ -46,11 +53,12 @@ struct WrongLine {
 
 /// Imports a file into the node of `data`.
 pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, how: Listing) -> Result<Exit, Failure> {
-    let bytes = read(file)?;
-    let format = format.unwrap_or_else(|| accounts_file::format_of(file, &bytes));
-    let lines =
-        accounts_file::parse(&bytes, format).map_err(|reason| invalid(&format!("{}: {reason}", file.display())))?;
-    let mut report = Report::default();
+    let parsed = read(file).and_then(|bytes| accounts_file::parse(&bytes, format).map_err(io::Error::other));
+    let Accounts { lines, notes } = parsed.map_err(|error| about(file, &error))?;
+    for note in &notes {
+        writeln!(io::stderr(), "{}", printable(&format!("{}: note: {note}", file.display())))?;
+    }
+    let mut report = Report { notes, ..Report::default() };
     let entries = check_here(lines, &mut report);
     let mut client = Client::connect(data)?;
 
@@ -115,11 +123,16 @@ impl Report {
     }
 
     fn warn_of_weak_passwords(&mut self, file: &Path, entries: &[Entry]) -> io::Result<()> {
-        for (entry, weak) in entries.iter().filter_map(|entry| Some((entry, entry.weakness?))) {
-            let (line, address, reason) = (entry.line, entry.item.address.clone(), weak.to_string());
-            let warning = format!("{}:{line}: {address}: warning: weak password accepted ({reason})", file.display());
+        for entry in entries {
+            let (list, what, reason) = match (entry.weakness, entry.hash_weakness) {
+                (Some(weak), _) => (&mut self.weak_passwords, "password accepted", weak.to_string()),
+                (_, Some(weak)) => (&mut self.weak_hashes, "hash accepted until the first login", weak.to_owned()),
+                (None, None) => continue,
+            };
+            let (line, address) = (entry.line, entry.item.address.clone());
+            let warning = format!("{}:{line}: {address}: warning: weak {what} ({reason})", file.display());
             writeln!(io::stderr(), "{}", printable(&warning))?;
-            self.weak_passwords.push(WrongLine { line, address, reason });
+            list.push(WrongLine { line, address, reason });
         }
         Ok(())
     }
@@ -141,27 +154,16 @@ impl Report {
     }
 }
 
-fn read(file: &Path) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let read = if file == Path::new("-") {
-        io::stdin().lock().take(IMPORT_FILE_BYTES_MAX + 1).read_to_end(&mut bytes)
+fn read(file: &Path) -> io::Result<Zeroizing<Vec<u8>>> {
+    if file == Path::new("-") {
+        text_file::bytes(io::stdin().lock(), IMPORT_FILE_BYTES_MAX)
     } else {
-        let opened = File::open(file).map_err(|error| about(file, &error))?;
-        opened.take(IMPORT_FILE_BYTES_MAX + 1).read_to_end(&mut bytes)
-    };
-    let length = read.map_err(|error| about(file, &error))?;
-    if length as u64 > IMPORT_FILE_BYTES_MAX {
-        return Err(invalid(&format!("{}: larger than {IMPORT_FILE_BYTES_MAX} bytes", file.display())));
+        text_file::bytes(File::open(file)?, IMPORT_FILE_BYTES_MAX)
     }
-    Ok(bytes)
 }
 
 pub(super) fn about(file: &Path, error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("{}: {error}", file.display()))
-}
-
-fn invalid(reason: &str) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidInput, reason)
 }
 
 /// What can be found wrong without the node: the form of each line, and addresses that come twice.
@@ -191,7 +193,8 @@ fn check_here(lines: Vec<Line>, report: &mut Report) -> Vec<Entry> {
         }
         seen.insert(checked.address().to_owned(), line);
         seen.extend(checked.aliases().iter().map(|alias| (alias.clone(), line)));
-        entries.push(Entry { line, has_password: checked.has_password(), weakness: checked.weakness(), item });
+        let (weakness, hash_weakness) = (checked.weakness(), checked.hash_weakness());
+        entries.push(Entry { line, has_password: checked.has_password(), weakness, hash_weakness, item });
     }
     entries
 }
@@ -250,7 +253,7 @@ mod tests {
 
     fn entries(file: &str) -> (Vec<Entry>, Report) {
         let mut report = Report::default();
-        let lines = accounts_file::parse(file.as_bytes(), FileFormat::Csv).unwrap();
+        let lines = accounts_file::parse(file.as_bytes(), None).unwrap().lines;
         (check_here(lines, &mut report), report)
     }
 
@@ -282,7 +285,7 @@ mod tests {
         };
         let entry = |bytes: usize, has_password| {
             let item = ImportItem { address: "a".repeat(bytes), ..ImportItem::default() };
-            Entry { line: 1, item, has_password, weakness: None }
+            Entry { line: 1, item, has_password, weakness: None, hash_weakness: None }
         };
         let many = |count, bytes, has_password| (0..count).map(|_| entry(bytes, has_password)).collect::<Vec<_>>();
         assert_eq!(sizes(many(IMPORT_BATCH_ACCOUNTS_MAX + 1, 1, false)), [IMPORT_BATCH_ACCOUNTS_MAX, 1]);

@@ -1,56 +1,80 @@
-//! Lines of JSON (RFC 8259), an object each. Errors name fields and never show values.
+//! Accounts as JSON (RFC 8259): objects one after another, or in an array. Errors name fields and never show values.
 
-use super::Wrong;
+use super::{Accounts, Line, Wrong, fields};
 use crate::admin::ImportItem;
-use serde_json::{Map, Value, json};
+use crate::limits::IMPORT_LINE_BYTES_MAX;
+use crate::table_file;
+use serde::de::IgnoredAny;
+use serde_json::{Deserializer, Map, Value, json};
+use std::collections::BTreeSet;
 
-/// The account of a line.
-pub fn parse(line: &str) -> Result<ImportItem, Wrong> {
-    let object: Map<String, Value> = serde_json::from_str(line).map_err(|error| {
-        Wrong::new(if error.is_data() {
-            "not a JSON object".to_owned()
-        } else {
-            format!("invalid JSON at column {}", error.column())
-        })
-    })?;
-    let mut item = ImportItem::default();
-    if let Some(Value::String(address)) = object.get("address") {
-        item.address.clone_from(address);
-    }
-    match fill(&mut item, object) {
-        Ok(()) => Ok(item),
-        Err(reason) => Err(Wrong { address: item.address, reason }),
-    }
+/// Whether the text begins with an object or an array of objects.
+pub fn is_json(text: &str) -> bool {
+    below_comments(text).trim_start_matches('[').trim_start().starts_with(['{', ']'])
 }
 
-fn fill(item: &mut ImportItem, object: Map<String, Value>) -> Result<(), String> {
-    for (name, value) in object {
-        match (name.as_str(), value) {
-            ("address", Value::String(address)) => item.address = address,
-            ("name", Value::String(name)) => item.name = name,
-            ("password", Value::String(password)) => item.password = Some(password),
-            ("hash", Value::String(hash)) => item.hash = Some(hash),
-            ("admin", Value::Bool(admin)) => item.admin = admin,
-            ("disabled", Value::Bool(disabled)) => item.disabled = disabled,
-            ("aliases", Value::Array(values)) => item.aliases = strings(&name, values)?,
-            ("send_as", Value::Array(values)) => item.send_as = strings(&name, values)?,
-            ("name" | "password" | "hash" | "admin" | "disabled" | "aliases" | "send_as", Value::Null) => {}
-            ("address" | "name" | "password" | "hash", _) => return Err(format!("field {name} must be a string")),
-            ("admin" | "disabled", _) => return Err(format!("field {name} must be true or false")),
-            ("aliases" | "send_as", _) => return Err(not_strings(&name)),
-            _ => return Err(format!("unknown field {:?}", name.chars().take(40).collect::<String>())),
+/// JSON has no comments, but a file with one should get the error of JSON and not that of a table.
+fn below_comments(mut text: &str) -> &str {
+    while text.trim_start().starts_with(['#', '/', '`']) {
+        text = text.trim_start().split_once('\n').unwrap_or_default().1;
+    }
+    text.trim_start()
+}
+
+/// A syntax error spoils its line, or the whole file if that is an array.
+pub fn parse(text: &str) -> Result<Accounts, String> {
+    let is_array = below_comments(text).starts_with('[');
+    if is_array && let Some(error) = Deserializer::from_str(text).into_iter::<IgnoredAny>().find_map(Result::err) {
+        return Err(syntax(&error, 1));
+    }
+    let (mut lines, mut skipped) = (Vec::new(), BTreeSet::new());
+    let (mut rest, mut number) = (text, 1);
+    while let Some(first) = rest.chars().next() {
+        let mut length = first.len_utf8();
+        if !(first.is_whitespace() || first == ',' || is_array && matches!(first, '[' | ']')) {
+            let mut values = Deserializer::from_str(rest).into_iter();
+            let Some(value) = values.next() else { break };
+            length = if value.is_ok() { values.byte_offset() } else { rest.find('\n').unwrap_or(rest.len()) };
+            let item = match value {
+                _ if length > IMPORT_LINE_BYTES_MAX => Err(Wrong::new("the line is too long")),
+                Ok(Value::Object(object)) => account(&object, &mut skipped),
+                Ok(_) => Err(Wrong::new("not a JSON object")),
+                Err(error) => Err(Wrong::new(syntax(&error, number))),
+            };
+            lines.push(Line { number, item });
         }
+        let (read, after) = rest.split_at(length);
+        (rest, number) = (after, number + read.matches('\n').count());
     }
-    Ok(())
+    Ok(Accounts { lines, notes: skipped.iter().map(|name| format!("unknown field {name:?} was skipped")).collect() })
 }
 
-fn strings(name: &str, values: Vec<Value>) -> Result<Vec<String>, String> {
-    let string = |value| if let Value::String(text) = value { Ok(text) } else { Err(not_strings(name)) };
-    values.into_iter().map(string).collect()
+fn syntax(error: &serde_json::Error, first_line: usize) -> String {
+    format!("invalid JSON at line {}, column {}", first_line + error.line() - 1, error.column())
 }
 
-fn not_strings(name: &str) -> String {
-    format!("field {name} must be an array of strings")
+fn account(object: &Map<String, Value>, skipped: &mut BTreeSet<String>) -> Result<ImportItem, Wrong> {
+    let names: Vec<&str> = object.keys().map(String::as_str).collect();
+    let places = table_file::assign(&names, fields::COLUMNS).map_err(Wrong::new)?;
+    let unknown = names.iter().enumerate().filter(|(at, _)| places.iter().all(|(_, place)| place != at));
+    skipped.extend(unknown.map(|(_, name)| name.chars().take(40).collect()));
+    fields::account(|name| {
+        let value = places.iter().find(|(column, _)| *column == name).and_then(|(_, at)| object.values().nth(*at));
+        as_text(name, value.unwrap_or(&Value::Null))
+    })
+}
+
+fn as_text(name: &str, value: &Value) -> Result<String, String> {
+    match (name, value) {
+        (_, Value::Null) => Ok(String::new()),
+        (_, Value::String(text)) => Ok(text.clone()),
+        ("admin" | "disabled" | "active", _) => Ok(value.to_string()),
+        ("aliases" | "send_as", _) => {
+            let words = value.as_array().and_then(|list| list.iter().map(Value::as_str).collect::<Option<Vec<_>>>());
+            words.map(|words| fields::joined(&words)).ok_or_else(|| format!("field {name} must be an array of strings"))
+        }
+        _ => Err(format!("field {name} must be a string")),
+    }
 }
 
 /// The line of an account.
@@ -61,38 +85,4 @@ pub fn write(item: &ImportItem) -> String {
         "send_as": send_as
     });
     format!("{line}\n")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_line_is_an_account() {
-        let line = r#"{"hash":"{SSHA}x","address":"ann@example.org","aliases":["a@b"],"admin":true,"name":null}"#;
-        let item = parse(line).unwrap();
-        assert_eq!(
-            (item.address.as_str(), item.hash.as_deref(), item.admin),
-            ("ann@example.org", Some("{SSHA}x"), true)
-        );
-        assert_eq!(item.aliases, ["a@b"]);
-    }
-
-    #[test]
-    fn wrong_lines_are_named_without_their_values() {
-        for line in [
-            r#"{"address":"ann@example.org","password":7}"#,
-            r#"{"address":"ann@example.org","password":"secret-word","uid":7}"#,
-            r#"{"address":"ann@example.org","aliases":"secret-word"}"#,
-            r#"{"address":"ann@example.org","aliases":[1]}"#,
-            r#"{"address":"ann@example.org","admin":"secret-word"}"#,
-            r#"["secret-word"]"#,
-            r#"{"address":"secret-word"#,
-            "",
-        ] {
-            let wrong = parse(line).unwrap_err();
-            assert!(!wrong.reason.contains("secret-word"), "{wrong:?}");
-            assert!(wrong.address == "ann@example.org" || !line.contains("ann@"), "{wrong:?}");
-        }
-    }
 }
