@@ -39,7 +39,7 @@ const HASHES: &[&str] = &[
     "{PBKDF2}$1$saltsalt$1000$d7316807a85769b5f0889813763436d2e05bf2cb",
 ];
 
-/// Kinds that release 0.3.0 does not verify, from `doveadm pw -u ann@example.org` and from Debian's crypt(3). `{ARGON2}`
+/// Kinds that 0.3.0 does not verify, from `doveadm pw -u ann@example.org` and from Debian's crypt(3). `{ARGON2}`
 /// is the value of `{ARGON2I}`.
 const NEWER: &[&str] = &[
     "{SCRAM-SHA-1}4096,pr6HDD7ZHhq/jlbbtrw0NA==,SpXJ53qlGnONFI5wU13L1LP38ns=,DoY/j8XHVEo9oLiIarJ79EIxXqc=",
@@ -194,7 +194,9 @@ fn hashes_that_would_hold_a_processor_are_refused() {
 
 proptest! {
     #[test]
-    fn arbitrary_text_is_parsed_or_refused(text in ".{0,80}", scheme in prop::sample::select([HASHES, NEWER, WEAK].concat()), cut in 0usize..140) {
+    fn arbitrary_text_is_parsed_or_refused(
+        text in ".{0,80}", scheme in prop::sample::select([HASHES, NEWER, WEAK].concat()), cut in 0usize..140
+    ) {
         let _ = given(&text);
         let _ = given(&format!("{{SSHA256}}{text}"));
         let _ = given(&format!("{{PBKDF2}}$1${text}"));
