@@ -2,6 +2,9 @@
 # How fast `mailnode import maildir` copies a Maildir into one mailbox, and how fast it finds that nothing is new.
 #   bench/import.sh [DIR]     DIR (default a temporary one) should lie on the disk to measure; MESSAGES, BYTES set sizes, BIN names a folder
 #                             with a mailnode that is built already
+#   FORMAT=mbox bench/import.sh [DIR]
+#                             the same for an mbox file and for a tenth of it, with the command's peak memory. OLD_BIN
+#                             names a folder with a mailnode to compare. RUNS=dry only reads the file and stores nothing
 set -euo pipefail
 cd "$(dirname "$0")/.."
 dir=${1:-$(mktemp -d)}
@@ -11,6 +14,10 @@ mkdir -p "$dir"
 if [ -z "${BIN:-}" ]; then
   cargo build --release --locked -p node
   BIN=$(cargo metadata --no-deps --format-version 1 | python3 -c 'import json, sys; print(json.load(sys.stdin)["target_directory"])')/release
+fi
+if [ "${FORMAT:-maildir}" = mbox ]; then
+  exec python3 bench/import_mbox.py "$dir" "$messages" "$bytes" "${RUNS:-dry first again}" \
+    "$BIN/mailnode" ${OLD_BIN:+"$OLD_BIN/mailnode"}
 fi
 run() { "$BIN/mailnode" --data "$dir/node" "$@"; }
 

@@ -225,6 +225,22 @@ pub const S3_IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 pub const TRANSFER_PIECE_BYTES_MAX: usize = 128 * 1024;
 /// UIDs whose messages are listed at a time when mail is copied: 170 bytes each.
 pub const TRANSFER_PAGE_UIDS: u32 = 10_000;
+/// Messages of an mbox file that are listed at a time; they are still in the page cache when they are read.
+pub const MBOX_BATCH_MESSAGES: usize = 256;
+/// Bytes that are read after a seek in an mbox file: a small message and the header of the next.
+pub const MBOX_SEEK_READ_BYTES: usize = 16 * 1024;
+/// Bytes that tell the format of a file: a tar header, or some empty lines and a separator.
+pub const MBOX_HEAD_BYTES: u64 = 2048;
+/// Levels of directories that are searched for mbox files; each holds a file descriptor.
+pub const MBOX_DEPTH_MAX: usize = 64;
+/// Notes with one cause that are listed for a file. The rest is counted: some apply to every message.
+pub const MBOX_NOTES_PER_CAUSE_MAX: u64 = 10;
+/// Bytes of Dovecot's subscriptions that are read: 400 for each folder that an account can have.
+pub const MBOX_SUBSCRIPTIONS_BYTES_MAX: u64 = 4_000_000;
+/// Unpacking an archive leaves as much free as it has written, up to this: the node may use the same disk.
+pub const MBOX_UNPACK_RESERVE_BYTES: u64 = 2 * 1024 * 1024 * 1024;
+/// Bytes that are unpacked between two checks of the free space.
+pub const MBOX_UNPACK_STEP_BYTES: u64 = 16 * 1024 * 1024;
 /// Messages after which an import waits until all are stored: an import that is cut short repeats no more than these.
 pub const IMPORT_SETTLED_MESSAGES: u64 = 5_000;
 /// POP3 ids of another server in one object: 76 KB at most.

@@ -21,6 +21,7 @@ mod lifecycle;
 mod listeners;
 mod mail_import;
 mod many_recipients;
+mod mbox_import;
 mod metrics;
 mod names;
 mod operator;

@@ -95,6 +95,10 @@ pub const LINK_PERIOD_SECONDS: u64 = 6 * 3600;
 pub const FILE_NAME_BYTES_MAX: usize = 200;
 /// Emails of a folder that are listed at a time while it is exported.
 pub const EXPORT_PAGE: usize = 500;
+/// Bytes of a request to scan an mbox file: a window, and a cursor with what the longest header can say.
+pub const SCAN_REQUEST_BYTES_MAX: usize = 3 * protocols_base::limits::mbox::WINDOW_BYTES;
+/// Messages in its response, some 300 bytes each. A window of real mail has fewer.
+pub const SCAN_ENTRIES_MAX: usize = 2_000;
 /// Bytes at the beginning of an image that say what it is.
 pub const IMAGE_HEAD_BYTES: usize = 12;
 

@@ -19,10 +19,10 @@ pub fn import(data: &Path, command: ImportCommand) -> Result<Exit, Failure> {
         ImportCommand::Maildir { address, directory, place, how } => {
             copy(data, &address, &mut MaildirSource::open(&directory).map_err(failure)?, wishes(place), how)
         }
-        ImportCommand::Mbox { address, file, folder, how } => copy(
+        ImportCommand::Mbox { address, path, folder, dialect, how } => copy(
             data,
             &address,
-            &mut MboxSource::open(&file, folder.as_deref()).map_err(failure)?,
+            &mut MboxSource::open(&path, folder, dialect).map_err(failure)?,
             Wishes::default(),
             how,
         ),

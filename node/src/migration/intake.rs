@@ -6,11 +6,14 @@ use super::names::{Target, targets};
 use super::progress::Progress;
 use super::report::Report;
 use super::source::{Item, Offer, Role, Source, SourceFolder, Stop, Taken};
-use crate::admin::{FolderItem, TransferClient, TransferRequest};
-use crate::limits::{IMPORT_READ_BYTES, IMPORT_SETTLED_BYTES, IMPORT_SETTLED_MESSAGES};
+use crate::admin::{FolderItem, Labels, TransferClient, TransferRequest};
+use crate::limits::{IMPORT_READ_BYTES, IMPORT_SETTLED_BYTES, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT};
 use mail::limits::{FLAGS_PER_ENTRY, MESSAGE_BYTES_MAX};
 use model::UidSet;
+use model::limits::KEYWORDS_PER_FOLDER_MAX;
+use std::collections::HashSet;
 use std::io::{self, Read};
+use std::time::Instant;
 
 /// What is said of a message that cannot be here.
 pub fn too_large() -> String {
@@ -49,12 +52,34 @@ pub fn survey(
 ) -> Result<Vec<Surveyed>, Stop> {
     let folders = source.folders(report)?;
     let mut all = Vec::new();
-    for (at, target) in targets(&folders, &node.folders()?, wishes.below.as_deref()).into_iter().enumerate() {
-        let items = source.items(at, report)?;
-        let bytes = items.iter().map(|item| item.bytes).sum();
-        all.push(Surveyed { folder: target.name, messages: items.len() as u64, bytes });
+    for (at, target) in plan(source, &folders, &node.folders()?, wishes, report).into_iter().enumerate() {
+        let (messages, bytes) = source.totals(at, report)?;
+        all.push(Surveyed { folder: target.name, messages, bytes });
     }
     Ok(all)
+}
+
+/// Where each folder goes. Reports those that get another name.
+fn plan(
+    source: &dyn Source,
+    folders: &[SourceFolder],
+    here: &[FolderItem],
+    wishes: &Wishes,
+    report: &mut Report,
+) -> Vec<Target> {
+    // With a folder beside the inbox, those below it stay there.
+    let beside = (!source.may_prefix_inbox()).then(SourceFolder::default);
+    let mut targets = targets(&[folders, beside.as_slice()].concat(), here, wishes.below.as_deref());
+    targets.truncate(folders.len());
+    let mut noted = HashSet::new();
+    for (folder, target) in folders.iter().zip(&targets) {
+        let name = folder.levels.join("/");
+        let expected = wishes.below.as_ref().map_or_else(|| name.clone(), |below| format!("{below}/{name}"));
+        if !expected.eq_ignore_ascii_case(&target.name) && noted.insert(expected) {
+            report.note(name, format!("this folder is named {} here", target.name));
+        }
+    }
+    targets
 }
 
 /// An import under way.
@@ -65,6 +90,9 @@ pub struct Intake {
     /// Messages and bytes sent since the node last said that all are stored.
     pub(super) unsettled: (u64, u64),
     buffer: Vec<u8>,
+    /// The last bytes of the current message. A small one that is present already never goes to the node.
+    unsent: Vec<u8>,
+    kept_alive: Instant,
     wishes: Wishes,
 }
 
@@ -80,7 +108,16 @@ impl Intake {
     /// Into the mailbox that `node` has opened.
     pub fn new(node: TransferClient, wishes: Wishes) -> Intake {
         let buffer = vec![0; IMPORT_READ_BYTES];
-        Intake { node, progress: Progress::new(0), report: Report::default(), unsettled: (0, 0), buffer, wishes }
+        Intake {
+            node,
+            progress: Progress::new(0),
+            report: Report::default(),
+            unsettled: (0, 0),
+            buffer,
+            unsent: Vec::new(),
+            kept_alive: Instant::now(),
+            wishes,
+        }
     }
 
     /// Names the account in the progress, for imports that run side by side.
@@ -99,7 +136,7 @@ impl Intake {
     fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
         let folders = source.folders(&mut self.report)?;
         self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
-        let targets = targets(&folders, &self.node.folders()?, self.wishes.below.as_deref());
+        let targets = plan(source, &folders, &self.node.folders()?, &self.wishes, &mut self.report);
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));
@@ -119,18 +156,25 @@ impl Intake {
     ) -> Result<(), Stop> {
         let here = self.prepare(folder, target)?;
         let mut items = source.items(at, &mut self.report)?;
-        let (count, before) = (items.len(), self.report.copied);
+        let (mut count, before) = (items.len(), self.report.copied);
         if self.wishes.keep_uids && folder.role != Some(Role::All) {
             items = self.copy_with_uids(source, at, &here, items)?;
         }
-        let known = self.known(folder, &here)?;
+        let known = self.known(folder, &here, items.iter().any(|item| item.size.is_some()))?;
         let mut pass = Pass { folder: here.id, known, keeps_uids: false };
         let left = items.len();
-        let unread = pass.known.select(items);
+        let mut unread = pass.known.select(items);
         let skipped = (left - unread.len()) as u64;
         self.report.already_there += skipped;
         self.progress.advance(skipped, 0);
-        source.read(at, &unread, &mut |item, offer| self.take(&mut pass, item, offer))?;
+        loop {
+            source.read(at, &unread, &mut |item, offer| self.take(&mut pass, item, offer))?;
+            unread = source.more_items(at)?;
+            if unread.is_empty() {
+                break;
+            }
+            count += unread.len();
+        }
         self.settle()?;
         if folder.role != Some(Role::All) {
             self.add_flags(here.id, pass.known)?;
@@ -170,12 +214,15 @@ impl Intake {
         Ok(here)
     }
 
-    fn known(&mut self, folder: &SourceFolder, here: &FolderItem) -> Result<Known, Stop> {
-        let mut known = Known::default();
+    fn known(&mut self, folder: &SourceFolder, here: &FolderItem, has_sizes: bool) -> Result<Known, Stop> {
+        let mut known = Known::new(here.messages, has_sizes);
         let all = if folder.role == Some(Role::All) { self.node.folders()? } else { Vec::new() };
         let ids = if all.is_empty() { vec![here.id] } else { all.iter().map(|folder| folder.id).collect() };
         for id in ids {
-            self.node.messages(id, |item, labels| known.add(&item, labels))?;
+            self.node.messages(id, |item, labels| {
+                let labels = if id == here.id { labels } else { Labels::default() };
+                known.add(&item, labels);
+            })?;
         }
         Ok(known)
     }
@@ -190,23 +237,28 @@ impl Intake {
                 return Ok(Taken::Done);
             }
         };
-        self.node.begin(&TransferRequest::Append {
+        let (labels, dropped) = pass.known.admit(&item.labels);
+        let mut append = Some(TransferRequest::Append {
             folder: pass.folder,
-            labels: item.labels.clone(),
+            labels,
             internal_date: item.date,
             uid: item.uid.filter(|_| pass.keeps_uids),
-        })?;
-        let (size, hash) = match self.send(body)? {
+        });
+        let (size, hash) = match self.send(body, &mut append)? {
             Ok(sent) => sent,
             Err(error) => {
-                self.node.end(false)?;
+                self.end(append, false)?;
                 return Ok(Taken::Broken(error));
             }
         };
         self.progress.advance(1, size);
         let is_fit = (1..=MESSAGE_BYTES_MAX).contains(&size);
         let is_there = is_fit && pass.known.claim(&hash, &item.labels);
-        self.node.end(is_fit && !is_there)?;
+        self.end(append, is_fit && !is_there)?;
+        if is_fit && !dropped.is_empty() {
+            let reason = format!("a folder holds {KEYWORDS_PER_FOLDER_MAX} keywords; dropped: {}", dropped.join(" "));
+            self.report.problem(&offer.place, reason);
+        }
         if !is_fit {
             self.report.problem(offer.place, if size == 0 { "the message is empty".to_owned() } else { too_large() });
         } else if is_there {
@@ -230,9 +282,14 @@ impl Intake {
         Ok(())
     }
 
-    /// Sends the bytes of a message; its size and hash. It ends early when it is too large.
-    fn send(&mut self, body: &mut dyn Read) -> Result<io::Result<(u64, [u8; 32])>, Stop> {
-        let (mut ends, mut hasher, mut size, mut lines) = (LineEnds::default(), blake3::Hasher::new(), 0, Vec::new());
+    /// Sends all but the last bytes of a message; its size and hash. It ends early when it is too large.
+    fn send(
+        &mut self,
+        body: &mut dyn Read,
+        append: &mut Option<TransferRequest>,
+    ) -> Result<io::Result<(u64, [u8; 32])>, Stop> {
+        let (mut ends, mut hasher, mut size) = (LineEnds::default(), blake3::Hasher::new(), 0);
+        self.unsent.clear();
         loop {
             let length = match body.read(&mut self.buffer) {
                 Ok(0) => return Ok(Ok((size, *hasher.finalize().as_bytes()))),
@@ -240,14 +297,43 @@ impl Intake {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => return Ok(Err(error)),
             };
-            lines.clear();
-            ends.push(self.buffer.get(..length).unwrap_or_default(), &mut lines);
-            size += lines.len() as u64;
+            if !self.unsent.is_empty() {
+                self.flush(append.take())?;
+            }
+            ends.push(self.buffer.get(..length).unwrap_or_default(), &mut self.unsent);
+            size += self.unsent.len() as u64;
             if size > MESSAGE_BYTES_MAX {
                 return Ok(Ok((size, [0; 32])));
             }
-            hasher.update(&lines);
-            self.node.send(&lines)?;
+            hasher.update(&self.unsent);
         }
+    }
+
+    /// `append` begins the message, unless that has happened.
+    fn flush(&mut self, append: Option<TransferRequest>) -> Result<(), Stop> {
+        if let Some(append) = append {
+            self.node.begin(&append)?;
+        }
+        self.node.send(&self.unsent)?;
+        self.unsent.clear();
+        Ok(())
+    }
+
+    fn end(&mut self, append: Option<TransferRequest>, is_kept: bool) -> Result<(), Stop> {
+        if is_kept {
+            self.flush(append)?;
+        } else if append.is_some() {
+            return self.keep_alive();
+        }
+        Ok(self.node.end(is_kept)?)
+    }
+
+    /// The node closes a connection that is silent for long.
+    fn keep_alive(&mut self) -> Result<(), Stop> {
+        if self.kept_alive.elapsed() > TRANSFER_IDLE_TIMEOUT / 4 {
+            self.node.folders()?;
+            self.kept_alive = Instant::now();
+        }
+        Ok(())
     }
 }

@@ -4,43 +4,77 @@
 use super::labels;
 use super::source::Item;
 use crate::admin::{Labels, MessageItem};
-use std::collections::HashMap;
+use model::limits::KEYWORDS_PER_FOLDER_MAX;
+use std::collections::{HashMap, HashSet};
 
 /// See the module.
 #[derive(Default)]
 pub struct Known {
+    /// By UID, and from the first claim on by hash. Among equal hashes, those that were claimed come first.
     entries: Vec<Entry>,
-    /// Entries by hash that no message of the source has taken yet.
-    free: HashMap<[u8; 32], Vec<usize>>,
+    is_sorted: bool,
+    /// For each entry, if the source knows sizes.
+    looks: Option<Vec<Look>>,
+    /// Each combination of flags once, and its index.
+    labels: Vec<Labels>,
+    label_indexes: HashMap<Labels, u32>,
+    /// The keywords of the folder, in lower case.
+    keywords: HashSet<String>,
     /// Flags that messages lack which the source has by now.
     lacking: HashMap<Labels, Vec<u32>>,
 }
 
+/// Takes 20 bytes, since a folder may have millions.
 struct Entry {
+    /// With ten million messages, a false match of 96 bits has a chance of 1 in 10^15.
+    hash: [u8; 12],
+    /// [`CLAIMED`] once a message of the source has matched it.
     uid: u32,
-    size: u64,
-    date: i64,
-    hash: [u8; 32],
-    labels: Labels,
+    labels: u32,
 }
+
+/// No message has this UID.
+const CLAIMED: u32 = 0;
 
 /// Size and date of a message.
 type Look = (u64, i64);
 
 impl Known {
-    /// Adds a message that is there.
-    pub fn add(&mut self, item: &MessageItem, labels: Labels) {
-        let hash = data_encoding::HEXLOWER.decode(item.hash.as_bytes()).ok().and_then(|hash| hash.try_into().ok());
-        let Some(hash) = hash else { return };
-        self.free.entry(hash).or_default().push(self.entries.len());
-        self.entries.push(Entry { uid: item.uid, size: item.size, date: item.internal_date, hash, labels });
+    /// With room for so many messages. [`Self::select`] finds none without `has_sizes`.
+    pub fn new(messages: u64, has_sizes: bool) -> Known {
+        Known { entries: Vec::with_capacity(messages as usize), looks: has_sizes.then(Vec::new), ..Known::default() }
     }
 
-    /// The messages that must be read; the others are there.
+    /// Adds a message that is there.
+    pub fn add(&mut self, item: &MessageItem, labels: Labels) {
+        let hash = data_encoding::HEXLOWER.decode(item.hash.as_bytes()).unwrap_or_default();
+        let Some(&hash) = hash.first_chunk() else { return };
+        let labels = *self.label_indexes.entry(labels).or_insert_with_key(|labels| {
+            self.keywords.extend(labels.keywords.iter().map(|name| name.to_ascii_lowercase()));
+            self.labels.push(labels.clone());
+            self.labels.len() as u32 - 1
+        });
+        self.entries.push(Entry { hash, uid: item.uid, labels });
+        if let Some(looks) = &mut self.looks {
+            looks.push((item.size, item.internal_date));
+        }
+    }
+
+    /// The labels for which the folder has room, and the other keywords.
+    pub fn admit(&mut self, wanted: &Labels) -> (Labels, Vec<String>) {
+        let (keywords, dropped) = wanted.keywords.iter().cloned().partition(|name| {
+            let name = name.to_ascii_lowercase();
+            self.keywords.contains(&name)
+                || (self.keywords.len() < KEYWORDS_PER_FOLDER_MAX && self.keywords.insert(name))
+        });
+        (Labels { flags: wanted.flags, keywords }, dropped)
+    }
+
+    /// The messages that must be read; the others are there. Call it before the first claim.
     pub fn select(&mut self, items: Vec<Item>) -> Vec<Item> {
         let mut there: HashMap<Look, Option<usize>> = HashMap::new();
-        for (at, entry) in self.entries.iter().enumerate() {
-            there.entry((entry.size, entry.date)).and_modify(|alone| *alone = None).or_insert(Some(at));
+        for (at, look) in self.looks.take().into_iter().flatten().enumerate() {
+            there.entry(look).and_modify(|alone| *alone = None).or_insert(Some(at));
         }
         let look = |item: &Item| item.size.zip(item.date);
         let mut wanted: HashMap<Look, u32> = HashMap::new();
@@ -49,8 +83,9 @@ impl Known {
         for item in items {
             let alone = look(&item).filter(|look| wanted.get(look) == Some(&1));
             match alone.and_then(|look| there.get(&look).copied().flatten()) {
-                Some(at) => self.take(at, &item.labels),
-                None => unread.push(item),
+                // Dropped keywords are reported when a message is read.
+                Some(at) if self.admit(&item.labels).1.is_empty() => self.take(at, &item.labels),
+                _ => unread.push(item),
             }
         }
         unread
@@ -58,18 +93,24 @@ impl Known {
 
     /// Whether a message with these bytes is there. Each is found once: a folder may have several copies.
     pub fn claim(&mut self, hash: &[u8; 32], labels: &Labels) -> bool {
-        let Some(at) = self.free.get(hash).and_then(|free| free.first().copied()) else { return false };
-        self.take(at, labels);
-        true
+        if !std::mem::replace(&mut self.is_sorted, true) {
+            self.entries.sort_unstable_by_key(|entry| (entry.hash, entry.uid));
+        }
+        let Some(&hash) = hash.first_chunk() else { return false };
+        let at = self.entries.partition_point(|entry| (entry.hash, entry.uid) <= (hash, CLAIMED));
+        let is_there = self.entries.get(at).is_some_and(|entry| entry.hash == hash);
+        if is_there {
+            self.take(at, labels);
+        }
+        is_there
     }
 
     fn take(&mut self, at: usize, wanted: &Labels) {
-        let Some(entry) = self.entries.get(at) else { return };
-        if let Some(free) = self.free.get_mut(&entry.hash) {
-            free.retain(|other| *other != at);
-        }
-        if let Some(lacking) = labels::missing(wanted, &entry.labels) {
-            self.lacking.entry(lacking).or_default().push(entry.uid);
+        let (wanted, _) = self.admit(wanted);
+        let Some(entry) = self.entries.get_mut(at) else { return };
+        let uid = std::mem::replace(&mut entry.uid, CLAIMED);
+        if let Some(lacking) = self.labels.get(entry.labels as usize).and_then(|has| labels::missing(&wanted, has)) {
+            self.lacking.entry(lacking).or_default().push(uid);
         }
     }
 
@@ -84,7 +125,7 @@ mod tests {
     use super::*;
 
     fn known(messages: &[(u8, u64, i64)]) -> Known {
-        let mut known = Known::default();
+        let mut known = Known::new(0, true);
         for (uid, (hash, size, internal_date)) in (1..).zip(messages) {
             let hash = data_encoding::HEXLOWER.encode(&[*hash; 32]);
             let item = MessageItem { uid, hash, size: *size, internal_date: *internal_date, flags: 0 };

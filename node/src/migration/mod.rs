@@ -28,7 +28,7 @@ pub use export::{ExportFormat, export};
 pub use imap::{Certificate, Credentials, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::{Intake, Surveyed, Wishes, survey};
 pub use maildir::MaildirSource;
-pub use mbox::MboxSource;
+pub use mbox::{MboxDialect, MboxSource};
 pub use progress::print_line;
 pub use report::Report;
 pub use source::{Source, Stop};

@@ -29,7 +29,7 @@ pub enum Role {
 /// A message elsewhere, before it is read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Item {
-    /// Its number within its folder, from 0.
+    /// Its number within its folder or batch, from 0.
     pub at: usize,
     /// About how many bytes it has.
     pub bytes: u64,
@@ -76,6 +76,29 @@ pub trait Source {
     /// # Errors
     /// When the source is gone.
     fn items(&mut self, folder: usize, report: &mut Report) -> Result<Vec<Item>, Stop>;
+
+    /// The next messages of that folder, if the source lists it in batches; none at its end. [`Self::read`] takes
+    /// only items of the last batch.
+    ///
+    /// # Errors
+    /// When the source is gone.
+    fn more_items(&mut self, _folder: usize) -> Result<Vec<Item>, Stop> {
+        Ok(Vec::new())
+    }
+
+    /// The messages and bytes of a folder. A source that lists in batches overrides it.
+    ///
+    /// # Errors
+    /// When the source is gone.
+    fn totals(&mut self, folder: usize, report: &mut Report) -> Result<(u64, u64), Stop> {
+        let items = self.items(folder, report)?;
+        Ok((items.len() as u64, items.iter().map(|item| item.bytes).sum()))
+    }
+
+    /// Whether `INBOX` may be a mere prefix of all names, as in Courier and Cyrus.
+    fn may_prefix_inbox(&self) -> bool {
+        true
+    }
 
     /// UIDVALIDITY and UIDNEXT of the folder that was listed last, if it has any.
     fn uids(&self) -> Option<(u32, u32)> {

@@ -5,6 +5,7 @@ mod contacts;
 mod download;
 mod event_source;
 mod export;
+mod import;
 mod media_type;
 mod state_change;
 mod websocket;
@@ -15,7 +16,7 @@ use crate::auth::login::User;
 use crate::handler::{Mail, respond, server};
 use axum::Router;
 use axum::body::{Body, Bytes};
-use axum::extract::{Path, Query};
+use axum::extract::Path;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -24,7 +25,6 @@ use download::download;
 use event_source::events;
 use futures::StreamExt;
 use mail_api::mail::Content;
-use serde::Deserialize;
 use std::io;
 use websocket::websocket;
 
@@ -36,13 +36,13 @@ pub fn routes() -> Router<Mail> {
         .route("/jmap/session", get(session))
         .route("/jmap/api", post(request))
         .route("/jmap/upload/{account}", post(upload))
-        .route("/import/{account}", post(import))
         .route("/jmap/events", get(events))
         // CONNECT opens one over HTTP/2 (RFC 8441 section 4).
         .route("/jmap/ws", any(websocket))
         .route("/jmap/download/{account}/{blob}/{name}", get(download))
         .merge(contacts::routes())
         .merge(export::routes())
+        .merge(import::routes())
 }
 
 async fn session(User(account): User, parts: Parts) -> Response {
@@ -70,25 +70,4 @@ async fn upload(User(account): User, Path(owner): Path<String>, headers: HeaderM
 
 fn content(body: Body) -> Content {
     body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed()
-}
-
-#[derive(Deserialize)]
-struct Import {
-    /// An EmailImport (RFC 8621 section 4.8) as JSON, without `blobId`.
-    email: String,
-}
-
-/// One message, without an upload before: an account has a bounded number of uploads a day.
-async fn import(
-    User(account): User,
-    Path(owner): Path<String>,
-    Query(Import { email }): Query<Import>,
-    headers: HeaderMap,
-    body: Body,
-) -> Response {
-    // A form of another site cannot send this type.
-    if headers.get(header::CONTENT_TYPE).is_none_or(|value| value != "message/rfc822") {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be message/rfc822\n").into_response();
-    }
-    respond(account.import(owner, email, content(body)).await)
 }

@@ -37,7 +37,7 @@ async function importInto(folder, ...files) {
 
 async function emailsOf(role) {
   const [{ list }] = await world.ann(["Mailbox/get", {}]);
-  const inMailbox = list.find((mailbox) => mailbox.role === role).id;
+  const inMailbox = list.find((mailbox) => (mailbox.role ?? mailbox.name) === role).id;
   const [, emails] = await world.ann(
     ["Email/query", { filter: { inMailbox }, sort: [{ property: "receivedAt" }] }],
     ["Email/get", { "#ids": { resultOf: "0", name: "Email/query", path: "/ids" } }],
@@ -59,7 +59,7 @@ test("a folder of another program is imported, exported, and imported elsewhere 
       "",
     ],
     "From - Mon Dec 21 19:01:02 2020",
-    ...["no header", ""],
+    ...["X-Mozilla-Status: 0009", "Subject: Deleted", "", "Gone", ""],
     "From - Tue Dec 22 19:01:02 2020",
     ...["X-Mozilla-Status: 0000", "From: eve@mail.example", "Subject: <img src=x>", "", "New", ""],
   ]);
@@ -74,7 +74,7 @@ test("a folder of another program is imported, exported, and imported elsewhere 
   });
   const first = await importInto("Archive", mbox);
   assert.match(first, /1 message imported\s+1 message was in the folder already/);
-  assert.match(first, /Number 2 in the file: it is no email message/);
+  assert.match(first, /1 message was left out:\s+Line 10: deleted in Thunderbird$/);
   const archived = await emailsOf("archive");
   assert.deepEqual(
     archived.map(({ subject, receivedAt, keywords }) => [subject, receivedAt, Object.keys(keywords).sort()]),
@@ -100,4 +100,51 @@ test("a folder of another program is imported, exported, and imported elsewhere 
   const ids = (emails) => emails.map(({ id }) => id);
   assert.deepEqual(ids(await emailsOf("archive")), ids(archived));
   assert.equal((await emailsOf("inbox")).length, 3);
+});
+
+const takeout = (labels, subject, body = "Text") => [
+  "From 1669160939957813740@xxx Thu Jun 11 00:38:38 +0000 2020",
+  ...["X-GM-THRID: 1", `X-Gmail-Labels: ${labels}`, `Subject: ${subject}`, "", body, ""],
+];
+const LONG = "a line of text\n".repeat(150_000);
+
+test("Gmail's labels become folders, in a file of several windows", async () => {
+  const mbox = file("All mail.mbox", [
+    ...takeout('Opened,Starred,Important,"Work/Plans, old"', "Plan", `${LONG}\nFrom 9:30 on I am in.`),
+    ...takeout("Spam,Unread,IMAP_<b>a b</b>", "Offer"),
+  ]);
+  const text = await importInto("Inbox", mbox, file("takeout.zip", ["PK\x03\x04"]));
+  assert.match(text, /^2 messages imported\s+2 problems:/);
+  assert.match(text, /line 150009: the keyword \W?<b>a b<\/b>/);
+  assert.match(text, /this is an archive/);
+  const state = async (folder) =>
+    (await emailsOf(folder)).map(({ subject, size, keywords }) => [
+      subject,
+      size,
+      Object.keys(keywords).sort(),
+    ]);
+  assert.deepEqual(await state("Plans, old"), [["Plan", 2_400_042, ["$flagged", "$important", "$seen"]]]);
+  assert.deepEqual(await state("junk"), [["Offer", 24, []]]);
+});
+
+test("an import shows its progress, is cancelled, and is completed later", async () => {
+  const mbox = file("Sent.mbox", [...takeout("Sent", "Short"), ...takeout("Sent", "Long", LONG)]);
+  let hold;
+  const held = new Promise((done) => (hold = done));
+  let windows = 0;
+  await page.route("**/mbox/scan*", (route) => (++windows === 2 ? hold() : route.continue()));
+  await press("Import and export: Inbox");
+  const choosing = page.waitForEvent("filechooser");
+  await page.getByRole("menuitem", { name: "Import mail files" }).click();
+  await (await choosing).setFiles(mbox);
+  await held;
+  const share = await page.locator("dialog progress").evaluate((bar) => bar.value);
+  assert.ok(share > 0 && share < 1, String(share));
+  const aborted = page.waitForEvent("requestfailed", (request) => request.url().includes("/mbox/scan"));
+  await press("Cancel");
+  await aborted;
+  assert.match(
+    await importInto("Inbox", mbox),
+    /^1 message imported\s+1 message was in the folder already.$/,
+  );
 });

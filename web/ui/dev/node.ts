@@ -9,6 +9,7 @@ const PATHS = [
   "/contacts.vcf",
   "/export",
   "/import",
+  "/mbox",
   "/message",
   "/image",
 ];

@@ -2,7 +2,7 @@
 
 use super::Listing;
 use crate::limits::IMPORT_JOBS_MAX;
-use crate::migration::{ExportFormat, Tls};
+use crate::migration::{ExportFormat, MboxDialect, Tls};
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
@@ -41,6 +41,15 @@ Run the command again to update it.
 Example:
   mailnode export ann@example.org ann-mail";
 
+const MBOX_HELP: &str = "\
+Reads a Thunderbird profile, an Apple Mail export, a Dovecot mail directory or a Google Takeout
+archive with all its folders. Gmail labels become folders.
+
+Examples:
+  mailnode import mbox ann@example.org Lists.mbox --folder Lists
+  mailnode import mbox ann@example.org takeout-001.zip --dry-run
+  mailnode import mbox ann@example.org .thunderbird/x7k2p9qd.default-release";
+
 /// `import …`
 #[derive(Debug, Subcommand)]
 pub enum ImportCommand {
@@ -58,16 +67,19 @@ pub enum ImportCommand {
         #[command(flatten)]
         how: ImportOptions,
     },
-    /// Import an mbox file
-    #[command(after_help = "Example:\n  mailnode import mbox ann@example.org Lists.mbox --folder Lists")]
+    /// Import mbox files: one, a directory or an archive
+    #[command(after_help = MBOX_HELP)]
     Mbox {
         /// Account to import into
         address: String,
-        /// Path of the mbox file
-        file: PathBuf,
-        /// Destination folder [default: INBOX]
+        /// An mbox file, a directory, or a zip, tar or gzip file
+        path: PathBuf,
+        /// Destination of a single file [default: INBOX], or parent of several folders
         #[arg(long, value_name = "NAME")]
         folder: Option<String>,
+        /// How the files mark the end of a message [default: detected]
+        #[arg(long)]
+        dialect: Option<MboxDialect>,
         /// What is done with it
         #[command(flatten)]
         how: ImportOptions,

@@ -1,5 +1,6 @@
 //! Writes a folder as one file, `Work/Project.mbox`. One that exists is left as it is.
 
+use super::super::mbox::FLAGS;
 use super::FolderWriter;
 use crate::admin::{FolderItem, Labels, MessageItem};
 use chrono::{DateTime, SecondsFormat};
@@ -47,7 +48,8 @@ impl FolderWriter for Writer {
         let received = received.to_rfc3339_opts(SecondsFormat::Secs, true);
         self.quoting = Quoting::default();
         self.file.write_all(separator("", &received).as_bytes())?;
-        self.file.write_all(status(&keywords(labels)).as_bytes())
+        let is_deleted = Flags(labels.flags.into()).contains(Flags::DELETED);
+        self.file.write_all(status(&keywords(labels), is_deleted, item.size).as_bytes())
     }
 
     fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
@@ -66,13 +68,7 @@ impl FolderWriter for Writer {
 
 /// As JMAP names them (RFC 8621 section 4.1.1).
 fn keywords(labels: &Labels) -> Map<String, Value> {
-    let system = [
-        (Flags::SEEN, "$seen"),
-        (Flags::ANSWERED, "$answered"),
-        (Flags::FLAGGED, "$flagged"),
-        (Flags::DRAFT, "$draft"),
-    ];
     let flags = Flags(labels.flags.into());
-    let names = system.iter().filter(|(flag, _)| flags.contains(*flag)).map(|(_, name)| (*name).to_owned());
+    let names = FLAGS.iter().filter(|(flag, _)| flags.contains(*flag)).map(|(_, name)| (*name).to_owned());
     names.chain(labels.keywords.iter().cloned()).map(|name| (name, Value::Bool(true))).collect()
 }

@@ -1,139 +1,169 @@
-//! A file with many messages (RFC 4155), each below a line `From SENDER DATE`. Reads it twice: for the places of the messages, and for
-//! their bytes.
+//! mbox files as a source: one file, a directory or an archive. A first pass reports what is odd and notes where the
+//! messages of each folder start; the second reads them in batches. The format itself is in [`protocols::mbox`].
 
-mod body;
-mod lines;
-mod separator;
-mod state;
+mod archive;
+mod files;
+mod index;
+mod layout;
+mod positions;
+mod reader;
 
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
-use body::Body;
-use lines::Lines;
-use model::mailbox::name::{INBOX, SEPARATOR};
-use separator::date_of;
-use state::State;
-use std::fs::File;
-use std::io::{self, Seek, SeekFrom};
-use std::ops::Range;
+use crate::admin::Labels;
+use crate::limits::MBOX_BATCH_MESSAGES;
+use chrono::{DateTime, Local};
+use files::MailFile;
+use index::{Folder, Index};
+use model::Flags;
+use protocols::mbox::{Dialect, Entry};
+use reader::Reader;
+use std::io;
 use std::path::{Path, PathBuf};
+
+/// System flags by their names in JMAP (RFC 8621 section 4.1.1).
+pub(super) const FLAGS: [(Flags, &str); 4] =
+    [(Flags::SEEN, "$seen"), (Flags::ANSWERED, "$answered"), (Flags::FLAGGED, "$flagged"), (Flags::DRAFT, "$draft")];
+
+/// Values of `--dialect`.
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+pub enum MboxDialect {
+    /// "From " is quoted
+    Mboxo,
+    /// "From " and ">From " are quoted
+    Mboxrd,
+    /// Content-Length, and "From " is quoted
+    Mboxcl,
+    /// Content-Length, and nothing is quoted
+    Mboxcl2,
+}
 
 /// See the module.
 pub struct MboxSource {
     path: PathBuf,
-    file: File,
-    folder: String,
-    /// Where the messages are, without the lines that divide them.
-    places: Vec<Range<u64>>,
+    destination: Option<String>,
+    dialect: Option<Dialect>,
+    files: Vec<MailFile>,
+    folders: Vec<Folder>,
+    batch: Option<Batch>,
+}
+
+/// The messages that were listed last. They are all in one file.
+struct Batch {
+    place: String,
+    reader: Reader,
+    entries: Vec<Entry>,
 }
 
 impl MboxSource {
-    /// A file whose messages go to one folder, the inbox if it has no name.
+    /// `folder` takes the messages of a single file, and is the parent of any further folders.
     ///
     /// # Errors
-    /// When it cannot be read.
-    pub fn open(path: &Path, folder: Option<&str>) -> Result<MboxSource, Stop> {
-        let failed = |error: io::Error| Stop::Source(format!("{}: {error}", path.display()));
-        let file = File::open(path).map_err(failed)?;
-        if !file.metadata().map_err(failed)?.is_file() {
-            return Err(Stop::Source(format!("{} is not a file", path.display())));
+    /// When the path is no file or directory.
+    pub fn open(path: &Path, folder: Option<String>, dialect: Option<MboxDialect>) -> Result<MboxSource, Stop> {
+        let metadata = path.metadata().map_err(|error| failed(path.display(), &error))?;
+        if !metadata.is_file() && !metadata.is_dir() {
+            return Err(Stop::Source(format!("{} is not a file or directory", path.display())));
         }
-        let folder = folder.unwrap_or(INBOX).to_owned();
-        Ok(MboxSource { path: path.to_owned(), file, folder, places: Vec::new() })
+        let dialect = dialect.map(|dialect| match dialect {
+            MboxDialect::Mboxo => Dialect::Mboxo,
+            MboxDialect::Mboxrd => Dialect::Mboxrd,
+            MboxDialect::Mboxcl => Dialect::Mboxcl,
+            MboxDialect::Mboxcl2 => Dialect::Mboxcl2,
+        });
+        let (path, files, folders) = (path.to_owned(), Vec::new(), Vec::new());
+        Ok(MboxSource { path, destination: folder, dialect, files, folders, batch: None })
     }
 
-    fn scan(&mut self, report: &mut Report) -> io::Result<Vec<Item>> {
-        self.file.seek(SeekFrom::Start(0))?;
-        let mut scan = Scan::default();
-        let mut lines = Lines::new(&self.file);
-        let mut is_whole = true;
-        while let Some(line) = lines.next()? {
-            is_whole = line.ends;
-            scan.line(line.begins, line.bytes, line.offset);
+    fn next_batch(&mut self, folder: usize) -> Result<Option<Batch>, Stop> {
+        let Some(folder) = self.folders.get_mut(folder) else { return Ok(None) };
+        while let Some((file, positions)) = folder.messages.front_mut() {
+            let starts: Vec<_> = positions.by_ref().take(MBOX_BATCH_MESSAGES).collect();
+            if let Some(file) = self.files.get(*file).filter(|_| !starts.is_empty()) {
+                let batch = Reader::open(file, self.dialect).and_then(|mut reader| {
+                    let entries = starts.into_iter().map(|start| reader.entry_at(start)).collect::<io::Result<_>>()?;
+                    Ok(Batch { place: file.place.clone(), reader, entries })
+                });
+                return batch.map(Some).map_err(|error| failed(&file.place, &error));
+            }
+            folder.messages.pop_front();
         }
-        scan.end(scan.empty.unwrap_or(lines.offset()));
-        let path = self.path.display();
-        if scan.strange > 0 {
-            report.problem(path.to_string(), format!("skipped {} bytes before the first message", scan.strange));
-        }
-        if !is_whole {
-            let reason = "the file ends in the middle of a line: its last message was imported but may be truncated";
-            report.problem(path.to_string(), reason);
-        }
-        let (items, places) = scan.found.into_iter().unzip();
-        self.places = places;
-        Ok(items)
+        Ok(None)
     }
 }
 
-/// What is known of a file so far.
-#[derive(Default)]
-struct Scan {
-    found: Vec<(Item, Range<u64>)>,
-    /// The message that was begun: its date, where it begins, and its state.
-    open: Option<(i64, u64, State)>,
-    /// Where the empty line before begins, if the last line was empty.
-    empty: Option<u64>,
-    /// Bytes before the first message.
-    strange: u64,
+fn failed(place: impl std::fmt::Display, error: &io::Error) -> Stop {
+    Stop::Source(crate::terminal::printable::printable(&format!("{place}: {error}")).to_string())
 }
 
-impl Scan {
-    fn line(&mut self, begins: bool, line: &[u8], offset: u64) {
-        let end = offset + line.len() as u64;
-        let may_divide = begins && (offset == 0 || self.empty.is_some());
-        if let Some(date) = date_of(line).filter(|_| may_divide) {
-            self.end(self.empty.unwrap_or(offset));
-            self.open = Some((date, end, State::default()));
-            self.empty = None;
-            return;
+fn item((at, entry): (usize, &Entry)) -> Item {
+    let mut labels = Labels::default();
+    for keyword in &entry.keywords {
+        match FLAGS.iter().find(|(_, name)| name == keyword) {
+            Some((flag, _)) => super::labels::set(&mut labels, *flag),
+            None => labels.keywords.push(keyword.clone()),
         }
-        let is_empty = begins && matches!(line, b"\n" | b"\r\n");
-        match &mut self.open {
-            Some((_, _, state)) => state.line(begins, line),
-            None if !is_empty => self.strange += line.len() as u64,
-            None => {}
-        }
-        self.empty = is_empty.then_some(offset);
     }
-
-    fn end(&mut self, end: u64) {
-        let Some((date, start, state)) = self.open.take() else { return };
-        let (at, bytes) = (self.found.len(), end.saturating_sub(start));
-        let item = Item { at, bytes, size: None, date: Some(date), labels: state.labels(), uid: None };
-        self.found.push((item, start..end.max(start)));
+    if entry.is_deleted {
+        super::labels::set(&mut labels, Flags::DELETED);
+    }
+    let in_zone = |date| DateTime::from_timestamp(date, 0)?.naive_utc().and_local_timezone(Local).earliest();
+    let local = entry.date.filter(|_| entry.is_local_time).and_then(in_zone);
+    Item {
+        at,
+        bytes: entry.bytes(),
+        date: local.map(|date| date.timestamp()).or(entry.date),
+        labels,
+        ..Item::default()
     }
 }
 
 impl Source for MboxSource {
-    fn folders(&mut self, _: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
-        let levels = self.folder.split(SEPARATOR).map(str::to_owned).collect();
-        Ok(vec![SourceFolder { levels, ..SourceFolder::default() }])
+    fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
+        let path = self.path.display();
+        let listed = files::list(&self.path, report).map_err(|error| failed(&path, &error))?;
+        let mut index = Index::new(self.destination.as_deref(), self.dialect);
+        for (number, (file, folder)) in layout::arrange(listed, report).into_iter().enumerate() {
+            match index.add(number, &file, &folder, report) {
+                Err(error) if file.names.is_empty() => return Err(failed(&path, &error)),
+                Err(error) => report.problem(&file.place, error.to_string()),
+                Ok(()) => {}
+            }
+            self.files.push(file);
+        }
+        self.folders = index.into_folders();
+        if self.folders.is_empty() {
+            return Err(Stop::Source(format!("{path} contains no mbox files")));
+        }
+        Ok(self.folders.iter().map(|folder| folder.source.clone()).collect())
     }
 
-    fn items(&mut self, _: usize, report: &mut Report) -> Result<Vec<Item>, Stop> {
-        let items = self.scan(report).map_err(|error| Stop::Source(format!("{}: {error}", self.path.display())))?;
-        if items.is_empty() && report.problem_count > 0 {
-            return Err(Stop::Source(format!("{} is not an mbox file: no line starts with From", self.path.display())));
-        }
-        Ok(items)
+    fn totals(&mut self, folder: usize, _: &mut Report) -> Result<(u64, u64), Stop> {
+        Ok(self.folders.get(folder).map_or((0, 0), |folder| (folder.source.messages, folder.bytes)))
+    }
+
+    fn may_prefix_inbox(&self) -> bool {
+        false
+    }
+
+    fn items(&mut self, folder: usize, _: &mut Report) -> Result<Vec<Item>, Stop> {
+        self.more_items(folder)
+    }
+
+    fn more_items(&mut self, folder: usize) -> Result<Vec<Item>, Stop> {
+        self.batch = self.next_batch(folder)?;
+        Ok(self.batch.iter().flat_map(|batch| &batch.entries).enumerate().map(item).collect())
     }
 
     fn read(&mut self, _: usize, items: &[Item], take: &mut Take<'_>) -> Result<(), Stop> {
+        let Some(Batch { place, reader, entries }) = &mut self.batch else { return Ok(()) };
         for item in items {
-            let Some(range) = self.places.get(item.at).cloned() else { continue };
-            let place = format!("{}, message {} at byte {}", self.path.display(), item.at + 1, range.start);
-            let taken = match Body::open(&self.file, range) {
-                Ok(mut body) => take(item, Offer { place: place.clone(), body: Ok(&mut body) })?,
-                Err(error) => Taken::Broken(error),
-            };
-            if let Taken::Broken(error) = taken {
-                take(item, Offer { place, body: Err(error.to_string()) })?;
+            let Some(entry) = entries.get(item.at) else { continue };
+            let place = || format!("{place}, line {}", entry.start.line);
+            if let Taken::Broken(error) = take(item, Offer { place: place(), body: Ok(&mut reader.body(entry)) })? {
+                take(item, Offer { place: place(), body: Err(error.to_string()) })?;
             }
         }
         Ok(())
     }
 }
-
-#[cfg(test)]
-mod tests;

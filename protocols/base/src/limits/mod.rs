@@ -2,6 +2,7 @@
 
 pub mod address;
 pub mod lines;
+pub mod mbox;
 pub mod mime;
 pub mod sasl;
 pub mod scripts;

@@ -32,6 +32,8 @@ struct Item {
     blob_id: String,
     received_at: String,
     #[serde(default)]
+    size: u64,
+    #[serde(default)]
     keywords: Map<String, Value>,
     #[serde(default)]
     from: Option<Vec<Address>>,
@@ -124,7 +126,7 @@ impl Writing {
             query["anchorOffset"] = json!(1);
         }
         let ids = json!({ "resultOf": "query", "name": "Email/query", "path": "/ids" });
-        let properties = ["id", "blobId", "receivedAt", "keywords", "from"];
+        let properties = ["id", "blobId", "receivedAt", "size", "keywords", "from"];
         let request = json!({
             "using": ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"],
             "methodCalls": [
@@ -157,7 +159,7 @@ impl Writing {
 /// One message with what is before and behind it.
 fn message(item: &Item, content: Content) -> Message {
     let sender = item.from.iter().flatten().next().map_or("", |from| from.email.as_str());
-    let begins = mbox::separator(sender, &item.received_at) + &mbox::status(&item.keywords);
+    let begins = mbox::separator(sender, &item.received_at) + &mbox::status(&item.keywords, false, item.size);
     let lines = stream::try_unfold((content, Some(Quoting::default())), |(mut content, quoting)| async {
         let Some(mut quoting) = quoting else { return Ok(None) };
         Ok(Some(match content.try_next().await? {
@@ -181,7 +183,7 @@ mod tests {
         let (status, headers, text) = ask_as(node().await, Some(PASSWORD), get()).await;
         assert_eq!((status, &headers["content-type"]), (200, &"application/mbox".parse().unwrap()));
         assert_eq!(headers["content-disposition"], "attachment; filename*=UTF-8''My%20mail.mbox");
-        let header = "From bob@example.org Fri Jan  2 03:04:05 2026\nStatus: RO\nX-Status: F\n";
+        let header = "From bob@example.org Fri Jan  2 03:04:05 2026\nStatus: RO\nX-Status: F\nX-Mailnode-Size: 0\n";
         assert_eq!(text, format!("{header}content\n\n"));
         assert_eq!(ask_as(node().await, None, get()).await.0, 401);
     }

@@ -6,10 +6,10 @@
   import { t, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import Dialog from "../ui/Dialog.svelte";
-  import { MailImport, type Failure } from "./mailImport";
+  import { MailImport, type Listed } from "./mailImport";
 
   let { files, mailbox, close }: { files: File[]; mailbox: Mailbox; close: () => void } = $props();
-  const LISTED_MAX = 100;
+  const SEVERITIES = ["problem", "leftOut", "note"] as const;
   const stop = new AbortController();
   // svelte-ignore state_referenced_locally (the dialog is about these files)
   const mail = new MailImport(files, mailbox.id, stop.signal);
@@ -19,13 +19,11 @@
   let report = $state.raw(mail.report);
 
   const name = $derived(files.length === 1 ? files[0].name : t("transfer.files", { count: files.length }));
-  const reason = (error: string) =>
-    t(`transfer.${["tooLarge", "invalidEmail"].includes(error) ? error : "other"}` as Key);
-  const line = ({ file, number, error }: Failure) =>
-    t(files.length === 1 ? "transfer.message" : "transfer.messageOf", {
+  const describe = ({ file, line, cause, value }: Listed) =>
+    t(files.length === 1 ? "transfer.line" : "transfer.lineOf", {
       file,
-      number,
-      reason: reason(error),
+      line: String(line),
+      reason: t(`transfer.cause.${cause}` as Key, { value }),
     });
 
   async function run() {
@@ -39,7 +37,7 @@
       failure = t(isFull ? "settings.error.overQuota" : "transfer.interrupted");
       phase = "failed";
     }
-    report = { ...mail.report };
+    report = structuredClone(mail.report);
     void mailboxes.refresh();
   }
   onMount(() => {
@@ -59,14 +57,16 @@
     <div role="status">
       <p>{t("transfer.imported", { count: report.imported })}</p>
       {#if report.known > 0}<p>{t("transfer.known", { count: report.known })}</p>{/if}
-      {#if report.failed.length > 0}
-        <p>{t("transfer.failed", { count: report.failed.length })}</p>
-        <ul>
-          {#each report.failed.slice(0, LISTED_MAX) as failed (`${failed.file} ${failed.number}`)}
-            <li>{line(failed)}</li>
-          {/each}
-        </ul>
-      {/if}
+      {#each SEVERITIES as severity (severity)}
+        {@const { count, first } = report.findings[severity]}
+        {#if count > 0}
+          <p>{t(`transfer.${severity}`, { count })}</p>
+          <ul>
+            {#each first as finding (finding)}<li>{describe(finding)}</li>{/each}
+            {#if count > first.length}<li>{t("transfer.unlisted", { count: count - first.length })}</li>{/if}
+          </ul>
+        {/if}
+      {/each}
     </div>
   {/if}
   {#snippet actions()}

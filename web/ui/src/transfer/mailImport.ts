@@ -3,46 +3,62 @@ import { jmap, JmapError, type Id, type SetError, type SetResponse } from "../jm
 import { request } from "../jmap/transport";
 import { mailboxes } from "../mail/mailboxes.svelte";
 import { holdSync } from "../mail/sync.svelte";
-import { readHeader, type Imported } from "./header";
-import { messages } from "./mbox";
+import { folderOf, labelName } from "./labelFolders";
+import { isArchive, scan, type Entry, type Finding, type Scanned } from "./scan";
 
-export interface Failure {
-  file: string;
-  /** Counts the messages of the file from 1. */
-  number: number;
-  error: string;
-}
+export type Listed = Finding & { file: string };
 
 export interface Report {
   imported: number;
-  /** They were in the folder already. */
+  /** They were in their folders already. */
   known: number;
-  failed: Failure[];
+  /** How many there are of each severity, and the first ones. */
+  findings: Record<Finding["severity"], { count: number; first: Listed[] }>;
 }
 
 interface Item {
-  number: number;
-  message: Imported;
+  entry: Entry;
+  folders: Id[];
 }
 
 /** An Email's id, or why there is none. */
 type Outcome = { id: Id } | (SetError & { existingId?: Id });
 
-/** Messages and bytes after which the progress is kept. */
-const BATCH = { messages: 50, bytes: 20_000_000 };
+/** Messages after which the progress is kept. */
+const BATCH_MESSAGES = 50;
 /** The server takes four messages at a time from an account; one is left for the composer. */
 const AT_ONCE = 3;
 const BUSY_PAUSE_MS = 500;
 /** The server takes no larger message. */
 const BYTES_MAX = 80 << 20;
+const LISTED_MAX = 100;
+/** Some notes apply to every message. */
+const NOTES_PER_CAUSE_MAX = 5;
+
+const sizeOf = ({ parts }: Entry) => parts.reduce((sum, { start, end }) => sum + end - start, 0);
+const setOf = (names: string[]) => Object.fromEntries(names.map((name) => [name, true]));
+const unscanned = (): Scanned => ({ entries: [], cursor: "", offset: 0 });
+const none = () => ({ count: 0, first: [] });
+const problem = (line: number, cause: string, value = ""): Finding => ({
+  line,
+  cause,
+  severity: "problem",
+  value,
+});
 
 export class MailImport {
-  readonly report: Report = { imported: 0, known: 0, failed: [] };
+  readonly report: Report = {
+    imported: 0,
+    known: 0,
+    findings: { problem: none(), leftOut: none(), note: none() },
+  };
   #files: File[];
   #mailbox: Id;
   #signal: AbortSignal;
-  /** The file that is being read, and how many of its messages are done: another run goes on there. */
-  #at = { file: 0, messages: 0, bytes: 0 };
+  /** The file that is being read, and the bytes of those before it. */
+  #at = { file: 0, bytes: 0, hasState: false };
+  /** Its messages that are found and not imported yet: another run goes on there. */
+  #scanned = unscanned();
 
   constructor(files: File[], mailbox: Id, signal: AbortSignal) {
     this.#files = files;
@@ -54,93 +70,124 @@ export class MailImport {
   async run(progress: (share: number) => void): Promise<void> {
     const total = this.#files.reduce((sum, file) => sum + file.size, 0) || 1;
     for (let file; (file = this.#files[this.#at.file]);) {
-      await this.#importFile(file, (read) => progress((this.#at.bytes + read) / total));
-      this.#at = { file: this.#at.file + 1, messages: 0, bytes: this.#at.bytes + file.size };
+      if (await isArchive(file)) this.#list(file, problem(1, "archive"));
+      else await this.#importFile(file, (read) => progress((this.#at.bytes + read) / total));
+      this.#at = { file: this.#at.file + 1, bytes: this.#at.bytes + file.size, hasState: false };
+      this.#scanned = unscanned();
     }
   }
 
   async #importFile(file: File, progress: (read: number) => void): Promise<void> {
-    let batch: Item[] = [];
-    let failed: Failure[] = [];
-    let [number, bytes, end, hasState] = [0, 0, 0, false];
-    const fail = (error: string) => failed.push({ file: file.name, number, error });
-    const send = async () => {
-      // The lists are read again after some messages, not after each.
-      await holdSync(this.#send(file.name, batch, failed));
-      this.#at.messages = number;
-      [batch, failed, bytes] = [[], [], 0];
-      progress(end);
-    };
-    for await (const source of messages(file, BYTES_MAX)) {
-      this.#signal.throwIfAborted();
-      number += 1;
-      end = source.read;
-      const message = source.bytes && readHeader(source.bytes, source.separator);
-      hasState ||= message?.hasState ?? false;
-      if (number <= this.#at.messages || message?.isDeleted) continue;
-      // Files that know nothing of reading have old mail; in others, new mail is what has no such field yet.
-      if (message && !message.hasState && !hasState) message.keywords.$seen = true;
-      if (!message) fail("tooLarge");
-      else if (!message.isMessage) fail("invalidEmail");
-      else batch.push({ number, message });
-      bytes += message?.bytes.length ?? 0;
-      if (batch.length >= BATCH.messages || bytes >= BATCH.bytes) await send();
+    for (;;) {
+      const { entries, cursor, offset } = this.#scanned;
+      while (entries.length > 0) {
+        const batch = entries.slice(0, BATCH_MESSAGES);
+        // The lists are read again after some messages, not after each.
+        await holdSync(this.#send(file, batch));
+        entries.splice(0, batch.length);
+        const last = batch[batch.length - 1];
+        progress(last.start.offset + sizeOf(last));
+      }
+      if (offset === null) return;
+      this.#scanned = await scan(file, cursor, offset, this.#signal);
+      for (const entry of this.#scanned.entries) {
+        this.#at.hasState ||= entry.hasState;
+        // Files that know nothing of reading have old mail; in others, new mail is what has no such field yet.
+        if (!this.#at.hasState) entry.keywords.push("$seen");
+      }
     }
-    await send();
   }
 
-  async #send(file: string, batch: Item[], failed: Failure[]): Promise<void> {
-    const left = [...batch];
-    const existing: Id[] = [];
+  #list(file: File, finding: Finding): void {
+    const list = this.report.findings[finding.severity];
+    const alike = list.first.filter(({ cause, severity }) => severity === "note" && cause === finding.cause);
+    list.count += 1;
+    if (list.first.length < LISTED_MAX && alike.length < NOTES_PER_CAUSE_MAX)
+      list.first.push({ ...finding, file: file.name });
+  }
+
+  async #send(file: File, batch: Entry[]): Promise<void> {
+    const findings = batch.flatMap((entry) => entry.findings);
+    const left: Item[] = [];
+    for (const entry of batch.filter(({ isSkipped }) => !isSkipped)) {
+      // JMAP does not show messages that have IMAP's flag.
+      if (entry.isDeleted) findings.push({ ...problem(entry.start.line, "deleted"), severity: "leftOut" });
+      else if (sizeOf(entry) > BYTES_MAX) findings.push(problem(entry.start.line, "tooLarge"));
+      else left.push({ entry, folders: await this.#folders(entry, findings) });
+    }
+    const existing: [Id, Item][] = [];
     const work = async () => {
       for (let next; (next = left.shift());) {
-        const outcome = await this.#import(next.message);
+        const outcome = await this.#import(file, next);
         if ("id" in outcome) this.report.imported += 1;
-        else if (outcome.existingId) existing.push(outcome.existingId);
+        else if (outcome.existingId) existing.push([outcome.existingId, next]);
         else if (outcome.type === "overQuota") throw new JmapError("overQuota");
-        else failed.push({ file, number: next.number, error: outcome.type });
+        else if (outcome.type === "tooLarge") findings.push(problem(next.entry.start.line, "tooLarge"));
+        else findings.push(problem(next.entry.start.line, "refused", outcome.type));
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
-    if (existing.length > 0) await this.#place([...new Set(existing)], existing.length);
-    this.report.failed.push(...failed.sort((one, other) => one.number - other.number));
+    if (existing.length > 0) await this.#place(existing, findings);
+    for (const finding of findings.sort((one, other) => one.line - other.line)) this.#list(file, finding);
+  }
+
+  async #folders({ labels, start }: Entry, findings: Finding[]): Promise<Id[]> {
+    const folders: Id[] = [];
+    for (const label of labels) {
+      this.#signal.throwIfAborted();
+      const folder = await folderOf(label, this.#mailbox);
+      if (folder) folders.push(folder);
+      else findings.push(problem(start.line, "folder", labelName(label)));
+    }
+    return folders.length > 0 ? folders : [this.#mailbox];
   }
 
   /** A repetition finds the Email and creates no second one. */
-  async #import({ bytes, keywords, receivedAt }: Imported): Promise<Outcome> {
-    const email = { mailboxIds: { [this.#mailbox]: true }, keywords, ...(receivedAt && { receivedAt }) };
-    const url = `/import/${encodeURIComponent(jmap.account)}?email=${encodeURIComponent(JSON.stringify(email))}`;
-    const init = { method: "POST", headers: { "Content-Type": "message/rfc822" }, body: bytes };
+  async #import(file: File, { entry, folders }: Item): Promise<Outcome> {
+    const { parts, encoding, date, keywords } = entry;
+    const receivedAt = date === null ? undefined : new Date(date * 1000).toISOString().replace(".000", "");
+    const email = { mailboxIds: setOf(folders), keywords: setOf(keywords), receivedAt };
+    const query = new URLSearchParams({ email: JSON.stringify(email), dialect: encoding.dialect });
+    if (encoding.size !== null) query.set("size", String(encoding.size));
+    const url = `/import/${encodeURIComponent(jmap.account)}?${query}`;
+    const body = await new Blob(parts.map(({ start, end }) => file.slice(start, end))).arrayBuffer();
+    const init = { method: "POST", headers: { "Content-Type": "message/rfc822" }, body };
     for (;;) {
       const response = await request(url, init, { repeatable: true, signal: this.#signal });
       if (response.ok) return (await response.json()) as Outcome;
       if (response.status === 413) return { type: "tooLarge" };
       if (response.status === 507) return { type: "overQuota" };
       const { type } = await response.json().catch(() => ({}));
-      if (!String(type).endsWith(":limit")) return { type: "other" };
+      if (!String(type).endsWith(":limit")) return { type: `HTTP ${response.status}` };
       // The composer is uploading too.
       await new Promise((done) => setTimeout(done, BUSY_PAUSE_MS));
     }
   }
 
-  /** Puts Emails that the account has elsewhere into the folder, and takes them out of Trash and Junk. */
-  async #place(ids: Id[], count: number): Promise<void> {
+  /** Puts Emails that the account has elsewhere into their folders, and takes them out of Trash and Junk. */
+  async #place(existing: [Id, Item][], findings: Finding[]): Promise<void> {
     const { list } = await jmap.call<{ list: { id: Id; mailboxIds: Record<Id, boolean> }[] }>("Email/get", {
-      ids,
+      ids: [...new Set(existing.map(([id]) => id))],
       properties: ["mailboxIds"],
     });
-    const elsewhere = list.filter(({ mailboxIds }) => !mailboxIds[this.#mailbox]);
-    this.report.known += count - elsewhere.length;
-    if (elsewhere.length === 0) return;
-    const change = (mailboxIds: Record<Id, boolean>) =>
-      Object.fromEntries([
-        ...mailboxes.hidden().flatMap((id) => (mailboxIds[id] ? [[`mailboxIds/${id}`, null]] : [])),
-        [`mailboxIds/${this.#mailbox}`, true],
+    const update: Record<Id, object> = {};
+    for (const { id, mailboxIds } of list) {
+      const folders = existing.flatMap(([other, item]) => (other === id ? item.folders : []));
+      if (folders.every((folder) => mailboxIds[folder])) continue;
+      update[id] = Object.fromEntries([
+        ...mailboxes
+          .hidden()
+          .flatMap((folder) => (mailboxIds[folder] ? [[`mailboxIds/${folder}`, null]] : [])),
+        ...folders.map((folder) => [`mailboxIds/${folder}`, true]),
       ]);
-    const update = Object.fromEntries(elsewhere.map(({ id, mailboxIds }) => [id, change(mailboxIds)]));
+    }
+    this.report.known += existing.length - Object.keys(update).length;
+    if (Object.keys(update).length === 0) return;
     const options = { repeatable: true, signal: this.#signal };
-    const { updated } = await jmap.call<SetResponse>("Email/set", { update }, [], options);
+    const { updated, notUpdated } = await jmap.call<SetResponse>("Email/set", { update }, [], options);
     this.report.imported += Object.keys(updated ?? {}).length;
+    for (const [id, { entry }] of existing)
+      if (notUpdated?.[id]) findings.push(problem(entry.start.line, "refused", notUpdated[id].type));
   }
 }
 

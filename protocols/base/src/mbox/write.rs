@@ -1,10 +1,13 @@
 //! Writes mbox files (RFC 4155) with `mboxrd` quoting: each line of a message that could be taken for the beginning of the next one
 //! gets one more `>`, so that readers can restore every message exactly.
 
+use super::separator::FROM;
 use serde_json::{Map, Value};
 
-/// What is quoted, and begins a message.
-const FROM: &[u8] = b"From ";
+/// Keywords with their letters in `Status` (the first) and `X-Status`.
+pub(super) const FLAGS: [(&str, u8); 4] = [("$seen", b'R'), ("$answered", b'A'), ("$flagged", b'F'), ("$draft", b'T')];
+/// The last field that the export adds. State fields below it belong to the message.
+pub(super) const SIZE_FIELD: &str = "X-Mailnode-Size";
 const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 /// 1970-01-01 was a Thursday.
 const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
@@ -34,14 +37,12 @@ fn asctime(date: &str) -> Option<String> {
 }
 
 /// Header fields by which mail programs keep the state of a message in an mbox file.
-pub fn status(keywords: &Map<String, Value>) -> String {
+/// `size` is that of the message in bytes.
+pub fn status(keywords: &Map<String, Value>, is_deleted: bool, size: u64) -> String {
     let has = |keyword: &str| keywords.contains_key(keyword);
-    let letters: String = [("$answered", 'A'), ("$flagged", 'F'), ("$draft", 'T')]
-        .iter()
-        .filter(|(it, _)| has(it))
-        .map(|it| it.1)
-        .collect();
-    let others = keywords.keys().filter(|it| !["$seen", "$answered", "$flagged", "$draft"].contains(&it.as_str()));
+    let letters = FLAGS[1..].iter().filter(|(keyword, _)| has(keyword)).map(|(_, letter)| char::from(*letter));
+    let letters: String = letters.chain(is_deleted.then_some('D')).collect();
+    let others = keywords.keys().filter(|keyword| FLAGS.iter().all(|(flag, _)| flag != keyword));
     let others = others.map(String::as_str).collect::<Vec<_>>().join(" ");
     let mut fields = format!("Status: {}\n", if has("$seen") { "RO" } else { "O" });
     for (name, value) in [("X-Status", letters), ("X-Keywords", others)] {
@@ -49,7 +50,7 @@ pub fn status(keywords: &Map<String, Value>) -> String {
             fields += &format!("{name}: {value}\n");
         }
     }
-    fields
+    format!("{fields}{SIZE_FIELD}: {size}\n")
 }
 
 /// Turns the bytes of one message into lines of an mbox file, piece by piece.
@@ -58,12 +59,14 @@ pub struct Quoting {
     matched: Option<usize>,
     /// The last byte was a CR, which belongs to the end of a line if LF follows.
     is_return: bool,
+    /// The last byte that was written or matched.
+    last: u8,
 }
 
 /// At the beginning of a message.
 impl Default for Quoting {
     fn default() -> Quoting {
-        Quoting { matched: Some(0), is_return: false }
+        Quoting { matched: Some(0), is_return: false, last: b'\n' }
     }
 }
 
@@ -84,6 +87,10 @@ impl Quoting {
     }
 
     fn write(&mut self, octet: u8, out: &mut Vec<u8>) {
+        // Readers take one CR before LF for a part of the line end.
+        if std::mem::replace(&mut self.last, octet) == b'\r' && octet == b'\n' {
+            out.push(b'\r');
+        }
         match self.matched {
             // Which of them is the new `>` makes no difference.
             Some(0) if octet == b'>' => return out.push(octet),
@@ -109,7 +116,7 @@ impl Quoting {
         if self.is_return {
             self.write(b'\r', &mut out);
         }
-        if self.matched != Some(0) {
+        if self.last != b'\n' {
             self.write(b'\n', &mut out);
         }
         out.push(b'\n');
@@ -153,9 +160,9 @@ mod tests {
 
     #[test]
     fn the_state_of_a_message_is_in_its_header() {
-        let of = |keywords: Value| status(keywords.as_object().unwrap());
-        assert_eq!(of(json!({})), "Status: O\n");
+        let of = |keywords: Value| status(keywords.as_object().unwrap(), false, 7);
+        assert_eq!(of(json!({})), "Status: O\nX-Mailnode-Size: 7\n");
         let all = json!({ "$seen": true, "$flagged": true, "$answered": true, "$forwarded": true, "work": true });
-        assert_eq!(of(all), "Status: RO\nX-Status: AF\nX-Keywords: $forwarded work\n");
+        assert_eq!(of(all), "Status: RO\nX-Status: AF\nX-Keywords: $forwarded work\nX-Mailnode-Size: 7\n");
     }
 }

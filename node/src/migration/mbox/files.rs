@@ -1,0 +1,153 @@
+//! Lists the files at a path, and tells mail from other files by name and first bytes.
+
+use super::super::names::decode_level;
+use super::super::report::Report;
+use super::archive::{self, Format};
+use crate::limits::{MBOX_DEPTH_MAX, MBOX_HEAD_BYTES};
+use protocols::mbox::starts_like_mbox;
+use rustix::fs::{Mode, OFlags};
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::ops::Range;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use unicode_normalization::UnicodeNormalization;
+
+/// A file in a directory or archive.
+pub struct MailFile {
+    /// Names it in the report.
+    pub place: String,
+    /// Its path below the directory or within the archive. Empty for a file that is imported alone.
+    pub names: Vec<String>,
+    pub kind: Kind,
+    pub content: Content,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Mbox,
+    /// An `.eml` file.
+    Message,
+    Empty,
+    Archive,
+    Other,
+}
+
+pub enum Content {
+    /// The file as it was listed. Mail that is appended later waits for the next run.
+    Disk { path: PathBuf, inode: (u64, u64), size: u64 },
+    /// A range of the temporary file into which an archive was unpacked.
+    Unpacked(Arc<File>, Range<u64>),
+    /// Why it is not read.
+    Unread(String),
+}
+
+pub const TAKEOUT: &str = "Takeout";
+pub const NOT_REGULAR: &str = "not a regular file; links are not followed";
+
+impl MailFile {
+    pub fn open(&self) -> io::Result<(File, Range<u64>)> {
+        match &self.content {
+            Content::Unread(reason) => Err(io::Error::other(reason.clone())),
+            Content::Unpacked(file, range) => Ok((file.try_clone()?, range.clone())),
+            Content::Disk { path, inode, size } => {
+                // Its owner may have put a link or a pipe in its place.
+                let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
+                let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
+                let now = file.metadata()?;
+                if (now.dev(), now.ino()) != *inode {
+                    return Err(io::Error::other("the file was replaced during the import"));
+                }
+                Ok((file, 0..*size))
+            }
+        }
+    }
+
+    pub fn name(&self) -> &str {
+        self.names.last().map_or("", String::as_str)
+    }
+}
+
+impl Kind {
+    pub fn of(name: &str, head: &[u8]) -> Kind {
+        match extension(name).as_str() {
+            _ if Format::of(head).is_some() => Kind::Archive,
+            "eml" => Kind::Message,
+            "mbox" | "mbx" => Kind::Mbox,
+            _ if name == "mbox" || starts_like_mbox(head) => Kind::Mbox,
+            _ if head.is_empty() => Kind::Empty,
+            _ => Kind::Other,
+        }
+    }
+}
+
+/// In lower case; empty if the name has none.
+pub fn extension(name: &str) -> String {
+    name.rsplit_once('.').map_or(String::new(), |(_, extension)| extension.to_ascii_lowercase())
+}
+
+/// Dovecot writes names in modified UTF-7, and macOS decomposes accents.
+pub fn decode_name(name: &[u8]) -> String {
+    decode_level(name).nfc().collect()
+}
+
+pub fn read_head(from: impl Read) -> io::Result<Vec<u8>> {
+    let mut head = Vec::new();
+    from.take(MBOX_HEAD_BYTES).read_to_end(&mut head)?;
+    Ok(head)
+}
+
+/// The file itself, or all files of a directory or archive.
+pub fn list(path: &Path, report: &mut Report) -> io::Result<Vec<MailFile>> {
+    let (metadata, mut files) = (path.metadata()?, Vec::new());
+    if metadata.is_dir() {
+        // A folder of Apple Mail has its name only here, and Takeout is known by its name.
+        let name = decode_name(path.canonicalize()?.file_name().unwrap_or_default().as_bytes());
+        let is_apple = extension(&name) == "mbox" && path.join("mbox").is_file();
+        walk(path, (is_apple || name == TAKEOUT).then_some(name).as_slice(), &mut files)?;
+        return Ok(files);
+    }
+    if let Some(format) = Format::of(&read_head(File::open(path)?)?) {
+        return archive::unpack(path, format, report);
+    }
+    let subfolders = format!("{}.sbd", path.display());
+    if Path::new(&subfolders).is_dir() {
+        report.leave_out(subfolders, "subfolders; import the directory above to include them");
+    }
+    Ok(vec![on_disk(path, Vec::new(), &metadata)])
+}
+
+fn walk(directory: &Path, parents: &[String], files: &mut Vec<MailFile>) -> io::Result<()> {
+    if parents.len() > MBOX_DEPTH_MAX {
+        return Err(io::Error::other("nested too deeply"));
+    }
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let (path, names) = (entry.path(), [parents, &[decode_name(entry.file_name().as_bytes())]].concat());
+        let listed = entry.metadata().and_then(|metadata| {
+            if metadata.is_dir() {
+                return walk(&path, &names, files);
+            }
+            let file = metadata.is_file().then(|| on_disk(&path, names.clone(), &metadata));
+            file.map(|file| files.push(file)).ok_or_else(|| io::Error::other(NOT_REGULAR))
+        });
+        if let Err(error) = listed {
+            let (place, content) = (path.display().to_string(), Content::Unread(error.to_string()));
+            files.push(MailFile { place, names, kind: Kind::Other, content });
+        }
+    }
+    Ok(())
+}
+
+fn on_disk(path: &Path, names: Vec<String>, metadata: &fs::Metadata) -> MailFile {
+    let content =
+        Content::Disk { path: path.to_owned(), inode: (metadata.dev(), metadata.ino()), size: metadata.len() };
+    let mut file = MailFile { place: path.display().to_string(), names, kind: Kind::Other, content };
+    match file.open().and_then(|(opened, _)| read_head(opened)) {
+        Ok(head) => file.kind = Kind::of(&path.file_name().unwrap_or_default().to_string_lossy(), &head),
+        Err(error) => file.content = Content::Unread(error.to_string()),
+    }
+    file
+}

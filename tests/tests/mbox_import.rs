@@ -1,0 +1,196 @@
+//! `import mbox` with what Dovecot, Thunderbird, Apple Mail, Takeout and our own export write.
+
+use clients::imap::Imap;
+use serde_json::Value;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use tempfile::TempDir;
+use tests::dovecot::{Dovecot, assert_same, served};
+use tests::node::Node;
+use tests::real_mail::{Mail, real_mail};
+
+const PASSWORD: &str = "a password for tests";
+const ANN: &str = "ann@example.org";
+const BOB: &str = "bob@example.org";
+
+struct World {
+    node: Node,
+    directory: TempDir,
+    zone: &'static str,
+}
+
+impl World {
+    fn start() -> World {
+        let directory = tempfile::tempdir().unwrap();
+        let node = Node::start(&directory.path().join("node")).unwrap();
+        node.add_account(ANN, PASSWORD);
+        node.add_account(BOB, PASSWORD);
+        World { node, directory, zone: "UTC" }
+    }
+
+    fn path(&self, path: impl AsRef<Path>) -> PathBuf {
+        self.directory.path().join(path)
+    }
+
+    fn write(&self, path: &str, bytes: impl AsRef<[u8]>) {
+        fs::create_dir_all(self.path(path).parent().unwrap()).unwrap();
+        fs::write(self.path(path), bytes).unwrap();
+    }
+
+    fn shell(&self, script: &str) {
+        assert!(Command::new("sh").args(["-ec", script]).current_dir(self.path("")).status().unwrap().success());
+    }
+
+    /// Checks the counts (copied, already there, left out, problems) and the exit code; returns standard error.
+    #[track_caller]
+    fn import(&self, arguments: &[&str], counts: [usize; 4], code: i32) -> String {
+        let mut command = tests::node::command();
+        command.arg("--data").arg(self.node.data()).args(["import", "mbox", "--json"]).args(arguments);
+        let output = command.current_dir(self.path("")).env("TZ", self.zone).output().unwrap();
+        let errors = String::from_utf8_lossy(&output.stderr).into_owned();
+        let report: Value = serde_json::from_slice(&output.stdout).expect(&errors);
+        let found = ["copied", "already_there", "left_out_count", "problem_count"].map(|name| report[name].clone());
+        assert_eq!((found, output.status.code()), (counts.map(Value::from), Some(code)), "{errors}");
+        errors
+    }
+
+    fn log_in(&self, user: &str) -> Imap {
+        let mut imap = Imap::connect(self.node.address("imap")).unwrap();
+        imap.login(user, PASSWORD).unwrap();
+        imap
+    }
+
+    /// Folder, subject and flags of each [`message`].
+    fn mail(&self, user: &str) -> Vec<String> {
+        let mut all = Vec::new();
+        for (folder, messages) in served(&mut self.log_in(user)) {
+            for message in messages {
+                let text = String::from_utf8(message.bytes).unwrap();
+                let subject = text.replace("Subject: ", "").replace("\r\n\r\ntext\r\n", "");
+                all.push(message.flags.iter().fold(format!("{folder}: {subject}"), |line, flag| line + " " + flag));
+            }
+        }
+        all
+    }
+}
+
+fn message(fields: &str, subject: &str) -> String {
+    format!("From - Tue Mar 05 10:00:00 2019\n{fields}Subject: {subject}\n\ntext\n\n")
+}
+
+#[test]
+fn dovecots_mbox_arrives_as_dovecot_serves_it_and_survives_our_export() {
+    compare_with_dovecot(100);
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn the_whole_corpus_arrives_as_dovecot_serves_it() {
+    compare_with_dovecot(usize::MAX);
+}
+
+fn compare_with_dovecot(sample: usize) {
+    let Some(dovecot) = Dovecot::start("mbox:~/mail", "") else { return };
+    let quoting = format!("Subject: an mbox\n\n>From me\n\n{}", message("X-UID: 9\n", "inner")).replace('\n', "\r\n");
+    let odd = [&quoting, "X-Mozilla-Status: 0009\r\nX-Gmail-Labels: Spam\r\n\r\nno line end", "Subject: empty\r\n\r\n"];
+    let mut mail = real_mail(sample);
+    mail.splice(0..0, odd.map(|text| Mail { name: text.to_owned(), bytes: text.into() }));
+    dovecot.fill("ann", &["INBOX", "Sent", "Lists/B&APw-ro", "v1.2"], &mail);
+    let mut old = dovecot.log_in("ann");
+    for command in ["SELECT Sent", "STORE 2 +FLAGS (\\Deleted later)", "STORE 3 FLAGS ()", "CHECK", "UNSELECT"] {
+        old.ok(command).unwrap();
+    }
+    let (world, expected, home) = (World::start(), served(&mut old), dovecot.home("ann"));
+    let pseudo =
+        ["inbox", "Sent", "Lists/B&APw-ro", "v1.2"].map(|name| fs::read(home.join("mail").join(name)).unwrap());
+    let pseudo = pseudo.iter().filter(|file| String::from_utf8_lossy(&file[..400]).contains("INTERNAL DATA")).count();
+    world.import(&[ANN, home.to_str().unwrap()], [mail.len(), 0, pseudo, 0], 0);
+    assert_same(&expected, &served(&mut world.log_in(ANN)));
+    world.import(&[ANN, home.join("mail").to_str().unwrap()], [0, mail.len(), pseudo, 0], 0);
+
+    assert!(world.node.cli(&["export", ANN, world.path("out").to_str().unwrap(), "--format", "mbox"]).status.success());
+    assert!(!world.import(&[BOB, "out"], [mail.len(), 0, 0, 0], 0).contains("note:"));
+    assert_same(&expected, &served(&mut world.log_in(BOB)));
+}
+
+#[test]
+fn a_thunderbird_profile_and_an_apple_export_are_imported_whole() {
+    let world = World::start();
+    let with = |status: &str, subject| message(&format!("X-Mozilla-Status: {status}\n"), subject);
+    world.write("profile/Mail/pop.example.net/Inbox", with("0005", "a") + &with("0009", "deleted"));
+    world.write("profile/Mail/pop.example.net/Inbox.sbd/50%", with("0000", "b").replace('\n', "\r\n"));
+    world.write("profile/Mail/Local Folders/Archives.sbd/2019", with("0003", "c"));
+    world.write("profile/Mail/Local Folders/Archives", "");
+    for other in ["prefs.js", "key4.db", "Mail/pop.example.net/Inbox.msf", "Mail/pop.example.net/popstate.dat"] {
+        world.write(&format!("profile/{other}"), "// no mail");
+    }
+    let report = world.import(&[ANN, "profile"], [3, 0, 1, 0], 0);
+    assert!(report.contains("/Inbox, line 7: deleted in Thunderbird"), "{report}");
+    assert!(report.contains("Inbox/50%: this folder is named INBOX/50_ here"), "{report}");
+    assert_eq!(world.mail(ANN), ["Archive/2019: c \\Answered \\Seen", "INBOX: a \\Flagged \\Seen", "INBOX/50_: b"]);
+    world.shell("tar czf profile.tgz profile");
+    world.import(&[ANN, "profile.tgz"], [0, 3, 1, 0], 0);
+    world.write("profile/ImapMail/imap.example.net/INBOX", with("0000", "d"));
+    let report = world.import(&[ANN, "profile", "--folder", "Old"], [4, 0, 1, 0], 0);
+    assert!(report.contains("Old/imap.example.net/INBOX: 1 of 1") && report.contains("import imap"), "{report}");
+
+    world.write("apple/Work.mbox/mbox", message("", "a"));
+    world.write("apple/Work.mbox/table_of_contents", "\0");
+    world.write("apple/Work/Bu\u{308}ro.mbox/mbox", message("", "b"));
+    world.write("apple/.DS_Store", "\0");
+    world.write("apple/notes.txt", "no mail");
+    world.shell("ln -s Work.mbox/mbox apple/link");
+    world.import(&[BOB, "apple/Work.mbox"], [1, 0, 0, 0], 0);
+    let report = world.import(&[BOB, "apple"], [1, 1, 0, 2], 1);
+    assert!(report.contains("notes.txt: not an mbox file") && report.contains("link: not a regular"), "{report}");
+    assert_eq!(world.mail(BOB), ["Work: a", "Work/B&APw-ro: b"]);
+}
+
+#[test]
+fn a_takeout_archive_is_sorted_by_its_labels() {
+    let world = World::start();
+    let with = |labels: &str, subject| {
+        let text = message(&format!("X-GM-THRID: 1\nX-Gmail-Labels: {labels}\n"), subject);
+        text.replace("From -", "From 1@xxx").replace("2019", "+0000 2019").replace('\n', "\r\n")
+    };
+    let first = with("Inbox,Opened,Starred,Work/Plans", "a");
+    let all = [first.clone(), with("Spam,Unread", "b"), with("Trash,Work/Plans", "c"), with("Archived,Unread", "d")];
+    world.write("Takeout/Mail/All mail Including Spam and Trash.mbox", all.concat());
+    world.write("Takeout/Mail/Starred.mbox", first);
+    world.write("Takeout/Mail/User Settings/Filters.json", "{}");
+    world.write("Takeout/archive_browser.html", "<html>");
+    world.shell("tar czf t.tgz Takeout; python3 -m zipfile -c t.zip Takeout; gzip -c Takeout/Mail/All* > all.gz");
+    world.import(&[ANN, "t.zip"], [5, 2, 0, 0], 0);
+    let (inbox, plans) = ("INBOX: a \\Flagged \\Seen", "Work/Plans: a \\Flagged \\Seen");
+    assert_eq!(world.mail(ANN), ["Archive: d", inbox, "Junk: b", "Trash: c \\Seen", plans]);
+    world.import(&[ANN, "t.tgz"], [0, 7, 0, 0], 0);
+    world.import(&[ANN, "Takeout"], [0, 7, 0, 0], 0);
+    world.import(&[BOB, "all.gz", "--folder", "G"], [5, 0, 0, 0], 0);
+    let folders: Vec<String> = served(&mut world.log_in(BOB)).into_keys().collect();
+    assert_eq!(folders, ["G", "G/Archive", "G/Work/Plans", "Junk", "Trash"]);
+    for archive in ["t.zip", "t.tgz"] {
+        world.write("cut", &fs::read(world.path(archive)).unwrap()[..100]);
+        assert!(world.import(&[BOB, "cut"], [0; 4], 2).contains("damaged or incomplete"));
+    }
+}
+
+#[test]
+fn lost_keywords_are_named_and_a_rerun_adds_flags_across_batches() {
+    let mut world = World::start();
+    world.write("many", message("", "same").repeat(300));
+    world.import(&[ANN, "many", "--folder", "INBOX/Old"], [300, 0, 0, 0], 0);
+    let tagged = |number: usize| message(&format!("X-Keywords: k{}\n", number.saturating_sub(179)), "same");
+    world.write("many", (0..300).map(tagged).collect::<String>() + &message("X-Keywords: Büro\n", "same"));
+    let report = world.import(&[ANN, "many", "--folder", "INBOX/Old"], [1, 300, 0, 2], 1);
+    assert!(report.contains("line 1795: a folder holds 120 keywords; dropped: k120"), "{report}");
+    assert!(report.contains("line 1801: dropped a keyword") && report.contains("Büro"), "{report}");
+    assert_eq!(world.mail(ANN)[298], "INBOX/Old: same k119");
+
+    // Dovecot's dates are in local time, and the dialect can be given.
+    world.zone = "CET-1";
+    world.write("local", message("X-UID: 1\n", "a").replace("text", ">From me"));
+    world.import(&[BOB, "local", "--dialect", "mboxo"], [1, 0, 0, 0], 0);
+    let found = &served(&mut world.log_in(BOB))["INBOX"][0];
+    assert!(found.date == "05-Mar-2019 09:00:00 +0000" && found.bytes.ends_with(b"\nFrom me\r\n"), "{found:?}");
+}
