@@ -8,6 +8,7 @@ pub(crate) mod digests;
 pub(crate) mod download;
 pub(crate) mod email_indexes;
 mod fanout;
+pub mod foreign_names;
 pub(crate) mod full_text;
 mod junk_feedback;
 pub(crate) mod lookup;

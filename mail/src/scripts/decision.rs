@@ -14,6 +14,7 @@ use crate::recipients::{LocalTarget, Policy};
 use cluster::Bodies;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
+use model::mailbox::view::folder_id;
 use model::{BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::imap::attributes::system_flag;
@@ -182,13 +183,16 @@ impl Filters {
             return Ok(Decision::AsAddressed);
         }
         let mut owner = Owner { rows, account: target.account, policy: self.policy(now), message: arrival.id, now };
-        let addressed = target.folder.as_deref().map(Mailbox::named);
-        let mailbox = addressed.and_then(|folder| owner.folder(&folder).transpose()).transpose().map_err(unread)?;
+        // The sender chooses a sub-address, so only the exact name counts.
+        let mailbox = match target.folder.as_deref() {
+            Some(name) if folder_id(rows, target.account, name).map_err(unread)?.is_some() => name,
+            _ => INBOX,
+        };
         let occasion = Occasion {
             sender: arrival.mail.sender.clone(),
             recipient: target.recipient.clone(),
             owner: owner_address(target),
-            mailbox: mailbox.unwrap_or_else(|| INBOX.to_owned()),
+            mailbox: mailbox.to_owned(),
             now: i64::try_from(now / 1000).unwrap_or(i64::MAX),
             zone_minutes: 0,
             hostname: self.hostname.clone(),
@@ -249,10 +253,16 @@ fn run_for(
     Ok(outcome)
 }
 
-/// The first `fileinto` whose folder is neither there nor to be created. Its copy goes to the inbox (RFC 5228 section 4.1).
+/// The first `fileinto` or `:fcc` whose folder is neither there nor to be created. Its copy goes to the inbox
+/// (RFC 5228 section 4.1).
 fn missing_folder(owner: &Owner<'_>, outcome: &Outcome) -> Result<Option<RunError>, ReadError> {
     for action in &outcome.actions {
-        if let Action::Store(Store { mailbox, origin, .. }) = action
+        let store = match action {
+            Action::Store(store) => Some(store),
+            Action::Send(mail) => mail.copy.as_ref(),
+            Action::Redirect(_) | Action::Reject(_) => None,
+        };
+        if let Some(Store { mailbox, origin, .. }) = store
             && !mailbox.create
             && !mailbox.name.eq_ignore_ascii_case(INBOX)
             && owner.folder(mailbox)?.is_none()
@@ -311,7 +321,8 @@ fn copy(owner: &Owner<'_>, store: Store) -> Result<Copy, ReadError> {
         }
     }
     let create = found.is_none() && store.mailbox.create;
-    Ok(Copy { folder: found.unwrap_or(store.mailbox.name), create, flags, keywords, edited: store.edited })
+    let folder = if create { owner.new_folder(&store.mailbox.name)? } else { found.unwrap_or(store.mailbox.name) };
+    Ok(Copy { folder, create, flags, keywords, edited: store.edited })
 }
 
 /// The reply that refuses the message (RFC 5429 section 2.1), as one line of ASCII. From the queue the sender gets it in a report.

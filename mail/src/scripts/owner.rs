@@ -4,7 +4,9 @@ use super::global;
 use super::memory::is_known;
 use super::stored::scripts;
 use crate::mailbox::annotations;
+use crate::mailbox::foreign_names::Folders;
 use crate::recipients::Policy;
+use model::mailbox::name::canonical;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
 use model::mailbox::view::folder_id;
@@ -53,13 +55,26 @@ impl Owner<'_> {
                 return Ok(Some(folder.row.name));
             }
         }
-        Ok(folder_id(self.rows, self.account, &wanted.name)?.map(|_| wanted.name.clone()))
+        self.named(&wanted.name)
+    }
+
+    /// The folder of this name, or else the one that an import has made of it.
+    fn named(&self, name: &str) -> Result<Option<String>, ReadError> {
+        if folder_id(self.rows, self.account, name)?.is_some() {
+            return Ok(canonical(name));
+        }
+        Ok(Folders::read(self.rows, self.account)?.find(name))
+    }
+
+    /// The name under which `:create` makes a folder.
+    pub fn new_folder(&self, name: &str) -> Result<String, ReadError> {
+        Ok(Folders::read(self.rows, self.account)?.new_name(name))
     }
 }
 
 impl Account for Owner<'_> {
     fn has_mailbox(&mut self, name: &str) -> io::Result<bool> {
-        folder_id(self.rows, self.account, name).map(|id| id.is_some()).map_err(unread)
+        self.named(name).map(|found| found.is_some()).map_err(unread)
     }
 
     fn has_mailbox_id(&mut self, id: &str) -> io::Result<bool> {
@@ -74,7 +89,7 @@ impl Account for Owner<'_> {
             return Ok(false);
         };
         match mailbox {
-            Some(name) => Ok(folder_id(self.rows, self.account, name).map_err(unread)? == Some(folder.id)),
+            Some(name) => Ok(self.named(name).map_err(unread)? == Some(folder.row.name)),
             None => Ok(true),
         }
     }
@@ -92,7 +107,8 @@ impl Account for Owner<'_> {
     }
 
     fn metadata(&mut self, mailbox: Option<&str>, entry: &str) -> io::Result<Option<String>> {
-        let metadata = annotations(self.rows, self.account, mailbox).map_err(unread)?;
+        let found = mailbox.map(|name| self.named(name)).transpose().map_err(unread)?.flatten();
+        let metadata = annotations(self.rows, self.account, found.as_deref().or(mailbox)).map_err(unread)?;
         Ok(metadata.and_then(|all| all.get(entry).map(|value| String::from_utf8_lossy(value).into_owned())))
     }
 

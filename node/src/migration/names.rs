@@ -2,20 +2,17 @@
 
 use super::source::{Role, SourceFolder};
 use crate::admin::{FolderItem, FolderUse};
-use model::limits::{FOLDER_LEVEL_CHARACTERS_MAX, FOLDER_NAME_BYTES_MAX};
+pub use mail::mailbox::foreign_names::decode_level;
+use mail::mailbox::foreign_names::{plain_name, usual_names};
 use model::mailbox::name::{INBOX, SEPARATOR, is_within};
-use protocols::imap::mailbox_name;
+use model::mailbox::row::SpecialUse;
 
-/// Names by which mail programs know a folder of a special use, the likeliest first. In lower case.
-const USUAL: [(FolderUse, &[&str]); 5] = [
-    (FolderUse::Sent, &["sent", "sent messages", "sent items", "gesendet", "gesendete objekte", "gesendete elemente"]),
-    (FolderUse::Drafts, &["drafts", "draft", "entwürfe"]),
-    (
-        FolderUse::Trash,
-        &["trash", "deleted messages", "deleted items", "bin", "papierkorb", "gelöschte objekte", "gelöschte elemente"],
-    ),
-    (FolderUse::Junk, &["junk", "spam", "junk email", "junk e-mail", "junk-e-mail", "bulk mail"]),
-    (FolderUse::Archive, &["archive", "archives", "archiv"]),
+const USES: [(FolderUse, SpecialUse); 5] = [
+    (FolderUse::Sent, SpecialUse::Sent),
+    (FolderUse::Drafts, SpecialUse::Drafts),
+    (FolderUse::Trash, SpecialUse::Trash),
+    (FolderUse::Junk, SpecialUse::Junk),
+    (FolderUse::Archive, SpecialUse::Archive),
 ];
 
 /// Where a folder goes.
@@ -27,12 +24,6 @@ pub struct Target {
     pub special_use: Option<FolderUse>,
 }
 
-/// One level of a folder's name, as a file or a server without UTF-8 writes it: modified UTF-7 (RFC 3501 section 5.1.3) or UTF-8.
-pub fn decode_level(wire: &[u8]) -> String {
-    let decoded = mailbox_name::decode(wire, false).or_else(|| mailbox_name::decode(wire, true));
-    decoded.unwrap_or_else(|| String::from_utf8_lossy(wire).into_owned())
-}
-
 /// Where each folder goes, in their order. `here` are the folders of the mailbox; `below` is a folder that all of them go into.
 pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
     let below_inbox = is_all_below_inbox(folders);
@@ -42,8 +33,8 @@ pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str
         return plain.iter().map(target).collect();
     }
     let mut renamed: Vec<(String, String, FolderUse)> = Vec::new();
-    for (special, usual) in USUAL {
-        let Some(name) = with_use(folders, &plain, special, usual) else { continue };
+    for (special, stored) in USES {
+        let Some(name) = with_use(folders, &plain, special, usual_names(stored)) else { continue };
         let there = here.iter().find(|folder| folder.special_use == Some(special));
         renamed.push((name.to_owned(), there.map_or(name, |folder| &folder.name).to_owned(), special));
     }
@@ -78,30 +69,10 @@ fn is_all_below_inbox(folders: &[SourceFolder]) -> bool {
     folders.iter().all(is_inbox)
 }
 
-/// A name that a folder can have here. Levels that cannot be are changed, so that their mail is not lost.
-fn plain_name(levels: &[String], below_inbox: bool) -> String {
-    let levels = if below_inbox && levels.len() > 1 { levels.get(1..).unwrap_or_default() } else { levels };
-    let mut name = levels.iter().map(|level| plain_level(level)).collect::<Vec<_>>().join("/");
-    if name.is_empty() {
-        return "_".to_owned();
-    }
-    while name.len() > FOLDER_NAME_BYTES_MAX {
-        name.pop();
-    }
-    let name = name.trim_end_matches(SEPARATOR);
-    mailbox_name::decode(name.as_bytes(), true).unwrap_or_else(|| name.to_owned())
-}
-
-fn plain_level(level: &str) -> String {
-    let is_unfit = |character: char| character.is_control() || "/%*\u{2028}\u{2029}".contains(character);
-    let fit = |character| if is_unfit(character) { '_' } else { character };
-    let level: String = level.chars().map(fit).take(FOLDER_LEVEL_CHARACTERS_MAX).collect();
-    if matches!(level.as_str(), "" | "." | "..") { "_".to_owned() } else { level }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use model::limits::FOLDER_NAME_BYTES_MAX;
 
     fn folder(name: &str, role: Option<Role>) -> SourceFolder {
         SourceFolder { levels: name.split('.').map(str::to_owned).collect(), role, ..SourceFolder::default() }
