@@ -31,7 +31,13 @@ pub const MATCH_VARIABLES_MAX: usize = 33;
 pub const REGEXES_MAX: usize = 500;
 
 /// Bytes of one compiled regular expression. Repetitions of repetitions grow without measure.
-pub const REGEX_BYTES_MAX: usize = 256 * 1024;
+pub const REGEX_BYTES_MAX: usize = 1024 * 1024;
+
+/// A compiled expression above this size, such as `[^@]{1,255}`, counts as several in the other limits.
+pub const REGEX_USUAL_BYTES_MAX: usize = 256 * 1024;
+
+/// Characters after `\]` that are searched for the end of a bracket expression. Keeps the translation linear.
+pub const REGEX_LOOKAHEAD_MAX: usize = 100;
 
 /// Compiled regular expressions kept while a script runs: they are 16 MiB at most.
 pub const REGEXES_KEPT_MAX: usize = 64;

@@ -2,6 +2,7 @@
 
 mod comparator;
 mod glob;
+mod posix;
 mod regexes;
 
 pub(super) use regexes::Regexes;
@@ -137,7 +138,8 @@ impl Comparison {
             for key in &keys {
                 call.compiler.count_regex(at)?;
                 if let Some(pattern) = key.as_constant() {
-                    regexes::check(pattern).map_err(|error| ScriptError::new(at, error))?;
+                    let weight = regexes::check(pattern).map_err(|error| ScriptError::new(at, error))?;
+                    (1..weight).try_for_each(|_| call.compiler.count_regex(at))?;
                 }
             }
         }
