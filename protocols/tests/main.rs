@@ -11,6 +11,7 @@ mod managesieve;
 mod odd_mail;
 mod pop3;
 mod quirks;
+mod received_reports;
 mod sieve;
 mod sieve_input;
 mod smtp;

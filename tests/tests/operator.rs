@@ -87,6 +87,13 @@ fn reports_of_other_hosts_are_listed() {
     let json: Value = serde_json::from_slice(&node.cli(&["reports", "list", "--json"]).stdout).unwrap();
     assert_eq!(json["reports"][0]["failed"], 2);
     assert!(!stdout(&node.cli(&["reports", "list", "--domain", "example.net"])).contains("Others"));
+    let header = "From: r@example.net\r\nSubject: Report Domain: example.org\r\nContent-Type: application/gzip\r\n";
+    for body in ["unused", r#"{"policies":[{"policy":{},"summary":{"total-successful-session-count":4711}}]}"#] {
+        let report = format!("{header}\r\n{body}\r\n");
+        smtp.deliver("r@example.net", &["ann@example.org"], report.as_bytes()).unwrap().expect(250).unwrap();
+    }
+    wait_until("a report without a domain is listed", PATIENCE, || listed().contains(" 4711"));
+    wait_until("an unreadable report is listed", PATIENCE, || listed().contains("unreadable: message"));
     assert!(node.stop().0.success());
 }
 

@@ -5,6 +5,7 @@ use super::{AdminError, AdminReply, ReceivedReports, ReportItem, ReportSourceIte
 use crate::reports::Arrival;
 use mail::admin::domain;
 use mail::time::rfc3339;
+use mail_api::admin::UnreadableReport;
 use protocols::reports::{Kind, Source, Summary};
 
 pub(super) async fn list(admin: &NodeAdmin, about: Option<&str>) -> Result<AdminReply, AdminError> {
@@ -12,7 +13,20 @@ pub(super) async fn list(admin: &NodeAdmin, about: Option<&str>) -> Result<Admin
     let about = about.map(domain).transpose()?.map(|name| idna::domain_to_ascii(&name).unwrap_or(name));
     let listed = admin.services.reports.list(&admin.services.cluster, about).await;
     let (arrivals, missing) = listed.map_err(|error| AdminError::Unavailable(error.to_string()))?;
-    Ok(AdminReply::Reports(ReceivedReports { reports: arrivals.into_iter().map(item).collect(), missing }))
+    let mut all = ReceivedReports { missing, ..ReceivedReports::default() };
+    for arrival in arrivals {
+        match arrival.summary.kind {
+            Kind::Dmarc | Kind::Tls => all.reports.push(item(arrival)),
+            Kind::Unreadable(reason) => all.unreadable.push(UnreadableReport {
+                received: rfc3339(arrival.at),
+                from: if arrival.from.is_empty() { arrival.summary.organization } else { arrival.from },
+                domain: arrival.summary.domain,
+                message: arrival.summary.id,
+                error: reason.to_string(),
+            }),
+        }
+    }
+    Ok(AdminReply::Reports(all))
 }
 
 fn item(arrival: Arrival) -> ReportItem {

@@ -124,7 +124,11 @@ pub fn reports(reports: &ReceivedReports, how: Listing) -> Result<Exit, Failure>
     }
     let titles = ["KIND", "FROM", "DOMAIN", "BEGIN", "PASSED", "FAILED"].map(str::to_owned).to_vec();
     let rows = reports.reports.iter().flat_map(report_rows);
-    print(&table(&std::iter::once(titles).chain(rows).collect::<Vec<_>>()))
+    let mut text = table(&std::iter::once(titles).chain(rows).collect::<Vec<_>>());
+    for mail_api::admin::UnreadableReport { received, from, message, error, .. } in &reports.unreadable {
+        text += &format!("unreadable: message {message} from {} at {received}: {error}\n", printable(from));
+    }
+    print(&text)
 }
 
 fn report_rows(report: &ReportItem) -> Vec<Vec<String>> {

@@ -61,7 +61,8 @@ impl Reports {
         // A host that got no answer sends its report again, perhaps to another node.
         let mut known = std::collections::HashSet::new();
         arrivals.retain(|Arrival { from, summary, .. }| {
-            known.insert((from.clone(), summary.id.clone(), summary.domain.clone()))
+            let names = [from, &summary.organization, &summary.id, &summary.domain].map(String::clone);
+            summary.id.is_empty() || known.insert((names, summary.kind, summary.begin))
         });
         Ok((arrivals, missing))
     }

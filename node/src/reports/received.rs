@@ -15,7 +15,7 @@ use model::{BodyRef, MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::authentication::Results;
 use protocols::mime::Scanner;
-use protocols::reports::{Summary, read_mail, reporter};
+use protocols::reports::{Kind, Summary, read_mail, reporter, unreadable};
 use protocols::smtp::Envelope;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -97,7 +97,7 @@ impl ReportIntake for Received {
             let (mut held, folder) = (journal.take(), received.folder.clone());
             let work = move || {
                 let kept = Step::Report.run(id, || {
-                    let arrival = Arrival { at, from, summary: read(&bodies, &mail)? };
+                    let arrival = Arrival { at, from, summary: read(&bodies, &mail, id)? };
                     keep(&mut held, &folder, &arrival).map(|()| arrival)
                 });
                 (held, kept)
@@ -106,6 +106,10 @@ impl ReportIntake for Received {
             let Ok((held, Some(kept))) = tokio::task::spawn_blocking(work).await else { return };
             *journal = held;
             match kept {
+                Ok(Arrival { from, summary: Summary { kind: Kind::Unreadable(error), .. }, .. }) => {
+                    Step::Report.count_failure();
+                    tracing::info!(%id, from, %error, "unreadable report received");
+                }
                 Ok(Arrival { from, summary, .. }) => {
                     tracing::info!(%id, from, domain = summary.domain, passed = summary.passed, failed = summary.failed, "report received");
                 }
@@ -119,14 +123,17 @@ impl ReportIntake for Received {
 }
 
 /// Blocks, perhaps on another node.
-fn read(bodies: &Bodies, mail: &BodyRef) -> io::Result<Summary> {
+fn read(bodies: &Bodies, mail: &BodyRef, id: MessageId) -> io::Result<Summary> {
     let mail = match &mail.inline {
         Some(bytes) => bytes.to_vec(),
         None => beginning(&bodies.open_body(&mail.hash)?, RECEIVED_REPORT_BYTES_MAX)?,
     };
     let mut scanner = Scanner::new();
     scanner.push(&mail);
-    read_mail(&mut &mail[..], &scanner.finish())?.map_err(io::Error::other)
+    let structure = scanner.finish();
+    read_mail(&mut &mail[..], &structure)?.or_else(|reason| {
+        unreadable(&mut &mail[..], &structure, reason, id.to_string())?.ok_or_else(|| io::Error::other(reason))
+    })
 }
 
 fn keep(journal: &mut Option<Journal>, folder: &Path, arrival: &Arrival) -> io::Result<()> {
@@ -163,7 +170,6 @@ fn latest(folder: &Path, domain: Option<&str>) -> io::Result<Vec<Arrival>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocols::reports::Kind;
 
     #[test]
     fn the_latest_reports_are_listed_within_a_bound() {

@@ -31,7 +31,7 @@ pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimit
 pub use quota::{QuotaChange, QuotaItem};
 pub use repair::RepairReport;
 pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport, UnavailableListener};
-pub use reports::{ReceivedReports, ReportItem, ReportSourceItem};
+pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
 pub use roster::{
     InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ShardItem, TokenItem, group_name,
 };

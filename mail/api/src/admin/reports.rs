@@ -9,6 +9,24 @@ pub struct ReceivedReports {
     pub reports: Vec<ReportItem>,
     /// Nodes that did not answer, each with the reason: what they received is missing.
     pub missing: Vec<String>,
+    /// Mail that looks like a report but cannot be read, the latest first.
+    #[serde(default)]
+    pub unreadable: Vec<UnreadableReport>,
+}
+
+/// A report that cannot be read. Its mail was delivered.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct UnreadableReport {
+    /// When it arrived, RFC 3339.
+    pub received: String,
+    /// The authenticated domain, or else the author's address.
+    pub from: String,
+    /// The domain that the mail's header names; may be empty.
+    pub domain: String,
+    /// The id of the message in logs and in its `Received` field.
+    pub message: String,
+    /// Why it cannot be read.
+    pub error: String,
 }
 
 /// A report.

@@ -27,7 +27,7 @@ pub fn compose(kind: Kind, author: &Author<'_>, envelope: &Envelope<'_>, file: &
     let boundary = format!("=_{unique}");
     let (report_id, attachment, name) = match kind {
         Kind::Tls => (format!("<{unique}@{submitter}>"), "application/tlsrpt+gzip", author.file_name("json.gz")),
-        Kind::Dmarc => (format!("<{unique}>"), "application/gzip", author.file_name("xml.gz")),
+        _ => (format!("<{unique}>"), "application/gzip", author.file_name("xml.gz")),
     };
     // DKIM signs mail of ours that begins with its author.
     let mut mail = field("From", &[author.contact()]);
@@ -47,7 +47,7 @@ pub fn compose(kind: Kind, author: &Author<'_>, envelope: &Envelope<'_>, file: &
             mail += &field("TLS-Report-Submitter", &[(*submitter).to_owned()]);
             mail += &field("Content-Type", &with_boundary("multipart/report; report-type=\"tlsrpt\""));
         }
-        Kind::Dmarc => mail += &field("Content-Type", &with_boundary("multipart/mixed")),
+        _ => mail += &field("Content-Type", &with_boundary("multipart/mixed")),
     }
     let about = if kind == Kind::Tls { "TLS" } else { "DMARC" };
     mail += &format!("\r\n--{boundary}\r\nContent-Type: text/plain; charset=us-ascii\r\n\r\n");

@@ -12,11 +12,12 @@ mod message;
 mod received;
 mod summary;
 pub mod tls;
+mod utf8;
 
 pub use destination::{Destination, Way, destinations, tls_destinations};
 pub use message::{Envelope, compose};
-pub use received::{Unreadable, read_mail, read_packed, reporter};
-pub use summary::{Kind, Source, Summary};
+pub use received::{read_mail, read_packed, reporter, unreadable};
+pub use summary::{Kind, Source, Summary, Unreadable};
 
 use flate2::Compression;
 use flate2::read::GzEncoder;

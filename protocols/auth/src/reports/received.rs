@@ -1,25 +1,21 @@
 //! Finds the report in a mail of another host, unpacks it and reads it: gzip, zip or plain, XML or JSON, whatever the types of its parts
 //! say. The mail may be hostile: each step is bounded.
 
-use super::summary::Summary;
+use super::summary::{Kind, Summary, Unreadable, bounded, domain_name};
+use super::utf8::Utf8;
 use super::{dmarc, tls};
 use crate::authentication::{Outcome, Results};
 use crate::dkim::Word;
-use crate::limits::reports::{ATTACHMENTS_MAX, PACKED_BYTES_MAX};
+use crate::limits::reports::{ATTACHMENTS_MAX, PACKED_BYTES_MAX, XML_BYTES_MAX};
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
-use protocols_base::mime::{Decoder, Part, RangeReader, ReadAt, Structure, TransferEncoding};
+use protocols_base::mime::{
+    Decoder, Part, RangeReader, ReadAt, Structure, TransferEncoding, addresses, decode_text, fields, read_header,
+    unfold,
+};
 use std::io::{self, BufRead as _, BufReader, Read};
 
-/// Why a mail has no report to show.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unreadable {
-    /// Nothing is attached.
-    #[error("the message has no attachment")]
-    Nothing,
-    /// No attachment is a report, or it is too large.
-    #[error("no attachment is a valid report")]
-    Wrong,
-}
+/// Media subtypes that reports are sent with.
+const SUBTYPES: [&str; 7] = ["gzip", "x-gzip", "zip", "x-zip-compressed", "xml", "tlsrpt+gzip", "tlsrpt+json"];
 
 /// The domain that answers for a mail with a report. `None` when none does: such reports must be ignored (RFC 8460 section 3, RFC 9990
 /// section 3.5.2).
@@ -42,18 +38,64 @@ pub fn reporter(results: &Results) -> Option<&str> {
 pub fn read_mail(mail: &mut dyn ReadAt, structure: &Structure) -> io::Result<Result<Summary, Unreadable>> {
     let mut result = Err(Unreadable::Nothing);
     for part in structure.parts.iter().filter(|part| may_be_report(part)).take(ATTACHMENTS_MAX) {
+        result = Err(Unreadable::Wrong);
+        if part.body.end - part.body.start > 2 * PACKED_BYTES_MAX {
+            continue;
+        }
         let packed = content(mail, part)?;
-        match read_packed(&packed) {
-            Ok(summary) => return Ok(Ok(summary)),
-            Err(_) => result = Err(Unreadable::Wrong),
+        if let Ok(mut summary) = read_packed(&packed) {
+            if summary.domain.is_empty() {
+                summary.domain = announced_domain(&header(mail, structure)?).unwrap_or_default();
+            }
+            return Ok(Ok(summary));
         }
     }
     Ok(result)
 }
 
+/// What is listed for a mail in which [`read_mail`] found no report; `None` for ordinary mail.
+///
+/// # Errors
+/// The reader's.
+pub fn unreadable(
+    mail: &mut dyn ReadAt,
+    structure: &Structure,
+    reason: Unreadable,
+    id: String,
+) -> io::Result<Option<Summary>> {
+    let header = header(mail, structure)?;
+    let domain = announced_domain(&header);
+    let is_report = domain.is_some() || structure.parts.iter().any(|part| SUBTYPES.contains(&&*part.subtype));
+    let from = fields(&header).find(|field| field.is("From"));
+    let author = from.and_then(|field| addresses(field.value).first()?.address());
+    Ok(is_report.then(|| Summary {
+        kind: Kind::Unreadable(reason),
+        organization: bounded(&author.unwrap_or_default()),
+        id,
+        domain: domain.unwrap_or_default(),
+        begin: 0,
+        end: 0,
+        passed: 0,
+        failed: 0,
+        sources: Vec::new(),
+    }))
+}
+
+fn header(mail: &mut dyn ReadAt, structure: &Structure) -> io::Result<Vec<u8>> {
+    structure.parts.first().map_or(Ok(Vec::new()), |top| read_header(structure, top, mail))
+}
+
+/// RFC 8460 section 5.3 and RFC 9990 section 3.5.2.
+fn announced_domain(header: &[u8]) -> Option<String> {
+    let text = |name| Some(decode_text(&unfold(fields(header).find(|field| field.is(name))?.value)).to_lowercase());
+    let in_subject = || Some(text("Subject")?.split_once("report domain:")?.1.to_owned());
+    let named = text("TLS-Report-Domain").or_else(in_subject)?;
+    named.split_whitespace().next().map(|word| domain_name(word.trim_end_matches([';', ','])))
+}
+
 fn may_be_report(part: &Part) -> bool {
     let is_read_by_people = part.is_text() && matches!(&*part.subtype, "plain" | "html") && !part.is_attachment();
-    part.children.is_empty() && !is_read_by_people && part.body.end - part.body.start <= 2 * PACKED_BYTES_MAX
+    part.children.is_empty() && !is_read_by_people
 }
 
 fn content(mail: &mut dyn ReadAt, part: &Part) -> io::Result<Vec<u8>> {
@@ -88,7 +130,7 @@ pub fn read_packed(packed: &[u8]) -> io::Result<Summary> {
 
 /// The first octet says what it is.
 fn read_file(file: impl Read) -> io::Result<Summary> {
-    let mut file = BufReader::new(file);
+    let mut file = BufReader::new(Utf8::new(file.take(XML_BYTES_MAX))?);
     let first = file.fill_buf()?.iter().find(|octet| !octet.is_ascii_whitespace()).copied();
     if first == Some(b'{') { tls::read(file) } else { dmarc::read(file) }
 }
@@ -125,9 +167,8 @@ fn zipped(archive: &[u8]) -> Option<(Method, &[u8])> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Kind, gzip};
+    use super::super::gzip;
     use super::*;
-    use crate::limits::reports::XML_BYTES_MAX;
     use base64::Engine as _;
     use base64::engine::general_purpose::STANDARD;
     use flate2::Compression;

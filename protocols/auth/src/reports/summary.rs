@@ -5,13 +5,27 @@ use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 
 /// What a report is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
     /// Messages, and whether they came from where they said (RFC 9990).
     Dmarc,
     /// Sessions with the hosts of a domain, and their TLS (RFC 8460).
     Tls,
+    /// Unknown: the mail looks like a report, but cannot be read.
+    Unreadable(Unreadable),
+}
+
+/// Why a mail has no report to show.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, thiserror::Error)]
+#[serde(rename_all = "kebab-case")]
+pub enum Unreadable {
+    /// Nothing is attached.
+    #[error("the message has no attachment")]
+    Nothing,
+    /// No attachment is a report, or it is too large.
+    #[error("the attachment is damaged, too large or not a report")]
+    Wrong,
 }
 
 /// The summary of a report.
@@ -83,6 +97,11 @@ impl Tally {
 pub(super) fn bounded(text: &str) -> String {
     let text = text.trim();
     text[..text.floor_char_boundary(NAME_BYTES_MAX)].to_owned()
+}
+
+/// A domain of a report as it is kept.
+pub(super) fn domain_name(text: &str) -> String {
+    bounded(text).trim_end_matches('.').to_ascii_lowercase()
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
 //! Reports on the TLS of sessions with the hosts of a domain (RFC 8460 section 4): JSON out, JSON in.
 
-use super::summary::{Kind, Summary, Tally, bounded};
-use super::{Author, Period};
-use crate::limits::reports::JSON_BYTES_MAX;
+mod read;
+
+pub use read::read;
+
+use super::Author;
 use chrono::{DateTime, SecondsFormat};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::io::{self, Read};
 use std::net::IpAddr;
 
 /// What the domain demanded of a session.
@@ -166,93 +167,11 @@ fn time(seconds: u64) -> String {
     time.unwrap_or_default().to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
-// What is read of a report. Members that a report must have are required here too: a list of empty objects takes much more memory than
-// its text.
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct File {
-    #[serde(default)]
-    organization_name: String,
-    date_range: DateRange,
-    report_id: String,
-    policies: Vec<PolicySection>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct DateRange {
-    start_datetime: String,
-    end_datetime: String,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct PolicySection {
-    policy: Described,
-    summary: Totals,
-    #[serde(default)]
-    failure_details: Vec<Details>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct Described {
-    policy_domain: String,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct Totals {
-    total_successful_session_count: u64,
-    total_failure_session_count: u64,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct Details {
-    #[serde(default)]
-    sending_mta_ip: String,
-    failed_session_count: u64,
-}
-
-/// Reads a report. What is longer than its bound is none.
-///
-/// # Errors
-/// When it is none, or the reader fails.
-pub fn read(file: impl Read) -> io::Result<Summary> {
-    let file: File = serde_json::from_reader(io::BufReader::new(file.take(JSON_BYTES_MAX)))?;
-    let period =
-        Period { begin: seconds(&file.date_range.start_datetime), end: seconds(&file.date_range.end_datetime) };
-    let sum = |count: fn(&Totals) -> u64| {
-        file.policies.iter().map(|section| count(&section.summary)).fold(0, u64::saturating_add)
-    };
-    let mut tally = Tally::default();
-    for details in file.policies.iter().flat_map(|section| &section.failure_details) {
-        tally.add(&details.sending_mta_ip, 0, details.failed_session_count);
-    }
-    let domain = file.policies.first().map(|section| bounded(&section.policy.policy_domain).to_ascii_lowercase());
-    Ok(Summary {
-        kind: Kind::Tls,
-        organization: bounded(&file.organization_name),
-        id: bounded(&file.report_id),
-        domain: domain.ok_or(io::ErrorKind::InvalidData)?,
-        begin: period.begin,
-        end: period.end,
-        passed: sum(|totals| totals.total_successful_session_count),
-        failed: sum(|totals| totals.total_failure_session_count),
-        sources: tally.into_sources(),
-    })
-}
-
-fn seconds(time: &str) -> u64 {
-    DateTime::parse_from_rfc3339(time).ok().and_then(|time| time.timestamp().try_into().ok()).unwrap_or_default()
-}
-
 #[cfg(test)]
 mod tests {
-    use super::super::Source;
+    use super::super::{Period, Source};
     use super::*;
+    use crate::limits::reports::JSON_BYTES_MAX;
 
     /// RFC 8460 appendix B, shortened.
     const EXAMPLE: &str = r#"{
@@ -312,8 +231,7 @@ mod tests {
         let deep = "[".repeat(100_000);
         let long = format!("{}{}", " ".repeat(JSON_BYTES_MAX as usize), EXAMPLE);
         let negative = EXAMPLE.replace("5326", "-1");
-        let empty = EXAMPLE.split("\"policies\"").next().unwrap().to_owned() + "\"policies\": []}";
-        for wrong in ["", "{}", &deep, &long, &negative, &empty, "[1]"] {
+        for wrong in ["", "{}", &deep, &long, &negative, "[1]"] {
             assert!(read(wrong.as_bytes()).is_err(), "{}", &wrong[..wrong.len().min(40)]);
         }
         let endless = EXAMPLE.replace("5326", "18446744073709551615").replace("100 }", "18446744073709551615 }");

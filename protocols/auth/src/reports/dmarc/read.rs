@@ -1,7 +1,7 @@
 //! Reads a report on DMARC as a stream, whichever release of the format it has (RFC 7489 appendix C, RFC 9990 appendix A). Document types
 //! and entities of their own are refused, and so is everything beyond a bound.
 
-use super::super::summary::{Kind, Summary, Tally, bounded};
+use super::super::summary::{Kind, Summary, Tally, bounded, domain_name};
 use crate::limits::reports::{NAME_BYTES_MAX, XML_BYTES_MAX, XML_DEPTH_MAX, XML_TEXT_BYTES_MAX};
 use quick_xml::Reader;
 use quick_xml::escape::resolve_xml_entity;
@@ -26,7 +26,7 @@ struct Report {
 #[derive(Default)]
 struct Record {
     source: String,
-    count: u64,
+    count: Option<u64>,
     is_passed: bool,
 }
 
@@ -39,18 +39,26 @@ pub fn read(file: impl Read) -> io::Result<Summary> {
     let mut reader = Reader::from_reader(BufReader::new(Bounded { inner: file.take(XML_BYTES_MAX), since_tag: 0 }));
     let (mut report, mut open, mut text, mut buffer) =
         (Report::default(), Vec::<String>::new(), String::new(), Vec::new());
+    // Providers leave `<` and `&` in names unescaped, and put an `xs:schema` tag that never ends above the report.
+    let config = reader.config_mut();
+    (config.check_end_names, config.allow_unmatched_ends, config.allow_dangling_amp) = (false, true, true);
     loop {
         buffer.clear();
         match reader.read_event_into(&mut buffer).map_err(wrong)? {
             Event::Start(tag) if open.len() < XML_DEPTH_MAX => {
-                open.push(bounded(tag.local_name().into_inner()));
+                open.push(bounded(tag.local_name().into_inner()).to_ascii_lowercase());
                 text.clear();
             }
-            Event::End(_) => {
-                let name = open.pop().unwrap_or_default();
-                report.take(open.last().map_or("", String::as_str), &name, text.trim());
+            Event::End(tag) => {
+                let name = bounded(tag.local_name().into_inner()).to_ascii_lowercase();
+                let depth = open.iter().rposition(|open| *open == name).ok_or(io::ErrorKind::InvalidData)?;
+                // Its counts would be lost.
+                if open.drain(depth..).skip(1).any(|unclosed| unclosed == "record" || unclosed == "count") {
+                    return Err(io::ErrorKind::InvalidData.into());
+                }
+                report.take(open.last().map_or("", String::as_str), &name, text.trim())?;
                 text.clear();
-                if open.is_empty() {
+                if name == "feedback" {
                     break;
                 }
             }
@@ -81,31 +89,39 @@ fn character(name: &BytesRef<'_>) -> io::Result<String> {
 
 impl Report {
     /// An element ends.
-    fn take(&mut self, parent: &str, name: &str, text: &str) {
+    fn take(&mut self, parent: &str, name: &str, text: &str) -> io::Result<()> {
         match (parent, name) {
             ("report_metadata", "org_name") => self.organization = bounded(text),
             ("report_metadata", "report_id") => self.id = bounded(text),
             ("date_range", "begin") => self.begin = text.parse().unwrap_or_default(),
             ("date_range", "end") => self.end = text.parse().unwrap_or_default(),
-            ("policy_published", "domain") => self.domain = bounded(text).to_ascii_lowercase(),
+            ("policy_published", "domain") => self.domain = domain_name(text),
+            ("identifiers", "header_from") if self.domain.is_empty() => self.domain = domain_name(text),
             ("row", "source_ip") => self.record.source = bounded(text),
-            ("row", "count") => self.record.count = text.parse().unwrap_or_default(),
-            ("policy_evaluated", "dkim" | "spf") => self.record.is_passed |= text == "pass",
-            ("feedback", "record") => {
+            ("row", "count") if !text.is_empty() => {
+                self.record.count = Some(text.parse().map_err(|_| io::ErrorKind::InvalidData)?)
+            }
+            ("policy_evaluated", "dkim" | "spf") => self.record.is_passed |= text.eq_ignore_ascii_case("pass"),
+            (_, "record") => {
                 let Record { source, count, is_passed } = std::mem::take(&mut self.record);
+                // A source without a count has sent at least one message.
+                let count = count.unwrap_or(u64::from(!source.is_empty()));
                 let (passed, failed) = if is_passed { (count, 0) } else { (0, count) };
                 self.passed = self.passed.saturating_add(passed);
                 self.failed = self.failed.saturating_add(failed);
-                self.sources.add(&source, passed, failed);
+                if count > 0 {
+                    self.sources.add(&source, passed, failed);
+                }
             }
             _ => {}
         }
+        Ok(())
     }
 
     fn finish(self) -> Option<Summary> {
         let Report { organization, id, domain, begin, end, passed, failed, sources, record: _ } = self;
         let sources = sources.into_sources();
-        let is_whole = !domain.is_empty() && !sources.is_empty();
+        let is_whole = !domain.is_empty() || !sources.is_empty();
         is_whole.then_some(Summary { kind: Kind::Dmarc, organization, id, domain, begin, end, passed, failed, sources })
     }
 }
@@ -162,8 +178,9 @@ mod tests {
         let long = OLD.replacen("17", &"1".repeat(2 * XML_TEXT_BYTES_MAX), 1);
         let attributes = OLD.replacen("<record>", &format!("<record {}>", "a='b' ".repeat(XML_TEXT_BYTES_MAX)), 1);
         let cut = &OLD[..OLD.len() - 20];
-        let empty = format!("{}</feedback>", OLD.split("<record>").next().unwrap());
-        for wrong in ["", "{}", "<html></html>", &with_type, &entity, &deep, &long, &attributes, cut, &empty] {
+        for wrong in
+            ["", "{}", "<html></html>", &with_type, &entity, &deep, &long, &attributes, cut, "<feedback></feedback>"]
+        {
             assert!(read(wrong.as_bytes()).is_err(), "{}", &wrong[..wrong.len().min(200)]);
         }
         let endless = io::repeat(b' ').take(u64::MAX);
