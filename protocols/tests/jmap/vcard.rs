@@ -44,7 +44,7 @@ const FASTMAIL: &str = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:f1\r\nN:Ray;Kim;;;\r\n
 fn imported(text: &str) -> Value {
     let cards: Vec<_> = vcard::read(text.as_bytes()).collect();
     assert_eq!(cards.len(), 1);
-    Value::Object(cards.into_iter().next().unwrap().unwrap())
+    Value::Object(cards.into_iter().next().unwrap().card.unwrap())
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn files_of_programs_become_cards() {
     assert!(google["addresses"]["k1"]["components"].as_array().unwrap().contains(&street), "{google}");
     assert_eq!((&google["uid"], &google["keywords"]["Rowing"]), (&imported(GOOGLE)["uid"], &json!(true)));
     let outlook: Vec<u8> = OUTLOOK.chars().map(|letter| u8::try_from(u32::from(letter)).unwrap()).collect();
-    let outlook = Value::Object(vcard::read(&outlook).next().unwrap().unwrap());
+    let outlook = Value::Object(vcard::read(&outlook).next().unwrap().card.unwrap());
     assert_eq!(
         (&outlook["name"]["full"], &outlook["phones"]["k2"]["number"]),
         (&json!("Eva Köhler"), &json!("0171 2"))
@@ -117,9 +117,9 @@ fn broken_cards_are_named_and_the_others_arrive_once() {
     let large = format!("BEGIN:VCARD\nFN:x\nNOTE:{}\nEND:VCARD\n", "x".repeat(300_000));
     let file = [GOOGLE, "BEGIN:VCARD\nFN:cut\n", APPLE, "BEGIN:VCARD\nNOTE:\nEND:VCARD\n", &large, APPLE].concat();
     let report = import(&mut account, &file);
-    let failed = [(2, "noEnd"), (4, "empty"), (5, "tooLarge")];
-    let failed = failed.map(|(card, error)| Failure { card, error: error.to_owned() });
-    assert_eq!(report, Report { cards: 6, created: 2, known: 1, failed: failed.into() });
+    let failed = [(2, "cut", "noEnd"), (4, "", "empty"), (5, "x", "tooLarge")];
+    let failed = failed.map(|(card, name, error)| Failure { card, name: name.to_owned(), error: error.to_owned() });
+    assert_eq!(report, Report { cards: 6, created: 2, known: 1, failed: failed.into(), ..Report::default() });
     assert_eq!(import(&mut account, &file).known, 3);
     let part = export::part(&account.rows, AccountId(7), None, false).unwrap().unwrap();
     assert_eq!((part.text.matches("END:VCARD").count(), part.missing), (2, 0));
@@ -135,6 +135,7 @@ fn cards_that_do_not_fit_one_entry_take_several() {
     let picture =
         format!("BEGIN:VCARD\nVERSION:4.0\nFN:p\nPHOTO:data:image/png;base64,{}\nEND:VCARD\n", "A".repeat(400_000));
     assert_eq!(imported(&picture).get("media"), None);
+    assert_eq!(import(&mut account, &picture).incomplete[0].dropped, ["PHOTO"]);
 }
 
 #[test]
@@ -142,7 +143,7 @@ fn a_property_of_a_wrong_form_does_not_cost_the_card() {
     for property in ["emails", "keywords", "updated", "kind"] {
         let file = format!("BEGIN:VCARD\r\nVERSION:4.0\r\nFN:x\r\nJSPROP;JSPTR=\"{property}\":0\r\nEND:VCARD\r\n");
         let report = import(&mut Account::new(), &file);
-        assert_eq!(report, Report { cards: 1, created: 1, ..Report::default() }, "{property}");
+        assert_eq!((report.created, &report.incomplete[0].dropped), (1, &vec![property.to_owned()]));
     }
 }
 

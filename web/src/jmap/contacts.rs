@@ -39,8 +39,8 @@ async fn import(User(account): User, headers: HeaderMap, body: Body) -> Response
     // A form of another site cannot send this type.
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let media_type = media_type.split(';').next().unwrap_or_default().trim();
-    if !["text/vcard", "text/x-vcard"].iter().any(|known| known.eq_ignore_ascii_case(media_type)) {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be text/vcard\n").into_response();
+    if !["text/vcard", "text/x-vcard", "text/csv"].iter().any(|known| known.eq_ignore_ascii_case(media_type)) {
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be text/vcard or text/csv\n").into_response();
     }
     let content = body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed();
     respond(account.import_contacts(content).await)

@@ -120,3 +120,25 @@ test("a sender becomes a contact, whom the composer knows", async () => {
   await page.getByText("Zoe Quill").last().waitFor();
   assert.equal((await cards()).length, 1);
 });
+
+test("a CSV file and groups are imported, and what does not fit is named", async () => {
+  const upload = (name, text) =>
+    page
+      .locator("input[type=file]")
+      .setInputFiles({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
+  const done = () => page.getByRole("dialog").getByRole("button", { name: "Done" }).click();
+  await openBook();
+  await upload("outlook.csv", "First Name,Birthday,Hobby,Categories\nCarla,1/2/1990,Chess,Rowing\n");
+  await page.getByText("Number 1 in the file: Birthday: 1/2/1990 (Carla)").waitFor();
+  await page.getByText("These columns were added to the notes: Hobby").waitFor();
+  await done();
+  const cards = [
+    "FN:Choir\nUID:g\nX-ADDRESSBOOKSERVER-KIND:group\nX-ADDRESSBOOKSERVER-MEMBER:urn:uuid:d",
+    "FN:Dora\nUID:d\nCATEGORIES:Rowing",
+  ];
+  await upload("apple.vcf", cards.map((card) => `BEGIN:VCARD\nVERSION:3.0\n${card}\nEND:VCARD\n`).join(""));
+  await done();
+  await row("Choir").click();
+  await page.getByRole("button", { name: "Dora" }).click();
+  await page.getByText("Rowing, Choir").waitFor();
+});

@@ -18,3 +18,11 @@ pub const VCARD_BYTES_MAX: usize = 8 * 1024 * 1024;
 pub const VCARD_PROPERTIES_MAX: usize = 2_000;
 /// Bytes of the URI of a picture that an imported card keeps. A quarter of the card stays free.
 pub const PICTURE_BYTES_MAX: usize = OBJECT_BYTES_MAX / 4 * 3;
+/// Lines of a CSV file that are searched for its header: people put a title above it.
+pub const CSV_TITLE_LINES_MAX: usize = 20;
+/// Columns of a CSV file. Outlook writes 92, and Google some for each number and address of its largest contact.
+pub const CSV_COLUMNS_MAX: usize = 500;
+/// Characters of the name of a contact, property or column in the report of an import: enough to recognise it.
+pub const REPORTED_NAME_CHARACTERS_MAX: usize = 60;
+/// Dropped properties that are named for one card. More mean that it is no vCard.
+pub const REPORTED_PROPERTIES_MAX: usize = 10;

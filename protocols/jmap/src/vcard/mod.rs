@@ -1,12 +1,17 @@
 //! vCard files (RFC 6350, and RFC 2426 before it) and cards in JSContact's form (RFC 9553). `calcard` converts a card as RFC 9555
 //! says. It reads foreign files, so its input is bounded here, and a panic costs one card.
 
+mod date;
 mod file;
+mod properties;
+mod table;
 mod tidy;
 
 pub use tidy::uuid;
 
-use crate::limits::contacts::{VCARD_BYTES_MAX, VCARD_PROPERTIES_MAX};
+use crate::limits::contacts::{
+    REPORTED_NAME_CHARACTERS_MAX, REPORTED_PROPERTIES_MAX, VCARD_BYTES_MAX, VCARD_PROPERTIES_MAX,
+};
 use calcard::jscontact::JSContact;
 use calcard::vcard::{VCard, VCardEntry, VCardParameterName, VCardProperty, VCardValue, VCardVersion};
 use serde_json::{Map, Value};
@@ -27,6 +32,48 @@ pub enum Unreadable {
     /// The parser failed.
     #[error("the card cannot be read")]
     Broken,
+    /// A row of a CSV file does not fit its header.
+    #[error("the row has more fields than the header, or a quote is not closed")]
+    BadRow,
+}
+
+/// A card of a vCard file, or a row of a CSV file.
+#[derive(Debug)]
+pub struct Entry {
+    /// In JSContact's form.
+    pub card: Result<Map<String, Value>, Unreadable>,
+    /// For the report.
+    pub remarks: Remarks,
+}
+
+/// What the report of an import says about a card. Texts come from the file.
+#[derive(Debug, Default)]
+pub struct Remarks {
+    /// Whom it is about; may be empty.
+    pub name: String,
+    /// Its properties that are invalid or too large.
+    pub dropped: Vec<String>,
+    /// Its columns that became lines of its note.
+    pub noted_columns: Vec<String>,
+    /// Whether some of it was read as Windows-1252 for want of a declaration.
+    pub is_charset_guessed: bool,
+}
+
+impl Remarks {
+    fn set_name(&mut self, name: &str) {
+        self.name = shortened(name);
+    }
+
+    pub(crate) fn drop_property(&mut self, name: &str) {
+        let name = shortened(name);
+        if !name.is_empty() && !self.dropped.contains(&name) && self.dropped.len() < REPORTED_PROPERTIES_MAX {
+            self.dropped.push(name);
+        }
+    }
+}
+
+fn shortened(name: &str) -> String {
+    name.chars().take(REPORTED_NAME_CHARACTERS_MAX).collect()
 }
 
 impl Unreadable {
@@ -37,28 +84,44 @@ impl Unreadable {
             Unreadable::TooLarge => "tooLarge",
             Unreadable::Empty => "empty",
             Unreadable::Broken => "broken",
+            Unreadable::BadRow => "badRow",
         }
     }
 }
 
-/// The cards of a file in order. Each is read when it is asked for.
-pub fn read(file: &[u8]) -> impl ExactSizeIterator<Item = Result<Map<String, Value>, Unreadable>> + use<> {
-    let text = file::decode(file).into_owned();
-    file::cut(&text).into_iter().map(move |range| parse(text.get(range?).unwrap_or_default()))
+/// The contacts of a vCard or CSV file in order. Each is converted when it is asked for.
+pub fn read(file: &[u8]) -> Box<dyn ExactSizeIterator<Item = Entry> + Send> {
+    let file = file::normalize(file);
+    let cards = file::cut(&file);
+    // A note in a table may quote a card.
+    let above_cards = cards.first().map_or(file.len(), |(range, _)| range.start);
+    if let Some(header) = table::Header::find(&file[..above_cards]) {
+        return Box::new(table::read(file, header));
+    }
+    Box::new(cards.into_iter().map(move |(range, fault)| {
+        let mut remarks = Remarks::default();
+        let card = parse(&file[range], &mut remarks);
+        Entry { card: fault.map_or(card, Err), remarks }
+    }))
 }
 
-fn parse(text: &str) -> Result<Map<String, Value>, Unreadable> {
-    let properties = text.lines().filter(|line| !line.starts_with([' ', '\t'])).count();
-    if text.len() > VCARD_BYTES_MAX || properties > VCARD_PROPERTIES_MAX {
+fn parse(bytes: &[u8], remarks: &mut Remarks) -> Result<Map<String, Value>, Unreadable> {
+    let is_property = |line: &&[u8]| !matches!(line, [b' ' | b'\t', ..]) && line.contains(&b':');
+    let properties = bytes.split(|octet| *octet == b'\n').filter(is_property).count();
+    if bytes.len() > VCARD_BYTES_MAX || properties > VCARD_PROPERTIES_MAX {
         return Err(Unreadable::TooLarge);
     }
-    let text = &tidy::text(text);
+    let text = &tidy::text(&properties::rewrite(bytes, remarks));
+    if text.lines().count() > VCARD_PROPERTIES_MAX {
+        return Err(Unreadable::TooLarge);
+    }
     let converted = caught(|| {
         let card: JSContact<'_, String, String> = VCard::parse(text).ok()?.into_jscontact();
         serde_json::to_value(&card).ok()
     });
     match converted {
-        Some(Value::Object(card)) => tidy::imported(card, text),
+        // A `uid` comes from the text as written, so that it does not change when the rewriting does.
+        Some(Value::Object(card)) => tidy::imported(card, &tidy::text(&file::decode(bytes)), remarks),
         _ => Err(Unreadable::Broken),
     }
 }

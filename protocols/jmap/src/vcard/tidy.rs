@@ -1,6 +1,6 @@
 //! What programs write beside the standards, brought into the form of RFC 9553; what an imported card cannot keep is taken away.
 
-use super::Unreadable;
+use super::{Remarks, Unreadable};
 use crate::limits::contacts::PICTURE_BYTES_MAX;
 use model::hex;
 use serde_json::{Map, Value, json};
@@ -27,17 +27,25 @@ const NO_CONTEXTS: [&str; 2] = ["internet", "pref"];
 const QUIRK_APPLE_NO_YEAR: u64 = 1604;
 
 /// A card made of this text.
-pub fn imported(mut card: Card, text: &str) -> Result<Card, Unreadable> {
+pub fn imported(mut card: Card, text: &str, remarks: &mut Remarks) -> Result<Card, Unreadable> {
     // The server's own, which `JSPROP` (RFC 9555 section 3.2.1) could set.
     card.remove("id");
     card.remove("addressBookIds");
     for (list, name) in TEXTS {
         retain(&mut card, list, |item| {
             item.get(name).and_then(Value::as_str).is_some_and(|text| !text.trim().is_empty())
+                || item
+                    .get("units")
+                    .and_then(Value::as_array)
+                    .is_some_and(|units| units.iter().any(|unit| unit["name"] != ""))
         });
     }
     retain(&mut card, "media", |item| {
-        item.get("uri").and_then(Value::as_str).is_some_and(|uri| uri.len() <= PICTURE_BYTES_MAX)
+        let Some(uri) = item.get("uri").and_then(Value::as_str) else { return false };
+        if uri.len() > PICTURE_BYTES_MAX {
+            remarks.drop_property(&item["kind"].as_str().unwrap_or("photo").to_ascii_uppercase());
+        }
+        uri.len() <= PICTURE_BYTES_MAX
     });
     for list in ["addresses", "emails", "links", "phones"] {
         each(&mut card, list, tidy_contexts);
@@ -59,7 +67,17 @@ pub fn imported(mut card: Card, text: &str) -> Result<Card, Unreadable> {
     if !has_uid {
         card.insert("uid".into(), json!(uid(text)));
     }
+    bare_members(&mut card);
     if NEEDED.iter().any(|name| card.contains_key(*name)) { Ok(card) } else { Err(Unreadable::Empty) }
+}
+
+/// Apple writes `urn:uuid:` before the members of a group, but not before a `UID`.
+fn bare_members(card: &mut Card) {
+    if card.get("uid").and_then(Value::as_str).is_some_and(|uid| !uid.contains(':'))
+        && let Some(members) = card.get_mut("members").and_then(Value::as_object_mut)
+    {
+        *members = members.keys().map(|uid| (uid.trim_start_matches("urn:uuid:").to_owned(), json!(true))).collect();
+    }
 }
 
 fn tidy_contexts(item: &mut Card) {
@@ -76,10 +94,13 @@ fn tidy_contexts(item: &mut Card) {
 
 /// Of what RFC 9555 section 2.15 keeps for vCard alone, groups remain, which labels need, and properties that JSContact does not have.
 fn tidy_vcard(card: &mut Card) {
+    let has_address = card.contains_key("addresses");
     let Some(vcard) = card.get_mut("vCard").and_then(Value::as_object_mut) else { return };
     if let Some(properties) = vcard.get_mut("properties").and_then(Value::as_array_mut) {
         // The address says the same as a `LABEL`.
-        properties.retain(|property| !property.get(0).is_some_and(|name| name == "version" || name == "label"));
+        properties.retain(|property| {
+            !property.get(0).is_some_and(|name| name == "version" || name == "label" && has_address)
+        });
     }
     if let Some(converted) = vcard.get_mut("convertedProperties").and_then(Value::as_object_mut) {
         converted.retain(|_, property| {
@@ -97,7 +118,7 @@ fn tidy_vcard(card: &mut Card) {
 }
 
 /// Keeps some items of a list, and the list if any are left.
-fn retain(card: &mut Card, list: &str, keep: impl Fn(&Value) -> bool) {
+fn retain(card: &mut Card, list: &str, mut keep: impl FnMut(&Value) -> bool) {
     let Some(items) = card.get_mut(list).and_then(Value::as_object_mut) else { return };
     items.retain(|_, item| keep(item));
     if items.is_empty() {

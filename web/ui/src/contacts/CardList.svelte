@@ -94,7 +94,7 @@
     type="file"
     tabindex="-1"
     aria-label={t("contacts.import")}
-    accept=".vcf,.vcard,text/vcard"
+    accept=".vcf,.vcard,.csv,text/vcard,text/csv"
     bind:this={picker}
     onchange={choose}
   />

@@ -12,6 +12,7 @@
   import IconButton from "../ui/IconButton.svelte";
   import { compose } from "../views/onDemand";
   import { openCard, removeCard } from "./actions";
+  import { book } from "./book.svelte";
   import {
     addressLines,
     asPerson,
@@ -20,6 +21,7 @@
     company,
     firstEmail,
     items,
+    keywords,
     mailto,
     photoOf,
     type Card,
@@ -37,6 +39,12 @@
   let whole = $state.raw<Card | null>(null);
   const photo = $derived(whole && photoOf(whole));
   const born = $derived(whole && dateParts(birthday(whole)));
+  const isIn = (group: Card, { uid }: Card) => group.members?.[uid ?? ""] === true;
+  const members = $derived(book.cards.filter((other) => isIn(card, other)));
+  const groups = $derived([
+    ...keywords(card),
+    ...book.cards.filter((other) => isIn(other, card)).map(cardName),
+  ]);
 
   $effect(() => {
     const { id } = card;
@@ -106,6 +114,18 @@
     {#each items(whole?.links).filter(({ uri }) => isSafe(uri)) as { uri }}
       <dt>{t("contacts.website")}</dt>
       <dd><a href={uri} target="_blank" rel="noopener noreferrer"><bdi>{clean(uri)}</bdi></a></dd>
+    {/each}
+    {#if groups.length > 0}
+      <dt>{t("contacts.groups")}</dt>
+      <dd><bdi>{clean(groups.join(", "))}</bdi></dd>
+    {/if}
+    {#each members as member (member.id)}
+      <dt>{t("contacts.member")}</dt>
+      <dd>
+        <button class="link" onclick={() => openCard(member.id)}
+          ><bdi>{cardName(member) || t("contacts.unnamed")}</bdi></button
+        >
+      </dd>
     {/each}
     {#each items(card.notes) as { note }}
       <dt>{t("contacts.note")}</dt>

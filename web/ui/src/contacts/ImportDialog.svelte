@@ -1,4 +1,4 @@
-<!-- Imports a vCard file and says what came of it. -->
+<!-- Imports a vCard or CSV file and says what came of it. -->
 <script lang="ts">
   import { onMount } from "svelte";
   import { forgetPeople } from "../compose/people";
@@ -7,11 +7,12 @@
   import Button from "../ui/Button.svelte";
   import Dialog from "../ui/Dialog.svelte";
   import { book } from "./book.svelte";
+  import { clean } from "./card";
   import { importFile, type Report } from "./vcard";
 
   let { file, close }: { file: File; close: () => void } = $props();
   const LISTED_MAX = 100;
-  const KNOWN = ["noEnd", "tooLarge", "empty", "overQuota", "rateLimit"];
+  const KNOWN = ["noEnd", "tooLarge", "empty", "badRow", "overQuota", "rateLimit"];
   let share = $state(0);
   let report = $state.raw<Report | null>(null);
   let failure = $state<string | null>(null);
@@ -32,6 +33,13 @@
   onMount(run);
 </script>
 
+{#snippet line(number: number, name: string, reason: string)}
+  <li>
+    {t("contacts.import.card", { number, reason })}
+    {#if name}(<bdi>{clean(name)}</bdi>){/if}
+  </li>
+{/snippet}
+
 <Dialog title={t("contacts.import")} {close}>
   {#if failure}
     <p role="alert">{failure}</p>
@@ -49,11 +57,23 @@
       {#if report.failed.length > 0}
         <p>{t("contacts.import.failed", { count: report.failed.length })}</p>
         <ul>
-          {#each report.failed.slice(0, LISTED_MAX) as { card, error } (card)}
-            <li>{t("contacts.import.card", { number: card, reason: reason(error) })}</li>
+          {#each report.failed.slice(0, LISTED_MAX) as { card, name, error } (card)}
+            {@render line(card, name, reason(error))}
           {/each}
         </ul>
       {/if}
+      {#if report.incomplete.length > 0}
+        <p>{t("contacts.import.incomplete", { count: report.incomplete.length })}</p>
+        <ul>
+          {#each report.incomplete.slice(0, LISTED_MAX) as { card, name, dropped } (card)}
+            {@render line(card, name, clean(dropped.join(", ")))}
+          {/each}
+        </ul>
+      {/if}
+      {#if report.notedColumns.length > 0}
+        <p>{t("contacts.import.noted", { columns: clean(report.notedColumns.join(", ")) })}</p>
+      {/if}
+      {#if report.charsetGuessed > 0}<p>{t("contacts.import.guessed")}</p>{/if}
     </div>
   {/if}
   {#snippet actions()}

@@ -31,6 +31,10 @@ export interface Card {
   id: Id;
   uid?: string;
   kind?: string;
+  /** Names of its groups. */
+  keywords?: Record<string, boolean>;
+  /** Of a group: the `uid` of each member. */
+  members?: Record<string, boolean>;
   name?: { full?: string; components?: Component[]; isOrdered?: boolean; defaultSeparator?: string };
   nicknames?: List<{ name: string }>;
   organizations?: List<{ name?: string }>;
@@ -47,13 +51,17 @@ export interface Card {
 /** What the list and its search need; pictures are loaded with the card that is open. */
 export const LISTED = [
   ...["uid", "kind", "name", "nicknames", "organizations", "titles"],
-  ...["emails", "phones", "addresses", "notes"],
+  ...["emails", "phones", "addresses", "notes", "keywords", "members"],
 ];
 
 /** A text for people; cards may have something else in its place. */
 export const clean = (text: unknown) => (typeof text === "string" ? visible(text) : "");
 
 export const items = <T>(list: List<T> | undefined): T[] => Object.values(list ?? {});
+
+/** Google puts every contact into "myContacts". */
+export const keywords = (card: Card) =>
+  Object.keys(card.keywords ?? {}).filter((word) => word !== "myContacts");
 
 /** The components of a name of some kinds, with spaces between them. */
 export function part({ name }: Pick<Card, "name">, ...kinds: string[]): string {
@@ -170,6 +178,7 @@ function searched(card: Card): string {
       ...items(card.phones).flatMap(({ number }) => [number, String(number).replace(/[^\d+]/g, "")]),
       ...items(card.addresses).flatMap(addressLines),
       ...items(card.notes).map(({ note }) => note),
+      ...keywords(card),
     ];
     found.set(card, (text = fold(parts.map(clean).join("\n"))));
   }

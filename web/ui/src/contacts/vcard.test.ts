@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { add, cut } from "./vcard";
+import { add, cut, NOTHING } from "./vcard";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const texts = (parts: Uint8Array[]) => parts.map((part) => new TextDecoder().decode(part));
@@ -15,12 +15,14 @@ test("a file is cut behind cards", () => {
 });
 
 test("numbers of cards count in the whole file", () => {
-  const part = { cards: 3, created: 1, known: 1, failed: [{ card: 2, error: "empty" }] };
-  expect(add(part, part)).toEqual({
-    ...{ cards: 6, created: 2, known: 2 },
-    failed: [
-      { card: 2, error: "empty" },
-      { card: 5, error: "empty" },
-    ],
+  const failed = [{ card: 2, name: "", error: "empty" }];
+  const incomplete = [{ card: 1, name: "Bo", dropped: ["PHOTO"] }];
+  const part = { ...NOTHING, cards: 3, created: 1, known: 1, failed, incomplete };
+  expect(add(part, part)).toMatchObject({
+    cards: 6,
+    created: 2,
+    known: 2,
+    failed: [{ card: 2 }, { card: 5, error: "empty" }],
+    incomplete: [{ card: 1 }, { card: 4, name: "Bo" }],
   });
 });

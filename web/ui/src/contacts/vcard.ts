@@ -10,8 +10,23 @@ export interface Report {
   cards: number;
   created: number;
   known: number;
-  failed: { card: number; error: string }[];
+  failed: { card: number; name: string; error: string }[];
+  /** Imported without some properties. */
+  incomplete: { card: number; name: string; dropped: string[] }[];
+  /** Columns of a CSV file that went into the notes. */
+  notedColumns: string[];
+  charsetGuessed: number;
 }
+
+export const NOTHING: Report = {
+  cards: 0,
+  created: 0,
+  known: 0,
+  failed: [],
+  incomplete: [],
+  notedColumns: [],
+  charsetGuessed: 0,
+};
 
 /** Cuts a file behind cards, so that each part has `size` bytes at most if its cards allow it. */
 export function cut(file: Uint8Array, size = PART_BYTES): Uint8Array[] {
@@ -27,32 +42,37 @@ export function cut(file: Uint8Array, size = PART_BYTES): Uint8Array[] {
 
 /** Where the last card ends that is whole before `to`; the next one's end when none is. */
 function lastEnd(file: Uint8Array, from: number, to: number): number | undefined {
-  const isEnd = (at: number) => END.every((letter, index) => (file[at + index] & 0xdf) === (letter & 0xdf));
+  const isEnd = (at: number) =>
+    [10, 13].includes(file[at - 1]) &&
+    END.every((letter, index) => (file[at + index] & 0xdf) === (letter & 0xdf));
   for (let at = to - END.length; at > from; at--) if (isEnd(at)) return at + END.length;
   for (let at = to - END.length + 1; at < file.length; at++) if (isEnd(at)) return at + END.length;
   return undefined;
 }
 
 export function add(one: Report, other: Report): Report {
-  const failed = other.failed.map(({ card, error }) => ({ card: card + one.cards, error }));
+  const renumber = <T extends { card: number }>(item: T) => ({ ...item, card: item.card + one.cards });
   return {
     cards: one.cards + other.cards,
     created: one.created + other.created,
     known: one.known + other.known,
-    failed: [...one.failed, ...failed],
+    failed: [...one.failed, ...other.failed.map(renumber)],
+    incomplete: [...one.incomplete, ...other.incomplete.map(renumber)],
+    notedColumns: [...one.notedColumns, ...other.notedColumns],
+    charsetGuessed: one.charsetGuessed + other.charsetGuessed,
   };
 }
 
 /** Imports a file. `progress` gets the share that is done, from 0 to 1. Throws when the rest could not be sent. */
 export async function importFile(file: Blob, progress: (share: number) => void): Promise<Report> {
-  let report: Report = { cards: 0, created: 0, known: 0, failed: [] };
+  let report = NOTHING;
   let sent = 0;
   for (const part of cut(new Uint8Array(await file.arrayBuffer()))) {
     const init = { method: "POST", headers: { "Content-Type": "text/vcard" }, body: part as BodyInit };
     // A card that was imported before changes nothing.
     const response = await request("/contacts.vcf", init, { repeatable: true });
     if (!response.ok) throw new JmapError(response.status === 413 ? "tooLarge" : "other");
-    report = add(report, await response.json());
+    report = add(report, { ...NOTHING, ...(await response.json()) });
     progress((sent += part.length) / file.size);
   }
   return report;

@@ -5,11 +5,12 @@ use super::check;
 use crate::jmap::ids;
 use crate::jmap::request::{Call, Capability, Request};
 use crate::limits::jmap::OBJECTS_IN_SET_MAX;
-use crate::vcard::{self, Unreadable};
+use crate::vcard::{self, Entry, Remarks, Unreadable};
 use model::AccountId;
 use model::limits::{OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECTS_PER_KIND_MAX};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Bytes that the server adds to a card, and some more.
 const ADDED_BYTES: usize = 512;
@@ -19,7 +20,9 @@ type Card = Map<String, Value>;
 /// See the module.
 pub struct Import {
     account: AccountId,
-    cards: Box<dyn Iterator<Item = Result<Card, Unreadable>> + Send>,
+    cards: Box<dyn ExactSizeIterator<Item = Entry> + Send>,
+    /// Of the cards that were read but not yet stored, by number.
+    remarks: BTreeMap<usize, Remarks>,
     /// The last card with its bytes, when the request before had no room for it.
     left: Option<(Card, usize)>,
     report: Report,
@@ -27,6 +30,7 @@ pub struct Import {
 
 /// What became of a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Report {
     /// Cards in the file.
     pub cards: usize,
@@ -36,6 +40,23 @@ pub struct Report {
     pub known: usize,
     /// The others.
     pub failed: Vec<Failure>,
+    /// New contacts that lack something of their card.
+    pub incomplete: Vec<Incomplete>,
+    /// Columns of a CSV file that fit no property. Their cells are in the notes of the new contacts.
+    pub noted_columns: BTreeSet<String>,
+    /// New contacts that were read as Windows-1252 for want of a declared character set.
+    pub charset_guessed: usize,
+}
+
+/// A card that was imported without some of its properties.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Incomplete {
+    /// As in [`Failure`].
+    pub card: usize,
+    /// As in [`Failure`].
+    pub name: String,
+    /// The properties, which are invalid, ambiguous or too large.
+    pub dropped: Vec<String>,
 }
 
 /// A card that was not imported.
@@ -43,6 +64,8 @@ pub struct Report {
 pub struct Failure {
     /// Its place in the file, counted from 1.
     pub card: usize,
+    /// Whom it is about; may be empty.
+    pub name: String,
     /// [`Unreadable::code`], or the type of a SetError (RFC 8620 section 5.3).
     pub error: String,
 }
@@ -52,7 +75,7 @@ impl Import {
     pub fn new(account: AccountId, file: &[u8]) -> Option<Import> {
         let cards = vcard::read(file);
         let is_possible = cards.len() as u64 <= OBJECTS_PER_KIND_MAX;
-        is_possible.then(|| Import { account, cards: Box::new(cards), left: None, report: Report::default() })
+        is_possible.then(|| Import { account, cards, remarks: BTreeMap::new(), left: None, report: Report::default() })
     }
 
     /// Reads the next cards, for which a blocking thread is right; `None` after the last one.
@@ -80,8 +103,10 @@ impl Import {
     /// The next card that may become a contact, with its bytes.
     fn read(&mut self) -> Option<(Card, usize)> {
         loop {
-            let card = self.cards.next()?.map(without_misfits);
+            let Entry { card, mut remarks } = self.cards.next()?;
+            let card = card.map(|card| without_misfits(card, &mut remarks));
             self.report.cards += 1;
+            self.remarks.insert(self.report.cards, remarks);
             let size = |card: &Card| serde_json::to_vec(card).map_or(usize::MAX, |text| text.len());
             match card.map(|card| (size(&card).saturating_add(ADDED_BYTES), card)) {
                 Ok((size, card)) if size <= OBJECT_BYTES_MAX => return Some((card, size)),
@@ -94,29 +119,52 @@ impl Import {
     /// Takes the response to the last request; `None` when it is not known what became of its cards.
     pub fn done(&mut self, response: &Value) -> Option<()> {
         let answer = response.pointer("/methodResponses/0/1").filter(|answer| answer.get("newState").is_some())?;
-        self.report.created += answer["created"].as_object().map_or(0, Map::len);
+        for (card, _) in answer["created"].as_object().into_iter().flatten() {
+            self.created(card.parse().unwrap_or_default());
+        }
         for (card, error) in answer["notCreated"].as_object().into_iter().flatten() {
             match error["type"].as_str().unwrap_or_default() {
                 "alreadyExists" => self.report.known += 1,
                 error => self.fail(card.parse().unwrap_or_default(), error),
             }
         }
+        // The last card may wait for the next request.
+        self.remarks = self.remarks.split_off(&self.report.cards);
         Some(())
     }
 
+    fn created(&mut self, card: usize) {
+        let Remarks { name, dropped, noted_columns, is_charset_guessed } =
+            self.remarks.remove(&card).unwrap_or_default();
+        self.report.created += 1;
+        self.report.charset_guessed += usize::from(is_charset_guessed);
+        self.report.noted_columns.extend(noted_columns);
+        if !dropped.is_empty() {
+            self.report.incomplete.push(Incomplete { card, name, dropped });
+        }
+    }
+
     fn fail(&mut self, card: usize, error: &str) {
-        self.report.failed.push(Failure { card, error: error.to_owned() });
+        let name = self.remarks.remove(&card).unwrap_or_default().name;
+        self.report.failed.push(Failure { card, name, error: error.to_owned() });
     }
 
     /// What became of the file.
     pub fn report(mut self) -> Report {
         self.report.failed.sort_by_key(|failure| failure.card);
+        self.report.incomplete.sort_by_key(|incomplete| incomplete.card);
         self.report
     }
 }
 
 /// `JSPROP` (RFC 9555 section 3.2.1) can give any property any value. One of a wrong form does not cost the whole card.
-fn without_misfits(mut card: Card) -> Card {
-    card.retain(|name, value| check::fits(name, value));
+fn without_misfits(mut card: Card, remarks: &mut Remarks) -> Card {
+    card.retain(|name, value| {
+        let fits = check::fits(name, value);
+        if !fits {
+            remarks.drop_property(name);
+        }
+        fits
+    });
     card
 }

@@ -53,6 +53,8 @@ export const contacts = {
   "contacts.added": "{name} zu den Kontakten hinzugefügt",
   "contacts.known": "{name} ist schon in den Kontakten",
   "contacts.show": "Anzeigen",
+  "contacts.groups": "Gruppen",
+  "contacts.member": "Mitglied",
   "contacts.import.running": "{name} wird importiert…",
   "contacts.import.created": { one: "{count} Kontakt hinzugefügt", other: "{count} Kontakte hinzugefügt" },
   "contacts.import.known": {
@@ -64,7 +66,16 @@ export const contacts = {
     other: "{count} Kontakte konnten nicht importiert werden:",
   },
   "contacts.import.card": "Nummer {number} in der Datei: {reason}",
-  "contacts.import.nothing": "Die Datei enthält keine Kontakte. Es muss eine vCard-Datei (.vcf) sein.",
+  "contacts.import.nothing":
+    "Die Datei enthält keine Kontakte. Es muss eine vCard-Datei (.vcf) sein oder eine CSV-Datei von Google oder Outlook mit deutschen oder englischen Spaltennamen.",
+  "contacts.import.incomplete": {
+    one: "{count} Kontakt hat ungültige, mehrdeutige oder zu große Angaben:",
+    other: "{count} Kontakte haben ungültige, mehrdeutige oder zu große Angaben:",
+  },
+  "contacts.import.noted": "Diese Spalten wurden in die Notizen übernommen: {columns}",
+  "contacts.import.guessed":
+    "Ein Teil des Texts wurde als westeuropäisch gelesen. Falls Namen falsch aussehen, speichern Sie die Datei als UTF-8.",
+  "contacts.import.badRow": "zu viele Spalten oder ein offenes Anführungszeichen",
   "contacts.import.noEnd": "abgeschnitten",
   "contacts.import.tooLarge": "zu groß",
   "contacts.import.empty": "leer",

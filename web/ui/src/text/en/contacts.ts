@@ -53,6 +53,8 @@ export const contacts = {
   "contacts.added": "{name} added to contacts",
   "contacts.known": "{name} is in your contacts",
   "contacts.show": "Show",
+  "contacts.groups": "Groups",
+  "contacts.member": "Member",
   "contacts.import.running": "Importing {name}…",
   "contacts.import.created": { one: "{count} contact added", other: "{count} contacts added" },
   "contacts.import.known": {
@@ -64,7 +66,16 @@ export const contacts = {
     other: "{count} contacts could not be imported:",
   },
   "contacts.import.card": "Number {number} in the file: {reason}",
-  "contacts.import.nothing": "The file has no contacts. It must be a vCard file (.vcf).",
+  "contacts.import.nothing":
+    "The file has no contacts. It must be a vCard file (.vcf), or a CSV file from Google or Outlook with English or German column names.",
+  "contacts.import.incomplete": {
+    one: "{count} contact has details that are invalid, ambiguous or too large:",
+    other: "{count} contacts have details that are invalid, ambiguous or too large:",
+  },
+  "contacts.import.noted": "These columns were added to the notes: {columns}",
+  "contacts.import.guessed":
+    "Some text was read as Western European. If names look wrong, save the file as UTF-8.",
+  "contacts.import.badRow": "it has too many columns or an unclosed quote",
   "contacts.import.noEnd": "it is cut off",
   "contacts.import.tooLarge": "it is too large",
   "contacts.import.empty": "it is empty",

@@ -1,0 +1,188 @@
+//! Rewrites the lines of one card for the converter: unfolded, in UTF-8, without quoted-printable, and with dates
+//! and groups in the form of vCard 4.0.
+
+use super::{Remarks, date, file};
+use encoding_rs::Encoding;
+use protocols_base::mime::unescape;
+
+/// What Apple and Roundcube write in vCard 3.0 for properties of 4.0.
+const RENAMED: [(&str, &str); 3] =
+    [("X-ADDRESSBOOKSERVER-KIND", "KIND"), ("X-ADDRESSBOOKSERVER-MEMBER", "MEMBER"), ("X-ANNIVERSARY", "ANNIVERSARY")];
+const QUOTED_PRINTABLE: &str = "QUOTED-PRINTABLE";
+
+/// `[group "."] name *(";" param) ":" value`
+struct Property {
+    /// All before the colon.
+    head: String,
+    value: Vec<u8>,
+}
+
+/// The text of a card.
+pub fn rewrite(card: &[u8], remarks: &mut Remarks) -> String {
+    let properties = unfold(card, remarks);
+    // Outlook declares the character set on some properties only.
+    let charset = properties.iter().find_map(Property::charset);
+    let (mut text, mut depth) = (String::with_capacity(card.len()), 0_usize);
+    for property in properties {
+        let name = property.name();
+        depth += usize::from(name == "BEGIN");
+        let is_nested = depth > 1;
+        depth = depth.saturating_sub(usize::from(name == "END"));
+        if is_nested {
+            remarks.drop_property("AGENT");
+            continue;
+        }
+        let value = property.decode(charset, remarks);
+        if name == "FN" || remarks.name.is_empty() && matches!(name.as_str(), "N" | "EMAIL" | "ORG") {
+            remarks.set_name(value.replace(';', " ").replace('\\', "").trim());
+        }
+        text.extend(property.write(value, remarks));
+    }
+    text
+}
+
+fn unfold(card: &[u8], remarks: &mut Remarks) -> Vec<Property> {
+    let lines = card.trim_ascii().split(|octet| *octet == b'\n');
+    let lines = lines.map(|line| &line[..line.iter().rposition(|octet| *octet != b'\r').map_or(0, |last| last + 1)]);
+    let (mut lines, mut properties) = (lines.peekable(), Vec::new());
+    let is_end = |line: &[u8]| line.trim_ascii().eq_ignore_ascii_case(b"END:VCARD");
+    let is_folded = |line: &&[u8]| matches!(line, [b' ' | b'\t', ..]) && !is_end(line);
+    while let Some(line) = lines.next() {
+        let (mut head, mut rest, mut is_quoted) = (Vec::new(), Some(line), false);
+        while let Some(piece) = rest {
+            let colon = piece.iter().position(|octet| {
+                is_quoted ^= *octet == b'"';
+                *octet == b':' && !is_quoted
+            });
+            head.extend(&piece[..colon.unwrap_or(piece.len())]);
+            if let Some(colon) = colon {
+                rest = Some(&piece[colon + 1..]);
+                break;
+            }
+            rest = lines.next_if(is_folded).map(|next| &next[1..]);
+        }
+        let head = file::decode(&head).trim().to_owned();
+        let Some(value) = rest else {
+            remarks.drop_property(&head);
+            continue;
+        };
+        let mut property = Property { head, value: value.to_vec() };
+        let has_soft_breaks = property.has_encoding(QUOTED_PRINTABLE);
+        let is_base64 = property.is_base64();
+        loop {
+            if has_soft_breaks && property.value.pop_if(|last| *last == b'=').is_some() {
+                property.value.extend(lines.next_if(|next| !is_end(next)).unwrap_or_default());
+            } else if let Some(next) = lines.next_if(|next| is_base64 && !next.contains(&b':')) {
+                property.value.extend(next.trim_ascii());
+            } else if let Some(next) = lines.next_if(is_folded) {
+                property.value.extend(&next[1..]);
+            } else {
+                break;
+            }
+        }
+        properties.push(property);
+    }
+    properties
+}
+
+/// vCard 2.1 may leave out `ENCODING=`.
+fn is_encoding(parameter: &str, encoding: &str) -> bool {
+    value_of(parameter, "ENCODING").unwrap_or(parameter.trim()).eq_ignore_ascii_case(encoding)
+}
+
+fn value_of<'a>(parameter: &'a str, name: &str) -> Option<&'a str> {
+    let (key, value) = parameter.split_once('=')?;
+    key.trim().eq_ignore_ascii_case(name).then(|| value.trim_matches([' ', '"']))
+}
+
+impl Property {
+    /// In upper case, without the group.
+    fn name(&self) -> String {
+        self.head.split(';').next().and_then(|name| name.rsplit('.').next()).unwrap_or_default().to_ascii_uppercase()
+    }
+
+    fn parameters(&self) -> impl Iterator<Item = &str> {
+        self.head.split(';').skip(1)
+    }
+
+    fn parameter(&self, name: &str) -> Option<&str> {
+        self.parameters().find_map(|parameter| value_of(parameter, name))
+    }
+
+    fn has_encoding(&self, encoding: &str) -> bool {
+        self.parameters().any(|parameter| is_encoding(parameter, encoding))
+    }
+
+    fn is_base64(&self) -> bool {
+        self.has_encoding("B") || self.has_encoding("BASE64")
+    }
+
+    fn charset(&self) -> Option<&'static Encoding> {
+        Encoding::for_label(self.parameter("CHARSET")?.as_bytes()).map(Encoding::output_encoding)
+    }
+
+    fn decode(&self, of_card: Option<&'static Encoding>, remarks: &mut Remarks) -> String {
+        let is_encoded = self.has_encoding(QUOTED_PRINTABLE);
+        let bytes = if is_encoded { &self.unquoted() } else { &self.value };
+        let is_utf8 = str::from_utf8(bytes).is_ok();
+        let charset = match self.charset() {
+            // An editor that saves a file as UTF-8 leaves the parameter as it was.
+            Some(own) if is_encoded || bytes.is_ascii() || !is_utf8 => Some(own),
+            _ => of_card.filter(|_| !is_utf8),
+        };
+        let declared = charset.and_then(|charset| charset.decode_without_bom_handling_and_without_replacement(bytes));
+        remarks.is_charset_guessed |= declared.is_none() && !is_utf8;
+        declared.unwrap_or_else(|| file::decode(bytes)).replace("\r\n", "\\n").replace(['\r', '\n'], "\\n")
+    }
+
+    /// Undoes quoted-printable. An encoded separator is text.
+    fn unquoted(&self) -> Vec<u8> {
+        // In Shift_JIS and its like, 0x5C is also the second byte of characters.
+        let is_multibyte = self.charset().is_some_and(|it| !it.is_single_byte() && it != encoding_rs::UTF_8);
+        let is_stateful = self.charset().is_some_and(|it| !it.is_ascii_compatible());
+        let mut escaped = Vec::with_capacity(self.value.len());
+        for (at, octet) in self.value.iter().enumerate() {
+            match self.value[at..] {
+                [b'=', b'3', b'B' | b'b', ..] | [b'=', b'2', b'C' | b'c', ..] if !is_stateful => escaped.push(b'\\'),
+                [b'=', b'5', b'C' | b'c', ..] if !is_multibyte => escaped.push(b'\\'),
+                _ => {}
+            }
+            escaped.push(*octet);
+        }
+        unescape(&escaped, b'=')
+    }
+
+    /// The line with this value; `None` for a date that is none.
+    fn write(&self, mut value: String, remarks: &mut Remarks) -> Option<String> {
+        let name = self.name();
+        let renamed = RENAMED.iter().find(|(old, _)| *old == name).map(|(_, new)| *new);
+        let is_text = self.parameter("VALUE").is_some_and(|kind| kind.eq_ignore_ascii_case("text"));
+        let mut line = renamed.or(self.head.split(';').next())?.to_owned();
+        let is_date = matches!(renamed.unwrap_or(&name), "BDAY" | "ANNIVERSARY" | "DEATHDATE") && !is_text;
+        if is_date {
+            if date::is_blank(&value) {
+                return None;
+            }
+            let Some(date) = date::basic(&value, None) else {
+                remarks.drop_property(&format!("{name}:{value}"));
+                return None;
+            };
+            value = date;
+        } else if name == "REV" {
+            value = basic_timestamp(&value).unwrap_or(value);
+        } else if matches!(name.as_str(), "BEGIN" | "END" | "EMAIL" | "UID" | "TEL" | "FN" | "URL") {
+            value = value.trim().to_owned();
+        }
+        let is_base64 = self.is_base64();
+        let is_spent = |parameter: &&str| {
+            is_encoding(parameter, QUOTED_PRINTABLE) || !is_base64 && value_of(parameter, "CHARSET").is_some()
+        };
+        line.extend(self.parameters().filter(|parameter| !is_spent(parameter)).flat_map(|parameter| [";", parameter]));
+        Some(format!("{line}:{value}\r\n"))
+    }
+}
+
+fn basic_timestamp(text: &str) -> Option<String> {
+    let time = chrono::DateTime::parse_from_rfc3339(text.trim()).ok()?;
+    Some(time.to_utc().format("%Y%m%dT%H%M%SZ").to_string())
+}

@@ -1,0 +1,126 @@
+//! Contacts in old character sets, joined files and tables.
+
+use proptest::prelude::*;
+use protocols::vcard::{self, Entry, Remarks, Unreadable};
+use serde_json::{Value, json};
+
+const GOOGLE: &str = "First Name,Last Name,Organization Name,Birthday,Notes,Labels,E-mail 1 - Label,E-mail 1 - Value,\
+    Phone 1 - Label,Phone 1 - Value,Address 1 - Label,Address 1 - Formatted,Address 1 - Street,Address 1 - City\n\
+    Jörg,Müller,\"A, B\",--05-03,\"one\ntwo\",Rowing ::: Choir ::: * myContacts,* Home,j@x.example ::: k@x.example,\
+    Boat,+49 1,Work,Kai 7 Kiel,Kai 7,Kiel\n";
+
+fn framed(lines: &[u8]) -> Vec<u8> {
+    [b"BEGIN:VCARD\r\n", lines, b"\r\nEND:VCARD"].concat()
+}
+
+fn cards(file: impl AsRef<[u8]>) -> Vec<Value> {
+    vcard::read(file.as_ref()).map(|entry| entry.card.unwrap().into()).collect()
+}
+
+fn first(file: impl AsRef<[u8]>) -> Entry {
+    vcard::read(file.as_ref()).next().unwrap()
+}
+
+fn birthday(card: &Value) -> [u64; 3] {
+    ["year", "month", "day"].map(|part| card["anniversaries"]["k1"]["date"][part].as_u64().unwrap_or(0))
+}
+
+#[test]
+fn each_card_of_joined_files_has_its_own_character_set() {
+    let cases: [(&[u8], &str); 10] = [
+        (b"FN;CHARSET=windows-1251:\xc8\xe2\xe0\xed", "Иван"),
+        (b"N;CHARSET=windows-1251:\xc8\r\nFN:\xc8\xe2\xe0\xed", "Иван"),
+        (b"FN:J\xc3\r\n \xb6rg", "Jörg"),
+        (b"FN:J\xf6rg", "Jörg"),
+        (b"FN;CHARSET=ISO-8859-1:J\xc3\xb6rg", "Jörg"),
+        (b"fn;quoted-printable:B=C3=BCro", "Büro"),
+        (b"FN;ENCODING=QUOTED-PRINTABLE:B=C3=\r\n=BCro=\r\n 1=3B=5Cn", "Büro 1;\\n"),
+        (b"FN;ENCODING=QUOTED-PRINTABLE:B=FCro=", "Büro"),
+        (b"FN;CHARSET=SHIFT_JIS;QUOTED-PRINTABLE:=95=5C", "表"),
+        (b"AGENT:\r\nBEGIN:VCARD\r\nFN:Inner\r\nEND:VCARD\r\nFN:Outer", "Outer"),
+    ];
+    for joint in ["", "\r\n", "\u{feff}", "\n\u{feff}"] {
+        let cards = cards(cases.map(|(lines, _)| framed(lines)).join(joint.as_bytes()));
+        let names: Vec<_> = cards.iter().map(|card| card["name"]["full"].clone()).collect();
+        assert_eq!(names, cases.map(|(_, name)| name), "{joint:?}");
+    }
+}
+
+#[test]
+fn dates_are_read_in_either_spelling_and_invalid_ones_are_named() {
+    for version in ["2.1", "3.0", "4.0"] {
+        let file = |date| framed(format!("VERSION:{version}\r\nFN:a\r\nBDAY:{date}").as_bytes());
+        for date in ["1973-12-21", "19731221", "1973-12-21T00:00:00Z", "21.12.1973"] {
+            assert_eq!(birthday(&cards(file(date))[0]), [1973, 12, 21], "{version} {date}");
+        }
+        for date in ["--12-21", "--1221", "0000-12-21"] {
+            assert_eq!(birthday(&cards(file(date))[0]), [0, 12, 21], "{version} {date}");
+        }
+        for (date, dropped) in [("00000000", ""), ("1973-02-30", "BDAY:1973-02-30")] {
+            let Entry { card, remarks } = first(file(date));
+            assert_eq!((card.unwrap().get("anniversaries"), remarks.dropped.concat()), (None, dropped.to_owned()));
+        }
+    }
+}
+
+#[test]
+fn a_group_of_apple_has_its_members() {
+    let lines = b"VERSION:3.0\nFN:Choir\nUID:G\nX-ADDRESSBOOKSERVER-KIND:group\nX-ADDRESSBOOKSERVER-MEMBER:urn:uuid:A";
+    let group = cards(framed(lines)).remove(0);
+    let exported = cards(vcard::write(group.as_object().unwrap(), false).unwrap()).remove(0);
+    for group in [group, exported] {
+        assert_eq!((&group["kind"], &group["members"]), (&json!("group"), &json!({ "A": true })));
+    }
+}
+
+#[test]
+fn the_table_of_google_is_read_however_it_is_saved() {
+    let card = cards(GOOGLE).remove(0);
+    for (path, expected) in [
+        ("/name/full", json!("Jörg Müller")),
+        ("/organizations/k1/name", json!("A, B")),
+        ("/notes/k1/note", json!("one\ntwo")),
+        ("/keywords", json!({ "Rowing": true, "Choir": true })),
+        ("/emails/k1", json!({ "address": "j@x.example", "contexts": { "private": true }, "pref": 1 })),
+        ("/emails/k2/address", json!("k@x.example")),
+        ("/phones/k1", json!({ "number": "+49 1", "label": "Boat" })),
+        ("/addresses/k1/components/1", json!({ "kind": "locality", "value": "Kiel" })),
+    ] {
+        assert_eq!(card.pointer(path), Some(&expected), "{card}");
+    }
+    let variants: [Vec<u8>; 5] = [
+        format!("\u{feff}{GOOGLE}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        GOOGLE.chars().map(|letter| letter as u8).collect(),
+        format!("My contacts\n\n{GOOGLE},,,\n").replace('\n', "\r\n").into(),
+        GOOGLE.replace(',', "; ").replace("A;  B", "A, B").into(),
+        GOOGLE.replace('\n', "\r").into(),
+    ];
+    for file in variants {
+        assert_eq!(cards(file), std::slice::from_ref(&card));
+    }
+}
+
+#[test]
+fn the_table_of_outlook_loses_nothing_and_no_date_is_guessed() {
+    let table = "First Name,Birthday,Anniversary,E-mail Address,E-mail Type,E-mail Display Name,Gender,Hobby\r\n\
+                 Ann,1/2/1990,0/0/00,a@x.example,SMTP,Ann (a@x.example),Unspecified,Chess\r\n";
+    let Remarks { dropped, noted_columns, .. } = first(table).remarks;
+    assert_eq!([dropped, noted_columns], [["Birthday: 1/2/1990"], ["Hobby"]]);
+    assert_eq!(cards(table)[0]["notes"]["k1"]["note"], "Birthday: 1/2/1990\nHobby: Chess");
+    assert_eq!(cards(table)[0]["emails"], json!({ "k1": { "address": "a@x.example" } }));
+    assert_eq!(birthday(&cards(format!("{table}Bo,12/21/1973"))[0]), [1990, 1, 2]);
+    assert_eq!(birthday(&cards(format!("{table}Bo,21/12/1973"))[0]), [1990, 2, 1]);
+    let german = cards("Vorname;Geburtstag;Straße geschäftlich\nEva;1.2.1990;Kai 7").remove(0);
+    assert_eq!((birthday(&german), &german["addresses"]["k1"]["contexts"]), ([1990, 2, 1], &json!({ "work": true })));
+    for row in ["Lee, Ann,a@x.example", "\"Ann,a@x.example\nBo,b@x.example"] {
+        assert_eq!(first(format!("Name,Email\n{row}")).card, Err(Unreadable::BadRow));
+    }
+}
+
+proptest! {
+    #[test]
+    fn a_cell_stays_the_text_of_its_property(text in "a([ä,;:=\"\\\\n \n]|END:VCARD|BEGIN:VCARD){0,12}z") {
+        let cards = cards(format!("Name,Notes\nAnn,\"{}\"\nBo,\n", text.replace('"', "\"\"")));
+        prop_assert_eq!((cards.len(), &cards[0]["notes"]["k1"]["note"]), (2, &json!(text)));
+    }
+}
