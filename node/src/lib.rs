@@ -1,5 +1,7 @@
 //! The node: actors, listeners, TLS, policy and the command line of the `mailnode` binary.
 //! `boot` wires everything; nothing in other crates knows this one.
+// The layout of the future of a JMAP request is nested deeper than the default allows.
+#![recursion_limit = "256"]
 #![forbid(unsafe_code)]
 
 mod actors;

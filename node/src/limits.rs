@@ -194,6 +194,8 @@ pub const PUSH_KEY_WAIT: Duration = Duration::from_millis(500);
 
 /// One request or reply on the admin socket, in bytes: 4 MiB, a full page of a listing and as much for its last item.
 pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail::limits::admin::ADMIN_PAGE_BYTES_MAX as u32;
+/// Bytes of a file of contacts or identities that the command line reads: as many as an account can store.
+pub const PERSONAL_FILE_BYTES_MAX: u64 = model::limits::OBJECT_BYTES_PER_KIND_MAX;
 /// Admin connections at a time; each serves one command after another.
 pub const ADMIN_CONNECTIONS_MAX: usize = 16;
 /// How long an admin connection may be silent.

@@ -26,6 +26,7 @@ mod metrics;
 mod names;
 mod operator;
 mod outbound;
+mod personal_import;
 mod poison;
 mod released;
 mod resync;

@@ -335,7 +335,8 @@ async fn serve(
         permits: permits.clone(),
         search,
     };
-    let transfers = Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone() };
+    let transfers =
+        Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
     let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);

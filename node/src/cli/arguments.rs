@@ -5,6 +5,7 @@ mod backup;
 mod cluster;
 mod group;
 mod mail;
+mod personal;
 mod queue;
 mod quota;
 mod send_as;
@@ -16,6 +17,7 @@ pub use backup::{AccessOptions, BackupCommand, Inspected, RestoreArguments};
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
 pub use group::GroupCommand;
 pub use mail::{ExportArguments, ImapAccountsArguments, ImapOptions, ImportCommand, ImportOptions, PlaceOptions};
+pub use personal::{ImportKind, PersonalImport};
 pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
 pub use send_as::{FromCheckMode, SendAsCommand};
@@ -116,9 +118,9 @@ pub enum Command {
     /// Restore, list or erase deleted messages, folders and accounts
     #[command(after_help = undelete::HELP)]
     Undelete(UndeleteArguments),
-    /// Import mail from an IMAP server, a Maildir or an mbox file
+    /// Import mail, Sieve scripts, contacts or identities
     #[command(subcommand)]
-    Import(ImportCommand),
+    Import(ImportKind),
     /// Export an account's mail as Maildir or mbox
     #[command(after_help = mail::EXPORT_HELP)]
     Export(ExportArguments),

@@ -17,6 +17,7 @@ mod listing;
 mod mail;
 mod members;
 mod password;
+mod personal;
 mod queue;
 mod quota;
 mod rebuild;

@@ -1,7 +1,8 @@
 //! Carries out a command against a running node and shows what came back.
 
 use super::arguments::{
-    AccountCommand, AliasCommand, Command, DomainCommand, Listing, PasswordSource, ReportsCommand, SieveCommand,
+    AccountCommand, AliasCommand, Command, DomainCommand, ImportKind, Listing, PasswordSource, ReportsCommand,
+    SieveCommand,
 };
 use super::exit::{Exit, Failure};
 use super::{
@@ -28,7 +29,8 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Account(AccountCommand::Export { file, format, force }) => {
             return export::run(&mut Client::connect(data)?, file.as_deref(), format, force);
         }
-        Command::Import(command) => return mail::import(data, command),
+        Command::Import(ImportKind::Mail(command)) => return mail::import(data, command),
+        Command::Import(ImportKind::Personal(command)) => return super::personal::import(data, command),
         Command::Export(arguments) => return mail::export(data, arguments),
         Command::Backup(command) => return super::backup::run(data, command),
         Command::Restore(arguments) => return super::restore::run(data, arguments),

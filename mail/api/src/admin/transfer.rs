@@ -62,6 +62,25 @@ pub enum TransferRequest {
         /// What is added.
         labels: Labels,
     },
+    /// Calls a JMAP method for contacts or identities in this account.
+    Jmap {
+        /// Such as `Identity/set`.
+        method: String,
+        /// A JSON object. The node sets `accountId`.
+        arguments: String,
+    },
+    /// Stores a Sieve script. Refused when it has errors, or another script has its name.
+    AddScript {
+        /// Its name.
+        name: String,
+        /// Its text.
+        text: String,
+    },
+    /// Activates a Sieve script. Refused when another one is active.
+    ActivateScript {
+        /// Its name.
+        name: String,
+    },
     /// Reads a message. Its bytes follow the reply in pieces.
     Read {
         /// See [`MessageItem::hash`].
@@ -92,6 +111,10 @@ pub struct Adopt {
 pub enum TransferReply {
     /// Done.
     Done,
+    /// The same script was there before.
+    Unchanged,
+    /// A JMAP response object, in JSON.
+    Jmap(String),
     /// Every folder.
     Folders(Vec<FolderItem>),
     /// A page of a folder's messages.

@@ -9,6 +9,7 @@
 //! ```
 
 mod client;
+mod personal;
 mod rows;
 mod server;
 

@@ -1,13 +1,15 @@
 //! The node's side of a transfer: one request after the other, until the client closes the connection.
 
 use super::super::{AdminError, AdminReply, frame};
-use super::{END, GIVEN_UP, rows};
+use super::{END, GIVEN_UP, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
 use mail::admin::unreadable;
 use mail::directory::Directory;
+use mail::jmap::Outbox;
 use mail::mailbox::{Filling, Mailboxes};
+use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, FolderUse, Labels, TransferReply, TransferRequest};
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
@@ -26,6 +28,8 @@ pub struct Transfers {
     pub directory: Directory,
     /// Has their mail.
     pub mailboxes: Mailboxes,
+    /// Knows the addresses that an identity may have.
+    pub outbox: Outbox,
 }
 
 impl Transfers {
@@ -45,7 +49,7 @@ impl Transfers {
             Session { mailboxes: self.mailboxes.clone(), owner, from, to, filling: None, stored: 0, failed: None };
         tokio::select! {
             () = stop.cancelled() => Ok(()),
-            served = session.run() => served,
+            served = session.run(&self.outbox) => served,
         }
     }
 
@@ -76,7 +80,7 @@ struct Session {
 }
 
 impl Session {
-    async fn run(mut self) -> io::Result<()> {
+    async fn run(mut self, outbox: &Outbox) -> io::Result<()> {
         loop {
             let next = tokio::time::timeout(TRANSFER_IDLE_TIMEOUT, frame::read::<TransferRequest>(&mut self.from));
             let Some(request) = next.await?? else { return Ok(()) };
@@ -85,12 +89,28 @@ impl Session {
                     self.append(FolderId(folder), labels, (internal_date, uid)).await?;
                 }
                 TransferRequest::Read { hash, size } => self.read_body(&hash, size).await?,
+                TransferRequest::Jmap { method, arguments } => {
+                    let result = personal::call(&self.mailboxes, &self.owner, outbox, &method, &arguments).await;
+                    self.reply(result).await?;
+                }
+                TransferRequest::AddScript { name, text } => {
+                    let result = personal::add_script(self.scripts(), name, text).await;
+                    self.reply(result).await?;
+                }
+                TransferRequest::ActivateScript { name } => {
+                    let result = personal::activate_script(self.scripts(), name).await;
+                    self.reply(result).await?;
+                }
                 request => {
                     let result = self.answer(request).await.map_err(in_words);
                     self.reply(result).await?;
                 }
             }
         }
+    }
+
+    fn scripts(&self) -> AccountScripts {
+        AccountScripts::new(self.mailboxes.clone(), self.owner.clone())
     }
 
     async fn reply(&mut self, result: Result<TransferReply, AdminError>) -> io::Result<()> {
@@ -137,7 +157,11 @@ impl Session {
                 self.failed.take().map_or(settled, Err).map(|stored| TransferReply::Settled(before + stored))
             }
             // They have replies of their own.
-            TransferRequest::Append { .. } | TransferRequest::Read { .. } => Err(StoreError::Internal),
+            TransferRequest::Append { .. }
+            | TransferRequest::Read { .. }
+            | TransferRequest::Jmap { .. }
+            | TransferRequest::AddScript { .. }
+            | TransferRequest::ActivateScript { .. } => Err(StoreError::Internal),
         }
     }
 
@@ -231,7 +255,7 @@ fn names(labels: Labels) -> FlagNames {
 }
 
 /// What prevents a transfer, for the operator.
-fn in_words(error: StoreError) -> AdminError {
+pub(super) fn in_words(error: StoreError) -> AdminError {
     match error {
         StoreError::Unavailable | StoreError::NoQuorum => AdminError::Unavailable(
             "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume"

@@ -1,0 +1,68 @@
+//! The node's side of importing contacts, identities and Sieve scripts. They pass the checks of JMAP and ManageSieve.
+
+use super::server::in_words;
+use futures::FutureExt;
+use mail::accounts::Account;
+use mail::jmap::Outbox;
+use mail::mailbox::Mailboxes;
+use mail::scripts::AccountScripts;
+use mail_api::admin::{AdminError, TransferReply};
+use protocols::StoreError;
+use protocols::jmap::{Request, ids};
+use protocols::managesieve::{ScriptError, Scripts};
+use protocols::script_name::script_name;
+use serde_json::{Map, Value, json};
+
+const METHODS: [&str; 3] = ["ContactCard/set", "Identity/get", "Identity/set"];
+
+pub async fn call(
+    mailboxes: &Mailboxes,
+    owner: &Account,
+    outbox: &Outbox,
+    method: &str,
+    arguments: &str,
+) -> Result<TransferReply, AdminError> {
+    if !METHODS.contains(&method) {
+        return Err(refused("this method is not available for imports"));
+    }
+    let mut arguments: Map<String, Value> = serde_json::from_str(arguments).map_err(refused)?;
+    arguments.insert("accountId".to_owned(), json!(ids::account(owner.id)));
+    let using = ["core", "mail", "submission", "contacts"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+    let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] }).to_string();
+    let request = Request::parse(request.as_bytes()).map_err(|_| refused("invalid JMAP request"))?;
+    let exchange = mailboxes.exchange(owner, None, outbox, request).boxed().await.map_err(in_words)?;
+    Ok(TransferReply::Jmap(exchange.response("").to_string()))
+}
+
+pub async fn add_script(scripts: AccountScripts, name: String, text: String) -> Result<TransferReply, AdminError> {
+    let name = script_name(name).map_err(refused)?;
+    match scripts.get(&name).await {
+        Ok(stored) if stored == text.as_bytes() => return Ok(TransferReply::Unchanged),
+        Ok(_) => return Err(refused("the account has a different script of this name, which was kept")),
+        Err(ScriptError::NonExistent) => {}
+        Err(error) => return Err(script_error(error)),
+    }
+    scripts.check(text.as_bytes()).await.map_err(script_error)?;
+    scripts.put(&name, text.into_bytes()).boxed().await.map_err(script_error)?;
+    Ok(TransferReply::Done)
+}
+
+pub async fn activate_script(scripts: AccountScripts, name: String) -> Result<TransferReply, AdminError> {
+    let name = script_name(name).map_err(refused)?;
+    match scripts.list().await.map_err(script_error)?.iter().find(|script| script.is_active) {
+        Some(active) if active.name == name => Ok(TransferReply::Unchanged),
+        Some(active) => Err(refused(format!("not activated, because the script {:?} is active", active.name))),
+        None => scripts.activate(Some(&name)).boxed().await.map(|()| TransferReply::Done).map_err(script_error),
+    }
+}
+
+fn script_error(error: ScriptError) -> AdminError {
+    match error {
+        ScriptError::Unavailable => in_words(StoreError::Unavailable),
+        error => refused(error.to_string().replace("\r\n", "; ")),
+    }
+}
+
+fn refused(reason: impl ToString) -> AdminError {
+    AdminError::Refused(reason.to_string())
+}

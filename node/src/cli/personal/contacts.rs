@@ -1,0 +1,56 @@
+//! Imports contacts with the reader that webmail uses.
+
+use super::{Failure, Report, TransferClient, call, invalid, read};
+use model::AccountId;
+use model::limits::OBJECTS_PER_KIND_MAX;
+use protocols::jmap::contacts::import::{self, Import};
+use protocols::vcard::Unreadable;
+use std::path::Path;
+
+const NO_CONTACTS: &str = "no contacts found; expected vCards, or CSV with English or German column names";
+
+pub fn import(node: &mut TransferClient, file: &Path, report: &mut Report) -> Result<(), Failure> {
+    let bytes = read(file, report)?;
+    let too_many = || invalid(file, format!("more than {OBJECTS_PER_KIND_MAX} contacts"));
+    // The node sets the account.
+    let mut import = Import::new(AccountId(0), &bytes).ok_or_else(too_many)?;
+    while let Some(set) = import.next_request().and_then(|mut request| request.calls.pop()) {
+        let response = call(node, &set.method, set.arguments.into())?;
+        import.done(&response).ok_or_else(|| invalid(file, "incomplete; run the command again to resume"))?;
+    }
+    let result = import.report();
+    if result.cards == 0 && !bytes.trim_ascii().is_empty() {
+        return Err(invalid(file, NO_CONTACTS));
+    }
+    describe(result, report);
+    Ok(())
+}
+
+fn describe(result: import::Report, report: &mut Report) {
+    let place =
+        |card, name: &str| if name.is_empty() { format!("contact {card}") } else { format!("contact {card} ({name})") };
+    (report.copied, report.already_there) = (result.created as u64, result.known as u64);
+    for failure in result.failed {
+        report.problem(place(failure.card, &failure.name), reason(&failure.error));
+    }
+    for import::Incomplete { card, name, dropped } in result.incomplete {
+        let reason = format!("imported without what is invalid, ambiguous or too large: {}", dropped.join(", "));
+        report.problem(place(card, &name), reason);
+    }
+    for column in result.noted_columns {
+        report.note(format!("column {column:?}"), "added to the notes of the contacts");
+    }
+    if result.charset_guessed > 0 {
+        report.note(format!("{} of the contacts", result.charset_guessed), "not UTF-8, read as Windows-1252");
+    }
+}
+
+fn reason(code: &str) -> String {
+    use Unreadable::{BadRow, Broken, Empty, NoEnd, TooLarge};
+    match ([BadRow, Broken, Empty, NoEnd, TooLarge].iter().find(|known| known.code() == code), code) {
+        (Some(known), _) => known.to_string(),
+        (None, "overQuota") => "the address book is full".to_owned(),
+        (None, "rateLimit") => "too many contacts were added within an hour".to_owned(),
+        (None, code) => format!("rejected by the node: {code}"),
+    }
+}

@@ -1,0 +1,78 @@
+//! `import sieve`, `import contacts` and `import identities`. They add to an account and never replace what it has.
+
+mod contacts;
+mod identities;
+mod scripts;
+
+use super::arguments::PersonalImport;
+use super::exit::{Exit, Failure};
+use super::listing::{json, print};
+use crate::admin::TransferClient;
+use crate::limits::PERSONAL_FILE_BYTES_MAX;
+use crate::migration::Report;
+use crate::table_file::encoding_note;
+use crate::text_file::{self, Text};
+use mail_api::admin::{TransferReply, TransferRequest};
+use serde_json::Value;
+use std::io;
+use std::path::Path;
+
+type Importer = fn(&mut TransferClient, &Path, &mut Report) -> Result<(), Failure>;
+
+/// Imports into an account on the node of `data`, and shows the report.
+pub fn import(data: &Path, command: PersonalImport) -> Result<Exit, Failure> {
+    let (importer, address, path, listing): (Importer, _, _, _) = match command {
+        PersonalImport::Sieve { address, path, listing } => (scripts::import, address, path, listing),
+        PersonalImport::Contacts { address, file, listing } => (contacts::import, address, file, listing),
+        PersonalImport::Identities { address, file, listing } => (identities::import, address, file, listing),
+    };
+    let mut report = Report::default();
+    let done = importer(&mut TransferClient::open(data, &address)?, &path, &mut report);
+    eprint!("{}", report.problem_lines());
+    done?;
+    if listing.json {
+        json(&report)?;
+    } else {
+        // Only mail is measured.
+        print(&format!("{}\n", report.summary().replacen(" (0 B)", "", 1)))?;
+    }
+    Ok(if report.problem_count == 0 { Exit::Done } else { Exit::Refused })
+}
+
+/// An empty file is no error: a query for a user without contacts prints nothing.
+fn read(file: &Path, report: &mut Report) -> io::Result<Vec<u8>> {
+    let bytes = if file == Path::new("-") {
+        text_file::bytes(io::stdin(), PERSONAL_FILE_BYTES_MAX)?.to_vec()
+    } else {
+        super::sieve::read(file, PERSONAL_FILE_BYTES_MAX)?
+    };
+    if bytes.trim_ascii().is_empty() {
+        report.note(file.display().to_string(), "the file is empty");
+    }
+    Ok(bytes)
+}
+
+fn decode(file: &Path, bytes: &[u8], report: &mut Report) -> io::Result<String> {
+    let text = Text::decode(bytes)?;
+    if let Some(note) = encoding_note(&text) {
+        report.note(file.display().to_string(), note);
+    }
+    Ok(text.as_str().to_owned())
+}
+
+fn invalid(file: &Path, reason: impl std::fmt::Display) -> Failure {
+    Failure::Local(io::Error::new(io::ErrorKind::InvalidData, format!("{}: {reason}", file.display())))
+}
+
+/// The JMAP response object for one call that succeeded.
+fn call(node: &mut TransferClient, method: &str, arguments: Value) -> Result<Value, Failure> {
+    let request = TransferRequest::Jmap { method: method.to_owned(), arguments: arguments.to_string() };
+    let response = match node.call(&request)? {
+        TransferReply::Jmap(text) => serde_json::from_str(&text).map_err(io::Error::from)?,
+        _ => Value::Null,
+    };
+    match &response["methodResponses"][0] {
+        answer if answer[0] == method => Ok(response),
+        answer => Err(io::Error::other(format!("{method} failed: {}; run the command again", answer[1])).into()),
+    }
+}
