@@ -22,7 +22,7 @@ use faults::Fault;
 use model::mailbox::name::INBOX;
 use model::mailbox::object::ObjectResult;
 use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand};
-use model::{AccountId, BodyRef, Feature, Flags, GroupId, OperationId, ReadError, Reply as Applied};
+use model::{AccountId, BodyRef, Feature, Flags, GroupId, OperationId, ReadError, Refusal, Reply as Applied};
 use protocols::sieve::{NewMail, Origin, Purpose};
 use protocols::smtp::Reply;
 use protocols::smtp::received::return_path;
@@ -156,7 +156,8 @@ impl Filing<'_> {
                     self.keep_body(body).await?
                 }
             };
-            taker.copies.push(self.copy(target, copy, body).await?);
+            let filed = self.copy(target, copy, body, |origin, text| fail(&mut taker, origin, text)).await?;
+            taker.copies.push(filed);
         }
         for (mail, copy) in mails {
             if !self.may_send(target.account, &mail).await? {
@@ -178,7 +179,8 @@ impl Filing<'_> {
             if let Some(copy) = copy {
                 let body = self.delivery.written(mail.content).await.map_err(|error| unread(&error))?;
                 let body = self.keep_body(body).await?;
-                taker.copies.push(self.copy(target, copy, body).await?);
+                let filed = self.copy(target, copy, body, |origin, text| fail(&mut taker, origin, text)).await?;
+                taker.copies.push(filed);
             }
         }
         Ok(taker)
@@ -198,16 +200,25 @@ impl Filing<'_> {
     }
 
     /// A copy for the entry. A folder that it needs and that cannot be made is the inbox.
-    async fn copy(&self, target: &LocalTarget, copy: Copy, body: u16) -> Result<FiledCopy, Reply> {
+    async fn copy(
+        &self,
+        target: &LocalTarget,
+        copy: Copy,
+        body: u16,
+        fail: impl FnOnce(Origin, String),
+    ) -> Result<FiledCopy, Reply> {
         let Copy { folder, create, flags, keywords, edited: _ } = copy;
         let folder = if faults::planted(Fault::FiledInInbox) { INBOX.to_owned() } else { folder };
-        if create {
+        if let Some(origin) = create {
             let account = Account { id: target.account, shard: self.shard, address: target.address.clone() };
             let (cluster, now) = (&self.delivery.cluster, self.delivery.clock.now());
             let made = account.make(cluster, ids::operation(now), ACCEPT_PATIENCE).await;
             made.map_err(|error| self.delivery.refusal(self.shard, &error))?;
             let (account, name) = (target.account, folder.clone());
-            self.change(MailboxCommand::CreateFolder { account, name, special_use: None }).await?;
+            let created = self.change(MailboxCommand::CreateFolder { account, name, special_use: None }).await?;
+            if matches!(created, Applied::Refused(refusal) if refusal != Refusal::Exists) {
+                fail(origin, format!("folder {folder:?} cannot be created; the message was stored in the inbox"));
+            }
         }
         Ok(FiledCopy { body, folder: Some(folder), flags, keywords })
     }
@@ -323,7 +334,7 @@ impl Taker {
 
 impl Copy {
     fn of(folder: &str) -> Copy {
-        Copy { folder: folder.to_owned(), create: false, flags: Flags::NONE, keywords: Vec::new(), edited: None }
+        Copy { folder: folder.to_owned(), create: None, flags: Flags::NONE, keywords: Vec::new(), edited: None }
     }
 }
 

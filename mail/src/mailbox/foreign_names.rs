@@ -10,14 +10,25 @@ use protocols::imap::mailbox_name;
 
 /// The hierarchy separator of Maildir++, Courier and Cyrus.
 const DOT: char = '.';
+/// What an account gets with its first message, for which global scripts run before the folders exist.
+const INITIAL: [(&str, SpecialUse); 5] = [
+    ("Archive", SpecialUse::Archive),
+    ("Drafts", SpecialUse::Drafts),
+    ("Junk", SpecialUse::Junk),
+    ("Sent", SpecialUse::Sent),
+    ("Trash", SpecialUse::Trash),
+];
 
 /// The folders of an account, to resolve names that do not exist as written.
 pub(crate) struct Folders(Vec<(String, Option<SpecialUse>)>);
 
 impl Folders {
     pub(crate) fn read(rows: &dyn Read, account: AccountId) -> Result<Folders, ReadError> {
-        let all = view::folders(rows, account)?.into_iter();
-        Ok(Folders(all.map(|folder| (folder.row.name, folder.row.special_use)).collect()))
+        let all = view::folders(rows, account)?;
+        if all.is_empty() {
+            return Ok(Folders(INITIAL.map(|(name, special)| (name.to_owned(), Some(special))).into()));
+        }
+        Ok(Folders(all.into_iter().map(|folder| (folder.row.name, folder.row.special_use)).collect()))
     }
 
     /// The existing folder that an import makes of `name`.

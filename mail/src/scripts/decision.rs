@@ -97,8 +97,8 @@ pub struct Sorted {
 pub struct Copy {
     /// The folder's name.
     pub folder: String,
-    /// Whether the folder is made first.
-    pub create: bool,
+    /// The command for which the folder is made first.
+    pub create: Option<Origin>,
     /// System flags.
     pub flags: Flags,
     /// Keywords.
@@ -322,7 +322,7 @@ fn copy(owner: &Owner<'_>, store: Store) -> Result<Copy, ReadError> {
     }
     let create = found.is_none() && store.mailbox.create;
     let folder = if create { owner.new_folder(&store.mailbox.name)? } else { found.unwrap_or(store.mailbox.name) };
-    Ok(Copy { folder, create, flags, keywords, edited: store.edited })
+    Ok(Copy { folder, create: create.then_some(store.origin), flags, keywords, edited: store.edited })
 }
 
 /// The reply that refuses the message (RFC 5429 section 2.1), as one line of ASCII. From the queue the sender gets it in a report.
