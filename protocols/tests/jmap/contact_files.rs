@@ -50,7 +50,7 @@ fn each_card_of_joined_files_has_its_own_character_set() {
 fn dates_are_read_in_either_spelling_and_invalid_ones_are_named() {
     for version in ["2.1", "3.0", "4.0"] {
         let file = |date| framed(format!("VERSION:{version}\r\nFN:a\r\nBDAY:{date}").as_bytes());
-        for date in ["1973-12-21", "19731221", "1973-12-21T00:00:00Z", "21.12.1973"] {
+        for date in ["1973-12-21", "19731221", "1973-12-21T00:00:00Z", "21.12.1973", "21 Dec 1973"] {
             assert_eq!(birthday(&cards(file(date))[0]), [1973, 12, 21], "{version} {date}");
         }
         for date in ["--12-21", "--1221", "0000-12-21"] {
@@ -71,6 +71,16 @@ fn a_group_of_apple_has_its_members() {
     for group in [group, exported] {
         assert_eq!((&group["kind"], &group["members"]), (&json!("group"), &json!({ "A": true })));
     }
+}
+
+#[test]
+fn a_card_of_roundcube_keeps_its_groups_and_picture() {
+    let lines = b"VERSION:3.0\r\nFN:Bo\r\nTEL;TYPE=workfax:2\r\nPHOTO;ENCODING=b:iVBORw0KGgphYWFh\r\n\n\
+                  CATEGORIES:Choir\\, old\nCATEGORIES:Rowing,Work";
+    let card = cards(framed(lines)).remove(0);
+    assert_eq!(card["keywords"], json!({ "Choir, old": true, "Rowing": true, "Work": true }));
+    assert_eq!(card["phones"]["k1"]["features"]["fax"], true);
+    assert_eq!(card["media"]["k1"]["uri"], "data:image/png;base64,iVBORw0KGgphYWFh");
 }
 
 #[test]

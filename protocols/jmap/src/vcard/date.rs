@@ -1,9 +1,11 @@
 //! Birthdays and anniversaries as programs and people spell them.
 
-use chrono::NaiveDate;
+use chrono::{Datelike, NaiveDate};
 
 /// For checking a day without a year.
 const LEAP_YEAR: u32 = 2000;
+/// With the English name of the month, short or long.
+const SPELLED: [&str; 3] = ["%d %B %Y", "%d-%B-%Y", "%B %d, %Y"];
 
 /// How `1/2/1990` is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,6 +21,11 @@ pub fn is_blank(text: &str) -> bool {
 
 /// The date in the form of RFC 6350 section 4.3.1, without a time; `None` when it is invalid or ambiguous.
 pub fn basic(text: &str, order: Option<Order>) -> Option<String> {
+    let spelled = SPELLED.iter().find_map(|format| NaiveDate::parse_from_str(text.trim(), format).ok());
+    // A year of two digits is ambiguous.
+    if let Some(date) = spelled.filter(|date| date.year() >= 1000) {
+        return Some(date.format("%Y%m%d").to_string());
+    }
     let text = text.trim().split(['T', ' ']).next()?;
     let number = |digits: &str| digits.parse::<u32>().ok();
     let parts: Vec<&str> = text.splitn(5, ['-', '/', '.']).collect();

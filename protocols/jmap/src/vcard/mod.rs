@@ -94,7 +94,8 @@ pub fn read(file: &[u8]) -> Box<dyn ExactSizeIterator<Item = Entry> + Send> {
     let file = file::normalize(file);
     let cards = file::cut(&file);
     // A note in a table may quote a card.
-    let above_cards = cards.first().map_or(file.len(), |(range, _)| range.start);
+    let begun = cards.iter().find(|(_, fault)| *fault != Some(Unreadable::Broken));
+    let above_cards = begun.map_or(file.len(), |(range, _)| range.start);
     if let Some(header) = table::Header::find(&file[..above_cards]) {
         return Box::new(table::read(file, header));
     }

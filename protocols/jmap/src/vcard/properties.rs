@@ -8,6 +8,8 @@ use protocols_base::mime::unescape;
 /// What Apple and Roundcube write in vCard 3.0 for properties of 4.0.
 const RENAMED: [(&str, &str); 3] =
     [("X-ADDRESSBOOKSERVER-KIND", "KIND"), ("X-ADDRESSBOOKSERVER-MEMBER", "MEMBER"), ("X-ANNIVERSARY", "ANNIVERSARY")];
+/// Roundcube writes no type for a picture. By the start of its Base64.
+const PICTURES: [(&str, &str); 3] = [("/9j/", ";TYPE=JPEG"), ("iVBOR", ";TYPE=PNG"), ("R0lG", ";TYPE=GIF")];
 const QUOTED_PRINTABLE: &str = "QUOTED-PRINTABLE";
 
 /// `[group "."] name *(";" param) ":" value`
@@ -170,15 +172,31 @@ impl Property {
             value = date;
         } else if name == "REV" {
             value = basic_timestamp(&value).unwrap_or(value);
-        } else if matches!(name.as_str(), "BEGIN" | "END" | "EMAIL" | "UID" | "TEL" | "FN" | "URL") {
+        } else if name != "NOTE" {
             value = value.trim().to_owned();
         }
         let is_base64 = self.is_base64();
         let is_spent = |parameter: &&str| {
             is_encoding(parameter, QUOTED_PRINTABLE) || !is_base64 && value_of(parameter, "CHARSET").is_some()
         };
-        line.extend(self.parameters().filter(|parameter| !is_spent(parameter)).flat_map(|parameter| [";", parameter]));
+        line.extend(
+            self.parameters().filter(|parameter| !is_spent(parameter)).flat_map(|parameter| [";", standard(parameter)]),
+        );
+        if name == "PHOTO" && is_base64 && self.parameter("TYPE").is_none() {
+            line.extend(PICTURES.iter().find(|(start, _)| value.starts_with(start)).map(|(_, kind)| *kind));
+        }
         Some(format!("{line}:{value}\r\n"))
+    }
+}
+
+/// Replaces Roundcube's own types of phone numbers.
+fn standard(parameter: &str) -> &str {
+    match value_of(parameter, "TYPE").map(str::to_ascii_lowercase).as_deref() {
+        Some("home2") => "TYPE=home",
+        Some("work2") => "TYPE=work",
+        Some("homefax") => "TYPE=home,fax",
+        Some("workfax") => "TYPE=work,fax",
+        _ => parameter,
     }
 }
 

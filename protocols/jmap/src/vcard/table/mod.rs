@@ -28,7 +28,9 @@ impl Header {
                 let Some(titles) = cells(line, delimiter) else { continue };
                 let columns: Vec<Column> = titles.iter().map(|title| Column::new(title)).collect();
                 let known = columns.iter().filter(|column| column.field != Field::Unknown).count();
-                if known > most && columns.iter().any(Column::identifies) {
+                // `EMAIL;TYPE=home:…` is a line of a damaged vCard.
+                let is_property = known == 1 && line.contains(&b':');
+                if known > most && !is_property && columns.iter().any(Column::identifies) {
                     (best, most) = (Some(Header { delimiter, columns, line: start..start + line.len() }), known);
                 }
             }
@@ -88,7 +90,7 @@ fn survey(body: &[u8], titles: &[u8], header: &Header) -> (Vec<Range<usize>>, Op
         // Joined files repeat the header.
         let bytes = body[range.clone()].trim_ascii();
         let is_header = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes) == titles;
-        if is_header || record.as_slice().trim_ascii().is_empty() {
+        if is_header || record.as_slice().iter().all(|octet| octet.is_ascii() && !octet.is_ascii_alphanumeric()) {
             continue;
         }
         let dates = header.columns.iter().zip(&record).filter(|(column, _)| matches!(column.field, Field::Date(_)));
