@@ -78,29 +78,51 @@ pub fn parse(text: &Text, columns: Columns) -> Result<Table, String> {
         body = rest;
     }
     let mut is_filled = vec![false; names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1)];
+    let (mut other_header, mut first_short) = (None, None);
     for record in records::read(body, delimiter, header.line + 1) {
         let line = record.line;
         if record.begins_with_number_sign && is_key_first {
             table.notes.push(format!("line {line} is a comment and was skipped"));
         } else if let Some(fault) = record.fault {
             table.rows.push(Row { line, cells: Err(fault.to_owned()) });
+        } else if let Some(names) = as_header(&record, columns) {
+            other_header = (assign(&names, columns).as_ref() != Ok(&places)).then_some(line);
+        } else if let Some(other) = other_header.filter(|_| !record.cells.as_slice().is_empty()) {
+            let reason = format!("the header on line {other} has other columns; import that table separately");
+            table.rows.push(Row { line, cells: Err(reason) });
         } else if record.cells.iter().skip(is_filled.len()).any(|cell| !cell.is_empty()) {
             let (found, named, delimiter) = (record.cells.len(), is_filled.len(), char::from(delimiter));
             let reason = format!("found {found} fields, but the header has {named}; quote a field with {delimiter:?}");
             table.rows.push(Row { line, cells: Err(reason) });
         } else if !record.cells.as_slice().is_empty() && record.cells != header.cells {
+            first_short = first_short.or((record.cells.len() < is_filled.len()).then_some(line));
             is_filled.iter_mut().zip(&record.cells).for_each(|(is_filled, cell)| *is_filled |= !cell.is_empty());
             table.rows.push(Row { line, cells: Ok(cells(&record, &header, &places)) });
         }
     }
-    for (at, (name, is_filled)) in names.iter().zip(is_filled).enumerate() {
-        if name.is_empty() && is_filled {
-            table.notes.push(format!("column {} has no name and was skipped", at + 1));
-        } else if !name.is_empty() && places.iter().all(|(_, place)| *place != at) {
-            table.notes.push(format!("unknown column {name:?} was skipped"));
-        }
-    }
+    let short_note = |line| format!("rows with too few fields were filled with empty ones, first on line {line}");
+    table.notes.extend(first_short.map(short_note));
+    let unused = (0..).zip(is_filled).filter(|(at, _)| places.iter().all(|(_, place)| place != at));
+    table.notes.extend(unused.filter_map(|(at, is_filled)| skipped_column_note(&names, at, is_filled, columns)));
     Ok(table)
+}
+
+fn skipped_column_note(names: &[&str], at: usize, is_filled: bool, columns: Columns) -> Option<String> {
+    let name = names.get(at)?;
+    let synonyms = columns.iter().copied().find(|column| is_among(name, column)).unwrap_or_default();
+    match synonyms.iter().find(|synonym| is_among(synonym, names)) {
+        Some(used) => Some(format!("column {name:?} was skipped in favour of {used:?}")),
+        None if name.is_empty() => is_filled.then(|| format!("column {} has no name and was skipped", at + 1)),
+        None => Some(format!("unknown column {name:?} was skipped")),
+    }
+}
+
+/// The names in a further header, as joined files have one. A row of data has an address.
+fn as_header(record: &Record, columns: Columns) -> Option<Vec<&str>> {
+    let has = |column: &&[&str]| record.cells.iter().any(|name| is_among(name, column));
+    let (required, others) = columns.split_first()?;
+    let is_header = !record.cells.as_slice().contains('@') && has(required) && others.iter().any(has);
+    is_header.then(|| record.cells.iter().collect())
 }
 
 /// Says that the encoding was guessed, if it was.

@@ -132,9 +132,10 @@ fn accounts_of_another_server_log_in_and_move_on_to_a_second_cluster() {
         "none@example.org: a password or a hash is required",
         "few@example.org: a password or a hash is required",
     ];
-    assert_eq!(named.lines().count(), expected.len() + 1, "{named}");
+    assert_eq!(named.lines().count(), expected.len() + 2, "{named}");
+    assert!(named.contains("note: rows with too few fields"), "{named}");
     assert!(named.ends_with("sha512@example.org: warning: weak hash accepted until the first login (no salt)\n"));
-    for ((number, line), expected) in (first_wrong..).zip(named.lines()).zip(expected) {
+    for ((number, line), expected) in (first_wrong..).zip(named.lines().skip(1)).zip(expected) {
         assert!(line.starts_with(&format!("{}:{number}:", path.display())) && line.contains(expected), "{line}");
     }
     assert!(!named.contains("secret-word"), "{named}");

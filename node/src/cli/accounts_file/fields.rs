@@ -1,6 +1,6 @@
 //! The fields of an account and their values, for tables and JSON alike.
 
-use super::Wrong;
+use super::{Wrong, suspect};
 use crate::admin::ImportItem;
 use crate::table_file::Columns;
 use mail::auth::passwords::foreign;
@@ -37,18 +37,24 @@ fn with_address(address: String, get: impl Fn(&str) -> Result<String, String>) -
         _ => Err(format!("{name} must be true or false")),
     };
     let (password, hash) = match (optional("password")?, optional("hash")?) {
+        (Some(password), None) if suspect::is_placeholder(&password) => {
+            let reason = "the password is a placeholder or was changed by a spreadsheet";
+            return Err(format!("{reason}; if it is right, put {{PLAIN}} before it"));
+        }
         // Dovecot's SQL tables keep the hash in the column `password`.
-        (Some(password), None) if foreign::is_hash(&password) => (None, Some(password)),
+        (Some(password), None) if foreign::is_hash(password.trim_start_matches('!')) => (None, Some(password)),
         given => given,
     };
+    // `passwd -l` locks an account with an exclamation mark.
+    let is_locked = hash.as_ref().is_some_and(|hash| hash.starts_with('!'));
     Ok(ImportItem {
         address,
         name: get("name")?,
         password,
-        hash,
+        hash: hash.map(|hash| hash.trim_start_matches('!').to_owned()),
         aliases: list(&get("aliases")?),
         admin: flag("admin")? == Some(true),
-        disabled: flag("disabled")? == Some(true) || flag("active")? == Some(false),
+        disabled: flag("disabled")? == Some(true) || flag("active")? == Some(false) || is_locked,
         send_as: list(&get("send_as")?),
     })
 }

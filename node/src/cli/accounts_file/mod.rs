@@ -5,6 +5,7 @@ mod csv;
 mod fields;
 mod jsonl;
 mod passwd;
+mod suspect;
 #[cfg(test)]
 mod tests;
 
@@ -66,10 +67,21 @@ pub fn parse(bytes: &[u8], format: Option<FileFormat>) -> Result<Accounts, Strin
         Some(FileFormat::Jsonl) => jsonl::parse(content)?,
         None if jsonl::is_json(content) => jsonl::parse(content)?,
         None if passwd::is_passwd_file(content) => passwd::parse(content),
-        Some(FileFormat::Csv) | None => return csv::parse(&text),
+        Some(FileFormat::Csv) | None => return csv::parse(&text).map(with_hash_note),
     };
     accounts.notes.extend(encoding_note(&text));
-    Ok(accounts)
+    Ok(with_hash_note(accounts))
+}
+
+fn with_hash_note(mut accounts: Accounts) -> Accounts {
+    let is_suspect = |item: &ImportItem| item.password.as_deref().is_some_and(suspect::resembles_hash);
+    if let Some(Line { number, .. }) = accounts.lines.iter().find(|line| line.item.as_ref().is_ok_and(is_suspect)) {
+        accounts.notes.push(format!(
+            "values that look like hashes were taken as plain passwords, first on line {number}; \
+             a hash needs its scheme, such as {{PLAIN-MD5}}"
+        ));
+    }
+    accounts
 }
 
 /// What a file of this form begins with.

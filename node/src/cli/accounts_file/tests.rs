@@ -22,6 +22,33 @@ fn outcomes(text: &str) -> Vec<String> {
 }
 
 #[test]
+fn a_placeholder_or_a_locked_hash_does_not_become_a_password() {
+    for value in ["NULL", r"\N", "*", "****", "!", "#NAME?", "1.23457E+15", "1,2E+11"] {
+        assert!(outcomes(&format!("address;password\na@x;{value}"))[0].contains("placeholder"), "{value}");
+    }
+    assert_eq!(outcomes("address,password\na,!NULL\na,12345678"), ["2 !NULL", "3 12345678"]);
+    assert_eq!(items("address,password\na@x,!{CRYPT}bQHLn4P3r3GPc"), items("a@x:!bQHLn4P3r3GPc"));
+}
+
+#[test]
+fn rows_below_another_header_are_not_read_by_the_first() {
+    let found = outcomes("address,password,name\na@x,p,A\naddress,name,password\nb@x,B,q\nEmail,Password,Name\nc@x,r,");
+    assert_eq!(found, ["2 p", "4 the header on line 3 has other columns; import that table separately", "6 r"]);
+}
+
+#[test]
+fn doubtful_readings_get_a_note() {
+    for (text, note) in [
+        ("address,password\na@x,5f4dcc3b5aa765d61d8327deb882cf99", "plain passwords, first on line 2"),
+        (r#"{"user":"a@x","password":"$apr1$abc$aaaaaaaaaaaaaaaaaaaaaa"}"#, "plain passwords, first on line 1"),
+        ("address,name,password,disabled\na@x,p,false", "empty ones, first on line 2"),
+        ("username,email,password\na@x,b@x,p", "\"username\" was skipped in favour of \"email\""),
+    ] {
+        assert!(read(text).unwrap().notes.concat().contains(note), "{text}");
+    }
+}
+
+#[test]
 fn every_spelling_of_a_table_gives_the_same_account() {
     let expected = [ImportItem {
         address: "a@x".into(),
