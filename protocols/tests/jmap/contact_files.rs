@@ -26,6 +26,22 @@ fn birthday(card: &Value) -> [u64; 3] {
 }
 
 #[test]
+fn cards_after_a_file_in_utf_16_are_read() {
+    let wide: Vec<u8> = "\u{feff}BEGIN:VCARD\nFN:ä\nEND:VCARD\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for joint in ["", "\u{feff}", "\n", "\r\n"] {
+        let cards = cards([wide.clone(), framed("FN:ö".as_bytes())].join(joint.as_bytes()));
+        assert_eq!(cards.iter().map(|card| card["name"]["full"].clone()).collect::<Vec<_>>(), ["ä", "ö"]);
+    }
+}
+
+#[test]
+fn a_list_of_addresses_and_thunderbirds_numbers_are_read() {
+    let card = cards("Display Name,Primary Email,Mobile Number\nA,a@x.example; b@x.example,12").remove(0);
+    assert_eq!(card["emails"], json!({ "k1": { "address": "a@x.example" }, "k2": { "address": "b@x.example" } }));
+    assert_eq!(card["phones"]["k1"]["number"], "12");
+}
+
+#[test]
 fn each_card_of_joined_files_has_its_own_character_set() {
     let cases: [(&[u8], &str); 10] = [
         (b"FN;CHARSET=windows-1251:\xc8\xe2\xe0\xed", "Иван"),

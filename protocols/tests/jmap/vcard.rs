@@ -48,6 +48,14 @@ fn imported(text: &str) -> Value {
 }
 
 #[test]
+fn a_different_card_with_the_same_uid_is_named() {
+    let file = ["a", "b", "a"].map(|name| format!("BEGIN:VCARD\nUID:1\nFN:{name}\nEND:VCARD\n")).concat();
+    let failed = vec![Failure { card: 2, name: "b".into(), error: "sameUid".into() }];
+    let expected = Report { cards: 3, created: 1, known: 1, failed, ..Report::default() };
+    assert_eq!(import(&mut Account::new(), &file), expected);
+}
+
+#[test]
 fn files_of_programs_become_cards() {
     let apple = imported(APPLE);
     assert_eq!(apple["name"]["full"], "Dr. Jörg Karl Müller");

@@ -46,8 +46,8 @@ fn describe(result: import::Report, report: &mut Report) {
 }
 
 fn reason(code: &str) -> String {
-    use Unreadable::{BadRow, Broken, Empty, NoEnd, TooLarge};
-    match ([BadRow, Broken, Empty, NoEnd, TooLarge].iter().find(|known| known.code() == code), code) {
+    use Unreadable::{BadRow, Broken, Empty, NoEnd, SameUid, TooLarge};
+    match ([BadRow, Broken, Empty, NoEnd, SameUid, TooLarge].iter().find(|known| known.code() == code), code) {
         (Some(known), _) => known.to_string(),
         (None, "overQuota") => "the address book is full".to_owned(),
         (None, "rateLimit") => "too many contacts were added within an hour".to_owned(),

@@ -1,7 +1,7 @@
 //! A file of vCards as text, and where each card is in it.
 
 use super::Unreadable;
-use encoding_rs::{UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use model::limits::OBJECTS_PER_KIND_MAX;
 use std::borrow::Cow;
 use std::ops::Range;
@@ -12,8 +12,8 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// each card may have its own.
 pub fn normalize(file: &[u8]) -> Vec<u8> {
     let mut bytes = match file {
-        [0xff, 0xfe, ..] | [_, 0, _, 0, ..] => UTF_16LE.decode(file).0.into_owned().into_bytes(),
-        [0xfe, 0xff, ..] | [0, _, 0, _, ..] => UTF_16BE.decode(file).0.into_owned().into_bytes(),
+        [0xff, 0xfe, ..] | [_, 0, _, 0, ..] => from_utf_16(file, UTF_16LE),
+        [0xfe, 0xff, ..] | [0, _, 0, _, ..] => from_utf_16(file, UTF_16BE),
         _ => file.strip_prefix(BYTE_ORDER_MARK).unwrap_or(file).to_vec(),
     };
     // DOS ends a file with Ctrl-Z.
@@ -23,6 +23,15 @@ pub fn normalize(file: &[u8]) -> Vec<u8> {
         bytes.iter_mut().filter(|octet| **octet == b'\r').for_each(|octet| *octet = b'\n');
     }
     bytes
+}
+
+/// Stops converting where `cat` has appended cards in another character set.
+fn from_utf_16(file: &[u8], encoding: &'static Encoding) -> Vec<u8> {
+    const BEGIN: &[u8] = b"BEGIN:VCARD";
+    let end = file.windows(BEGIN.len()).position(|word| word.eq_ignore_ascii_case(BEGIN));
+    let (wide, rest) = file.split_at(end.unwrap_or(file.len()));
+    let joint = if rest.is_empty() { "" } else { "\n" };
+    [encoding.decode(wide).0.as_bytes(), rest].join(joint.as_bytes())
 }
 
 /// Text without a declared character set: UTF-8 (RFC 6350 section 3.1), or else Windows-1252.

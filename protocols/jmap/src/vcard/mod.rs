@@ -35,6 +35,9 @@ pub enum Unreadable {
     /// A row of a CSV file does not fit its header.
     #[error("the row has more fields than the header, or a quote is not closed")]
     BadRow,
+    /// Only one contact can have its `UID`.
+    #[error("a different card in the file has the same UID")]
+    SameUid,
 }
 
 /// A card of a vCard file, or a row of a CSV file.
@@ -85,6 +88,7 @@ impl Unreadable {
             Unreadable::Empty => "empty",
             Unreadable::Broken => "broken",
             Unreadable::BadRow => "badRow",
+            Unreadable::SameUid => "sameUid",
         }
     }
 }

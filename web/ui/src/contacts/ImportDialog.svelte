@@ -12,7 +12,7 @@
 
   let { file, close }: { file: File; close: () => void } = $props();
   const LISTED_MAX = 100;
-  const KNOWN = ["noEnd", "tooLarge", "empty", "badRow", "overQuota", "rateLimit"];
+  const KNOWN = ["noEnd", "tooLarge", "empty", "badRow", "sameUid", "overQuota", "rateLimit"];
   let share = $state(0);
   let report = $state.raw<Report | null>(null);
   let failure = $state<string | null>(null);

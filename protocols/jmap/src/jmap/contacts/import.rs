@@ -11,6 +11,7 @@ use model::limits::{OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECTS_PER_KI
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 /// Bytes that the server adds to a card, and some more.
 const ADDED_BYTES: usize = 512;
@@ -25,6 +26,8 @@ pub struct Import {
     remarks: BTreeMap<usize, Remarks>,
     /// The last card with its bytes, when the request before had no room for it.
     left: Option<(Card, usize)>,
+    /// The hash of the first card with each `uid`, by the hash of that.
+    seen: BTreeMap<u64, u64>,
     report: Report,
 }
 
@@ -75,7 +78,8 @@ impl Import {
     pub fn new(account: AccountId, file: &[u8]) -> Option<Import> {
         let cards = vcard::read(file);
         let is_possible = cards.len() as u64 <= OBJECTS_PER_KIND_MAX;
-        is_possible.then(|| Import { account, cards, remarks: BTreeMap::new(), left: None, report: Report::default() })
+        let (remarks, seen) = (BTreeMap::new(), BTreeMap::new());
+        is_possible.then(|| Import { account, cards, remarks, left: None, seen, report: Report::default() })
     }
 
     /// Reads the next cards, for which a blocking thread is right; `None` after the last one.
@@ -109,11 +113,19 @@ impl Import {
             self.remarks.insert(self.report.cards, remarks);
             let size = |card: &Card| serde_json::to_vec(card).map_or(usize::MAX, |text| text.len());
             match card.map(|card| (size(&card).saturating_add(ADDED_BYTES), card)) {
+                Ok((_, card)) if self.is_uid_taken(&card) => self.fail(self.report.cards, Unreadable::SameUid.code()),
                 Ok((size, card)) if size <= OBJECT_BYTES_MAX => return Some((card, size)),
                 Ok(_) => self.fail(self.report.cards, Unreadable::TooLarge.code()),
                 Err(error) => self.fail(self.report.cards, error.code()),
             }
         }
+    }
+
+    /// Whether a different card came with its `uid` before. The store would report it as known.
+    fn is_uid_taken(&mut self, card: &Card) -> bool {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        let content = hasher.hash_one(card);
+        card.get("uid").is_some_and(|uid| *self.seen.entry(hasher.hash_one(uid)).or_insert(content) != content)
     }
 
     /// Takes the response to the last request; `None` when it is not known what became of its cards.

@@ -86,14 +86,16 @@ fn channel(word: &str) -> Option<Field> {
         "emailtype" | "phonetype" | "addresstype" | "websitetype" => Field::Label,
         "phone" | "phonevalue" | "otherphone" | "telefon" | "weiterestelefon" => Field::Text("TEL"),
         "primaryphone" | "haupttelefon" => Field::Text("TEL;PREF=1"),
-        "mobile" | "mobilephone" | "carphone" | "mobiltelefon" | "autotelefon" => Field::Text("TEL;TYPE=cell"),
+        "mobile" | "mobilephone" | "mobilenumber" | "carphone" | "mobiltelefon" | "autotelefon" => {
+            Field::Text("TEL;TYPE=cell")
+        }
         "homephone" | "telefonprivat" => Field::Text("TEL;TYPE=home"),
         "businessphone" | "workphone" | "companymainphone" => Field::Text("TEL;TYPE=work"),
         "telefongeschäftlich" | "telefonfirma" => Field::Text("TEL;TYPE=work"),
         "homefax" | "faxprivat" => Field::Text("TEL;TYPE=home,fax"),
         "businessfax" | "faxgeschäftlich" => Field::Text("TEL;TYPE=work,fax"),
-        "otherfax" | "weiteresfax" => Field::Text("TEL;TYPE=fax"),
-        "pager" => Field::Text("TEL;TYPE=pager"),
+        "otherfax" | "faxnumber" | "weiteresfax" => Field::Text("TEL;TYPE=fax"),
+        "pager" | "pagernumber" => Field::Text("TEL;TYPE=pager"),
         "websitevalue" | "webpage" | "personalwebpage" | "webseite" => Field::Text("URL"),
         "addressformatted" => Field::Formatted,
         _ => Field::Address(address_component(word.strip_prefix("address")?)?),

@@ -56,6 +56,15 @@ fn values(cell: &str) -> impl Iterator<Item = &str> {
     cell.split(SEPARATOR).map(str::trim).take(VCARD_PROPERTIES_MAX + 1)
 }
 
+/// People also divide mail addresses by commas and semicolons.
+fn addresses(cell: &str) -> impl Iterator<Item = &str> {
+    let divided = values(cell).flat_map(|value| {
+        let is_list = value.split_terminator([',', ';']).all(|part| part.contains('@'));
+        value.split_terminator(move |c| is_list && matches!(c, ',' | ';'))
+    });
+    divided.map(str::trim).take(VCARD_PROPERTIES_MAX + 1)
+}
+
 fn append(text: &mut String, separator: &str, more: &str) {
     text.extend([if text.is_empty() { "" } else { separator }, &escape(more)]);
 }
@@ -76,7 +85,7 @@ impl<'a> Card<'a> {
                     append(text, "\\n", value);
                 }
             }
-            Field::Email if cell.contains('@') => values(cell).for_each(|address| self.email(item, address)),
+            Field::Email if cell.contains('@') => addresses(cell).for_each(|address| self.email(item, address)),
             Field::EmailDisplay => {
                 let inside = cell.strip_suffix(')').and_then(|cell| cell.rsplit_once('('));
                 if let Some((_, address)) = inside.filter(|(_, address)| address.contains('@')) {

@@ -75,6 +75,7 @@ export const contacts = {
   "contacts.import.noted": "Diese Spalten wurden in die Notizen übernommen: {columns}",
   "contacts.import.guessed":
     "Ein Teil des Texts wurde als westeuropäisch gelesen. Falls Namen falsch aussehen, speichern Sie die Datei als UTF-8.",
+  "contacts.import.sameUid": "ein anderer Kontakt in der Datei hat dieselbe UID",
   "contacts.import.badRow": "zu viele Spalten oder ein offenes Anführungszeichen",
   "contacts.import.noEnd": "abgeschnitten",
   "contacts.import.tooLarge": "zu groß",

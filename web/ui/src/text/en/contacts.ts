@@ -75,6 +75,7 @@ export const contacts = {
   "contacts.import.noted": "These columns were added to the notes: {columns}",
   "contacts.import.guessed":
     "Some text was read as Western European. If names look wrong, save the file as UTF-8.",
+  "contacts.import.sameUid": "a different contact in the file has the same UID",
   "contacts.import.badRow": "it has too many columns or an unclosed quote",
   "contacts.import.noEnd": "it is cut off",
   "contacts.import.tooLarge": "it is too large",
