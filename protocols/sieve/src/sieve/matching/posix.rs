@@ -54,8 +54,6 @@ fn escape(character: char, out: &mut String) -> Result<(), &'static str> {
         // Folding the case of a large class is slow, and these have both cases.
         (_, Some(class)) => out.extend(["(?-i:", &class, ")"]),
         ('1'..='9', _) => return Err("back references are not supported"),
-        ('`', _) => out.push_str(r"\A"),
-        ('\'', _) => out.push_str(r"\z"),
         _ if ESCAPES.contains(character) || "bB<>Az".contains(character) => out.extend(['\\', character]),
         _ => literal(character, out),
     }

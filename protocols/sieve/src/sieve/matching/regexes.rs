@@ -123,8 +123,6 @@ mod tests {
             ("[[=a=]]+", "baa", "aa"),
             (r"\<cat\>", "a cat b", "cat"),
             (r"\bcat\b", "a cat", "cat"),
-            (r"\`a", "aa", "a"),
-            (r"b\'", "ab", "b"),
             ("a{,2}b", "aaab", "aab"),
             ("a)", "a)", "a)"),
             ("a}", "a}", "a}"),
@@ -154,6 +152,7 @@ mod tests {
         let cases = [
             (r"[\w-.]+", " a-b.ü", "a-b.ü"),
             (r"\d+", "d12", "12"),
+            (r"\`it\'s", "`it's", "`it's"),
             (r"\[[^\]]+\]", "[abc]", "[abc]"),
             (r"[a-z\-\_]+", "1a-b", "a-b"),
             (r"(?-i)[\p{Lu}]\x41", "aAÄA", "ÄA"),
