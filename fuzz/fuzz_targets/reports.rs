@@ -13,7 +13,7 @@ fn check(summary: &Summary) {
 
 fuzz_target!(|bytes: &[u8]| {
     for read in [dmarc::read(bytes), tls::read(bytes), read_packed(bytes)] {
-        read.iter().for_each(check);
+        read.iter().flatten().for_each(check);
     }
     let mut scanner = Scanner::new();
     scanner.push(bytes);

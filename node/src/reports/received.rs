@@ -97,33 +97,36 @@ impl ReportIntake for Received {
             let (mut held, folder) = (journal.take(), received.folder.clone());
             let work = move || {
                 let kept = Step::Report.run(id, || {
-                    let arrival = Arrival { at, from, summary: read(&bodies, &mail, id)? };
-                    keep(&mut held, &folder, &arrival).map(|()| arrival)
+                    read(&bodies, &mail, id)?.into_iter().try_for_each(|summary| {
+                        let arrival = Arrival { at, from: from.clone(), summary };
+                        keep(&mut held, &folder, &arrival).map(|()| log(id, arrival))
+                    })
                 });
                 (held, kept)
             };
             // After a panic the journal is opened again.
             let Ok((held, Some(kept))) = tokio::task::spawn_blocking(work).await else { return };
             *journal = held;
-            match kept {
-                Ok(Arrival { from, summary: Summary { kind: Kind::Unreadable(error), .. }, .. }) => {
-                    Step::Report.count_failure();
-                    tracing::info!(%id, from, %error, "unreadable report received");
-                }
-                Ok(Arrival { from, summary, .. }) => {
-                    tracing::info!(%id, from, domain = summary.domain, passed = summary.passed, failed = summary.failed, "report received");
-                }
-                Err(error) => {
-                    Step::Report.count_failure();
-                    tracing::info!(%id, %error, "message to the report address is not a usable report");
-                }
+            if let Err(error) = kept {
+                Step::Report.count_failure();
+                tracing::info!(%id, %error, "message to the report address is not a usable report");
             }
         });
     }
 }
 
+fn log(id: MessageId, Arrival { from, summary, .. }: Arrival) {
+    let Summary { kind, domain, passed, failed, .. } = summary;
+    if let Kind::Unreadable(error) = kind {
+        Step::Report.count_failure();
+        tracing::info!(%id, from, %error, "unreadable report received");
+    } else {
+        tracing::info!(%id, from, domain, passed, failed, "report received");
+    }
+}
+
 /// Blocks, perhaps on another node.
-fn read(bodies: &Bodies, mail: &BodyRef, id: MessageId) -> io::Result<Summary> {
+fn read(bodies: &Bodies, mail: &BodyRef, id: MessageId) -> io::Result<Vec<Summary>> {
     let mail = match &mail.inline {
         Some(bytes) => bytes.to_vec(),
         None => beginning(&bodies.open_body(&mail.hash)?, RECEIVED_REPORT_BYTES_MAX)?,
@@ -132,7 +135,8 @@ fn read(bodies: &Bodies, mail: &BodyRef, id: MessageId) -> io::Result<Summary> {
     scanner.push(&mail);
     let structure = scanner.finish();
     read_mail(&mut &mail[..], &structure)?.or_else(|reason| {
-        unreadable(&mut &mail[..], &structure, reason, id.to_string())?.ok_or_else(|| io::Error::other(reason))
+        let listed = unreadable(&mut &mail[..], &structure, reason, id.to_string())?;
+        listed.map(|summary| vec![summary]).ok_or_else(|| io::Error::other(reason))
     })
 }
 

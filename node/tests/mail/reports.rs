@@ -46,7 +46,7 @@ async fn server(tls: TlsAcceptor) -> (u16, Arc<Mutex<Vec<Vec<u8>>>>) {
 fn report(taken: &Taken) -> Summary {
     let mut scanner = Scanner::new();
     scanner.push(taken.data.as_bytes());
-    read_mail(&mut taken.data.as_bytes(), &scanner.finish()).unwrap().unwrap()
+    read_mail(&mut taken.data.as_bytes(), &scanner.finish()).unwrap().unwrap().remove(0)
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -31,14 +31,14 @@ pub fn reporter(results: &Results) -> Option<&str> {
     }
 }
 
-/// The report in a mail.
+/// The reports in a mail: at least one, and at most one for each attachment.
 ///
 /// # Errors
 /// The reader's. What is wrong with the mail is in the result.
-pub fn read_mail(mail: &mut dyn ReadAt, structure: &Structure) -> io::Result<Result<Summary, Unreadable>> {
-    let mut result = Err(Unreadable::Nothing);
+pub fn read_mail(mail: &mut dyn ReadAt, structure: &Structure) -> io::Result<Result<Vec<Summary>, Unreadable>> {
+    let (mut found, mut reason) = (Vec::new(), Unreadable::Nothing);
     for part in structure.parts.iter().filter(|part| may_be_report(part)).take(ATTACHMENTS_MAX) {
-        result = Err(Unreadable::Wrong);
+        reason = Unreadable::Wrong;
         if part.body.end - part.body.start > 2 * PACKED_BYTES_MAX {
             continue;
         }
@@ -47,10 +47,12 @@ pub fn read_mail(mail: &mut dyn ReadAt, structure: &Structure) -> io::Result<Res
             if summary.domain.is_empty() {
                 summary.domain = announced_domain(&header(mail, structure)?).unwrap_or_default();
             }
-            return Ok(Ok(summary));
+            if !found.contains(&summary) {
+                found.push(summary);
+            }
         }
     }
-    Ok(result)
+    Ok(if found.is_empty() { Err(reason) } else { Ok(found) })
 }
 
 /// What is listed for a mail in which [`read_mail`] found no report; `None` for ordinary mail.
@@ -196,10 +198,18 @@ mod tests {
         [head, file.to_vec(), entry.concat(), end.concat()].concat()
     }
 
-    fn read(mail: &str) -> Result<Summary, Unreadable> {
+    fn read(mail: &str) -> Result<Vec<Summary>, Unreadable> {
         let mut scanner = Scanner::new();
         scanner.push(mail.as_bytes());
         read_mail(&mut mail.as_bytes(), &scanner.finish()).unwrap()
+    }
+
+    #[test]
+    fn each_attached_report_is_read_once() {
+        let part = |domain| format!("--b\r\nContent-Type: text/xml\r\n\r\n{}\r\n", REPORT.replace("x.example", domain));
+        let parts = ["a", "b", "a"].map(part).concat();
+        let found = read(&format!("Content-Type: multipart/mixed; boundary=b\r\n\r\n{parts}--b--\r\n")).unwrap();
+        assert_eq!(found.into_iter().map(|summary| summary.domain).collect::<Vec<_>>(), ["a", "b"]);
     }
 
     #[test]
@@ -217,7 +227,7 @@ mod tests {
                 "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nhello\r\n--b\r\nContent-Type: image/png\r\n\r\nx\r\n--b\r\n{alone}\r\n--b--\r\n"
             );
             for mail in [&alone, &among] {
-                let summary = read(mail).unwrap_or_else(|error| panic!("{place}: {error}"));
+                let summary = read(mail).unwrap_or_else(|error| panic!("{place}: {error}")).remove(0);
                 assert_eq!((summary.kind, summary.domain.as_str(), summary.failed), (Kind::Dmarc, "x.example", 2));
             }
         }
