@@ -9,7 +9,7 @@ use model::Flags;
 
 /// The colon, and what replaces it where Windows forbids it: in mbsync, OfflineIMAP, archivers, WinSCP, Cygwin and WSL,
 /// SMB mounts, and rclone.
-pub const SEPARATORS: [&str; 8] = [":", ";", "!", "_", "%3A", "\u{f03a}", "\u{f022}", "\u{ff1a}"];
+pub const SEPARATORS: [&str; 9] = [":", ";", "!", "_", "-", "%3A", "\u{f03a}", "\u{f022}", "\u{ff1a}"];
 
 /// See the module.
 pub struct FileName<'a> {
@@ -30,6 +30,8 @@ impl FileName<'_> {
         let number = |digits: &[u8]| std::str::from_utf8(digits).ok().and_then(|digits| digits.parse().ok());
         let size = unique.split(|byte| *byte == b',').find_map(|field| number(field.strip_prefix(b"W=")?));
         let delivered = unique.split(|byte| !byte.is_ascii_digit()).next().and_then(number).unwrap_or_default();
+        // KMail writes milliseconds.
+        let delivered = if u64::checked_ilog10(delivered) == Some(12) { delivered / 1000 } else { delivered };
         FileName { unique, size, delivered, flags }
     }
 
@@ -85,6 +87,8 @@ mod tests {
             ("1.h,U=2!2,FS", "1.h,U=2", "FS"),
             ("1.h_2,S=12,W=14_2,Ra", "1.h_2,S=12,W=14", "Ra"),
             ("1.h_2,S=12", "1.h_2,S=12", ""),
+            ("1.h-2,S", "1.h", "S"),
+            ("1.h-2,U=3", "1.h-2,U=3", ""),
             ("1.h%3A2,S", "1.h", "S"),
             ("1.h\u{f03a}2,S", "1.h", "S"),
             ("1.h:2,S.eml", "1.h", "S"),
@@ -104,6 +108,7 @@ mod tests {
             ("1551780000_3.57912.h,U=244:2,", now, named),
             ("1551780000.appended", named - 9, named - 9),
             ("1551780000.slow", named + 2, named + 2),
+            ("1551780000123.R1.h:2,S", now, named),
             ("20190305.eml", now, now),
             ("1551780000123456", now, now),
         ] {

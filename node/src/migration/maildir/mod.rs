@@ -55,6 +55,13 @@ impl Source for MaildirSource {
         if homes > 1 && !folders::is_folder(&self.top, &maildir) {
             return Err(Stop::Source(format!("{root} holds the Maildirs of {homes} users; name one of them")));
         }
+        // What cannot be read is reported when the folder is listed.
+        if let Some(found) =
+            self.folders.iter().find(|it| strays::is_thunderbirds(&self.top, &it.path).unwrap_or(false))
+        {
+            let place = self.top.place(&found.path);
+            return Err(Stop::Source(format!("{place} is a Thunderbird folder; use `mailnode import mbox`")));
+        }
         let subscribed = side_files::subscriptions(&self.top, &maildir, report);
         let folder = |found: &Found| SourceFolder {
             levels: found.levels.clone(),

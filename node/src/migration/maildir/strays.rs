@@ -33,6 +33,20 @@ pub fn is_hidden(name: &OsStr) -> bool {
         || ["Thumbs.db", "desktop.ini"].iter().any(|known| name.eq_ignore_ascii_case(known))
 }
 
+/// Whether a folder is Thunderbird's: it has no `new`, and keeps flags in the headers of `.eml` files.
+pub fn is_thunderbirds(top: &Beneath, folder: &Path) -> io::Result<bool> {
+    if top.directory(&folder.join("new")).is_ok() {
+        return Ok(false);
+    }
+    let cur = folder.join("cur");
+    let names = Beneath::names(&top.directory(&cur)?)?;
+    let Some(name) = names.iter().find(|name| name.as_encoded_bytes().ends_with(b".eml")) else { return Ok(false) };
+    let mut first = Vec::new();
+    top.file(&cur.join(name))?.take(MAILDIR_SNIFFED_BYTES).read_to_end(&mut first)?;
+    let has_flags = names.iter().any(|name| name.to_string_lossy().contains("2,"));
+    Ok(!has_flags && first.split(|byte| *byte == b'\n').any(|line| line.starts_with(b"X-Mozilla-Status:")))
+}
+
 /// What to do with a file outside `cur` and `new`, if it holds mail.
 pub fn misplaced_mail(top: &Beneath, path: &Path) -> Option<&'static str> {
     const MESSAGE: &str = "a message outside cur and new; move it into the cur directory of a folder";

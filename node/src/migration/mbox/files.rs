@@ -88,8 +88,11 @@ pub fn extension(name: &str) -> String {
     name.rsplit_once('.').map_or(String::new(), |(_, extension)| extension.to_ascii_lowercase())
 }
 
-/// Dovecot writes names in modified UTF-7, and macOS decomposes accents.
+/// Dovecot writes names in modified UTF-7, and macOS decomposes accents. Other names are read as Windows-1252.
 pub fn decode_name(name: &[u8]) -> String {
+    if str::from_utf8(name).is_err() {
+        return encoding_rs::WINDOWS_1252.decode_without_bom_handling(name).0.into_owned();
+    }
     decode_level(name).nfc().collect()
 }
 
@@ -150,4 +153,14 @@ fn on_disk(path: &Path, names: Vec<String>, metadata: &fs::Metadata) -> MailFile
         Err(error) => file.content = Content::Unread(error.to_string()),
     }
     file
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn names_are_read_in_each_encoding() {
+        for name in [&b"B\xfcro"[..], b"B&APw-ro", "Bu\u{308}ro".as_bytes()] {
+            assert_eq!(super::decode_name(name), "Büro");
+        }
+    }
 }

@@ -11,4 +11,4 @@ pub const GAP_BYTES_MAX: usize = 4;
 /// Findings listed for one message; each further cause is listed once. A digest can have thousands of odd lines.
 pub const REPEATED_FINDINGS_MAX: usize = 8;
 /// Findings of one message in all: room for those, and for each cause once.
-pub const FINDINGS_MAX: usize = 32;
+pub const FINDINGS_MAX: usize = 34;

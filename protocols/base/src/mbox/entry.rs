@@ -148,6 +148,10 @@ pub enum Cause {
     SeparatorWithoutHeader,
     #[error("a header follows this From line, but it has no date; kept as text of the message above")]
     HeaderWithoutSeparator,
+    #[error("a From line starts in the middle of this line; kept as text, so two messages may be joined")]
+    Joined,
+    #[error("the message above ends where an attachment should start; what follows may be that attachment")]
+    CutAtPart,
     #[error("dropped a keyword that is invalid in IMAP, or one too many")]
     Keyword,
     #[error("this From line starts a git patch; kept as text of the message above")]

@@ -25,6 +25,10 @@ const MOZILLA_PARTIAL: u32 = 0x400;
 const MOZILLA_IMAP_DELETED: u32 = 0x20_0000;
 const MOZILLA_LABEL: u32 = 0xe00_0000;
 
+/// Bits of `X-Evolution: UID-FLAGS` (`CamelMessageFlags`).
+const EVOLUTION_KEYWORDS: [(u32, &str); 4] = [(0x10, "$seen"), (0x1, "$answered"), (0x8, "$flagged"), (0x4, "$draft")];
+const EVOLUTION_DELETED: u32 = 0x2;
+
 /// The program that wrote a message into the file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Writer {
@@ -127,6 +131,8 @@ impl<'a> Header<'a> {
                 Writer::Dovecot => is_any(field, UNIX),
                 Writer::Takeout => is_any(field, TAKEOUT),
                 Writer::Thunderbird => is_added || is_any(field, MOZILLA),
+                Writer::Unknown if is_any(field, &["Status", "X-Status"]) => is_flag_letters(field.value),
+                Writer::Unknown if field.is("X-Evolution") => self.evolution_bits().is_some(),
                 Writer::Mailnode | Writer::Unknown => is_added || is_any(field, UNIX),
             };
             is_state.then_some(start..end)
@@ -148,11 +154,15 @@ impl<'a> Header<'a> {
     }
 
     fn read_unix(&self, entry: &mut Entry) {
-        // `Status: Delivered` is somebody else's field.
         let letters = [self.raw("Status"), self.raw("X-Status")];
-        let has = |letter| letters.iter().any(|it| it.contains(&letter) && !it.iter().any(u8::is_ascii_lowercase));
+        let has = |letter| letters.iter().any(|it| it.contains(&letter) && is_flag_letters(it));
         FLAGS.iter().filter(|(_, letter)| has(*letter)).for_each(|(keyword, _)| entry.add_keyword(keyword));
         entry.is_deleted = has(b'D');
+        if let Some(bits) = self.evolution_bits() {
+            EVOLUTION_KEYWORDS.iter().filter(|(bit, _)| bits & bit != 0).for_each(|(_, name)| entry.add_keyword(name));
+            entry.is_deleted |= bits & EVOLUTION_DELETED != 0;
+            entry.has_state = true;
+        }
         let divides = |it: char| it.is_ascii_whitespace() || (it == ',' && self.writer == Writer::Unknown);
         self.text("X-Keywords").split(divides).for_each(|name| entry.add_keyword(name));
         let has_subject = || self.text("Subject").ends_with("-- FOLDER INTERNAL DATA");
@@ -160,6 +170,14 @@ impl<'a> Header<'a> {
         {
             entry.skip(Cause::Pseudo);
         }
+    }
+
+    /// Evolution appends its field. A `Status` at the top is from an export of ours, which is later.
+    fn evolution_bits(&self) -> Option<u32> {
+        let is_current = self.writer == Writer::Unknown && !self.fields.first()?.is("Status");
+        let field = self.fields.last().filter(|last| is_current && last.is("X-Evolution"))?;
+        let (_, flags) = str::from_utf8(field.value).ok()?.split_once('-')?;
+        u32::from_str_radix(flags.get(..4)?, 16).ok()
     }
 
     fn read_mozilla(&self, entry: &mut Entry) {
@@ -178,6 +196,11 @@ impl<'a> Header<'a> {
             entry.report(Cause::Partial);
         }
     }
+}
+
+/// Tells flags, also those that only some programs write, from a sender's field such as `X-Status: FAILED`.
+fn is_flag_letters(value: &[u8]) -> bool {
+    value.trim_ascii().iter().all(|letter| b"ROAFTDNUGCQS$ ".contains(letter))
 }
 
 fn is_any(field: &Field<'_>, names: &[&str]) -> bool {

@@ -3,6 +3,7 @@
 
 use super::entry::{Cause, Dialect, Entry, Position};
 use super::header::{Header, Writer};
+use super::seams::Seams;
 use super::separator::{FROM, FromLine};
 use crate::limits::mbox::GAP_BYTES_MAX;
 use serde::{Deserialize, Serialize};
@@ -15,6 +16,7 @@ pub struct Message {
     pub declared_end: Option<u64>,
     /// Whether a separator follows that offset, once the scanner has checked.
     pub is_length_right: Option<bool>,
+    pub seams: Seams,
     writer: Writer,
     has_separator: bool,
     is_patch: bool,
@@ -137,6 +139,9 @@ impl Message {
         self.entry.parts.extend(Some(self.rest..end).filter(|part| !part.is_empty()));
         if self.entry.parts.is_empty() && !self.entry.is_skipped {
             self.entry.skip(Cause::Empty);
+        }
+        if is_mbox && confirmed.is_none() && self.writer != Writer::Mailnode {
+            self.seams.report(&mut self.entry, at.line);
         }
         if self.entry.is_skipped || !is_mbox {
             return self.entry;

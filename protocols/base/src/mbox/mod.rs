@@ -7,6 +7,7 @@ mod gmail;
 mod header;
 mod message;
 mod scanner;
+mod seams;
 mod separator;
 #[cfg(test)]
 mod tests;

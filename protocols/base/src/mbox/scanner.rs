@@ -132,6 +132,11 @@ impl Scanner {
         }
         let mut message = Message::new(self.at, from, &header, self.at.offset + separator.len() as u64);
         let read = &window.bytes[..separator.len() + header.bytes()];
+        let mut start = 0;
+        for (index, end) in memchr_iter(b'\n', read).enumerate() {
+            message.seams.add(&read[start..=end], self.at.line.saturating_add(index as u64));
+            start = end + 1;
+        }
         self.advance(read, memchr_iter(b'\n', read).count());
         let uses_length = match self.dialect {
             Some(dialect) => matches!(dialect, Dialect::Mboxcl | Dialect::Mboxcl2),
@@ -165,6 +170,7 @@ impl Scanner {
                 return Some(true);
             }
         }
+        message.seams.add(line, self.at.line);
         message.add(line, (!self.is_mid_line).then_some(self.at.line));
         self.advance(line, usize::from(line.ends_with(b"\n")));
         Some(false)

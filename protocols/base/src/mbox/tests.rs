@@ -165,6 +165,38 @@ fn ambiguity_and_damage_are_reported_with_their_line() {
 }
 
 #[test]
+fn a_separator_within_a_line_is_reported() {
+    for (cut, line) in [("\n</html>", 4), ("\n\0\0", 4), ("\n\x1a", 4), ("Received: by", 3)] {
+        let message = format!("To: a\n{cut}%\nTo: b\n");
+        check(&format!("%\n{message}"), &[&message], &[(line, Cause::Joined)]);
+    }
+    let sound = "Mbox-Line: %\nTo: a\n\n+%\n+To: b\n> >%\nTo: c\n";
+    check(&format!("%\n{sound}"), &[sound], &[]);
+    check("%\nX-Mozilla-Status: 0009\n\na%\nTo: b\n", &[], &[(1, Cause::Expunged), (4, Cause::Joined)]);
+}
+
+#[test]
+fn a_split_at_an_attached_mbox_is_reported() {
+    let (outer, inner) = ("To: a\n\n--b\nContent-Type: text/plain;\n name=a\n", "To: b\n\n--b--\n");
+    check(&format!("%\n{outer}\n%\n{inner}"), &[outer, inner], &[(8, Cause::CutAtPart)]);
+}
+
+#[test]
+fn a_senders_status_is_kept_and_sets_no_flags() {
+    let message = "Status: Order shipped\nX-Status: FAILED\n\na\n";
+    let entry = check(&format!("%\n{message}"), &[message], &[]);
+    assert!(entry.keywords.is_empty() && !entry.is_deleted);
+}
+
+#[test]
+fn evolutions_state_is_read_and_removed() {
+    let entry = check("%\nTo: a\nX-Evolution: 000050d3-001a\n\na\n", &["To: a\n\na\n"], &[]);
+    assert_eq!((entry.keywords.join(" ").as_str(), entry.is_deleted), ("$seen $flagged", true));
+    let sent_along = "X-Evolution: 000050d3-001a\nTo: a\n";
+    assert!(!check(&format!("%\n{sent_along}"), &[sent_along], &[]).is_deleted);
+}
+
+#[test]
 fn a_single_message_is_not_split_or_unquoted() {
     let message = format!("Status: RO\n\n>From a\n\n{FROM}\nTo: b\n\n");
     assert_eq!(read_as(&message, Some(Dialect::Eml), 7).0, [crlf(&message)]);

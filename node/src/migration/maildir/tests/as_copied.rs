@@ -47,6 +47,15 @@ fn the_directory_of_a_domain_is_refused() {
 }
 
 #[test]
+fn thunderbirds_store_is_sent_to_the_importer_that_reads_its_flags() {
+    let message = "X-Mozilla-Status: 0009\nTo: a\n";
+    let root = tree(&[], &[("Inbox/cur/1.eml", message)]);
+    let error = MaildirSource::open(root.path()).unwrap().folders(&mut Report::default()).unwrap_err();
+    assert!(error.to_string().contains("Inbox is a Thunderbird folder"), "{error}");
+    assert_eq!(inbox(&tree(&[], &[("cur/1:2,S.eml", message)])).0.len(), 1);
+}
+
+#[test]
 fn layouts_mix_at_any_depth() {
     let paths = [".A.B/.C.D/cur/1", "E/v1.0/.F/new/1", ".G.directory/H/cur/1", ".I.directory/cur/1", "J/tmp/cur/1"];
     assert_eq!(names(&tree(&paths, &[])).0, ["A/B/C/D", "E/v1.0/F", "G/H", "I/directory", "J/tmp"]);

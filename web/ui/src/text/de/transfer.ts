@@ -38,6 +38,8 @@ export const transfer = {
   "transfer.cause.short": "die Nachricht ist kürzer als ihre Content-Length und vielleicht unvollständig",
   "transfer.cause.partial": "Thunderbird hatte nur den Anfang dieser Nachricht geladen",
   "transfer.cause.noSeparator": "die erste Nachricht hat keine From-Zeile und ist vielleicht unvollständig",
+  "transfer.cause.joined": "From-Zeile mitten in einer Zeile; vielleicht zwei Nachrichten in einer",
+  "transfer.cause.cutAtPart": "Nachricht endet am Anfang eines Anhangs; vielleicht wurde sie geteilt",
   "transfer.cause.noEmptyLine": "From-Zeile ohne Leerzeile davor; als neue Nachricht gelesen",
   "transfer.cause.separatorWithoutHeader": "From-Zeile ohne Kopfzeilen; bleibt in der Nachricht darüber",
   "transfer.cause.headerWithoutSeparator": "From-Zeile ohne Datum; bleibt in der Nachricht darüber",

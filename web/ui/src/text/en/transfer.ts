@@ -34,6 +34,8 @@ export const transfer = {
   "transfer.cause.short": "the message is shorter than its Content-Length and may be incomplete",
   "transfer.cause.partial": "Thunderbird had downloaded only the start of this message",
   "transfer.cause.noSeparator": "the first message has no From line and may be incomplete",
+  "transfer.cause.joined": "From line in the middle of a line; two messages may be joined",
+  "transfer.cause.cutAtPart": "Message ends where an attachment should start; it may be split",
   "transfer.cause.noEmptyLine": "From line without an empty line above; read as a new message",
   "transfer.cause.separatorWithoutHeader": "From line without a header; kept in the message above",
   "transfer.cause.headerWithoutSeparator": "From line without a date; kept in the message above",
