@@ -39,7 +39,7 @@ VALUES = ['"a.example"', "true", "30", '"127.0.0.1:9"', '"127.0.0.1"', '"5d"', '
 VALUES += ['"a@a.example"', '"a.example=127.0.0.1:9"', '"127.0.0.1:9=file"', '"MN1.a.b.c"']
 
 ROUTES = """
-/healthz /readyz /metrics /login /login/passkey /logout /contacts.vcf /mail/config-v1.1.xml
+/healthz /readyz /metrics /login /login/passkey /logout /contacts.vcf /mbox/scan /mail/config-v1.1.xml
 /.well-known/jmap /.well-known/mta-sts.txt /.well-known/autoconfig/mail/config-v1.1.xml
 /jmap/session /jmap/api /jmap/upload/X /jmap/download/X/X/X /jmap/events /jmap/ws
 /account /account/password /account/preferences /account/app-passwords /account/app-passwords/X /account/sessions/X
@@ -95,6 +95,9 @@ STEPS = [
     "reports list --json",
     "account import accounts.csv --json",
     f"import mbox {ANN} mail.mbox --json",
+    f"import sieve {ANN} script.sieve --json",
+    f"import contacts {ANN} contacts.vcf --json",
+    f"import identities {ANN} identities.json --json",
     f"export {ANN} exported --json",
     f"import maildir {ANN} exported --dry-run --json",
     "verify --json",
@@ -330,6 +333,8 @@ def node(binary: Binary) -> Iterator[str]:
     files = {
         "script.sieve": "keep;\n",
         "accounts.csv": f"address,password\ncarol@example.org,{PASSWORD}\nwrong,{PASSWORD}\n",
+        "contacts.vcf": "BEGIN:VCARD\nVERSION:3.0\nFN:Bob\nEND:VCARD\n",
+        "identities.json": json.dumps({"email": ANN, "signature": "Ann"}),
         "mail.mbox": "From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: imported\n\ntext\n",
     }
     for name, text in files.items():

@@ -6,7 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Names that the documents quote from other projects.
-const FOREIGN_NAMES: [&str; 3] = ["default_pass_scheme", "mail_crypt", "malloc_trim"];
+const FOREIGN_NAMES: [&str; 6] =
+    ["DOVECOT_MASTER_PASS", "default_pass_scheme", "mail_crypt", "malloc_trim", "sieve_filters", "virtual_alias_maps"];
 
 /// The longest line outside tables.
 const LINE_COLUMNS_MAX: usize = 120;
