@@ -99,8 +99,9 @@ impl Undelete<'_> {
                 (false, _) => listing::print(&format!("{verb} {count} message{}\n", if count == 1 { "" } else { "s" })),
             }?;
         }
-        if done.is_ok() && count == 0 && !self.arguments.listing.json {
+        if done.is_ok() && count == 0 {
             eprintln!("mailnode: note: no deleted message matches; --list without a selection shows what there is");
+            eprintln!("mailnode: note: deleted mail is erased early when a disk runs low; the node logs that");
         }
         done.map(|()| Exit::Done)
     }
