@@ -76,7 +76,11 @@ impl Backup {
                 Ok(BackupReply::Pruned(pruned))
             }
             BackupCommand::RestoreAccount { access, request } => {
-                let restore = move |repository: &Repository| restore::restore_account(repository, &mailboxes, &request);
+                let permit = self.account_restores.clone().acquire_owned().await?;
+                let restore = move |repository: &Repository| {
+                    let _permit = permit;
+                    restore::restore_account(repository, &mailboxes, &request)
+                };
                 self.with(Some(access), work, restore).await.map(BackupReply::Restored)
             }
         }

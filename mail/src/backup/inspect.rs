@@ -6,7 +6,7 @@ use super::format::{
 };
 use super::restore::{Replay, describe, each_body};
 use crate::time::rfc3339_millis;
-use mail_api::admin::{BackupItem, BackupSize, BackupVerified};
+use mail_api::admin::{BackupGap, BackupItem, BackupSize, BackupVerified};
 use model::{Txn, codec};
 use storage::rows::Scratch;
 use storage::snapshot::scan;
@@ -19,10 +19,17 @@ pub fn list(repository: &Repository) -> Result<Vec<BackupItem>> {
     repository.id()?;
     let mut items = Vec::new();
     for generation in repository.generations()? {
-        let mut item = BackupItem { generation: generation.id, from: None, until: None, size: BackupSize::default() };
+        let mut item = BackupItem {
+            generation: generation.id,
+            from: None,
+            until: None,
+            gaps: Vec::new(),
+            size: BackupSize::default(),
+        };
         if let Some(checkpoint) = unless_damaged(generation.checkpoint())?.flatten() {
             let from = generation.restorable_from(&checkpoint)?;
             (item.from, item.until) = (Some(rfc3339_millis(from)), Some(rfc3339_millis(checkpoint.at.max(from))));
+            item.gaps = gaps(&generation)?;
         }
         for objects in generation.groups() {
             Kind::ALL
@@ -32,6 +39,22 @@ pub fn list(repository: &Repository) -> Result<Vec<BackupItem>> {
         items.extend((item.size.objects > 0).then_some(item));
     }
     Ok(items)
+}
+
+/// The times between the chains of any group, in order and merged where they overlap.
+fn gaps(generation: &Generation) -> Result<Vec<BackupGap>> {
+    let mut gaps = Vec::new();
+    for objects in generation.groups() {
+        let chains = History::read(&objects)?.chains();
+        for (before, after) in chains.iter().zip(chains.iter().skip(1)) {
+            let last = before.segments.last().map(|name| unless_damaged(objects.get::<Segment>(Kind::Log, *name)));
+            let from = last.transpose()?.flatten().map_or(before.snapshot.number, |segment| segment.at);
+            gaps.push(from..after.snapshot.number);
+        }
+    }
+    gaps.sort_by_key(|gap| gap.start);
+    gaps.dedup_by(|next, gap| (next.start <= gap.end).then(|| gap.end = gap.end.max(next.end)).is_some());
+    Ok(gaps.iter().map(|gap| BackupGap { from: rfc3339_millis(gap.start), until: rfc3339_millis(gap.end) }).collect())
 }
 
 /// Reads every object that a restore may need, checks every body against its hash, and replays the newest state.

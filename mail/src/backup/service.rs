@@ -42,6 +42,8 @@ pub struct Backup {
     pub(super) transferred: Arc<AtomicU64>,
     pub(super) snapshot_uploads: Arc<Semaphore>,
     log_uploads: Arc<Semaphore>,
+    /// One at a time: two would both find the same mail missing, and one outlasts its killed command for a while.
+    pub(super) account_restores: Arc<Semaphore>,
     pub(super) tasks: Arc<Tasks>,
     /// Ends the jobs and commands.
     pub(super) stopped: CancellationToken,
@@ -59,6 +61,7 @@ impl Backup {
             transferred: Arc::default(),
             snapshot_uploads: Arc::new(Semaphore::new(SNAPSHOT_UPLOADS_MAX)),
             log_uploads: Arc::new(Semaphore::new(LOG_UPLOADS_MAX)),
+            account_restores: Arc::new(Semaphore::new(1)),
             tasks: Arc::default(),
             stopped: CancellationToken::new(),
         }

@@ -92,7 +92,9 @@ fn show(reply: BackupReply, how: Listing) -> Result<Exit, Failure> {
         BackupReply::Listed(items) if how.json => json(&items),
         BackupReply::Listed(items) => {
             let head = ["GENERATION", "FROM", "UNTIL", "OBJECTS", "SIZE"].map(str::to_owned).to_vec();
-            print(&table(&std::iter::once(head).chain(items.into_iter().map(row)).collect::<Vec<_>>()))
+            let gaps = items.iter().flat_map(|item| &item.gaps);
+            let gaps: String = gaps.map(|gap| format!("gap from {} until {}\n", gap.from, gap.until)).collect();
+            print(&(table(&std::iter::once(head).chain(items.into_iter().map(row)).collect::<Vec<_>>()) + &gaps))
         }
         BackupReply::Verified(verified) => {
             if how.json { json(&verified) } else { print(&verdict(&verified)) }?;
@@ -102,7 +104,7 @@ fn show(reply: BackupReply, how: Listing) -> Result<Exit, Failure> {
     }
 }
 
-fn row(BackupItem { generation, from, until, size }: BackupItem) -> Vec<String> {
+fn row(BackupItem { generation, from, until, size, .. }: BackupItem) -> Vec<String> {
     let (from, until) = (from.unwrap_or_else(|| "incomplete".into()), until.unwrap_or_else(|| "-".into()));
     vec![generation.to_string(), from, until, size.objects.to_string(), HumanBytes(size.bytes).to_string()]
 }

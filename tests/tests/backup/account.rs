@@ -46,6 +46,23 @@ fn what_an_account_lacks_comes_back_once() {
 }
 
 #[test]
+fn restores_at_the_same_time_add_each_message_once() {
+    let shell = Shell::new(None);
+    let (_node, mut imap) = shell.start_live();
+    (0..20).for_each(|number| append(&mut imap, "INBOX", "", &letter(&number.to_string(), 40_000)));
+    let expected = content(&mut imap, "INBOX");
+    shell.run("live", "backup set target --key-file key").ok();
+    shell.save();
+    expunge(&mut imap, "INBOX", "1:*");
+    std::thread::scope(|scope| {
+        for _ in 0..3 {
+            scope.spawn(|| shell.run("live", &format!("restore target --account {ANN}")).ok());
+        }
+    });
+    assert_eq!(content(&mut imap, "INBOX"), expected);
+}
+
+#[test]
 fn a_single_node_repairs_bodies_from_its_backup() {
     let shell = Shell::new(None);
     let (_node, mut imap) = shell.start_live();

@@ -99,6 +99,29 @@ fn an_absent_target_stops_no_mail_and_loses_no_moment() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
+fn a_gap_is_listed_and_a_restore_into_it_is_incomplete() {
+    let shell = Shell::new(None);
+    let (_node, mut imap) = shell.start_live();
+    shell.run("live", "backup set target --key-file key").ok();
+    shell.save();
+    fs::rename(shell.path("target"), shell.path("unmounted")).unwrap();
+    append(&mut imap, "INBOX", "", &letter("first", 100));
+    let moment = chrono::Utc::now().to_rfc3339();
+    // More than a log keeps for a backup.
+    let filler = letter("filler", 30_000);
+    (0..11_000).for_each(|_| append(&mut imap, "INBOX", "", &filler));
+    let is_purged = || shell.json("live", "status")["log_entries"].as_u64().unwrap() < 10_000;
+    tests::cluster::wait_until("the log is given up", PATIENCE, is_purged);
+    fs::rename(shell.path("unmounted"), shell.path("target")).unwrap();
+    shell.save();
+    assert!(shell.run("live", "backup list").ok().contains("\ngap from "));
+    shell.fails("inside", &format!("{RESTORE} --at {moment}"), 1, "ann@example.org is in shard");
+    let end = shell.json("live", "backup list")[0]["gaps"][0]["until"].as_str().unwrap().to_owned();
+    assert_eq!(shell.json("after", &format!("{RESTORE} --at {end}"))["messages"], 11_001);
+}
+
+#[test]
 fn a_full_target_keeps_what_it_has() {
     let Some(disk) = Disk::mount(16) else { return };
     let (shell, target) = (Shell::new(None), disk.data().display().to_string());

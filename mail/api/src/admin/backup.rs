@@ -168,9 +168,20 @@ pub struct BackupItem {
     pub from: Option<String>,
     /// The last such moment.
     pub until: Option<String>,
+    /// The times in between that it restores only in part.
+    pub gaps: Vec<BackupGap>,
     /// What it takes in the target.
     #[serde(flatten)]
     pub size: BackupSize,
+}
+
+/// A time for which the backup lacks the log of some shard.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct BackupGap {
+    /// The last upload before it.
+    pub from: String,
+    /// The snapshot that ended it.
+    pub until: String,
 }
 
 /// Objects in a target.

@@ -20,8 +20,8 @@ mod verify;
 
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
 pub use backup::{
-    AccountRestore, BackupAccess, BackupCommand, BackupItem, BackupReply, BackupSize, BackupStatus, BackupTarget,
-    BackupVerified, RestoreOptions, RestoreReport,
+    AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
+    BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
 };
 pub use command::{AdminCommand, Page};
 pub use group::GroupItem;

@@ -125,14 +125,15 @@ fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize
     let (folder, objects) = &plan.folders[number];
     let mut filling = live.0.fill(account, ensure_folder(live, account, folder)?);
     let mut packs = PackReader::new(objects);
-    plan.each_message(number, |Message { flags, keywords, internal_date, .. }, location| {
+    let sent = plan.each_message(number, |Message { flags, keywords, internal_date, .. }, location| {
         // With `\Deleted` the next EXPUNGE would remove it again.
         let system = Flags(flags.0 & Flags::SYSTEM.0 & !Flags::DELETED.0);
         filling.start(FlagNames { system, keywords }, Some(internal_date), None)?;
         packs.read(location, |piece| Ok(Waiter::here().wait(filling.chunk(piece))?))?;
         live.wait(filling.end())
-    })?;
-    live.wait(filling.settle()).map(drop)
+    });
+    // Also after an error, so that the next restore sees all that this one added.
+    sent.and(live.wait(filling.settle()).map(drop))
 }
 
 fn ensure_folder(live: &Live<'_>, owner: &Account, folder: &Folder) -> Result<FolderId> {

@@ -95,7 +95,12 @@ impl RestorePoint {
             let stale = format!("{group} is restored as of {}", rfc3339_millis(replay.at));
             match self.findings.survive(ends_at_gap)? {
                 Some(false) => {}
-                Some(true) => self.findings.notes.add(format!("{stale}: the backup was interrupted after that")),
+                Some(true) if cutoff.at <= replay.at => {
+                    self.findings
+                        .notes
+                        .add(format!("the backup of {group} has a gap after {}", rfc3339_millis(replay.at)));
+                }
+                Some(true) => self.findings.problems.add(format!("{stale}: the backup has a gap after that")),
                 None => self.findings.problems.add(stale),
             }
             return Ok(replay);

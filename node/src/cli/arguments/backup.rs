@@ -112,7 +112,7 @@ pub struct RestoreArguments {
     /// With --account, only count what is missing
     #[arg(long, requires = "account")]
     pub dry_run: bool,
-    /// Restore what is readable of a damaged backup; the exit code is 1 if anything is lost
+    /// Restore what is readable of a damaged backup; the exit code is 1 if damage was met
     #[arg(long)]
     pub skip_damaged: bool,
     #[command(flatten)]
