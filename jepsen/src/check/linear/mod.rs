@@ -58,7 +58,18 @@ pub enum Answer {
 
 /// Searches for an order.
 pub fn check<M: Model>(model: &M, calls: &[Timed<M::Call>]) -> Answer {
-    Search::new(model, calls).run()
+    match Search::new(model, calls, usize::MAX).run() {
+        Answer::Undecided => with_few_unknown(model, calls),
+        answer => answer,
+    }
+}
+
+/// Each call of unknown end doubles the search, but few of them ever take effect. An order with few is a valid one;
+/// that there is none proves nothing.
+fn with_few_unknown<M: Model>(model: &M, calls: &[Timed<M::Call>]) -> Answer {
+    let unknown = calls.iter().filter(|call| call.to.is_none()).count();
+    let mut answers = (0..unknown).map(|allowed| Search::new(model, calls, allowed).run());
+    answers.find(|answer| !matches!(answer, Answer::Violated { .. })).unwrap_or(Answer::Undecided)
 }
 
 struct Search<'a, M: Model> {
@@ -73,10 +84,12 @@ struct Search<'a, M: Model> {
     remembered: usize,
     /// Known ends on the path.
     explained: usize,
+    /// Unknown ends that the path may have.
+    unknown_max: usize,
 }
 
 impl<'a, M: Model> Search<'a, M> {
-    fn new(model: &'a M, calls: &'a [Timed<M::Call>]) -> Self {
+    fn new(model: &'a M, calls: &'a [Timed<M::Call>], unknown_max: usize) -> Self {
         Search {
             model,
             calls,
@@ -87,6 +100,7 @@ impl<'a, M: Model> Search<'a, M> {
             memo: HashMap::new(),
             remembered: 0,
             explained: 0,
+            unknown_max,
         }
     }
 
@@ -123,6 +137,9 @@ impl<'a, M: Model> Search<'a, M> {
     /// Lets a call take effect now, when the model allows it and this is not known to lead nowhere.
     fn take(&mut self, number: usize) -> bool {
         let Some(call) = self.calls.get(number) else { return false };
+        if call.to.is_none() && self.path.len() - self.explained == self.unknown_max {
+            return false;
+        }
         let Some(state) = self.model.step(&self.state, &call.call) else { return false };
         self.taken.flip(number);
         if !self.is_new(&state) {
@@ -217,6 +234,17 @@ mod tests {
         assert_eq!(check(&Register, &never), Answer::Linearizable);
         let twice = [unknown(), timed(Call::Read(7), 2, 3), timed(Call::Read(0), 4, 5)];
         assert!(matches!(check(&Register, &twice), Answer::Violated { .. }));
+    }
+
+    #[test]
+    fn an_order_is_found_among_many_calls_of_unknown_end() {
+        let answer = |writes, [first, second]: [i64; 2]| {
+            let mut calls: Vec<_> = (1..=writes).map(|value| timed(Call::Write(value), 1, 0)).collect();
+            calls.extend([timed(Call::Read(first), 2, 3), timed(Call::Read(second), 4, 5)]);
+            with_few_unknown(&Register, &calls)
+        };
+        assert_eq!(answer(40, [0, 7]), Answer::Linearizable);
+        assert_eq!(answer(4, [3, 0]), Answer::Undecided);
     }
 
     #[test]
