@@ -13,12 +13,12 @@ fn check(summary: &Summary) {
 
 fuzz_target!(|bytes: &[u8]| {
     for read in [dmarc::read(bytes), tls::read(bytes), read_packed(bytes)] {
-        read.iter().flatten().for_each(check);
+        read.iter().for_each(check);
     }
     let mut scanner = Scanner::new();
     scanner.push(bytes);
     let read = read_mail(&mut &*bytes, &scanner.finish()).expect("memory is readable");
-    read.iter().for_each(check);
+    read.iter().flatten().for_each(check);
     let texts: Vec<Vec<u8>> = bytes.split(|octet| *octet == 0).map(<[u8]>::to_vec).collect();
     assert!(tls_destinations(&texts).len() <= DESTINATIONS_MAX);
     assert!(destinations(&String::from_utf8_lossy(bytes)).len() <= DESTINATIONS_MAX);
