@@ -111,14 +111,19 @@ fn a_gap_is_listed_and_a_restore_into_it_is_incomplete() {
     // More than a log keeps for a backup.
     let filler = letter("filler", 30_000);
     (0..11_000).for_each(|_| append(&mut imap, "INBOX", "", &filler));
-    let is_purged = || shell.json("live", "status")["log_entries"].as_u64().unwrap() < 10_000;
-    tests::cluster::wait_until("the log is given up", PATIENCE, is_purged);
+    let mut messages = 11_001;
+    // A log is compacted when it grows.
+    tests::cluster::wait_until("the log is given up", PATIENCE, || {
+        (0..50).for_each(|_| append(&mut imap, "INBOX", "", &filler));
+        messages += 50;
+        shell.json("live", "status")["log_entries"].as_u64().unwrap() < 10_000
+    });
     fs::rename(shell.path("unmounted"), shell.path("target")).unwrap();
     shell.save();
     assert!(shell.run("live", "backup list").ok().contains("\ngap from "));
     shell.fails("inside", &format!("{RESTORE} --at {moment}"), 1, "ann@example.org is in shard");
     let end = shell.json("live", "backup list")[0]["gaps"][0]["until"].as_str().unwrap().to_owned();
-    assert_eq!(shell.json("after", &format!("{RESTORE} --at {end}"))["messages"], 11_001);
+    assert_eq!(shell.json("after", &format!("{RESTORE} --at {end}"))["messages"], messages);
 }
 
 #[test]
