@@ -23,9 +23,12 @@ joined, killing, whole = (Path(name).stat().st_mtime for name in ("joined", "kil
 def is_expected(line):
     """While nodes join or one is away, which warnings come depends on the timing. No step may fail for a message even then."""
     _, stamp, level = line.split()[:3]
+    at = datetime.fromisoformat(stamp).timestamp()
+    # The restarted node has no quorum until it reaches its peers.
+    if "quorum lost" in line:
+        return killing <= at <= whole
     if level != "WARN" or "optional step failed" in line:
         return False
-    at = datetime.fromisoformat(stamp).timestamp()
     return at < joined or killing <= at <= whole or any(text in line for text in EXPECTED)
 
 
