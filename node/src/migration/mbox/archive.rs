@@ -132,7 +132,7 @@ impl Unpacker<'_> {
     fn add(&mut self, path: &[u8], mut member: impl Read, size: Option<u64>) -> io::Result<()> {
         let (mut file, head) = (self.unread(path, NOT_MBOX), read_head(&mut member)?);
         file.kind = Kind::of(file.name(), &head);
-        // A damaged folder of Thunderbird can only be told by its name.
+        // A damaged folder of Thunderbird can only be recognised by its name.
         let may_be_mail = !matches!(file.kind, Kind::Other | Kind::Archive) || extension(file.name()).is_empty();
         if (may_be_mail || file.name() == SUBSCRIPTIONS) && !is_other_takeout_data(&file.names) {
             let (mut whole, mut spool) = (head.as_slice().chain(member), &*self.spool);

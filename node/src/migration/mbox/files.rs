@@ -1,4 +1,4 @@
-//! Lists the files at a path, and tells mail from other files by name and first bytes.
+//! Lists the files at a path, and recognises mail files by name and first bytes.
 
 use super::super::names::decode_level;
 use super::super::report::Report;

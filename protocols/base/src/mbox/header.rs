@@ -14,7 +14,7 @@ use std::ops::Range;
 const UNIX: &[&str] = &["Status", "X-Status", "X-Keywords", "X-UID", "X-IMAP", "X-IMAPbase", "Content-Length"];
 const MOZILLA: &[&str] = &["X-Mozilla-Status", "X-Mozilla-Status2", "X-Mozilla-Keys"];
 const TAKEOUT: &[&str] = &["X-GM-THRID", "X-Gmail-Labels"];
-/// One of these tells a header from text with a colon.
+/// One of these distinguishes a header from text with a colon.
 const USUAL: &[&str] = &["From", "To", "Subject", "Date", "Received", "Message-ID", "Return-Path", "Content-Type"];
 
 /// Bits of `X-Mozilla-Status` and `X-Mozilla-Status2` (Thunderbird's `nsMsgMessageFlags`).
@@ -198,7 +198,7 @@ impl<'a> Header<'a> {
     }
 }
 
-/// Tells flags, also those that only some programs write, from a sender's field such as `X-Status: FAILED`.
+/// Distinguishes flags, including nonstandard ones, from a sender's field such as `X-Status: FAILED`.
 fn is_flag_letters(value: &[u8]) -> bool {
     value.trim_ascii().iter().all(|letter| b"ROAFTDNUGCQS$ ".contains(letter))
 }

@@ -271,7 +271,7 @@ proptest! {
                 expected.push(lines.fold(format!("To: {number}\r\n\r\n"), |text, line| text + line + "\r\n"));
             }
             prop_assert_eq!(&read_as(&file, Some(dialect), step).0, &expected, "{:?}", dialect);
-            // Without being told the dialect, it is right or says that it may not be.
+            // With an inferred dialect, the result is correct or reported as ambiguous.
             let (found, entries) = read_as(&file, None, step);
             prop_assert_eq!(found.len(), expected.len(), "{:?}", dialect);
             for (at, entry) in entries.iter().enumerate() {

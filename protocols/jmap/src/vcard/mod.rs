@@ -52,7 +52,7 @@ pub struct Entry {
 /// What the report of an import says about a card. Texts come from the file.
 #[derive(Debug, Default)]
 pub struct Remarks {
-    /// Whom it is about; may be empty.
+    /// The contact's name; may be empty.
     pub name: String,
     /// Its properties that are invalid or too large.
     pub dropped: Vec<String>,

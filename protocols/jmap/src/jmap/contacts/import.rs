@@ -67,7 +67,7 @@ pub struct Incomplete {
 pub struct Failure {
     /// Its place in the file, counted from 1.
     pub card: usize,
-    /// Whom it is about; may be empty.
+    /// The contact's name; may be empty.
     pub name: String,
     /// [`Unreadable::code`], or the type of a SetError (RFC 8620 section 5.3).
     pub error: String,
