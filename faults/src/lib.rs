@@ -67,10 +67,16 @@ pub enum Fault {
     ChecksumsIgnored = 27,
     /// A segment of the backup is written although its pack was not.
     BackupIgnoresError = 28,
+    /// Settings are swapped whatever their values are by now (I3).
+    SwapUnconditional = 29,
+    /// Each attempt to send an alert has a new message id (I8).
+    AlertIdRandom = 30,
+    /// The old address of a renamed account leads nowhere.
+    RenameDropsAddress = 31,
 }
 
 /// All of them.
-pub const ALL: [Fault; 28] = [
+pub const ALL: [Fault; 31] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -99,6 +105,9 @@ pub const ALL: [Fault; 28] = [
     Fault::DamageServed,
     Fault::ChecksumsIgnored,
     Fault::BackupIgnoresError,
+    Fault::SwapUnconditional,
+    Fault::AlertIdRandom,
+    Fault::RenameDropsAddress,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -152,6 +161,9 @@ impl Fault {
             Fault::DamageServed => "damage-served",
             Fault::ChecksumsIgnored => "checksums-ignored",
             Fault::BackupIgnoresError => "backup-ignores-error",
+            Fault::SwapUnconditional => "swap-unconditional",
+            Fault::AlertIdRandom => "alert-id-random",
+            Fault::RenameDropsAddress => "rename-drops-address",
         }
     }
 

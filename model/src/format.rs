@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 13;
+pub const FORMAT: u32 = 14;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,6 +68,18 @@ pub enum Feature {
     Resync,
     /// Backup while the cluster runs.
     Backup,
+    /// Compare-and-swap of settings, and what is kept that way: the cluster's configuration, certificates and alerts.
+    SettingSwaps,
+    /// Links that let a user choose a password.
+    PasswordLinks,
+    /// An account's address and display name can change.
+    Rename,
+    /// Forwarding of accounts.
+    Forwarding,
+    /// Single members of aliases, and restrictions on who may write to them.
+    Lists,
+    /// Domains that have the addresses of another.
+    DomainAliases,
 }
 
 impl Feature {
@@ -87,6 +99,7 @@ impl Feature {
             UnfilteredDelivery => 11,
             SendAs | FoundingFormat => 12,
             Scrub | Undelete | Resync | Backup => 13,
+            SettingSwaps | PasswordLinks | Rename | Forwarding | Lists | DomainAliases => 14,
         }
     }
 

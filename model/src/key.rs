@@ -34,7 +34,7 @@
 //! | `j` | retained id | whose |
 //! | `b` | | log index of the latest urgent erasure |
 //! | `v` | | the shard's latest recovery |
-//! | `d` `a` `i` `e` `f` `h` `k` `l` `n` `g` `o` `t` `r` `s` `c` | see [`crate::directory::row`] | directory rows |
+//! | the other lower-case letters | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
 use crate::mailbox_ids::{EmailId, Kind, Location, ThreadId, ThreadKey};

@@ -154,3 +154,7 @@ pub const PASSWORD_HASH_BYTES_MAX: usize = 512;
 pub const SCRAM_SALT_BYTES_MAX: usize = 64;
 /// The name of a group of accounts in bytes: a word that people type.
 pub const GROUP_NAME_BYTES_MAX: usize = 64;
+/// Settings that one entry swaps: a whole configuration fits.
+pub const SETTINGS_PER_ENTRY_MAX: usize = 256;
+/// The value of a swapped setting in bytes: a certificate chain fits, or some thousand routes.
+pub const SETTING_BYTES_MAX: usize = 256 * 1024;

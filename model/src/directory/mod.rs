@@ -1,14 +1,21 @@
 //! The directory group: domains, accounts, credentials, aliases, nodes and settings. Every node holds all of it.
 
 pub mod access;
+pub mod aliases;
+pub mod domain_aliases;
+pub mod forward;
 pub mod groups;
 pub mod import;
 pub mod members;
+pub mod password_link;
 pub mod quota;
 pub mod recovery;
+pub mod rename;
+mod resolution;
 pub mod row;
 pub mod send_as;
 pub mod sending;
+pub mod settings;
 pub mod shared;
 pub mod undelete;
 pub mod view;
@@ -16,14 +23,14 @@ pub mod view;
 use crate::codec;
 use crate::format::Feature;
 use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
-use crate::limits::{ADDRESS_BYTES_MAX, ALIAS_TARGETS_MAX, DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX, SHARDS};
+use crate::limits::{ADDRESS_BYTES_MAX, DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX, SHARDS};
 use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use access::AccessCommand;
 use import::NewAccount;
 use members::MemberCommand;
-use row::{AccountRow, AliasRow, Credentials, DomainRow, NodeNames, SettingValue};
+use row::{AccountRow, Credentials, DomainRow, NodeNames, SettingValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -165,6 +172,78 @@ pub enum DirectoryCommand {
         /// Its id.
         account: AccountId,
     },
+    /// Changes settings, all or none. Refused as stale when one is not as expected.
+    SwapSettings {
+        /// At most [`crate::limits::SETTINGS_PER_ENTRY_MAX`].
+        swaps: Vec<settings::Swap>,
+    },
+    /// Replaces or (with `None`) revokes the [`password_link`] of an account.
+    SetPasswordLink {
+        /// Whose.
+        account: AccountId,
+        /// The new link.
+        link: Option<password_link::PasswordLink>,
+    },
+    /// As [`DirectoryCommand::SetCredentials`], if the account is enabled and its link is valid.
+    RedeemPasswordLink {
+        /// Whose.
+        account: AccountId,
+        /// The hash of the secret that was shown.
+        hash: [u8; 32],
+        /// The new password in derived form.
+        credentials: Credentials,
+    },
+    /// Gives an account a new address, and makes the old one an alias for it.
+    RenameAccount {
+        /// The account.
+        old: String,
+        /// A free address, or an alias for this account alone.
+        new: String,
+    },
+    /// Replaces the former address of a renamed account by its current one, in one row.
+    UpdateReferrer {
+        /// The row.
+        referrer: rename::Referrer,
+        /// The former address.
+        old: String,
+    },
+    /// Sets the name of an account's owner.
+    SetDisplayName {
+        /// Whose.
+        account: AccountId,
+        /// Empty for none.
+        name: String,
+    },
+    /// Forwards the mail of an account, or (with `None`) stops that.
+    SetForward {
+        /// Whose.
+        account: AccountId,
+        /// Where to.
+        forward: Option<forward::Forward>,
+    },
+    /// Changes some targets of an alias, all or nothing. At least one must remain.
+    ChangeMembers {
+        /// The alias.
+        address: String,
+        /// Targets to add; one that it has is no error.
+        add: Vec<String>,
+        /// Targets to remove; refused as stale when it lacks one.
+        remove: Vec<String>,
+    },
+    /// Says who may write to an alias.
+    RestrictAlias {
+        /// The alias.
+        address: String,
+        /// `None` for anyone.
+        senders: Option<aliases::Senders>,
+    },
+    /// Makes a local domain an alias of another, or (with `None`) independent again.
+    SetDomainAlias {
+        /// The alias.
+        domain: String,
+        /// The domain whose addresses it gets.
+        target: Option<String>,
+    },
 }
 
 impl DirectoryCommand {
@@ -182,6 +261,12 @@ impl DirectoryCommand {
             SendAs { .. } | ImportAccountsWithSendAs { .. } => Some(Feature::SendAs),
             SkipAccountIds => Some(Feature::Resync),
             RetireAccount { .. } | ForgetRetired { .. } => Some(Feature::Undelete),
+            SwapSettings { .. } => Some(Feature::SettingSwaps),
+            SetPasswordLink { .. } | RedeemPasswordLink { .. } => Some(Feature::PasswordLinks),
+            RenameAccount { .. } | UpdateReferrer { .. } | SetDisplayName { .. } => Some(Feature::Rename),
+            SetForward { .. } => Some(Feature::Forwarding),
+            ChangeMembers { .. } | RestrictAlias { .. } => Some(Feature::Lists),
+            SetDomainAlias { .. } => Some(Feature::DomainAliases),
         }
     }
 }
@@ -206,10 +291,10 @@ pub fn apply(
         RetireAccount { address } => undelete::retire(txn, now, address)?,
         ForgetRetired { address, account } => undelete::forget(txn, address, *account),
         SkipAccountIds => recovery::skip_account_ids(txn, now)?,
-        SetAlias { address, targets } => set_alias(txn, address, targets)?,
-        RemoveAlias { address } => remove_alias(txn, address)?,
+        SetAlias { address, targets } => aliases::set(txn, address, targets)?,
+        RemoveAlias { address } => aliases::remove(txn, address)?,
         SetNode { node, row } => set_node(txn, *node, row)?,
-        SetSetting { name, value } => set_setting(txn, name, value.as_ref()),
+        SetSetting { name, value } => settings::set(txn, name, value.as_ref()),
         Members(command) => members::apply(txn, now, command)?,
         ImportAccounts { accounts } => import::import(txn, now, accounts.iter().map(|new| (new, None)), true)?,
         ReplaceHash { address, expected, credentials } => import::replace_hash(txn, address, expected, credentials)?,
@@ -220,6 +305,18 @@ pub fn apply(
         ImportAccountsWithSendAs { accounts, enabled } => {
             import::import(txn, now, accounts.iter().map(|(new, grants)| (new, Some(grants))), *enabled)?
         }
+        SwapSettings { swaps } => settings::swap(txn, swaps)?,
+        SetPasswordLink { account, link } => password_link::set(txn, *account, link.as_ref())?,
+        RedeemPasswordLink { account, hash, credentials } => {
+            password_link::redeem(txn, now, *account, hash, credentials)?
+        }
+        RenameAccount { old, new } => rename::set_address(txn, old, new)?,
+        UpdateReferrer { referrer, old } => rename::update_referrer(txn, referrer, old)?,
+        SetDisplayName { account, name } => rename::set_display_name(txn, *account, name)?,
+        SetForward { account, forward } => forward::set(txn, *account, forward.as_ref())?,
+        ChangeMembers { address, add, remove } => aliases::change_members(txn, address, add, remove)?,
+        RestrictAlias { address, senders } => aliases::restrict(txn, address, senders.as_ref())?,
+        SetDomainAlias { domain, target } => domain_aliases::set(txn, domain, target.as_deref())?,
     };
     if !matches!(reply, Reply::Refused(_)) {
         outcome.changes.push(Change::Directory);
@@ -229,6 +326,14 @@ pub fn apply(
 
 fn put<T: Serialize>(txn: &mut dyn Txn, key: &[u8], row: &T) -> Reply {
     txn.put(key, &codec::encode(row));
+    Reply::Done
+}
+
+fn put_or_delete<T: Serialize>(txn: &mut dyn Txn, key: &[u8], row: Option<T>) -> Reply {
+    match row {
+        Some(row) => txn.put(key, &codec::encode(&row)),
+        None => txn.delete(key),
+    }
     Reply::Done
 }
 
@@ -254,10 +359,11 @@ fn remove_domain(txn: &mut dyn Txn, name: &str) -> Result<Reply, ReadError> {
     if view::domain(txn, name)?.is_none() {
         return refused(Refusal::NotFound);
     }
-    if view::domain_in_use(txn, name)? {
+    if view::domain_in_use(txn, name)? || !domain_aliases::of(txn, name)?.is_empty() {
         return refused(Refusal::Cannot);
     }
     txn.delete(&row::key::domain(name));
+    txn.delete(&row::key::domain_alias(name));
     Ok(Reply::Done)
 }
 
@@ -339,6 +445,7 @@ fn set_credentials(txn: &mut dyn Txn, address: &str, credentials: &Credentials) 
     // Before format 6 there are none.
     access::remove_sessions(txn, account)?;
     txn.delete(&row::key::sha1_keys(account));
+    txn.delete(&row::key::password_link(account));
     Ok(Reply::Done)
 }
 
@@ -354,45 +461,10 @@ fn remove_account(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadError> 
     txn.delete(&row::key::address(address));
     txn.delete(&row::key::account(account));
     txn.delete(&row::key::send_as(account));
+    txn.delete(&row::key::forward(account));
+    txn.delete(&row::key::password_link(account));
     access::remove_all(txn, account)?;
     Ok(Reply::Account(account))
-}
-
-fn set_alias(txn: &mut dyn Txn, address: &str, targets: &[String]) -> Result<Reply, ReadError> {
-    if !is_address(address) || targets.is_empty() || !targets.iter().all(|target| is_address(target)) {
-        return refused(Refusal::Invalid);
-    }
-    if targets.len() > ALIAS_TARGETS_MAX || is_over_bounds(txn, address)? {
-        return refused(Refusal::Limit);
-    }
-    for target in targets {
-        if is_over_bounds(txn, target)? {
-            return refused(Refusal::Limit);
-        }
-    }
-    if view::domain(txn, domain_of(address))?.is_none() {
-        return refused(Refusal::NotFound);
-    }
-    if view::account_id(txn, address)?.is_some() {
-        return refused(Refusal::Exists);
-    }
-    Ok(put(txn, &row::key::alias(address), &AliasRow { targets: targets.to_vec() }))
-}
-
-fn remove_alias(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadError> {
-    if view::alias(txn, address)?.is_none() {
-        return refused(Refusal::NotFound);
-    }
-    txn.delete(&row::key::alias(address));
-    Ok(Reply::Done)
-}
-
-fn set_setting(txn: &mut dyn Txn, name: &str, value: Option<&SettingValue>) -> Reply {
-    match value {
-        Some(SettingValue(value)) => txn.put(&row::key::setting(name), value.as_bytes()),
-        None => txn.delete(&row::key::setting(name)),
-    }
-    Reply::Done
 }
 
 fn is_address(text: &str) -> bool {

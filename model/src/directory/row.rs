@@ -354,6 +354,36 @@ pub mod key {
         by_domain(b'l', address)
     }
 
+    /// `p`: who may write to an alias.
+    pub fn list_senders(address: &str) -> Vec<u8> {
+        by_domain(b'p', address)
+    }
+
+    /// `m`: the account whose address an alias once was.
+    pub fn former_address(address: &str) -> Vec<u8> {
+        by_domain(b'm', address)
+    }
+
+    /// `w`: an account's forwarding.
+    pub fn forward(account: AccountId) -> Vec<u8> {
+        Key::table(b'w').number(account.0).done()
+    }
+
+    /// `w`: the prefix of all forwardings.
+    pub fn forwards() -> Vec<u8> {
+        Key::table(b'w').done()
+    }
+
+    /// `x`: the domain of which this one is an alias.
+    pub fn domain_alias(name: &str) -> Vec<u8> {
+        Key::table(b'x').bytes(name.as_bytes()).done()
+    }
+
+    /// `z`: an account's password link.
+    pub fn password_link(account: AccountId) -> Vec<u8> {
+        Key::table(b'z').number(account.0).done()
+    }
+
     /// `n`: a node.
     pub fn node(node: NodeId) -> Vec<u8> {
         Key::table(b'n').number(node.0).done()

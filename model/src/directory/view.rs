@@ -1,23 +1,23 @@
 //! Reading the directory: who lives where, and where an address leads.
 
-use super::domain_of;
+pub use super::resolution::{Expansion, NoTarget, Target, expand, resolve, split_subaddress, with_subaddress};
+
 use super::recovery::FORMAT_COUNTER;
 use super::row::{AccountRow, AliasRow, DomainRow, GroupRow, NodeRow, RecoveryRow, TokenId, TokenRow, key};
 use crate::codec;
 use crate::format::Feature;
 use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
 use crate::key::{Key, number_at};
-use crate::limits::ALIAS_DEPTH_MAX;
 use crate::txn::{Read, ReadError, prefix_end, scan_prefix};
 use serde::de::DeserializeOwned;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-fn read<T: DeserializeOwned>(from: &dyn Read, key: &[u8]) -> Result<Option<T>, ReadError> {
+pub(super) fn read<T: DeserializeOwned>(from: &dyn Read, key: &[u8]) -> Result<Option<T>, ReadError> {
     from.get(key)?.map(|value| codec::decode(&value)).transpose()
 }
 
-fn read_all<T: DeserializeOwned>(from: &dyn Read, prefix: &[u8]) -> Result<Vec<(Vec<u8>, T)>, ReadError> {
+pub(super) fn read_all<T: DeserializeOwned>(from: &dyn Read, prefix: &[u8]) -> Result<Vec<(Vec<u8>, T)>, ReadError> {
     read_all_with(from, prefix, codec::decode)
 }
 
@@ -274,99 +274,4 @@ pub fn accounts_that_lost_mail(from: &dyn Read) -> Result<Vec<(String, UnixMilli
 /// A cluster-wide setting.
 pub fn setting(from: &dyn Read, name: &str) -> Result<Option<String>, ReadError> {
     Ok(from.get(&key::setting(name))?.map(|value| String::from_utf8_lossy(&value).into_owned()))
-}
-
-/// Where mail for an address goes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Target {
-    /// A local mailbox, and the folder its sub-address names.
-    Account {
-        /// Whose.
-        account: AccountId,
-        /// The account's own address.
-        address: String,
-        /// From `user+folder@`.
-        folder: Option<String>,
-    },
-    /// An address outside, reached through an alias or catch-all.
-    Outside(String),
-}
-
-/// Why an address leads nowhere.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NoTarget {
-    /// The domain is not local.
-    NotLocal,
-    /// The domain is local, the address is unknown.
-    Unknown,
-    /// Aliases lead in a circle or too deep.
-    Loop,
-}
-
-/// Resolves a normalised address: exact account or alias, then without `+folder`, then the domain's catch-all.
-/// Targets are unique and sorted.
-pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
-    let mut targets = BTreeSet::new();
-    let found = resolve_into(from, address, 0, &mut targets)?;
-    Ok(match found {
-        Err(reason) if targets.is_empty() => Err(reason),
-        _ => Ok(targets.into_iter().collect()),
-    })
-}
-
-fn resolve_into(
-    from: &dyn Read,
-    address: &str,
-    depth: usize,
-    targets: &mut BTreeSet<Target>,
-) -> Result<Result<(), NoTarget>, ReadError> {
-    if depth > ALIAS_DEPTH_MAX {
-        return Ok(Err(NoTarget::Loop));
-    }
-    let Some(domain) = domain(from, domain_of(address))? else {
-        if depth == 0 {
-            return Ok(Err(NoTarget::NotLocal));
-        }
-        targets.insert(Target::Outside(address.to_owned()));
-        return Ok(Ok(()));
-    };
-    let (plain, folder) = split_subaddress(address);
-    for (address, folder) in [(address, None), (plain.as_str(), folder)] {
-        if let Some(account) = account_id(from, address)? {
-            targets.insert(Target::Account { account, address: address.to_owned(), folder: folder.map(str::to_owned) });
-            return Ok(Ok(()));
-        }
-        if let Some(alias) = alias(from, address)? {
-            return follow(from, &alias.targets, depth, targets);
-        }
-    }
-    match domain.catch_all {
-        Some(target) if target != address => follow(from, &[target], depth, targets),
-        _ => Ok(Err(NoTarget::Unknown)),
-    }
-}
-
-fn follow(
-    from: &dyn Read,
-    next: &[String],
-    depth: usize,
-    targets: &mut BTreeSet<Target>,
-) -> Result<Result<(), NoTarget>, ReadError> {
-    let mut result = Err(NoTarget::Unknown);
-    for address in next {
-        let one = resolve_into(from, address, depth + 1, targets)?;
-        result = result.or(one);
-    }
-    Ok(result)
-}
-
-/// `user+folder@domain` as `user@domain` and `folder`.
-pub(super) fn split_subaddress(address: &str) -> (String, Option<&str>) {
-    let (local, domain) = address.rsplit_once('@').unwrap_or((address, ""));
-    match local.split_once('+') {
-        Some((user, folder)) if !user.is_empty() => {
-            (format!("{user}@{domain}"), Some(folder).filter(|folder| !folder.is_empty()))
-        }
-        _ => (address.to_owned(), None),
-    }
 }

@@ -1,0 +1,120 @@
+//! New names for an account: its address and its display name. Mail, credentials and rights go by the account's id.
+
+use super::row::{AliasRow, key};
+use super::view::split_subaddress;
+use super::{aliases, domain_of, forward, is_address, is_within_bounds, put, refused, view};
+use crate::ids::AccountId;
+use crate::limits::ACCOUNT_NAME_BYTES_MAX;
+use crate::reply::{Refusal, Reply};
+use crate::txn::{Read, ReadError, Txn};
+use faults::Fault;
+use serde::{Deserialize, Serialize};
+
+/// A row that can name an account by its address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Referrer {
+    /// The members and senders of an alias.
+    Alias(String),
+    /// The catch-all address of a domain.
+    CatchAll(String),
+    /// The forwarding of an account.
+    Forward(AccountId),
+}
+
+/// The account that had this address before a rename made it an alias.
+pub fn former_owner(from: &dyn Read, address: &str) -> Result<Option<AccountId>, ReadError> {
+    view::read(from, &key::former_address(address))
+}
+
+/// Whether `target` is `address` or one of its sub-addresses. A name with `+` may be an account or alias itself.
+pub fn refers_to(from: &dyn Read, target: &str, address: &str) -> Result<bool, ReadError> {
+    Ok(target == address
+        || split_subaddress(target).0 == address
+            && view::account_id(from, target)?.is_none()
+            && view::alias(from, target)?.is_none())
+}
+
+pub(super) fn set_address(txn: &mut dyn Txn, old: &str, new: &str) -> Result<Reply, ReadError> {
+    let Some((account, mut row)) = view::account_by_address(txn, old)? else { return refused(Refusal::NoAccount) };
+    if !is_address(new) || !is_within_bounds(new) {
+        return refused(Refusal::Invalid);
+    }
+    if view::domain(txn, domain_of(new))?.is_none() {
+        return refused(Refusal::NotFound);
+    }
+    if view::account_id(txn, new)?.is_some() || view::alias(txn, new)?.is_some_and(|alias| alias.targets != [old]) {
+        return refused(Refusal::Exists);
+    }
+    aliases::remove(txn, new)?;
+    row.address = new.to_owned();
+    txn.put(&key::account(account), &row.encode());
+    txn.put(&key::address(new), &account.0.to_be_bytes());
+    txn.delete(&key::address(old));
+    if !faults::planted(Fault::RenameDropsAddress) {
+        put(txn, &key::alias(old), &AliasRow { targets: vec![row.address] });
+    }
+    Ok(put(txn, &key::former_address(old), &account))
+}
+
+/// Does nothing unless `old` is still an alias for its former owner alone, so it never changes who gets a message.
+pub(super) fn update_referrer(txn: &mut dyn Txn, referrer: &Referrer, old: &str) -> Result<Reply, ReadError> {
+    let owner = former_owner(txn, old)?.map(|account| view::account(txn, account)).transpose()?.flatten();
+    let Some(new) = owner.map(|row| row.address) else { return refused(Refusal::Stale) };
+    if view::alias(txn, old)?.is_none_or(|alias| alias.targets != [new.as_str()]) {
+        return refused(Refusal::Stale);
+    }
+    let renamed = (old, new.as_str());
+    match referrer {
+        Referrer::Alias(address) => {
+            if let Some(mut row) = view::alias(txn, address)? {
+                row.targets = replace(txn, row.targets, renamed)?;
+                put(txn, &key::alias(address), &row);
+            }
+            if let Some(mut senders) = aliases::senders(txn, address)? {
+                senders.listed = replace(txn, senders.listed, renamed)?.into_iter().collect();
+                put(txn, &key::list_senders(address), &senders);
+            }
+        }
+        Referrer::CatchAll(domain) => {
+            if let Some(mut row) = view::domain(txn, domain)? {
+                row.catch_all = replace(txn, row.catch_all, renamed)?.pop();
+                put(txn, &key::domain(domain), &row);
+            }
+        }
+        Referrer::Forward(account) => {
+            if let Some(mut row) = forward::of(txn, *account)? {
+                row.targets = replace(txn, row.targets, renamed)?;
+                put(txn, &key::forward(*account), &row);
+            }
+        }
+    }
+    Ok(Reply::Done)
+}
+
+fn replace(
+    from: &dyn Read,
+    addresses: impl IntoIterator<Item = String>,
+    (old, new): (&str, &str),
+) -> Result<Vec<String>, ReadError> {
+    let mut replaced = Vec::new();
+    for mut address in addresses {
+        if refers_to(from, &address, old)? {
+            let folder = split_subaddress(&address).1.filter(|_| address != old);
+            address = view::with_subaddress(new, folder).unwrap_or(address);
+        }
+        if !replaced.contains(&address) {
+            replaced.push(address);
+        }
+    }
+    Ok(replaced)
+}
+
+pub(super) fn set_display_name(txn: &mut dyn Txn, account: AccountId, name: &str) -> Result<Reply, ReadError> {
+    let Some(mut row) = view::account(txn, account)? else { return refused(Refusal::NoAccount) };
+    if name.len() > ACCOUNT_NAME_BYTES_MAX {
+        return refused(Refusal::Limit);
+    }
+    name.clone_into(&mut row.name);
+    txn.put(&key::account(account), &row.encode());
+    Ok(Reply::Done)
+}

@@ -1,0 +1,196 @@
+//! Follows an address through aliases, domain aliases, catch-all addresses and forwarding.
+
+use super::{aliases, domain_aliases, domain_of, forward, is_within_bounds, rename, view};
+use crate::ids::AccountId;
+use crate::limits::ALIAS_DEPTH_MAX;
+use crate::txn::{Read, ReadError};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Where mail for an address goes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Target {
+    /// A local mailbox, and the folder its sub-address names.
+    Account {
+        /// Whose.
+        account: AccountId,
+        /// The account's own address.
+        address: String,
+        /// From `user+folder@`.
+        folder: Option<String>,
+    },
+    /// An address outside, reached through an alias or catch-all.
+    Outside(String),
+}
+
+/// Why an address leads nowhere.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoTarget {
+    /// The domain is not local.
+    NotLocal,
+    /// The domain is local, the address is unknown.
+    Unknown,
+    /// Aliases lead in a circle or too deep.
+    Loop,
+}
+
+/// What becomes of a new message for an address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Expansion {
+    /// Unique and sorted, at least one.
+    pub targets: Vec<Target>,
+    /// The restricted lists that must admit the sender. One that is reached through another of them, or by forwarding,
+    /// is not among them.
+    pub restricted: BTreeSet<String>,
+}
+
+/// Whom a normalised address stands for: the exact account or alias, then the one without `+folder`, then the same in
+/// the domain of which this one is an alias, then the catch-all. Targets are unique and sorted. Forwarding is ignored:
+/// it gives nobody a claim to the address.
+pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
+    Ok(Walk::run(from, address, false)?.map(|expansion| expansion.targets))
+}
+
+/// As [`resolve`], for a message that is being accepted: with forwarding and restrictions.
+pub fn expand(from: &dyn Read, address: &str) -> Result<Result<Expansion, NoTarget>, ReadError> {
+    Walk::run(from, address, true)
+}
+
+type Reached = Result<(), NoTarget>;
+
+struct Walk<'a> {
+    from: &'a dyn Read,
+    forwards: bool,
+    targets: BTreeSet<Target>,
+    restricted: BTreeSet<String>,
+    /// The accounts whose forwarding is being followed.
+    forwarding: Vec<AccountId>,
+    /// Without it, lists that contain each other would take exponential time.
+    visited: BTreeMap<(String, Step), Reached>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Step {
+    depth: usize,
+    /// Whether restrictions no longer apply.
+    is_admitted: bool,
+}
+
+impl Walk<'_> {
+    fn run(from: &dyn Read, address: &str, forwards: bool) -> Result<Result<Expansion, NoTarget>, ReadError> {
+        let (targets, restricted, forwarding, visited) = Default::default();
+        let mut walk = Walk { from, forwards, targets, restricted, forwarding, visited };
+        let reached = walk.visit(address, Step { depth: 0, is_admitted: !forwards })?;
+        Ok(reached.map(|()| Expansion { targets: Vec::from_iter(walk.targets), restricted: walk.restricted }))
+    }
+
+    fn visit(&mut self, address: &str, step: Step) -> Result<Reached, ReadError> {
+        if step.depth > ALIAS_DEPTH_MAX {
+            return Ok(Err(NoTarget::Loop));
+        }
+        let name = domain_of(address);
+        let Some(domain) = view::domain(self.from, name)? else {
+            if step.depth == 0 {
+                return Ok(Err(NoTarget::NotLocal));
+            }
+            self.targets.insert(Target::Outside(address.to_owned()));
+            return Ok(Ok(()));
+        };
+        if let Some(reached) = self.visit_named(address, step)? {
+            return Ok(reached);
+        }
+        let mut catch_all = domain.catch_all;
+        if let Some(main) = domain_aliases::target(self.from, name)? {
+            let there = format!("{}{main}", address.strip_suffix(name).unwrap_or(address));
+            if let Some(reached) = self.visit_named(&there, step)? {
+                return Ok(reached);
+            }
+            catch_all = catch_all.or(view::domain(self.from, &main)?.and_then(|main| main.catch_all));
+        }
+        match catch_all {
+            Some(target) if target != address => self.follow(vec![target], step),
+            _ => Ok(Err(NoTarget::Unknown)),
+        }
+    }
+
+    /// `None` when the address is neither an account nor an alias.
+    fn visit_named(&mut self, address: &str, step: Step) -> Result<Option<Reached>, ReadError> {
+        let (plain, folder) = split_subaddress(address);
+        for (address, folder) in [(address, None), (plain.as_str(), folder)] {
+            if let Some(account) = view::account_id(self.from, address)? {
+                if !self.forward(account, step)? {
+                    let (address, folder) = (address.to_owned(), folder.map(str::to_owned));
+                    self.targets.insert(Target::Account { account, address, folder });
+                }
+                return Ok(Some(Ok(())));
+            }
+            if let Some(alias) = view::alias(self.from, address)? {
+                return self.visit_alias(address, folder, alias.targets, step).map(Some);
+            }
+        }
+        Ok(None)
+    }
+
+    fn visit_alias(
+        &mut self,
+        address: &str,
+        folder: Option<&str>,
+        mut targets: Vec<String>,
+        mut step: Step,
+    ) -> Result<Reached, ReadError> {
+        if !step.is_admitted && aliases::senders(self.from, address)?.is_some() {
+            self.restricted.insert(address.to_owned());
+            step.is_admitted = true;
+        }
+        // A renamed account keeps the sub-addresses that it has given out.
+        if let (Some(_), [target]) = (folder, targets.as_mut_slice())
+            && let Some(owner) = rename::former_owner(self.from, address)?
+            && view::account_id(self.from, target)? == Some(owner)
+            && let Some(with_folder) = with_subaddress(target, folder)
+            && rename::refers_to(self.from, &with_folder, target)?
+        {
+            *target = with_folder;
+        }
+        self.follow(targets, step)
+    }
+
+    /// Whether the mail goes elsewhere instead. It stays if forwarding leads nowhere, or back to the account.
+    fn forward(&mut self, account: AccountId, step: Step) -> Result<bool, ReadError> {
+        if !self.forwards || self.forwarding.contains(&account) {
+            return Ok(false);
+        }
+        let Some(forward) = forward::of(self.from, account)? else { return Ok(false) };
+        self.forwarding.push(account);
+        let reached = self.follow(forward.targets, Step { is_admitted: true, ..step })?;
+        self.forwarding.pop();
+        Ok(reached.is_ok() && !forward.keeps_copy)
+    }
+
+    fn follow(&mut self, next: Vec<String>, step: Step) -> Result<Reached, ReadError> {
+        let (step, mut result) = (Step { depth: step.depth + 1, ..step }, Err(NoTarget::Unknown));
+        for address in next {
+            let key = (address, step);
+            let reached = self.visited.get(&key).copied().map_or_else(|| self.visit(&key.0, step), Ok)?;
+            self.visited.insert(key, reached);
+            result = result.or(reached);
+        }
+        Ok(result)
+    }
+}
+
+/// `user+folder@domain` as `user@domain` and `folder`.
+pub fn split_subaddress(address: &str) -> (String, Option<&str>) {
+    let (local, domain) = address.rsplit_once('@').unwrap_or((address, ""));
+    match local.split_once('+') {
+        Some((user, folder)) if !user.is_empty() => {
+            (format!("{user}@{domain}"), Some(folder).filter(|folder| !folder.is_empty()))
+        }
+        _ => (address.to_owned(), None),
+    }
+}
+
+/// The reverse of [`split_subaddress`]; `None` when the address cannot have this sub-address.
+pub fn with_subaddress(address: &str, folder: Option<&str>) -> Option<String> {
+    let Some(folder) = folder else { return Some(address.to_owned()) };
+    let (user, domain) = address.rsplit_once('@').filter(|(user, _)| !user.contains('+'))?;
+    Some(format!("{user}+{folder}@{domain}")).filter(|address| is_within_bounds(address))
+}
