@@ -8,6 +8,7 @@ pub mod logins;
 pub mod push;
 pub mod queue;
 pub mod reports;
+pub mod settings;
 pub mod snooze;
 pub mod undelete;
 
@@ -110,7 +111,7 @@ pub const SIEVE_FAILURE_TEXT_BYTES_MAX: usize = 1_000;
 
 // Messages in.
 
-/// A message in bytes, announced by SIZE (RFC 1870): a 50 MB attachment in base64 fits.
+/// A message in bytes, unless `message-size` is lower: a 50 MB attachment in base64 fits.
 pub const MESSAGE_BYTES_MAX: u64 = 80 * 1024 * 1024;
 /// Bytes of small bodies inside one APPEND entry; the messages of a MULTIAPPEND beyond it go to staging, so that the
 /// entry stays below what a log entry may have.

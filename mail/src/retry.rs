@@ -2,6 +2,7 @@
 
 use crate::limits::queue::{DELAY_TOLD_AFTER_MS, QUEUE_LIFETIME_MS, RETRY_FIRST_MS, RETRY_LONGEST_MS, RETRY_SOON_MS};
 use model::{MessageId, UnixMillis};
+use std::sync::Arc;
 
 /// The waits of the queue, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,6 +17,24 @@ pub struct Retry {
     pub lifetime_ms: u64,
     /// From acceptance until the sender is told of the delay, once.
     pub delay_told_after_ms: u64,
+}
+
+/// Applies a changed lifetime to messages that are queued already.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Expiry {
+    /// The lifetime in force.
+    pub lifetime_ms: u64,
+    /// The cluster's earlier lifetimes.
+    pub former_ms: Arc<[u64]>,
+}
+
+impl Expiry {
+    /// When a message is given up. Its row does not say why it expires when it does, so only a time that an earlier
+    /// lifetime explains is moved: scheduled mail must not expire before it is due.
+    pub fn of(&self, accepted_at: UnixMillis, expires_at: UnixMillis) -> UnixMillis {
+        let is_outdated = self.former_ms.contains(&expires_at.saturating_sub(accepted_at));
+        if is_outdated { accepted_at.saturating_add(self.lifetime_ms) } else { expires_at }
+    }
 }
 
 impl Default for Retry {
@@ -65,6 +84,12 @@ mod tests {
         let waits: Vec<_> = (0..8).map(minutes).collect();
         assert_eq!(waits, [5, 10, 20, 40, 80, 160, 240, 240]);
         assert_eq!(minutes(4_000_000), 240);
+    }
+
+    #[test]
+    fn a_new_lifetime_moves_only_what_an_earlier_one_has_set() {
+        let expiry = Expiry { lifetime_ms: 50, former_ms: [10, 100].into() };
+        assert_eq!([1_010, 1_100, 1_500].map(|stored| expiry.of(1_000, stored)), [1_050, 1_050, 1_500]);
     }
 
     #[test]

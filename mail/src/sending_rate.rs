@@ -3,9 +3,10 @@
 
 use crate::auth::logins::{Counters, Key};
 use crate::limits::logins::Rule;
+use crate::live::Live;
 use crate::peer_messages::Broadcast;
 use model::{AccountId, ReadError, UnixMillis, codec};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,9 +15,12 @@ const HOUR_MS: u64 = 3_600_000;
 /// Accounts that are counted at a time.
 const ACCOUNTS_MAX: usize = 10_000;
 
-/// The counters of a node; none without a limit. Clones share them.
+/// The counters of a node. Clones share them.
 #[derive(Clone)]
-pub struct SendingRate(Option<Arc<Mutex<State>>>);
+pub struct SendingRate {
+    recipients_per_hour: Live<u32>,
+    state: Arc<Mutex<State>>,
+}
 
 struct State {
     counters: Counters,
@@ -28,20 +32,29 @@ struct State {
 impl SendingRate {
     /// So many recipients at a time and within each hour; 0 is no limit.
     pub fn new(recipients_per_hour: u32) -> SendingRate {
-        let one = HOUR_MS.checked_div(recipients_per_hour.into()).map(Duration::from_millis);
-        let rule = one.map(|forgiven_every| Rule { failures_max: recipients_per_hour, forgiven_every });
-        let state = |rule| State {
-            counters: Counters::new(rule, ACCOUNTS_MAX),
-            recipients_max: recipients_per_hour,
-            news: HashMap::new(),
-        };
-        SendingRate(rule.map(|rule| Arc::new(Mutex::new(state(rule)))))
+        SendingRate::following(recipients_per_hour.into())
+    }
+
+    /// The same with a limit that may change.
+    pub fn following(recipients_per_hour: Live<u32>) -> SendingRate {
+        let state = State { counters: Counters::new(rule(1), ACCOUNTS_MAX), recipients_max: 1, news: HashMap::new() };
+        SendingRate { recipients_per_hour, state: Arc::new(Mutex::new(state)) }
+    }
+
+    /// The counters under the limit in force; `None` without one.
+    fn limited(&self, now: UnixMillis) -> Option<MutexGuard<'_, State>> {
+        let limit = Some(self.recipients_per_hour.get()).filter(|limit| *limit > 0)?;
+        let mut state = self.state.lock();
+        if std::mem::replace(&mut state.recipients_max, limit) != limit {
+            state.counters.set_rule(rule(limit), now);
+        }
+        Some(state)
     }
 
     /// Counts recipients of one message if there is room for all of them, and returns whether there was.
     pub fn take(&self, account: AccountId, recipients: u32, now: UnixMillis) -> bool {
-        let Some(state) = &self.0 else { return true };
-        let (mut state, key) = (state.lock(), Key::from_bytes(u128::from(account.0).to_be_bytes()));
+        let Some(mut state) = self.limited(now) else { return true };
+        let key = Key::from_bytes(u128::from(account.0).to_be_bytes());
         let has_room = state.counters.failures(key, now).saturating_add(recipients) <= state.recipients_max;
         if has_room {
             state.counters.add(key, recipients, now);
@@ -53,7 +66,7 @@ impl SendingRate {
 
     /// What the other nodes have not been told, as a notice.
     pub fn take_news(&self) -> Option<Vec<u8>> {
-        let news: Vec<(Key, u32)> = std::mem::take(&mut self.0.as_ref()?.lock().news).into_iter().collect();
+        let news: Vec<(Key, u32)> = std::mem::take(&mut self.state.lock().news).into_iter().collect();
         (!news.is_empty()).then(|| codec::encode_as(Broadcast::SendingRate.tag(), &news))
     }
 
@@ -63,12 +76,15 @@ impl SendingRate {
     /// When the bytes are of another kind.
     pub fn hear(&self, notice: &[u8], now: UnixMillis) -> Result<(), ReadError> {
         let news: Vec<(Key, u32)> = codec::decode_as(Broadcast::SendingRate.tag(), notice)?;
-        if let Some(state) = &self.0 {
-            let mut state = state.lock();
+        if let Some(mut state) = self.limited(now) {
             news.into_iter().take(ACCOUNTS_MAX).for_each(|(key, recipients)| state.counters.add(key, recipients, now));
         }
         Ok(())
     }
+}
+
+fn rule(per_hour: u32) -> Rule {
+    Rule { failures_max: per_hour, forgiven_every: Duration::from_millis(HOUR_MS / u64::from(per_hour)) }
 }
 
 #[cfg(test)]

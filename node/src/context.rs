@@ -12,6 +12,7 @@ use mail::directory::Directory;
 use mail::inbound::Greylist;
 use mail::metrics::Metrics;
 use mail::sending_rate::SendingRate;
+use mail::settings::Settings;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -29,10 +30,12 @@ pub struct Services {
     pub tls: Tls,
     /// This machine's settings.
     pub config: Arc<Config>,
+    /// The cluster's settings, as they are in force here.
+    pub settings: Settings,
     /// The time.
     pub clock: Arc<dyn Clock>,
     /// Hosts that are known, when others are delayed.
-    pub greylist: Option<Greylist>,
+    pub greylist: Greylist,
     /// Bounds what users send.
     pub sending: SendingRate,
     /// What is counted for reports to other hosts, and what those report.

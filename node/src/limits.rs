@@ -334,9 +334,6 @@ pub const IMAP_WRITE_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 pub const IMAP_SLOW_WRITE: Duration = Duration::from_secs(1);
 /// How long messages that were read ahead for a POP3 client are kept while it asks for none.
 pub const POP3_READ_AHEAD_LIFETIME: Duration = Duration::from_secs(5);
-/// How long the greeting may be held back: clients wait for five minutes (RFC 5321 section 4.5.3.2.1), and a place is
-/// taken.
-pub const GREETING_DELAY_SECONDS_MAX: u64 = 30;
 /// How long `mailnode dns` asks for the addresses of the nodes, and then `--check` for records: the command line waits 20 s for an answer.
 pub const DNS_HOSTS_PATIENCE: Duration = Duration::from_secs(5);
 /// See [`DNS_HOSTS_PATIENCE`].

@@ -20,13 +20,4 @@ pub enum LocalCommand {
 pub trait LocalNode: Send + Sync {
     /// Executes a command; `admin` provides the cluster's part of the reply.
     fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
-
-    /// The relay that this node's configuration routes mail for a domain to, if any.
-    fn relay_for(&self, domain: &str) -> Option<String>;
-
-    /// Normalises a relay in the form of `--route` to its name in the queue.
-    ///
-    /// # Errors
-    /// Why the text is not a relay.
-    fn relay_name(&self, text: &str) -> Result<String, String>;
 }

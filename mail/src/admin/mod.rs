@@ -23,6 +23,7 @@ mod quota;
 mod send_as;
 mod sending_limits;
 mod service;
+mod settings;
 mod sieve;
 mod undelete;
 
@@ -36,3 +37,4 @@ pub use paging::fitting;
 pub use queue::{QueueSummary, queue_summary};
 pub use quorum::lost_quorum;
 pub use service::{Admin, Services};
+pub use settings::differing_settings;

@@ -8,6 +8,8 @@ use crate::TRACE;
 use crate::directory::Resolution;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use crate::queue::relay_fault;
+use crate::retry::Expiry;
+use crate::settings::relay;
 use crate::time::rfc3339;
 use cluster::ReadView;
 use futures::future::join_all;
@@ -21,6 +23,7 @@ use std::collections::BTreeSet;
 pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<AdminReply, AdminError> {
     let after = page.after.as_deref().map(id).transpose()?;
     let views = shards(admin).await?;
+    let values = admin.services.settings.current();
     let items = blocking(move || {
         let mut all = Vec::new();
         for (_, rows) in &views {
@@ -29,7 +32,7 @@ pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Res
         // Ids begin with the time of acceptance.
         all.sort_by_key(|(message, _)| *message);
         all.truncate(ADMIN_PAGE_ITEMS_MAX);
-        Ok(fitting(all.into_iter().map(|(message, row)| item(message, row))))
+        Ok(fitting(all.into_iter().map(|(message, row)| item(message, row, &values.expiry))))
     });
     Ok(AdminReply::Queue(items.await?))
 }
@@ -74,7 +77,7 @@ fn is_held(row: &QueueRow) -> bool {
 pub(super) async fn show(admin: &Admin, text: &str) -> Result<AdminReply, AdminError> {
     let message = id(text)?;
     let (_, row) = find(admin, message).await?;
-    let mut item = item(message, row);
+    let mut item = item(message, row, &admin.services.settings.current().expiry);
     for recipient in &mut item.recipients {
         recipient.relay = relay_of(admin, &recipient.address);
     }
@@ -84,7 +87,7 @@ pub(super) async fn show(admin: &Admin, text: &str) -> Result<AdminReply, AdminE
 /// Where this node's configuration sends mail for an address elsewhere, if it names a host.
 fn relay_of(admin: &Admin, address: &str) -> Option<String> {
     let (_, domain) = address.rsplit_once('@')?;
-    let relay = admin.services.local_node.relay_for(domain)?;
+    let relay = relay::find(&admin.services.settings.current().routes, domain)?.to_string();
     let found = admin.services.directory.resolve(address);
     matches!(found, Ok(Resolution::Nowhere(NoTarget::NotLocal))).then_some(relay)
 }
@@ -219,7 +222,7 @@ fn id(text: &str) -> Result<MessageId, AdminError> {
         .ok_or_else(|| AdminError::Refused(format!("{text:?} is not a message ID: expected 32 hexadecimal digits")))
 }
 
-fn item(message: MessageId, row: QueueRow) -> QueueItem {
+fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueItem {
     let recipient = |recipient: model::queue::row::QueueRecipient| RecipientItem {
         address: recipient.address,
         state: match recipient.progress {
@@ -238,7 +241,7 @@ fn item(message: MessageId, row: QueueRow) -> QueueItem {
         size: row.size,
         accepted: rfc3339(row.accepted_at),
         next_attempt: if held { String::new() } else { rfc3339(row.next_attempt_at) },
-        expires: rfc3339(row.expires_at),
+        expires: rfc3339(expiry.of(row.accepted_at, row.expires_at)),
         attempts: row.attempts,
         trying: row.lease.is_some(),
         held,

@@ -30,8 +30,7 @@ pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<A
         Some(enforce) => {
             admin.needs_format(Feature::SendAs, "changing the mode of the From check").await?;
             let mode = if enforce { FromCheck::Enforce } else { FromCheck::Log };
-            let (name, value) = (FromCheck::SETTING.to_owned(), Some(mode.as_str().to_owned().into()));
-            admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
+            super::settings::set_row(admin, FromCheck::SETTING, mode.as_str().to_owned()).await?;
             mode
         }
     };

@@ -2,6 +2,7 @@
 
 use super::Admin;
 use super::arguments::domain;
+use crate::settings::relay::relay_name;
 use mail_api::admin::{AdminError, AdminReply, SendingLimitChange, SendingLimitItem};
 use model::directory::DirectoryCommand;
 use model::directory::row::SettingValue;
@@ -11,8 +12,7 @@ use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, se
 const DEFAULT: &str = "default";
 
 pub(super) async fn change(admin: &Admin, name: &str, change: SendingLimitChange) -> Result<AdminReply, AdminError> {
-    let node = &admin.services.local_node;
-    let destination = if name == DEFAULT { None } else { Some(destination(name, |text| node.relay_name(text))?) };
+    let destination = if name == DEFAULT { None } else { Some(destination(name)?) };
     let limit = match change {
         SendingLimitChange::Set { connections: Some(0), .. } => {
             return Err(AdminError::Refused(
@@ -28,7 +28,7 @@ pub(super) async fn change(admin: &Admin, name: &str, change: SendingLimitChange
 }
 
 /// As the queue names it: a domain in A-labels, a relay in the form of `--route`, or a source.
-fn destination(name: &str, relay_name: impl Fn(&str) -> Result<String, String>) -> Result<String, AdminError> {
+fn destination(name: &str) -> Result<String, AdminError> {
     if let Some(source) = as_source(name) {
         return Ok(source);
     }
@@ -71,10 +71,10 @@ mod tests {
 
     #[test]
     fn destinations_are_named_as_the_queue_names_them() {
-        let named = |name| destination(name, |_| Err(String::new())).ok();
+        let named = |name| destination(name).ok();
         assert_eq!(named("Example.NET"), Some("example.net".into()));
         assert_eq!(named("bücher.example"), Some("xn--bcher-kva.example".into()));
-        assert_eq!(destination("mx:25", |relay| Ok(relay.to_owned())).ok(), Some("mx:25".into()));
+        assert_eq!(named("mx:25"), Some("mx:25".into()));
         assert_eq!(named("source:2001:DB8:0::7"), Some("source:2001:db8::7".into()));
         assert_eq!((named("source:all"), named("source:some")), (Some("source:all".into()), None));
         assert_eq!((named("bob@example.net"), named("mx:smtp")), (None, None));

@@ -6,7 +6,7 @@ use super::quorum::lost_quorum;
 use super::{LocalCommand, LocalNode};
 use super::{
     account_removal, accounts, addresses, credentials, dkim, groups, membership, queue, quota, send_as, sending_limits,
-    sieve, undelete,
+    settings, sieve, undelete,
 };
 use crate::accounts::Account;
 use crate::auth::passkeys::Passkeys;
@@ -18,6 +18,7 @@ use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::mailbox::Mailboxes;
 use crate::replication::propose::propose_until;
+use crate::settings::Settings;
 use cluster::{Clock, Cluster};
 use faults::Fault;
 use futures::FutureExt;
@@ -35,6 +36,8 @@ pub struct Services {
     pub cluster: Cluster,
     /// This node's replica of the directory.
     pub directory: Directory,
+    /// The settings in force here.
+    pub settings: Settings,
     /// Hashes passwords; holds temporary ones.
     pub passwords: Passwords,
     /// Passkeys of accounts, which are in their shards.
@@ -159,6 +162,7 @@ impl Admin {
             GroupList => groups::list(self).await,
             Quota { of, change } => quota::change(self, &of, change).await,
             SieveSet { name, text } => sieve::set(self, &name, text).await,
+            Settings(command) => settings::execute(self, command).await.map(AdminReply::Settings),
             SieveList => sieve::list(self),
             SieveFailures { address } => sieve::failures(self, &address).await,
             Undelete { address, removed, selection, action } => {

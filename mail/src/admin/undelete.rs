@@ -74,8 +74,7 @@ pub(super) async fn retention(admin: &Admin, seconds: Option<u64>) -> Result<Adm
     if seconds > RETENTION_SECONDS_MAX {
         return Err(AdminError::Refused("the retention can be ten years at most".to_owned()));
     }
-    let value = Some(seconds.to_string().into());
-    admin.change_directory(DirectoryCommand::SetSetting { name: RETENTION_SETTING.to_owned(), value }).await?;
+    super::settings::set_row(admin, RETENTION_SETTING, seconds.to_string()).await?;
     Ok(AdminReply::Retention(seconds))
 }
 

@@ -18,6 +18,7 @@ pub use own::{OwnMail, from_nobody};
 use crate::directory::Directory;
 use crate::limits::queue::QUEUE_SHARD_TURN_MS;
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
+use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::quota::Unlimited;
 use crate::recipients::{LocalTarget, Resolved, local_targets};
@@ -65,7 +66,7 @@ pub enum Answers {
 pub struct Delivery {
     cluster: Cluster,
     clock: Arc<dyn Clock>,
-    retry: Retry,
+    retry: Live<Retry>,
     metrics: Arc<Metrics>,
     filters: Option<Arc<Filters>>,
     unlimited: Unlimited,
@@ -74,7 +75,8 @@ pub struct Delivery {
 
 impl Delivery {
     /// `retry` says for how long queued messages are tried.
-    pub fn new(cluster: Cluster, clock: Arc<dyn Clock>, retry: Retry, metrics: Arc<Metrics>) -> Self {
+    pub fn new(cluster: Cluster, clock: Arc<dyn Clock>, retry: impl Into<Live<Retry>>, metrics: Arc<Metrics>) -> Self {
+        let retry = retry.into();
         Delivery { cluster, clock, retry, metrics, filters: None, unlimited: Unlimited::default(), placements: None }
     }
 
@@ -172,17 +174,17 @@ impl Delivery {
 
     /// The queue rows of a message. Their first attempt is not before `send_at`.
     pub fn queued(&self, message: &Message, send_at: UnixMillis) -> Vec<NewQueued> {
-        let mut queued = enqueue::rows(message, |_| true, &self.retry);
+        let mut queued = enqueue::rows(message, |_| true, &self.retry.get());
         for new in &mut queued {
             new.row.next_attempt_at = send_at.max(message.accepted_at);
-            new.row.expires_at = new.row.next_attempt_at.saturating_add(self.retry.lifetime_ms);
+            new.row.expires_at = new.row.next_attempt_at.saturating_add(self.retry.get().lifetime_ms);
         }
         queued
     }
 
     /// Queues the recipients whose place is `wanted`: all or none.
     async fn enqueue(&self, message: &Message, wanted: impl Fn(usize) -> bool) -> Result<(), Reply> {
-        let queued = enqueue::rows(message, wanted, &self.retry);
+        let queued = enqueue::rows(message, wanted, &self.retry.get());
         let whole = queued.iter().map(|new| new.row.recipients.len()).sum::<usize>() >= message.recipients.len();
         let operation = if whole { message.id } else { ids::operation(self.clock.now()) };
         let is_small = small_body::fit(&queued) && self.cluster.supports(Feature::SmallQueueBodies).await;

@@ -123,7 +123,7 @@ impl Delivery {
                 outside_body: outside_body.clone(),
                 quarantine: None,
             };
-            let messages = enqueue::rows(&message, |_| true, &self.retry);
+            let messages = enqueue::rows(&message, |_| true, &self.retry.get());
             let command = Command::Queue(match mail.deliver_by {
                 Some(by) => QueueCommand::EnqueueBy { by, messages },
                 None => QueueCommand::Enqueue(messages),

@@ -47,7 +47,9 @@ impl Signatures {
     pub(crate) async fn of(&self, body: &Arc<BodyReader>, form: &Form) -> io::Result<String> {
         let Some(by) = &self.by else { return Ok(String::new()) };
         // Forwarded mail gets nothing, and needs no thread to find that out.
-        if !by.keys.seals && body.in_memory().is_some_and(|bytes| !is_written_here(bytes) && !is_from_owner(bytes)) {
+        if !by.keys.seals.get()
+            && body.in_memory().is_some_and(|bytes| !is_written_here(bytes) && !is_from_owner(bytes))
+        {
             return Ok(String::new());
         }
         let cell = match form {
@@ -107,7 +109,7 @@ impl By {
     /// Who seals mail of another host that an alias or a script forwards, with what this cluster has found: the domain of the node that found
     /// it, else the oldest local one. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
     fn sealers(&self, header: &[u8]) -> Option<(Signers, String)> {
-        let mut ours = fields(header).take_while(|field| self.keys.seals && !field.is("Received"));
+        let mut ours = fields(header).take_while(|field| self.keys.seals.get() && !field.is("Received"));
         let first = ours.find(|field| field.is("Authentication-Results"))?;
         let results = String::from_utf8(first.value.to_vec()).ok()?;
         let host = results.split(';').next()?.trim();

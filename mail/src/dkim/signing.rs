@@ -3,6 +3,7 @@
 use super::keys::{DomainKey, KeyState, parse, setting, states};
 use crate::directory::{Directory, normalise_domain};
 use crate::limits::DKIM_DOMAINS_REMEMBERED_MAX;
+use crate::live::Live;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use model::{ReadError, UnixMillis};
@@ -18,7 +19,7 @@ pub struct SigningKeys {
     pub(super) directory: Directory,
     parsed: Arc<Mutex<HashMap<String, Arc<Parsed>>>>,
     /// Whether mail that is led on gets an ARC set.
-    pub(super) seals: bool,
+    pub(super) seals: Live<bool>,
 }
 
 /// The keys of a domain as its setting has them.
@@ -39,11 +40,11 @@ pub(super) struct Signers {
 impl SigningKeys {
     /// Those in this directory.
     pub fn new(directory: Directory) -> SigningKeys {
-        SigningKeys { directory, parsed: Arc::default(), seals: false }
+        SigningKeys { directory, parsed: Arc::default(), seals: false.into() }
     }
 
     /// The same, and whether mail of other hosts that is led on gets an ARC set (RFC 8617).
-    pub fn sealing(self, seals: bool) -> SigningKeys {
+    pub fn sealing(self, seals: Live<bool>) -> SigningKeys {
         SigningKeys { seals, ..self }
     }
 

@@ -3,6 +3,7 @@
 
 use crate::dns::Resolver;
 use crate::limits::inbound::{DNS_LIST_CHECK_INTERVAL, DNS_LIST_PATIENCE};
+use crate::settings::parse::public_zone;
 use cluster::runtime::{Instant, timeout};
 use futures::join;
 use parking_lot::Mutex;
@@ -60,10 +61,7 @@ impl DnsList {
     /// Its name for other people. The zone of a subscriber begins with the secret key of the subscription, which is
     /// left out.
     pub fn name(&self) -> &str {
-        const KEY_CHARACTERS_MIN: usize = 20;
-        let key = self.zone.split('.').position(|label| label.len() >= KEY_CHARACTERS_MIN);
-        let above = key.and_then(|place| self.zone.splitn(place + 2, '.').last());
-        above.unwrap_or(&self.zone)
+        public_zone(&self.zone)
     }
 
     /// Whether it lists an address. Without an answer in time it does not.

@@ -73,6 +73,11 @@ impl Mailboxes {
             Work::Outgoing(messages) => {
                 let mut queued = Vec::with_capacity(messages.len());
                 for message in messages {
+                    let bytes_max = self.message_bytes_max();
+                    if message.content.size > bytes_max {
+                        queued.push(Err(protocols::jmap::Refused::TooLarge(bytes_max)));
+                        continue;
+                    }
                     let id = self.proposer.operation();
                     queued.push(store.outbox.make_ready(&mut staging, (owner.id, id), store.now, message).await);
                 }

@@ -33,7 +33,11 @@ impl<'a> Staging<'a> {
     /// # Errors
     /// `Limit` when it is too large, `DiskFull`, or `Unavailable` when its bytes cannot be read or kept.
     pub async fn write(&mut self, message: Composition) -> Result<BodyRef, StoreError> {
-        self.stage(message).await.map_err(|error| match error.kind() {
+        self.write_within(message, self.mailboxes.message_bytes_max()).await
+    }
+
+    async fn write_within(&mut self, message: Composition, bytes_max: u64) -> Result<BodyRef, StoreError> {
+        self.compose(message, bytes_max).await.map_err(|error| match error.kind() {
             io::ErrorKind::FileTooLarge => StoreError::Limit,
             io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => StoreError::DiskFull,
             _ => {
@@ -43,7 +47,7 @@ impl<'a> Staging<'a> {
         })
     }
 
-    async fn stage(&mut self, message: Composition) -> io::Result<BodyRef> {
+    async fn compose(&mut self, message: Composition, bytes_max: u64) -> io::Result<BodyRef> {
         let cluster = &self.mailboxes.proposer.cluster;
         let mut body = BodyWriter::new(&cluster.bodies(), &self.mailboxes.pieces);
         let (mut composer, push) = (Composer::new(message), || cluster.push(self.shard));
@@ -56,7 +60,7 @@ impl<'a> Staging<'a> {
             .await?;
             composer = advanced;
             let Some(chunk) = chunk else { break };
-            if body.size() + chunk.len() as u64 > MESSAGE_BYTES_MAX {
+            if body.size() + chunk.len() as u64 > bytes_max {
                 return Err(io::ErrorKind::FileTooLarge.into());
             }
             body.write(&chunk, push).await?;
@@ -70,6 +74,7 @@ impl<'a> Staging<'a> {
 
 impl Stage for Staging<'_> {
     fn stage(&mut self, message: Composition) -> BoxFuture<'_, Result<BodyRef, StoreError>> {
-        self.write(message).boxed()
+        // As in SMTP, our trace fields do not count against `message-size`.
+        self.write_within(message, MESSAGE_BYTES_MAX).boxed()
     }
 }

@@ -3,7 +3,6 @@
 
 use crate::accounts::Account;
 use crate::body::BodyWriter;
-use crate::limits::MESSAGE_BYTES_MAX;
 use crate::mailbox::Mailboxes;
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
@@ -24,12 +23,12 @@ pub struct Uploading {
 impl Mailboxes {
     /// Begins an upload.
     pub fn upload(&self, owner: &Account) -> Uploading {
-        self.receive(owner, UPLOAD_BYTES_MAX)
+        self.receive(owner, UPLOAD_BYTES_MAX.min(self.message_bytes_max()))
     }
 
     /// Begins a message that becomes an Email at once, by [`Uploading::finish_as_email`].
     pub fn import(&self, owner: &Account) -> Uploading {
-        self.receive(owner, MESSAGE_BYTES_MAX)
+        self.receive(owner, self.message_bytes_max())
     }
 
     fn receive(&self, owner: &Account, bytes_max: u64) -> Uploading {

@@ -4,6 +4,7 @@
 use crate::dkim::{self, DomainKey, KeyManager, Record, UNPUBLISHED, public_key};
 use crate::dns::Resolver;
 use crate::limits::jobs::DKIM_OVERLAP_MS;
+use crate::live::Live;
 use model::{GroupId, UnixMillis};
 use protocols::authentication::{Answer, Question};
 use std::sync::Arc;
@@ -15,8 +16,8 @@ pub struct Rotation {
     pub keys: KeyManager,
     /// Where records are looked for.
     pub dns: Arc<dyn Resolver>,
-    /// Keys that have signed for so long get successors.
-    pub age: Duration,
+    /// Keys that have signed for so long get successors; `None` for never.
+    pub age: Live<Option<Duration>>,
 }
 
 impl Rotation {
@@ -32,7 +33,7 @@ impl Rotation {
 
     /// Takes the next step for each domain that is due at `now`.
     pub async fn round(&self, now: UnixMillis) {
-        let age = self.age;
+        let Some(age) = self.age.get() else { return };
         let is_due = move |from| from == UNPUBLISHED || Duration::from_millis(now.saturating_sub(from)) >= age;
         let due = self.keys.domains(move |keys| keys.iter().map(|key| key.signs_from).max().is_some_and(is_due));
         for (domain, keys) in due.await {

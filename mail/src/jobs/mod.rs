@@ -29,8 +29,8 @@ pub struct Jobs {
     pub mailboxes: Mailboxes,
     /// Creates missing DKIM keys.
     pub dkim_keys: KeyManager,
-    /// `None` when DKIM keys are not rotated on a schedule.
-    pub dkim_rotation: Option<Rotation>,
+    /// Rotates DKIM keys on a schedule.
+    pub dkim_rotation: Rotation,
     /// Sends the daily reports.
     pub reporter: Reporter,
     /// How often they look for work.
@@ -72,9 +72,7 @@ impl Jobs {
         spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock, intervals.orphan_scan)));
         spawn(stop.clone().run_until_cancelled_owned(missing_dkim_keys::run(dkim_keys, intervals.missing_dkim_keys)));
         spawn(stop.clone().run_until_cancelled_owned(reporter.run(intervals.reports)));
-        if let Some(rotation) = dkim_rotation {
-            spawn(stop.clone().run_until_cancelled_owned(rotation.run(intervals.dkim_rotation)));
-        }
+        spawn(stop.clone().run_until_cancelled_owned(dkim_rotation.run(intervals.dkim_rotation)));
     }
 }
 

@@ -36,6 +36,7 @@ pub(crate) use metadata::annotations;
 use crate::accounts::{Account, Proposer};
 use crate::body::Pieces;
 use crate::limits::READ_PATIENCE;
+use crate::live::Live;
 use crate::replication::following::follow;
 use crate::replication::reading::read_until;
 use cluster::runtime::{blocking, spawn};
@@ -70,6 +71,7 @@ pub struct Mailboxes {
     pub(crate) orders: Orders,
     pub(crate) full_text: Option<Arc<dyn FullText>>,
     trainer: Option<Arc<dyn Trainer>>,
+    message_bytes_max: Live<u64>,
     /// What runs in the background ends with the last handle.
     _running: Arc<DropGuard>,
     stop: CancellationToken,
@@ -92,6 +94,7 @@ impl Mailboxes {
             orders: Orders::default(),
             full_text: None,
             trainer: None,
+            message_bytes_max: crate::limits::MESSAGE_BYTES_MAX.into(),
             proposer: proposer.clone(),
         };
         for shard in proposer.cluster.shards() {
@@ -108,6 +111,16 @@ impl Mailboxes {
     /// Answers searches by a full-text index where it can.
     pub fn searched_by(self, index: Arc<dyn FullText>) -> Mailboxes {
         Mailboxes { full_text: Some(index), ..self }
+    }
+
+    /// Limits the messages that clients store and send.
+    pub fn limited_to(self, message_bytes_max: Live<u64>) -> Mailboxes {
+        Mailboxes { message_bytes_max, ..self }
+    }
+
+    /// The largest message that a client may store or send now.
+    pub fn message_bytes_max(&self) -> u64 {
+        self.message_bytes_max.get()
     }
 
     /// Tells a trainer what users take for junk.

@@ -131,6 +131,9 @@ impl Worker {
     /// Tries once. Without a report, because nothing could be proposed, it is tried again when the claim ends.
     pub async fn attempt(&self, mut job: Job, cut: &Cut) {
         let turn = job.turn.take();
+        if job.by.and_then(|by| by.returned_at()).is_none() {
+            job.row.expires_at = self.expiry.get().of(job.row.accepted_at, job.row.expires_at);
+        }
         let job = &job;
         if job.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
             return;
@@ -225,7 +228,9 @@ impl Worker {
         cut: &'a Cut,
         known: &mut Known,
     ) -> FuturesUnordered<BoxFuture<'a, Vec<RecipientResult>>> {
-        let Sorted { results, local, mut outside } = sort(&job.row, &self.directory, &*self.outside);
+        // Recipients of several domains that were grouped for a relay must go there, even if the routes change now.
+        let sender = self.outside.get();
+        let Sorted { results, local, mut outside } = sort(&job.row, &self.directory, &*sender);
         self.learn(job, known, results);
         if turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL) {
             // These led to mailboxes here when the message was claimed, and the claim is too short for another server (I7).
@@ -255,6 +260,7 @@ impl Worker {
                 message: job.message,
                 row: &job.row,
                 by: job.by,
+                outside: Arc::clone(&sender),
                 body: body.clone(),
                 survey: Arc::clone(&survey),
                 signatures: Arc::clone(&signatures),
@@ -279,7 +285,7 @@ impl Worker {
     /// when the log refuses it.
     async fn note(&self, job: &Job, results: Vec<RecipientResult>, waiting: Vec<RecipientResult>) -> bool {
         let now = self.clock.now();
-        let mut plan = plan(job.message, (&job.row, job.by), results, now, &self.retry);
+        let mut plan = plan(job.message, (&job.row, job.by), results, now, &self.retry.get());
         let notices = self.compose(job, &mut plan, now).await;
         let deferred = waiting.iter().filter(|result| result.verdict.is_deferred());
         plan.attempts.extend(deferred.map(attempt));
@@ -325,7 +331,7 @@ impl Worker {
 
     async fn report(&self, job: &Job, results: Vec<RecipientResult>, ending: Ending) {
         let now = self.clock.now();
-        let mut plan = plan(job.message, (&job.row, job.by), results, now, &self.retry);
+        let mut plan = plan(job.message, (&job.row, job.by), results, now, &self.retry.get());
         let notices = self.compose(job, &mut plan, now).await;
         // After a cut the rest was not tried to its end: the shard's next leader goes on with it.
         let next_attempt_at = if ending == Ending::Cut { now } else { plan.next_attempt_at };

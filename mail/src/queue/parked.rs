@@ -38,6 +38,13 @@ impl Parked {
         Some(message)
     }
 
+    /// Releases the others to be routed again. Each line stays, because its destination is going to call it.
+    pub(super) fn keep_only_first(&self) {
+        let Lines { by_destination, all } = &mut *self.0.lock();
+        by_destination.values_mut().for_each(|line| line.truncate(1));
+        *all = by_destination.values().flatten().copied().collect();
+    }
+
     pub(super) fn contains(&self, message: MessageId) -> bool {
         self.0.lock().all.contains(&message)
     }

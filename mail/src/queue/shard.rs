@@ -1,6 +1,7 @@
 //! The queue of one shard on its leader: looks when something is due, claims what there is room for, and begins attempts. All its
 //! knowledge is in the rows; what it keeps itself only spares work.
 
+use super::Outside;
 use super::attempt::Cut;
 use super::destinations::{LOCAL, Turn};
 use super::look::{self, Asked, Found};
@@ -63,6 +64,8 @@ pub struct ShardQueue {
     caller: Caller,
     /// Due messages whose destination is busy.
     parked: Parked,
+    /// Has the routes by which they were parked.
+    outside: Arc<dyn Outside>,
     /// Destinations that have called and may have more turns. Every other destination with parked messages will call.
     ready: VecDeque<String>,
     /// Turns for the messages that were unparked for the next look.
@@ -140,6 +143,7 @@ impl ShardQueue {
         let candidates = orphans(&start).await.unwrap_or_default();
         caller.call();
         ShardQueue {
+            outside: start.worker.outside.get(),
             start,
             caller,
             parked: Parked::default(),
@@ -225,6 +229,11 @@ impl ShardQueue {
             self.schedule = Schedule::new();
         }
         let worker = self.start.worker.clone();
+        let outside = worker.outside.get();
+        if !Arc::ptr_eq(&outside, &self.outside) {
+            self.parked.keep_only_first();
+            (self.outside, self.schedule) = (Arc::clone(&outside), Schedule::new());
+        }
         // Taken before the view is opened: the view may lack changes that are notified later.
         self.schedule.expect(self.caller.due.swap(UnixMillis::MAX, Ordering::AcqRel));
         let view = worker.cluster.read_stale(self.start.shard).map_err(|error| ReadError(error.to_string()))?;
@@ -248,8 +257,7 @@ impl ShardQueue {
             look::due(&view, asked, |row| {
                 let has_turn =
                     |destination: &str| reserved.contains(destination) || worker.destinations.has_turn(destination);
-                first_destination(row, &worker.directory, &*worker.outside, has_turn)
-                    .unwrap_or_else(|| LOCAL.to_owned())
+                first_destination(row, &worker.directory, &*outside, has_turn).unwrap_or_else(|| LOCAL.to_owned())
             })
         });
         let found = looked.await?;

@@ -16,9 +16,10 @@ use crate::directory::{Directory, Resolution};
 use crate::dkim::{Signatures, SigningKeys};
 use crate::ids;
 use crate::limits::queue::{QUEUE_TROUBLE_WAIT, SLOW_AFTER, TURN_PATIENCE};
+use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::recipients::{LocalTarget, outgoing_sender};
-use crate::retry::Retry;
+use crate::retry::{Expiry, Retry};
 use crate::scripts::Arrival;
 use cluster::runtime::{blocking, sleep, timeout};
 use cluster::{BodyReader, Clock, Cluster};
@@ -43,8 +44,8 @@ pub struct Worker {
     pub directory: Directory,
     /// Local mailboxes.
     pub delivery: Delivery,
-    /// Other servers.
-    pub outside: Arc<dyn Outside>,
+    /// Other servers. A new one stands for new routes.
+    pub outside: Live<Arc<dyn Outside>>,
     /// This node's name, for reports.
     pub hostname: String,
     /// Turns at destinations.
@@ -52,7 +53,9 @@ pub struct Worker {
     /// The time.
     pub clock: Arc<dyn Clock>,
     /// When to try again.
-    pub retry: Retry,
+    pub retry: Live<Retry>,
+    /// When to give up.
+    pub expiry: Live<Expiry>,
     /// The keys that sign what goes out.
     pub signing: SigningKeys,
     /// How long it may count on a claim.
@@ -169,7 +172,7 @@ impl Worker {
                 }
             }
         }
-        let sending = self.outside.send(&group.domain, &parcel, &group.places);
+        let sending = errand.outside.send(&group.domain, &parcel, &group.places);
         let slow_down = || {
             turn.slow_down();
             drop(place.take());
@@ -240,7 +243,7 @@ impl Worker {
             _ => None,
         };
         let sender_is_local = targets.is_some();
-        let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry);
+        let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let directory = self.directory.clone();
         let composed = blocking(move || {
             let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
@@ -261,6 +264,7 @@ pub(super) struct Errand<'a> {
     pub(super) message: MessageId,
     pub(super) row: &'a QueueRow,
     pub(super) by: Option<DeliverBy>,
+    pub(super) outside: Arc<dyn Outside>,
     pub(super) body: Arc<BodyReader>,
     pub(super) survey: Arc<Surveys>,
     pub(super) signatures: Arc<Signatures>,

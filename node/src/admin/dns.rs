@@ -76,7 +76,7 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
         comment: if place == 0 { "Keys for signing outgoing mail (DKIM)".to_owned() } else { String::new() },
         ..record
     }));
-    records.extend(policy_records(&ascii, admin.services.config.report_address.as_deref()));
+    records.extend(policy_records(&ascii, admin.services.settings.current().report_address.as_deref()));
     let authorities = tokio::task::spawn_blocking(authorities).await;
     let authorities = Arc::new(authorities.map_err(|error| AdminError::Unavailable(error.to_string()))?);
     // Without such a certificate the node has no policy to show.

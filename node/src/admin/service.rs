@@ -1,7 +1,6 @@
 //! Executes the admin commands about this machine, for [`mail::admin::Admin`].
 
 use super::{AdminError, AdminReply, ListenerItem, dns, repair, reports, status, trace, verify};
-use crate::config::relay::{self, Route};
 use crate::context::Services;
 use crate::net::Permits;
 use crate::search::SearchIndex;
@@ -38,6 +37,7 @@ pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailb
     Admin::new(mail::admin::Services {
         cluster: services.cluster.clone(),
         directory: services.directory.clone(),
+        settings: services.settings.clone(),
         passwords: services.passwords.clone(),
         passkeys,
         mailboxes,
@@ -69,29 +69,5 @@ impl LocalNode for NodeAdmin {
             }
         }
         .boxed()
-    }
-
-    fn relay_for(&self, domain: &str) -> Option<String> {
-        relay::find(&self.services.config.routes, domain).map(ToString::to_string)
-    }
-
-    fn relay_name(&self, text: &str) -> Result<String, String> {
-        relay_name(text)
-    }
-}
-
-fn relay_name(text: &str) -> Result<String, String> {
-    format!("x={text}").parse::<Route>().map(|route| route.relay.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn relays_are_named_as_the_queue_names_them() {
-        assert_eq!(relay_name("[mx.example.net]:25").unwrap(), "mx.example.net:25");
-        assert_eq!(relay_name("lmtp:127.0.0.1:24").unwrap(), "lmtp:127.0.0.1:24");
-        assert!(relay_name("mx:smtp").is_err());
     }
 }

@@ -32,6 +32,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
     };
     let (domains, accounts, aliases) = cluster_admin.read_directory(counts).await?;
     let from_check = cluster_admin.read_directory(FromCheck::read).await?;
+    let differing = mail::admin::differing_settings(cluster_admin).await?;
     let space = services.cluster.store().space();
     let (overview, damage) = tokio::join!(cluster_overview(cluster_admin), verify::notes(admin));
     let ClusterOverview { nodes, shards, elsewhere } = overview?;
@@ -61,6 +62,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .chain(repair::notes(admin, &cluster.groups))
             .chain(admin.facts.unavailable_listeners.iter().map(ToString::to_string))
             .chain(elsewhere)
+            .chain(differing)
             .chain((from_check == FromCheck::Log).then(|| FROM_CHECK_ONLY_LOGS.to_owned()))
             .chain(backup.as_ref().and_then(|backup| backup.problem.clone()))
             .chain(relay_fault(&queued))

@@ -15,7 +15,8 @@ use std::sync::Arc;
 pub fn start(services: &Services, mailboxes: Mailboxes, delivery: Delivery) -> Result<(), BootError> {
     let (config, dkim_keys) = (&services.config, key_manager(services));
     let dns = Arc::new(resolver(config)?);
-    let dkim_rotation = config.dkim_rotation.map(|age| Rotation { keys: dkim_keys.clone(), dns: dns.clone(), age });
+    let age = services.settings.live(|values| values.dkim_rotation);
+    let dkim_rotation = Rotation { keys: dkim_keys.clone(), dns: dns.clone(), age };
     let reporter = Reporter {
         cluster: services.cluster.clone(),
         directory: services.directory.clone(),

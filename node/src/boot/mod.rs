@@ -48,6 +48,7 @@ use mail::jmap::Outbox;
 use mail::metrics::Metrics;
 use mail::reports::Counts;
 use mail::sending_rate::SendingRate;
+use mail::settings::Settings;
 use mail_api::admin::UnavailableListener;
 use model::directory::view;
 use std::io::{self, IsTerminal};
@@ -105,14 +106,15 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootE
     damage::rebuild_if_scheduled(&config.data).await?;
     let store = open_store(&config.data, config.block_cache_bytes).await?;
     let files = certificate_files(config)?;
-    let mut tls = Tls::load(&files)?;
-    tls.offers_channel_binding = config.channel_binding;
+    let tls = Tls::load(&files)?;
     let socket = admin::bind(&config.data)
         .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
+    let was_member = config.data.join(storage::IDENTITY_FILE).exists();
     let cluster = start_cluster(config, &store, &mut sockets).await?;
     founding::note(config, &cluster).await;
     let serving = async {
         let services = start_services(config, cluster.clone(), tls).await?;
+        services.settings.catch_up(was_member).await;
         let first = first_start::prepare(&services, &config.domain, shown(config.log_format))
             .await
             .map_err(BootError::FirstStart)?;
@@ -235,22 +237,26 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
     })
 }
 
-async fn start_services(config: &Arc<Config>, cluster: Cluster, tls: Tls) -> Result<Services, BootError> {
+async fn start_services(config: &Arc<Config>, cluster: Cluster, mut tls: Tls) -> Result<Services, BootError> {
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let directory = Directory::new(LocalDirectory(cluster.clone()));
     let fake_salt_key =
         first_start::fake_salt_key(&cluster, &*clock, &directory).await.map_err(BootError::FirstStart)?;
+    let settings = Settings::new(directory.clone(), config.overrides.clone());
+    tls.offers_channel_binding = settings.live(|values| values.channel_binding);
     let metrics = Arc::new(Metrics::default());
     let writer = Arc::new(ByProposal { cluster: cluster.clone(), clock: Arc::clone(&clock) });
     // Half of the processors for passwords: the other half carries mail while somebody guesses.
     let at_once = (runtime::processors() / 2).max(1);
     let logins = Logins::new(fake_salt_key, at_once, Arc::clone(&clock), Arc::clone(&metrics));
     let passwords = Passwords::counted(directory.clone(), fake_salt_key, logins, Arc::clone(&metrics), writer);
-    let passwords = passwords.map_err(|error| BootError::Other(error.to_string()))?.offering_sha1(config.scram_sha1);
-    let greylist = config.greylist.then(|| Greylist::new(&passwords.derived_key(b"greylist")));
+    let passwords = passwords.map_err(|error| BootError::Other(error.to_string()))?;
+    let passwords = passwords.offering_sha1(settings.live(|values| values.scram_sha1));
+    let greylist = Greylist::new(&passwords.derived_key(b"greylist"));
+    let report_address = settings.live(|values| values.report_address.clone());
     let reports = Reports {
         counts: Counts::new(Arc::clone(&clock)),
-        received: Received::new(config.report_address.as_deref(), config.data.join("received-reports")),
+        received: Received::new(report_address, config.data.join("received-reports")),
     };
     let stop = CancellationToken::new();
     Ok(Services {
@@ -259,7 +265,8 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, tls: Tls) -> Res
         directory,
         passwords,
         greylist,
-        sending: SendingRate::new(config.recipients_per_hour),
+        sending: SendingRate::following(settings.live(|values| values.recipients_per_hour)),
+        settings,
         reports,
         tls,
         config: Arc::clone(config),
@@ -388,6 +395,9 @@ fn start_background(services: &Services, files: &CertificateFiles) {
         services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(work));
     };
     services.cluster.start_scrubbing(services.config.scrub_interval);
+    in_background(
+        services.settings.clone().publish_overrides(services.cluster.clone(), services.clock.clone()).boxed(),
+    );
     in_background(revocation::watch(services.clone()).boxed());
     in_background(node_state::watch(services.clone()).boxed());
     in_background(node_state::watch_quorums(services.clone()).boxed());

@@ -33,14 +33,13 @@ use mail::inbound::{Authenticator, DnsList, Inbound, Screening, Thresholds};
 use mail::mailbox::{Mailboxes, Trainer};
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
-use mail::queue::{ClaimTerms, Worker};
-use mail::retry::Retry;
+use mail::queue::{ClaimTerms, Outside, Worker};
 use mail::scripts::Filters;
+use mail::settings::Values;
 use protocols::smtp::server::Service as Rules;
 use rustls::RootCertStore;
 use std::fmt::Display;
 use std::sync::Arc;
-use std::time::Duration;
 
 /// Where other hosts take mail (RFC 5321 section 4.5.4.2).
 const MX_PORT: u16 = 25;
@@ -60,12 +59,17 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
     let delivery = Delivery::new(
         services.cluster.clone(),
         Arc::clone(&services.clock),
-        retry(config),
+        services.settings.live(|values| values.retry),
         Arc::clone(&services.metrics),
     )
     .filtered_by(Filters::new(services.directory.clone(), config.hostname.clone()));
     let pieces = Pieces::default();
-    let shared = Arc::new(smtp(services, delivery.clone(), pieces.clone())?);
+    // A resolver of its own: senders choose what is asked, and outgoing mail must not wait for that.
+    let dns = Arc::new(resolver(config)?);
+    let shared = services.settings.derived({
+        let (services, delivery, pieces) = (services.clone(), delivery.clone(), pieces.clone());
+        move |values| Arc::new(smtp(&services, values, dns.clone(), delivery.clone(), pieces.clone()))
+    });
     let search = match config.search_index {
         true => SearchIndex::start(services).map_err(not_started)?,
         false => SearchIndex::default(),
@@ -84,7 +88,7 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
         mailboxes: mailboxes.clone(),
         tls: services.tls.speaking(&["managesieve"]),
     });
-    let smtp = |rules| Arc::new(Smtp::new(rules, Arc::clone(&shared)));
+    let smtp = |rules| Arc::new(Smtp::new(rules, shared.clone()));
     let specs = vec![
         spec(place, Service::Smtp, Security::StartTls, smtp(Rules::Mx)),
         spec(place, Service::Submission, Security::StartTls, smtp(Rules::Submission)),
@@ -99,10 +103,8 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
     Ok(Started { specs, delivery, mailboxes, search })
 }
 
-fn smtp(services: &Services, delivery: Delivery, pieces: Pieces) -> Result<SmtpServices, BootError> {
+fn smtp(services: &Services, values: &Values, dns: Arc<Dns>, delivery: Delivery, pieces: Pieces) -> SmtpServices {
     let store = services.cluster.store().clone();
-    // A resolver of its own: senders choose what is asked, and outgoing mail must not wait for that.
-    let dns = Arc::new(resolver(&services.config)?);
     let block_list = |list: &BlockList| DnsList::new(list.zone.clone()).counting(list.points);
     let inbound = Arc::new(Inbound {
         hostname: services.config.hostname.clone(),
@@ -114,35 +116,36 @@ fn smtp(services: &Services, delivery: Delivery, pieces: Pieces) -> Result<SmtpS
         pieces,
         screening: Screening {
             dns: dns.clone(),
-            block_lists: services.config.dnsbl.iter().map(block_list).collect(),
-            allow_lists: services.config.dnswl.iter().cloned().map(DnsList::new).collect(),
-            requires_name: services.config.requires_reverse_dns,
-            greylist: services.greylist.clone(),
-            thresholds: services.config.junk_score.map(|junk| Thresholds {
+            block_lists: values.dnsbl.iter().map(block_list).collect(),
+            allow_lists: values.dnswl.iter().cloned().map(DnsList::new).collect(),
+            requires_name: values.requires_reverse_dns,
+            greylist: values.greylist.then(|| services.greylist.clone()),
+            thresholds: values.junk_score.map(|junk| Thresholds {
                 junk,
-                quarantine: services.config.quarantine_score,
-                reject: services.config.reject_score,
+                quarantine: values.quarantine_score,
+                reject: values.reject_score,
             }),
-            greeting_delay: services.config.greeting_delay,
+            greeting_delay: values.greeting_delay,
         },
         authenticator: Authenticator {
             dns,
             directory: services.directory.clone(),
             hostname: services.config.hostname.clone(),
-            enforces: !services.config.dmarc_observe_only,
-            trusted_forwarders: services.config.trusted_forwarders.clone(),
+            enforces: !values.dmarc_observe_only,
+            trusted_forwarders: values.trusted_forwarders.clone(),
         },
-        counts: services.config.dmarc_reports.then(|| services.reports.counts.clone()),
+        counts: values.dmarc_reports.then(|| services.reports.counts.clone()),
         reports: Arc::new(services.reports.received.clone()),
         sending: services.sending.clone(),
         is_full: Arc::new(move || store.space().full),
     });
-    Ok(SmtpServices {
+    SmtpServices {
         inbound,
         passwords: services.passwords.clone(),
         tls: services.tls.speaking(&["smtp", "esmtp", "lmtp"]),
-        filters: services.config.filters.clone(),
-    })
+        filters: values.filters.clone(),
+        message_bytes_max: values.message_bytes_max,
+    }
 }
 
 /// Where clients of this node find JMAP. The port is that of this machine: what a balancer publishes is not known here.
@@ -165,6 +168,7 @@ async fn imap(
     let trainer = folder.map(|folder| TrainingFolder::open(folder, Box::new(move |body| bodies.open_body(body))));
     let trainer = trainer.transpose().map_err(not_started)?;
     let mailboxes = Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
+        .limited_to(services.settings.live(|values| values.message_bytes_max))
         .searched_by(Arc::new(search))
         .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));
     Ok(Imap {
@@ -174,18 +178,6 @@ async fn imap(
         mailboxes,
         tls: services.tls.speaking(&["imap"]),
     })
-}
-
-fn retry(config: &Config) -> Retry {
-    let mut retry = Retry::default();
-    if let Some(first) = config.queue_retry_first {
-        retry.first_ms = first.as_secs().saturating_mul(1_000);
-        retry.soon_ms = retry.soon_ms.min(retry.first_ms);
-    }
-    let milliseconds = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
-    retry.lifetime_ms = config.queue_expiry.map_or(retry.lifetime_ms, milliseconds);
-    retry.delay_told_after_ms = config.queue_delay_notice.map_or(retry.delay_told_after_ms, milliseconds);
-    retry
 }
 
 /// Starts the queue of outgoing mail. `bound` tells it the node's own ports, so that it never sends to itself; `trust` are the
@@ -201,32 +193,38 @@ pub async fn start_queue(
         bound.iter().filter(|bound| bound.name == Service::Smtp.name()).map(|bound| bound.address.port()).collect();
     let (authorities, policies) = trust;
     let dns = resolver(config)?;
-    let dns = if config.dane { dns.validating(None).map_err(not_started)? } else { dns };
+    let validating = dns.clone().validating(None).map_err(not_started)?;
     let shares =
         Shares::new(services.directory.clone(), services.cluster.clone()).coming_from(&config.source_addresses);
+    let (hostname, sources) = (config.hostname.clone(), config.source_addresses.clone());
+    let connector = Connector::new(&own_ports, authorities).map_err(not_started)?.coming_from(&sources);
+    let (hosts, idle, counts) = (Hosts::default(), IdleSessions::default(), services.reports.counts.clone());
+    let destinations = Destinations::limited(shares.clone());
+    let outside = services.settings.derived(move |values| -> Arc<dyn Outside> {
+        let dns = if values.dane { &validating } else { &dns };
+        Arc::new(Sender {
+            router: Router::new(dns.clone(), values.routes.clone(), &hostname, MX_PORT).coming_from(&sources),
+            connector: connector.clone(),
+            hostname: hostname.clone(),
+            hosts: hosts.clone(),
+            shares: shares.clone(),
+            idle: idle.clone(),
+            policies: Some(policies.clone()),
+            counts: values.tls_reports.then(|| counts.clone()),
+        })
+    });
     let worker = Worker {
         readers: Default::default(),
         cluster: services.cluster.clone(),
         directory: services.directory.clone(),
         delivery,
-        outside: Arc::new(Sender {
-            router: Router::new(dns, config.routes.clone(), &config.hostname, MX_PORT)
-                .coming_from(&config.source_addresses),
-            connector: Connector::new(&own_ports, authorities)
-                .map_err(not_started)?
-                .coming_from(&config.source_addresses),
-            hostname: config.hostname.clone(),
-            hosts: Hosts::default(),
-            shares: shares.clone(),
-            idle: IdleSessions::default(),
-            policies: Some(policies),
-            counts: config.tls_reports.then(|| services.reports.counts.clone()),
-        }),
+        outside,
         hostname: config.hostname.clone(),
-        destinations: Destinations::limited(shares),
+        destinations,
         clock: Arc::clone(&services.clock),
-        retry: retry(config),
-        signing: SigningKeys::new(services.directory.clone()).sealing(config.arc_seal),
+        retry: services.settings.live(|values| values.retry),
+        expiry: services.settings.live(|values| values.expiry.clone()),
+        signing: SigningKeys::new(services.directory.clone()).sealing(services.settings.live(|values| values.arc_seal)),
         claims: ClaimTerms::default(),
         metrics: Arc::clone(&services.metrics),
     };

@@ -9,6 +9,7 @@ mod personal;
 mod queue;
 mod quota;
 mod send_as;
+mod settings;
 mod sieve;
 mod undelete;
 
@@ -21,6 +22,7 @@ pub use personal::{ImportKind, PersonalImport};
 pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
 pub use send_as::{FromCheckMode, SendAsCommand};
+pub use settings::{ChangeOptions, SettingsCommand};
 pub use sieve::{GlobalCommand, SieveCommand};
 pub use undelete::UndeleteArguments;
 
@@ -38,7 +40,8 @@ const VERSION: &str = if web::HAS_PAGE {
 
 const AFTER_HELP: &str = "\
 Options can also be set in the environment (--port-offset as MAILNODE_PORT_OFFSET)
-or in the file given with --config (as port-offset).
+or in the file given with --config (as port-offset). Mail policy is better set for
+all nodes with `mailnode settings set`; an option overrides that on its node.
 
 Examples:
   mailnode                                       start a node with its data in ./mailnode-data
@@ -166,6 +169,9 @@ pub enum Command {
         #[arg(long)]
         watch: bool,
     },
+    /// Manage the settings that all nodes share
+    #[command(subcommand)]
+    Settings(SettingsCommand),
     /// Manage the continuous backup
     #[command(subcommand)]
     Backup(BackupCommand),

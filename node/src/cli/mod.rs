@@ -27,6 +27,7 @@ mod reference;
 mod restore;
 mod run;
 mod send_as;
+mod settings;
 mod sieve;
 mod sieve_global;
 mod status;

@@ -4,6 +4,7 @@
 use super::Arguments;
 use crate::config::{Config, Settings, services};
 use clap::{Arg, ArgAction, Command, CommandFactory};
+use mail::settings::{Kind, TABLE, find};
 use std::path::Path;
 
 const REGENERATE: &str = "UPDATE_REFERENCE=1 cargo test -p node --lib cli::reference";
@@ -15,9 +16,10 @@ a running node through the admin socket in its data directory. Every command acc
 ";
 
 const CONFIGURATION_INTRO: &str = "\
-These settings apply to one node. Domains, accounts and other replicated state are managed with [commands](cli.md).
+Settings with the scope `cluster` are [set for all nodes](../guide/settings.md) with `mailnode settings set KEY VALUE`,
+and take effect without a restart. Their flags, variables and keys override that value on one node.
 
-A flag overrides the environment, which overrides the TOML file given with `--config`. Settings are read at startup.
+A flag overrides the environment, which overrides the TOML file given with `--config`. All three are read at startup.
 An unknown key in the file is an error; an unknown `MAILNODE_` variable logs a warning.
 
 A setting that may be repeated takes a comma-separated list in the environment and an array in the file. A flag without
@@ -29,7 +31,7 @@ empty lines and any line ends. Certificates and an unencrypted key are PEM, in a
 ```toml
 hostname = \"mail.example.org\"
 bind = [\"192.0.2.1\", \"2001:db8::1\"]
-greylist = true
+search-index = false
 ```
 ";
 
@@ -164,24 +166,27 @@ fn setting_row(setting: &Arg) -> String {
     let key = if is_file_key(name) { format!("`{name}`") } else { "(none)".to_owned() };
     let (description, default) = describe(setting);
     let default = match default.as_str() {
-        "" if setting.get_action().takes_values() => "unset",
+        "" if setting.get_action().takes_values() && !setting.is_require_equals_set() => "unset",
         "" => "false",
         default => default,
     };
-    table_row(&[&format!("`{setting}`"), &format!("`{variable}`"), &key, default, &description])
+    let scope = if find(name).is_some() { "cluster" } else { "node" };
+    table_row(&[&format!("`{setting}`"), &format!("`{variable}`"), &key, scope, default, &description])
 }
 
 fn configuration_page() -> String {
     let mut text = page_header("Configuration", CONFIGURATION_INTRO);
     let root = root_command();
-    let mut heading = None;
-    for setting in root.get_arguments().filter(|argument| is_documented(argument)) {
-        if setting.get_help_heading() != heading {
-            heading = setting.get_help_heading();
-            text += &format!("\n## {}\n\n", heading.expect("every setting has a help heading"));
-            text += "| Flag | Environment | Key in the file | Default | Description |\n|---|---|---|---|---|\n";
+    let mut rest: Vec<&Arg> = root.get_arguments().filter(|argument| is_documented(argument)).collect();
+    while let Some(first) = rest.first().copied() {
+        let heading = first.get_help_heading().expect("every setting has a help heading");
+        text += &format!("\n## {heading}\n\n");
+        text += "| Flag | Environment | Key | Scope | Default | Description |\n|---|---|---|---|---|---|\n";
+        text.extend(rest.extract_if(.., |setting| setting.get_help_heading() == Some(heading)).map(setting_row));
+        for setting in TABLE.iter().filter(|setting| setting.kind == Kind::Row && setting.section == heading) {
+            let (key, default) = (format!("`{}`", setting.name), setting.default.unwrap_or("unset"));
+            text += &table_row(&["(none)", "(none)", &key, "cluster only", default, setting.help]);
         }
-        text += &setting_row(setting);
     }
     text += &format!("\n{LOG_FILTER}\n{LISTENERS_INTRO}");
     for service in services() {

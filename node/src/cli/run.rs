@@ -31,6 +31,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         }
         Command::Import(ImportKind::Mail(command)) => return mail::import(data, command),
         Command::Import(ImportKind::Personal(command)) => return super::personal::import(data, command),
+        Command::Settings(command) => return super::settings::run(data, command),
         Command::Export(arguments) => return mail::export(data, arguments),
         Command::Backup(command) => return super::backup::run(data, command),
         Command::Restore(arguments) => return super::restore::run(data, arguments),
@@ -63,6 +64,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Reports(ReportsCommand::List { domain, listing: how }) => reports(&mut client, domain, how),
         // These are carried out before.
         Command::Import(_)
+        | Command::Settings(_)
         | Command::Export(_)
         | Command::Backup(_)
         | Command::Restore(_)

@@ -9,9 +9,6 @@ const UNPRIVILEGED_PORT_OFFSET: u16 = 10_000;
 /// The data directory of `docs/mailnode.service`, the Debian package and the container image.
 pub const SERVICE_DATA: &str = "/var/lib/mailnode";
 
-/// People write to fewer; a stolen password serves to write to many more.
-pub(super) const RECIPIENTS_PER_HOUR: u32 = 2_000;
-
 pub(super) fn data() -> PathBuf {
     PathBuf::from("mailnode-data")
 }

@@ -1,6 +1,6 @@
 //! Environment variables that look like settings but are none: most likely a slip of the pen.
 
-use super::file::KEYS;
+use super::file::keys;
 use super::suggest::did_you_mean;
 
 const PREFIX: &str = "MAILNODE_";
@@ -16,7 +16,7 @@ pub fn unknown_variables() -> Vec<String> {
 fn warnings(set: impl Iterator<Item = String>) -> Vec<String> {
     let mut known: Vec<String> = OTHERS.iter().map(|name| (*name).to_owned()).collect();
     let variable = |key: &&str| format!("{PREFIX}{}", key.to_uppercase().replace('-', "_"));
-    known.extend(KEYS.iter().filter(|key| **key != "listeners").map(variable));
+    known.extend(keys().iter().filter(|key| **key != "listeners").map(variable));
     let words: Vec<&str> = known.iter().map(String::as_str).collect();
     let unknown = set.filter(|name| !known.contains(name));
     unknown.map(|name| format!("unknown setting {name} in the environment{}", did_you_mean(&name, &words))).collect()

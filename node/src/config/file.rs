@@ -4,16 +4,19 @@
 use super::listeners::{Service, services};
 use super::parse;
 use super::settings::Settings;
+use super::shared::{self, shared_setting};
 use super::suggest::did_you_mean;
 use crate::text_file::{self, Text};
+use mail::settings::{Definition, Kind, find};
+use mail_api::admin::{SECRET_MASK, SettingSource, SettingTexts};
 use std::net::SocketAddr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-/// Every key of the file.
-pub(super) const KEYS: &[&str] = &[
+/// The keys that only concern one node.
+const KEYS: &[&str] = &[
     "data",
     "name",
     "hostname",
@@ -21,33 +24,9 @@ pub(super) const KEYS: &[&str] = &[
     "bind",
     "port-offset",
     "ephemeral-ports",
-    "relay",
-    "relay-login",
-    "route",
-    "route-login",
     "source-address",
-    "dmarc-observe-only",
-    "tls-reports",
-    "dmarc-reports",
-    "report-address",
-    "dane",
-    "arc-seal",
-    "channel-binding",
-    "scram-sha1",
-    "recipients-per-hour",
     "dns",
-    "milter",
-    "dnsbl",
-    "dnswl",
     "junk-training",
-    "trusted-forwarder",
-    "junk-score",
-    "quarantine-score",
-    "reject-score",
-    "dkim-rotation",
-    "greylist",
-    "require-reverse-dns",
-    "greeting-delay",
     "join",
     "token",
     "token-file",
@@ -59,9 +38,6 @@ pub(super) const KEYS: &[&str] = &[
     "log-format",
     "certificate",
     "private-key",
-    "queue-retry-first",
-    "queue-expiry",
-    "queue-delay-notice",
     "catch-up-rate",
     "scrub-interval",
     "block-cache",
@@ -100,15 +76,39 @@ struct Wrong {
     reason: String,
 }
 
-/// Reads the file.
+/// Every key of a node's file.
+pub(super) fn keys() -> Vec<&'static str> {
+    KEYS.iter().copied().chain(shared::names()).collect()
+}
+
+/// Reads a node's file.
 pub(super) fn read(path: &Path) -> Result<Settings, FileError> {
+    read_with(path, parse_text)
+}
+
+/// Reads a file with settings of the cluster only. Logins are still the names of files.
+///
+/// # Errors
+/// Names the file, the line and the setting.
+pub fn read_shared(path: &Path) -> Result<SettingTexts, FileError> {
+    read_with(path, |text| {
+        let mut texts = SettingTexts::new();
+        for (key, value) in table(text)?.get_ref() {
+            let setting = shared_setting(key.get_ref()).map_err(|reason| Wrong { at: key.span().start, reason })?;
+            texts.insert(setting.name.to_owned(), items(setting, value)?);
+        }
+        Ok(texts)
+    })
+}
+
+fn read_with<T>(path: &Path, parse: fn(&str) -> Result<T, Wrong>) -> Result<T, FileError> {
     let text = text_file::read(path).map_err(|error| FileError::Read { path: path.to_owned(), error })?;
     if let Some(line) = guessed_value(&text) {
         let reason = "this value is not UTF-8; save the file as UTF-8".to_owned();
         return Err(FileError::Wrong { path: path.to_owned(), line, reason });
     }
     let text = text.as_str();
-    parse_text(text).map_err(|Wrong { at, reason }| {
+    parse(text).map_err(|Wrong { at, reason }| {
         let line = 1 + text.bytes().take(at).filter(|byte| *byte == b'\n').count();
         FileError::Wrong { path: path.to_owned(), line, reason }
     })
@@ -124,13 +124,16 @@ fn guessed_value(text: &Text) -> Option<usize> {
     })
 }
 
-fn parse_text(text: &str) -> Result<Settings, Wrong> {
-    let table = DeTable::parse(text).map_err(|error| {
+fn table(text: &str) -> Result<Spanned<DeTable<'_>>, Wrong> {
+    DeTable::parse(text).map_err(|error| {
         let at = error.span().map_or(0, |span: Range<usize>| span.start);
         Wrong { at, reason: error.message().to_owned() }
-    })?;
+    })
+}
+
+fn parse_text(text: &str) -> Result<Settings, Wrong> {
     let mut settings = Settings::default();
-    for (key, value) in table.get_ref() {
+    for (key, value) in table(text)?.get_ref() {
         let name: &str = key.get_ref();
         set(&mut settings, name, key.span().start, value)?;
     }
@@ -146,33 +149,9 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "bind" => settings.bind = Some(many(name, value, parse::address)?),
         "port-offset" => settings.port_offset = Some(one(name, value, parse::port_offset)?),
         "ephemeral-ports" => settings.ephemeral_ports = one(name, value, parse::boolean)?,
-        "relay" => settings.relay = Some(one(name, value, parse::host_port)?),
-        "dmarc-observe-only" => settings.dmarc_observe_only = one(name, value, parse::boolean)?,
-        "tls-reports" => settings.tls_reports = Some(one(name, value, parse::boolean)?),
-        "dmarc-reports" => settings.dmarc_reports = Some(one(name, value, parse::boolean)?),
-        "report-address" => settings.report_address = Some(one(name, value, parse::mail_address)?),
-        "dane" => settings.dane = one(name, value, parse::boolean)?,
-        "scram-sha1" => settings.scram_sha1 = one(name, value, parse::boolean)?,
-        "channel-binding" => settings.channel_binding = one(name, value, parse::boolean)?,
-        "arc-seal" => settings.arc_seal = one(name, value, parse::boolean)?,
-        "relay-login" => settings.relay_login = Some(one(name, value, path)?),
-        "route" => settings.route = Some(many(name, value, str::parse)?),
-        "route-login" => settings.route_login = Some(many(name, value, parse::host_login)?),
         "source-address" => settings.source_address = Some(many(name, value, parse::address)?),
-        "recipients-per-hour" => settings.recipients_per_hour = Some(one(name, value, parse::number)?),
         "dns" => settings.dns = Some(one(name, value, parse::socket_address)?),
-        "milter" => settings.milter = Some(many(name, value, str::parse)?),
-        "dnsbl" => settings.dnsbl = Some(many(name, value, parse::block_list)?),
-        "trusted-forwarder" => settings.trusted_forwarder = Some(many(name, value, parse::hostname)?),
         "junk-training" => settings.junk_training = Some(one(name, value, path)?),
-        "dnswl" => settings.dnswl = Some(many(name, value, parse::hostname)?),
-        "junk-score" => settings.junk_score = Some(one(name, value, parse::points)?),
-        "quarantine-score" => settings.quarantine_score = Some(one(name, value, parse::points)?),
-        "reject-score" => settings.reject_score = Some(one(name, value, parse::points)?),
-        "dkim-rotation" => settings.dkim_rotation = Some(one(name, value, parse::key_days)?),
-        "greylist" => settings.greylist = one(name, value, parse::boolean)?,
-        "require-reverse-dns" => settings.require_reverse_dns = one(name, value, parse::boolean)?,
-        "greeting-delay" => settings.greeting_delay = Some(one(name, value, parse::greeting_delay)?),
         "join" => settings.join = Some(one(name, value, parse::host_port)?),
         "token" => settings.token = Some(secret(name, value, parse::token)?),
         "token-file" => settings.token_file = Some(one(name, value, path)?),
@@ -184,9 +163,6 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "log-format" => settings.log_format = Some(one(name, value, parse::log_format)?),
         "certificate" => settings.certificate = Some(one(name, value, path)?),
         "private-key" => settings.private_key = Some(one(name, value, path)?),
-        "queue-retry-first" => settings.queue_retry_first = Some(one(name, value, parse::seconds)?),
-        "queue-expiry" => settings.queue_expiry = Some(one(name, value, parse::duration)?),
-        "queue-delay-notice" => settings.queue_delay_notice = Some(one(name, value, parse::duration_or_never)?),
         "catch-up-rate" => settings.catch_up_rate = Some(one(name, value, parse::megabytes)?),
         "scrub-interval" => settings.scrub_interval = Some(one(name, value, parse::scrub_interval)?),
         "block-cache" => settings.block_cache = Some(one(name, value, parse::cache_megabytes)?),
@@ -194,9 +170,31 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "metrics" => settings.metrics = Some(one(name, value, parse::socket_address)?),
         "user" => settings.user = Some(one(name, value, parse::user)?),
         "listeners" => settings.listeners = listeners(value)?,
-        _ => return Err(Wrong { at, reason: format!("unknown setting \"{name}\"{}", did_you_mean(name, KEYS)) }),
+        _ => {
+            let setting = overridable(name).map_err(|reason| Wrong { at, reason })?;
+            settings.shared.0.0.insert(setting.name, (SettingSource::File, items(setting, value)?));
+        }
     }
     Ok(())
+}
+
+fn overridable(name: &str) -> Result<&'static Definition, String> {
+    match find(name) {
+        Some(setting) if setting.kind != Kind::Row => Ok(setting),
+        Some(_) => Err(format!("{name} is the same on all nodes; use: mailnode settings set {name}")),
+        None => Err(format!("unknown setting \"{name}\"{}", did_you_mean(name, &keys()))),
+    }
+}
+
+/// The value of a setting of the cluster. Logins and masked secrets are checked when their texts are known.
+fn items(setting: &Definition, value: &Spanned<DeValue<'_>>) -> Result<Vec<String>, Wrong> {
+    let (name, text) = (setting.name, |text: &str| Ok(text.to_owned()));
+    let items = if setting.is_list() { many(name, value, text)? } else { vec![one(name, value, text)?] };
+    if !matches!(setting.kind, Kind::Login | Kind::HostLogins) {
+        let known: Vec<String> = items.iter().filter(|item| !item.contains(SECRET_MASK)).cloned().collect();
+        setting.check(&known).map_err(|reason| Wrong { at: value.span().start, reason })?;
+    }
+    Ok(items)
 }
 
 fn listeners(value: &Spanned<DeValue<'_>>) -> Result<std::collections::BTreeMap<Service, Vec<SocketAddr>>, Wrong> {
@@ -285,6 +283,10 @@ mod tests {
             dmarc-reports = false
             report-address = "reports@example.org"
             dane = true
+            message-size = "25M"
+            public-hostname = "mail.example.org"
+            alert-to = "none"
+            alert-webhook = "https://hooks.example.org/a"
             arc-seal = true
             channel-binding = true
             scram-sha1 = true
@@ -330,7 +332,7 @@ mod tests {
         assert_eq!(settings.port_offset, Some(100));
         assert_eq!(settings.bind.unwrap().len(), 2);
         assert_eq!(settings.listeners[&Service::Smtp].len(), 2);
-        for key in KEYS {
+        for key in keys() {
             assert!(text.contains(key), "{key} is not in the example");
         }
     }

@@ -4,30 +4,30 @@
 mod defaults;
 mod environment;
 mod file;
-mod filter;
 mod listeners;
 mod parse;
-pub mod relay;
 mod secrets;
 mod settings;
+mod shared;
 mod suggest;
 
 pub use defaults::SERVICE_DATA;
 pub use environment::unknown_variables;
-pub use file::FileError;
-pub use filter::{FilterAddress, OnFailure, Place};
+pub use file::{FileError, read_shared};
 pub use listeners::{Service, services};
+pub use mail::settings::filter::{FilterAddress, OnFailure, Place};
+pub use mail::settings::relay;
 pub use parse::{BlockList, HostPort, LogFormat, Token};
 pub use settings::Settings;
+pub use shared::{read_logins, shared_setting};
 
 use crate::tls::CertificateFiles;
 use ipnet::IpNet;
-use relay::{Relay, Route};
-use secrets::{login_in, token_in};
+use mail::settings::Overrides;
+use secrets::token_in;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::Duration;
 
 /// The settled configuration of a node.
@@ -45,54 +45,14 @@ pub struct Config {
     pub listeners: BTreeMap<Service, Vec<SocketAddr>>,
     /// The services whose addresses the operator has set.
     pub configured_listeners: BTreeSet<Service>,
-    /// Next hops for all outgoing mail or for that of some domains; else MX records are looked up.
-    pub routes: Vec<Route>,
+    /// This node's own values for settings of the cluster. Those in force are in [`mail::settings::Settings`].
+    pub overrides: Overrides,
     /// Where connections to other mail hosts come from; one address of a family at most.
     pub source_addresses: Vec<IpAddr>,
-    /// Recipients to which an account may send by submission within an hour; 0 is no limit.
-    pub recipients_per_hour: u32,
-    /// Whether DMARC policies of other domains are reported and not applied.
-    pub dmarc_observe_only: bool,
-    /// Whether domains hear how the TLS of sessions with their hosts fared.
-    pub tls_reports: bool,
-    /// Whether domains hear how messages with their name fared.
-    pub dmarc_reports: bool,
-    /// Where the reports of other hosts arrive, as the directory writes addresses.
-    pub report_address: Option<String>,
-    /// Whether the TLSA records of other hosts are heeded.
-    pub dane: bool,
-    /// Whether mail that is led on gets an ARC set.
-    pub arc_seal: bool,
-    /// Whether SCRAM-SHA-256-PLUS is offered.
-    pub channel_binding: bool,
-    /// Whether IMAP offers SCRAM-SHA-1.
-    pub scram_sha1: bool,
     /// The resolver to ask; `None` is the system's.
     pub dns: Option<SocketAddr>,
-    /// Content filters asked about arriving mail, in this order.
-    pub filters: Vec<Arc<FilterAddress>>,
-    /// DNS lists of hosts whose mail is refused or gets points.
-    pub dnsbl: Vec<BlockList>,
-    /// DNS lists of hosts that those do not concern.
-    pub dnswl: Vec<String>,
-    /// Domains whose ARC seal vouches for what they forward.
-    pub trusted_forwarders: Vec<String>,
     /// Where copies of messages go that users move to or from Junk.
     pub junk_training: Option<PathBuf>,
-    /// Points from which mail goes to Junk.
-    pub junk_score: Option<u32>,
-    /// Points from which it is held for an operator.
-    pub quarantine_score: Option<u32>,
-    /// Points from which it is rejected.
-    pub reject_score: Option<u32>,
-    /// The age at which DKIM keys get successors.
-    pub dkim_rotation: Option<Duration>,
-    /// Whether unknown hosts are asked to come back.
-    pub greylist: bool,
-    /// Whether the address of a host must have a name.
-    pub requires_reverse_dns: bool,
-    /// How long the greeting to other hosts is held back.
-    pub greeting_delay: Duration,
     /// The cluster to join, when the data directory belongs to none yet.
     pub join: Option<Join>,
     /// An empty data directory becomes a new cluster, whatever `cluster_marker` says.
@@ -111,12 +71,6 @@ pub struct Config {
     pub log_format: LogFormat,
     /// The operator's certificate; `None` makes a self-signed one in the data directory.
     pub certificate: Option<CertificateFiles>,
-    /// The first pause before an undelivered message is tried again; `None` is the queue's own.
-    pub queue_retry_first: Option<Duration>,
-    /// How long a message is tried; `None` is the queue's own.
-    pub queue_expiry: Option<Duration>,
-    /// After how long its sender hears that it waits; `None` is the queue's own.
-    pub queue_delay_notice: Option<Duration>,
     /// What this node gives per second to others that catch up; `None` is the cluster's own.
     pub catch_up_bytes_per_second: Option<u64>,
     /// The time from the start of one scrub to the next; `None` for never.
@@ -193,21 +147,12 @@ impl Config {
             parse::new_domain(domain)
                 .map_err(|reason| ConfigError::Contradiction(format!("domain {domain}: {reason}")))?;
         }
-        let relay = (settings.relay, settings.relay_login);
-        let routes = routes(relay, settings.route.unwrap_or_default(), settings.route_login.unwrap_or_default())?;
         let source_addresses = settings.source_address.unwrap_or_default();
         if source_addresses.iter().filter(|source| source.is_ipv4()).count() > 1
             || source_addresses.iter().filter(|source| source.is_ipv6()).count() > 1
         {
             let reason = "source-address accepts at most one IPv4 and one IPv6 address";
             return Err(ConfigError::Contradiction(reason.to_owned()));
-        }
-        let counts = settings.dnsbl.iter().flatten().any(|list| list.points.is_some());
-        if counts && settings.junk_score.is_none() {
-            return Err(ConfigError::Contradiction("dnsbl with points requires junk-score".to_owned()));
-        }
-        if settings.junk_score.is_none() && settings.quarantine_score.or(settings.reject_score).is_some() {
-            return Err(ConfigError::Contradiction("quarantine-score and reject-score require junk-score".to_owned()));
         }
         Ok(Config {
             join,
@@ -220,38 +165,15 @@ impl Config {
             hostname,
             listeners,
             configured_listeners: given.into_keys().collect(),
-            routes,
+            overrides: settings.shared.settle()?,
             source_addresses,
-            recipients_per_hour: settings.recipients_per_hour.unwrap_or(defaults::RECIPIENTS_PER_HOUR),
-            dmarc_observe_only: settings.dmarc_observe_only,
-            tls_reports: settings.tls_reports.unwrap_or(true),
-            dmarc_reports: settings.dmarc_reports.unwrap_or(true),
-            report_address: settings.report_address,
-            dane: settings.dane,
-            arc_seal: settings.arc_seal,
-            channel_binding: settings.channel_binding,
-            scram_sha1: settings.scram_sha1,
             dns: settings.dns,
-            filters: settings.milter.unwrap_or_default().into_iter().map(Arc::new).collect(),
-            dnsbl: settings.dnsbl.unwrap_or_default(),
-            dnswl: settings.dnswl.unwrap_or_default(),
             junk_training: settings.junk_training,
-            trusted_forwarders: settings.trusted_forwarder.unwrap_or_default(),
-            junk_score: settings.junk_score,
-            quarantine_score: settings.quarantine_score,
-            reject_score: settings.reject_score,
-            dkim_rotation: settings.dkim_rotation,
-            greylist: settings.greylist,
-            requires_reverse_dns: settings.require_reverse_dns,
-            greeting_delay: Duration::from_secs(settings.greeting_delay.unwrap_or_default()),
             proxy_protocol_from: settings.proxy_protocol_from.unwrap_or_default(),
             forwarded_from: settings.forwarded_from.unwrap_or_default(),
             push_networks: settings.push_networks.unwrap_or_default(),
             log_format: settings.log_format.unwrap_or_default(),
             certificate,
-            queue_retry_first: settings.queue_retry_first.map(Duration::from_secs),
-            queue_expiry: settings.queue_expiry,
-            queue_delay_notice: settings.queue_delay_notice,
             catch_up_bytes_per_second: settings.catch_up_rate.map(|megabytes| megabytes.saturating_mul(1_000_000)),
             scrub_interval: settings
                 .scrub_interval
@@ -307,33 +229,6 @@ fn join(
     }
 }
 
-/// All next hops, with the logins for them.
-fn routes(
-    (relay, relay_login): (Option<HostPort>, Option<PathBuf>),
-    mut routes: Vec<Route>,
-    logins: Vec<(HostPort, PathBuf)>,
-) -> Result<Vec<Route>, ConfigError> {
-    let wrong = |reason: String| Err(ConfigError::Contradiction(reason));
-    for (address, file) in logins {
-        let login = login_in(file)?;
-        let mut named = routes.iter_mut().filter(|route| route.relay.address == address).peekable();
-        if named.peek().is_none() {
-            return wrong(format!("route-login: no route uses {address}"));
-        }
-        named.for_each(|route| route.relay.login = Some(login.clone()));
-    }
-    match (relay, relay_login.map(login_in).transpose()?) {
-        (Some(address), login) => routes.push(Route::of_all(Relay { login, ..Relay::new(address) })),
-        (None, Some(_)) => return wrong("relay-login requires relay".to_owned()),
-        (None, None) => {}
-    }
-    let mut known = BTreeSet::new();
-    match routes.iter().map(|route| route.domains.clone()).find(|domains| !known.insert(domains.clone())) {
-        Some(twice) => wrong(format!("route: duplicate route for {twice}")),
-        None => Ok(routes),
-    }
-}
-
 fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
     match settings.config.clone() {
         Some(path) => Ok(settings.over(file::read(&path)?)),
@@ -357,6 +252,10 @@ mod tests {
         Config::settle(Line::parse_from([&["mailnode"], flags].concat()).settings)
     }
 
+    fn routes_of(config: &Config) -> Vec<relay::Route> {
+        mail::settings::Values::checked(&config.overrides.over(&BTreeMap::new())).unwrap().routes
+    }
+
     #[test]
     fn the_login_for_a_relay_is_read_from_its_file_and_never_shown() {
         let file = tempfile::NamedTempFile::new().unwrap();
@@ -364,13 +263,13 @@ mod tests {
         std::fs::write(path, "ann\nsecret of ann\n").unwrap();
         let config = settle(&["--relay", "mx.test:587", "--relay-login", path]).unwrap();
         let login = Some(("ann".to_owned(), Password::new("secret of ann".to_owned())));
-        assert_eq!(config.routes[0].relay.login, login);
+        assert_eq!(routes_of(&config)[0].relay.login, login);
         assert!(!format!("{config:?}").contains("secret of ann"));
         assert!(settle(&["--relay-login", path]).unwrap_err().to_string().contains("requires relay"));
         let route_login = format!("mx.test:25={path}");
         let routes = ["--route", "a.test=mx.test:25,b.test=mx.test:26", "--route-login", &route_login];
         let config = settle(&routes).unwrap();
-        assert_eq!((&config.routes[0].relay.login, &config.routes[1].relay.login), (&login, &None));
+        assert_eq!((&routes_of(&config)[0].relay.login, &routes_of(&config)[1].relay.login), (&login, &None));
         assert!(settle(&routes[2..]).unwrap_err().to_string().contains("no route uses mx.test:25"));
         std::fs::write(path, "ann\n").unwrap();
         let wrong = settle(&["--relay", "mx.test:587", "--relay-login", path]).unwrap_err().to_string();
@@ -391,8 +290,9 @@ mod tests {
 
     #[test]
     fn a_domain_has_one_route_and_a_family_one_source() {
-        let routes =
-            settle(&["--relay", "all.test:25", "--route", "a.test=x:25", "--route", "*.a.test=x:25"]).unwrap().routes;
+        let routes = routes_of(
+            &settle(&["--relay", "all.test:25", "--route", "a.test=x:25", "--route", "*.a.test=x:25"]).unwrap(),
+        );
         assert_eq!(routes.iter().map(|route| route.domains.as_str()).collect::<Vec<_>>(), ["a.test", "*.a.test", "*"]);
         let error = settle(&["--route", "a.test=x:25", "--route", "A.test=y:25"]).unwrap_err().to_string();
         assert!(error.contains("duplicate route for a.test"), "{error}");

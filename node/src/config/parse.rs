@@ -1,37 +1,14 @@
 //! Parsers of single values, the same for flags, environment and file. Errors say what is expected.
 
+pub use mail::settings::parse::{BlockList, HostPort, boolean, host_port, hostname};
+
 use super::suggest;
-use crate::limits::GREETING_DELAY_SECONDS_MAX;
 use ipnet::IpNet;
-use mail::directory::{local_domain, normalise_domain, normalise_new_address};
+use mail::directory::{local_domain, normalise_domain};
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
-
-/// A host name or address with a port.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HostPort {
-    /// A name, or an address without brackets.
-    pub host: String,
-    /// A port.
-    pub port: u16,
-}
-
-impl fmt::Display for HostPort {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let HostPort { host, port } = self;
-        if host.contains(':') { write!(out, "[{host}]:{port}") } else { write!(out, "{host}:{port}") }
-    }
-}
-
-impl std::str::FromStr for HostPort {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<HostPort, String> {
-        host_port(text)
-    }
-}
 
 /// An invitation: a secret, so it is never shown.
 #[derive(Clone, PartialEq, Eq)]
@@ -41,15 +18,6 @@ impl fmt::Debug for Token {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str("Token")
     }
-}
-
-/// A DNS list of unwanted hosts.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BlockList {
-    /// Its zone.
-    pub zone: String,
-    /// What it counts against a host; `None` refuses it.
-    pub points: Option<u32>,
 }
 
 /// How log lines look.
@@ -62,25 +30,12 @@ pub enum LogFormat {
     Json,
 }
 
-pub(super) fn number(text: &str) -> Result<u32, String> {
-    text.parse().map_err(|_| "expected a whole number".to_owned())
-}
-
 pub(super) fn name(text: &str) -> Result<String, String> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_' || c == '.';
     if text.is_empty() || text.len() > 63 || !text.chars().all(allowed) {
         return Err("expected a name of up to 63 letters, digits, '-', '_' and '.'".to_owned());
     }
     Ok(text.to_owned())
-}
-
-pub(super) fn hostname(text: &str) -> Result<String, String> {
-    // Greetings are ASCII (RFC 5321 section 4.1.1.1), so a Unicode name is said in A-label form.
-    let expected = || "expected a host name such as mail.example.org".to_owned();
-    let ascii = idna::domain_to_ascii(text).map_err(|_| expected())?;
-    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'.';
-    let valid = !ascii.is_empty() && ascii.len() <= 253 && ascii.bytes().all(allowed) && !ascii.starts_with('.');
-    if valid { Ok(ascii.trim_end_matches('.').to_owned()) } else { Err(expected()) }
 }
 
 /// A dot at the end is that of the root (RFC 1034 section 3.1); earlier releases took it.
@@ -91,10 +46,6 @@ pub(super) fn domain(text: &str) -> Result<String, String> {
 /// A domain that is to become local.
 pub(super) fn new_domain(text: &str) -> Result<String, String> {
     local_domain(text).map_err(|error| format!("{error}; expected a domain such as example.org"))
-}
-
-pub(super) fn mail_address(text: &str) -> Result<String, String> {
-    normalise_new_address(text).map_err(|error| format!("{error}; expected an address such as reports@example.org"))
 }
 
 pub(super) fn address(text: &str) -> Result<IpAddr, String> {
@@ -110,16 +61,6 @@ pub(super) fn socket_address(text: &str) -> Result<SocketAddr, String> {
 pub(super) fn network(text: &str) -> Result<IpNet, String> {
     let network = text.parse().or_else(|_| address(text).map(IpNet::from));
     network.map_err(|_| "expected a network or address such as 10.0.0.0/8 or 192.0.2.1".to_owned())
-}
-
-pub(super) fn host_port(text: &str) -> Result<HostPort, String> {
-    let expected = || "expected HOST:PORT".to_owned();
-    if let Ok(address) = text.parse::<SocketAddr>() {
-        return Ok(HostPort { host: address.ip().to_string(), port: address.port() });
-    }
-    let (host, port) = text.rsplit_once(':').ok_or_else(expected)?;
-    let port = port.parse().ok().filter(|port| *port != 0).ok_or_else(expected)?;
-    Ok(HostPort { host: hostname(host).map_err(|_| expected())?, port })
 }
 
 /// A host, and the file with the login for it.
@@ -157,51 +98,10 @@ pub(super) fn port_offset(text: &str) -> Result<u16, String> {
     offset.ok_or_else(|| format!("expected a number from 0 to {}", u16::MAX - 7025))
 }
 
-pub(super) fn seconds(text: &str) -> Result<u64, String> {
-    let seconds = text.parse().ok().filter(|seconds| (1..=86_400).contains(seconds));
-    seconds.ok_or_else(|| "expected a number of seconds from 1 to 86400".to_owned())
-}
-
-/// A number with a unit.
-pub(super) fn duration(text: &str) -> Result<Duration, String> {
-    let units = [("s", 1), ("m", 60), ("h", 3_600), ("d", 86_400)];
-    let seconds = units.iter().find_map(|(unit, seconds)| {
-        let number: u64 = text.strip_suffix(unit)?.parse().ok()?;
-        number.checked_mul(*seconds)
-    });
-    let seconds = seconds.filter(|seconds| (1..=30 * 86_400).contains(seconds));
-    seconds.map(Duration::from_secs).ok_or_else(|| "expected a duration such as 90m, 36h or 5d, up to 30d".to_owned())
-}
-
-pub(super) fn duration_or_never(text: &str) -> Result<Duration, String> {
-    if text == "never" { Ok(Duration::MAX) } else { duration(text) }
-}
-
 pub(super) fn scrub_interval(text: &str) -> Result<Duration, String> {
     let interval = if text == "never" { Some(Duration::MAX) } else { humantime::parse_duration(text).ok() };
     let interval = interval.filter(|interval| interval.as_secs() > 0);
     interval.ok_or_else(|| "expected a duration such as 7d or 90d, or \"never\"".to_owned())
-}
-
-pub(super) fn points(text: &str) -> Result<u32, String> {
-    let points = text.parse().ok().filter(|points| (1..=100).contains(points));
-    points.ok_or_else(|| "expected a score from 1 to 100".to_owned())
-}
-
-pub(super) fn key_days(text: &str) -> Result<Duration, String> {
-    let days = text.parse().ok().filter(|days| (7..=3_650).contains(days));
-    let age = days.map(|days: u64| Duration::from_secs(days * 86_400));
-    age.ok_or_else(|| "expected a number of days from 7 to 3650".to_owned())
-}
-
-pub(super) fn block_list(text: &str) -> Result<BlockList, String> {
-    let (zone, counted) = text.split_once('=').map_or((text, None), |(zone, counted)| (zone, Some(counted)));
-    Ok(BlockList { zone: hostname(zone)?, points: counted.map(points).transpose()? })
-}
-
-pub(super) fn greeting_delay(text: &str) -> Result<u64, String> {
-    let seconds = text.parse().ok().filter(|seconds| *seconds <= GREETING_DELAY_SECONDS_MAX);
-    seconds.ok_or_else(|| format!("expected a number of seconds from 0 to {GREETING_DELAY_SECONDS_MAX}"))
 }
 
 pub(super) fn megabytes(text: &str) -> Result<u64, String> {
@@ -222,10 +122,6 @@ pub(super) fn log_format(text: &str) -> Result<LogFormat, String> {
     }
 }
 
-pub(super) fn boolean(text: &str) -> Result<bool, String> {
-    text.parse().map_err(|_| "expected true or false".to_owned())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -239,11 +135,6 @@ mod tests {
         assert_eq!(network("10.0.0.0/8").map(|net| net.to_string()).as_deref(), Ok("10.0.0.0/8"));
         assert_eq!(network("[::1]").map(|net| net.to_string()).as_deref(), Ok("::1/128"));
         assert_eq!(domain("Example.ORG.").as_deref(), Ok("example.org"));
-        assert_eq!(
-            [duration("90m"), duration("36h")],
-            [5_400, 129_600].map(|seconds| Ok(Duration::from_secs(seconds)))
-        );
-        assert_eq!(duration_or_never("never"), Ok(Duration::MAX));
     }
 
     #[test]
@@ -259,11 +150,6 @@ mod tests {
         assert!(port_offset("60000").is_err());
         assert!(token("").is_err() && token("a b").is_err() && token("MN1.00.11.22\n").is_ok());
         assert!(name("a b").is_err());
-        assert!(mail_address("reports").is_err() && mail_address("Reports@example.org").is_ok());
-        assert!(hostname("").is_err());
-        assert!(seconds("0").is_err());
-        assert!(["", "5", "0d", "31d", "-1h", "5 d"].iter().all(|text| duration(text).is_err()));
-        assert!(block_list("list.test=0").is_err() && block_list("=3").is_err() && block_list("list.test=3").is_ok());
         assert!(log_format("jsn").unwrap_err().contains("\"json\""));
     }
 }

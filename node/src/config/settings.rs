@@ -1,10 +1,10 @@
 //! The settings as they are given: each optional, the same from flags, environment and file.
 
-use super::filter::FilterAddress;
 use super::listeners::Service;
-use super::parse::{self, BlockList, HostPort, LogFormat, Token};
-use super::relay::Route;
+use super::parse::{self, HostPort, LogFormat, Token};
+use super::shared::SharedFlags;
 use ipnet::IpNet;
+use mail::settings::section::{CLUSTER, INBOUND, OUTBOUND, STORAGE, TLS};
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -14,12 +14,6 @@ use std::time::Duration;
 const GLOBAL: &str = "Global options";
 const NODE: &str = "Node";
 const NETWORK: &str = "Network";
-const TLS: &str = "TLS and authentication";
-const CLUSTER: &str = "Cluster";
-const INBOUND: &str = "Incoming mail and spam filtering";
-const OUTBOUND: &str = "Outgoing mail";
-const REPORTS: &str = "DMARC and TLS reports";
-const STORAGE: &str = "Storage";
 const MONITORING: &str = "Logging and metrics";
 
 /// Settings of one source. Each flag has an environment variable `MAILNODE_…` and a TOML key of the same name.
@@ -85,14 +79,6 @@ pub struct Settings {
     #[arg(help_heading = TLS)]
     #[arg(long, value_name = "FILE", env = "MAILNODE_PRIVATE_KEY", hide_env = true)]
     pub private_key: Option<PathBuf>,
-    /// Offer SCRAM-SHA-256-PLUS (TLS channel binding); clients that only support tls-unique will fail to log in
-    #[arg(help_heading = TLS)]
-    #[arg(long, env = "MAILNODE_CHANNEL_BINDING", hide_env = true)]
-    pub channel_binding: bool,
-    /// Offer SCRAM-SHA-1 in IMAP for old clients. It works after the account's next password change or PLAIN login
-    #[arg(help_heading = TLS)]
-    #[arg(long, env = "MAILNODE_SCRAM_SHA1", hide_env = true)]
-    pub scram_sha1: bool,
     /// Cluster port of an existing node to join; ignored if the data directory already belongs to a cluster
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_JOIN", hide_env = true, value_parser = parse::host_port)]
@@ -122,118 +108,18 @@ pub struct Settings {
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "MB", env = "MAILNODE_CATCH_UP_RATE", hide_env = true, value_parser = parse::megabytes)]
     pub catch_up_rate: Option<u64>,
-    /// Milter at HOST:PORT or unix:PATH; prefix with "optional:" to accept mail when it fails; may be repeated
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "ADDRESS", env = "MAILNODE_MILTER", hide_env = true, value_delimiter = ',')]
-    pub milter: Option<Vec<FilterAddress>>,
-    /// DNS blocklist, such as zen.spamhaus.org; listed hosts are rejected, or scored if POINTS is given; may be
-    /// repeated
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "ZONE[=POINTS]", env = "MAILNODE_DNSBL", hide_env = true, value_delimiter = ',', value_parser = parse::block_list)]
-    pub dnsbl: Option<Vec<BlockList>>,
-    /// DNS allowlist that overrides --dnsbl, such as list.dnswl.org; may be repeated
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "ZONE", env = "MAILNODE_DNSWL", hide_env = true, value_delimiter = ',', value_parser = parse::hostname)]
-    pub dnswl: Option<Vec<String>>,
-    /// Greylist unknown hosts for one minute
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, env = "MAILNODE_GREYLIST", hide_env = true)]
-    pub greylist: bool,
-    /// Reject mail from hosts without forward-confirmed reverse DNS
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, env = "MAILNODE_REQUIRE_REVERSE_DNS", hide_env = true)]
-    pub require_reverse_dns: bool,
-    /// Delay the greeting on port 25 and reject clients that talk before it [default: 0]
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "SECONDS", env = "MAILNODE_GREETING_DELAY", hide_env = true, value_parser = parse::greeting_delay)]
-    pub greeting_delay: Option<u64>,
-    /// Record SPF, DKIM and DMARC results in each message, but do not enforce DMARC policies
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, env = "MAILNODE_DMARC_OBSERVE_ONLY", hide_env = true)]
-    pub dmarc_observe_only: bool,
-    /// Domain whose ARC seals are trusted, such as a mailing list's; may be repeated
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "DOMAIN", env = "MAILNODE_TRUSTED_FORWARDER", hide_env = true, value_delimiter = ',', value_parser = parse::hostname)]
-    pub trusted_forwarder: Option<Vec<String>>,
-    /// Spam score at which incoming mail is filed in Junk, such as 5 [default: no scoring]
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "POINTS", env = "MAILNODE_JUNK_SCORE", hide_env = true, value_parser = parse::points)]
-    pub junk_score: Option<u32>,
-    /// Spam score at which incoming mail is held in the queue for review [default: never]
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "POINTS", env = "MAILNODE_QUARANTINE_SCORE", hide_env = true, value_parser = parse::points)]
-    pub quarantine_score: Option<u32>,
-    /// Spam score at which incoming mail is rejected [default: never]
-    #[arg(help_heading = INBOUND)]
-    #[arg(long, value_name = "POINTS", env = "MAILNODE_REJECT_SCORE", hide_env = true, value_parser = parse::points)]
-    pub reject_score: Option<u32>,
+    /// This node's own values for settings of the cluster.
+    #[command(flatten)]
+    pub shared: SharedFlags,
     /// Copy messages that users move into or out of Junk to DIR/junk and DIR/ham, for training with sa-learn or rspamc
     #[arg(help_heading = INBOUND)]
     #[arg(long, value_name = "DIR", env = "MAILNODE_JUNK_TRAINING", hide_env = true)]
     pub junk_training: Option<PathBuf>,
-    /// Send all outgoing mail through this host instead of looking up MX records
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_RELAY", hide_env = true, value_parser = parse::host_port)]
-    pub relay: Option<HostPort>,
-    /// File with the relay's user name and password on two lines; requires TLS with a valid certificate, except on
-    /// loopback
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "FILE", env = "MAILNODE_RELAY_LOGIN", hide_env = true)]
-    pub relay_login: Option<PathBuf>,
-    /// Send mail for DOMAIN (or *.DOMAIN for subdomains) to this host; prefix HOST with "lmtp:" for LMTP; may be
-    /// repeated
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "DOMAIN=HOST:PORT", env = "MAILNODE_ROUTE", hide_env = true, value_delimiter = ',')]
-    pub route: Option<Vec<Route>>,
-    /// Credentials file for a --route host, in the format of --relay-login; may be repeated
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "HOST:PORT=FILE", env = "MAILNODE_ROUTE_LOGIN", hide_env = true, value_delimiter = ',', value_parser = parse::host_login)]
-    pub route_login: Option<Vec<(HostPort, PathBuf)>>,
     /// Source address for outgoing mail, at most one IPv4 and one IPv6; a family without an address is not used.
     /// 0.0.0.0 and :: let the system choose, so 0.0.0.0 alone disables IPv6 [default: 0.0.0.0,::]
     #[arg(help_heading = OUTBOUND)]
     #[arg(long, value_name = "ADDR", env = "MAILNODE_SOURCE_ADDRESS", hide_env = true, value_delimiter = ',', value_parser = parse::address)]
     pub source_address: Option<Vec<IpAddr>>,
-    /// Enforce DANE (TLSA records); requires a resolver that returns DNSSEC signatures
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, env = "MAILNODE_DANE", hide_env = true)]
-    pub dane: bool,
-    /// Add an ARC seal to mail that aliases forward to other servers
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, env = "MAILNODE_ARC_SEAL", hide_env = true)]
-    pub arc_seal: bool,
-    /// Rotate DKIM keys after this many days; new keys sign once their records are published [default: never]
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "DAYS", env = "MAILNODE_DKIM_ROTATION", hide_env = true, value_parser = parse::key_days)]
-    pub dkim_rotation: Option<Duration>,
-    /// Maximum recipients per account and hour, in submission and JMAP on all nodes together; 0 for no limit [default: 2000]
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "N", env = "MAILNODE_RECIPIENTS_PER_HOUR", hide_env = true, value_parser = parse::number)]
-    pub recipients_per_hour: Option<u32>,
-    /// Delay before the first retry of a deferred message [default: 300]
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "SECONDS", env = "MAILNODE_QUEUE_RETRY_FIRST", hide_env = true, value_parser = parse::seconds)]
-    pub queue_retry_first: Option<u64>,
-    /// How long to retry a message before bouncing it, such as 5d or 36h [default: 5d]
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "TIME", env = "MAILNODE_QUEUE_EXPIRY", hide_env = true, value_parser = parse::duration)]
-    pub queue_expiry: Option<Duration>,
-    /// Delay before a "delivery delayed" notice is sent, or "never" [default: 4h]
-    #[arg(help_heading = OUTBOUND)]
-    #[arg(long, value_name = "TIME", env = "MAILNODE_QUEUE_DELAY_NOTICE", hide_env = true, value_parser = parse::duration_or_never)]
-    pub queue_delay_notice: Option<Duration>,
-    /// Send daily DMARC aggregate reports to domains that request them [default: true]
-    #[arg(help_heading = REPORTS)]
-    #[arg(long, value_name = "BOOL", env = "MAILNODE_DMARC_REPORTS", hide_env = true)]
-    pub dmarc_reports: Option<bool>,
-    /// Send daily TLS reports (TLS-RPT) to domains that request them [default: true]
-    #[arg(help_heading = REPORTS)]
-    #[arg(long, value_name = "BOOL", env = "MAILNODE_TLS_REPORTS", hide_env = true)]
-    pub tls_reports: Option<bool>,
-    /// Local address that receives reports; published by `mailnode dns` and read by `mailnode reports list`
-    #[arg(help_heading = REPORTS)]
-    #[arg(long, value_name = "ADDRESS", env = "MAILNODE_REPORT_ADDRESS", hide_env = true, value_parser = parse::mail_address)]
-    pub report_address: Option<String>,
     /// Size of the database block cache in megabytes [default: 1/192 of system memory, between 32 and 1024]
     #[arg(help_heading = STORAGE)]
     #[arg(long, value_name = "MB", env = "MAILNODE_BLOCK_CACHE", hide_env = true, value_parser = parse::cache_megabytes)]
@@ -272,33 +158,10 @@ impl Settings {
             bind: self.bind.or(base.bind),
             port_offset: self.port_offset.or(base.port_offset),
             ephemeral_ports: self.ephemeral_ports || base.ephemeral_ports,
-            relay: self.relay.or(base.relay),
-            relay_login: self.relay_login.or(base.relay_login),
-            route: self.route.or(base.route),
-            route_login: self.route_login.or(base.route_login),
+            shared: self.shared.over(base.shared),
             source_address: self.source_address.or(base.source_address),
-            dmarc_observe_only: self.dmarc_observe_only || base.dmarc_observe_only,
-            tls_reports: self.tls_reports.or(base.tls_reports),
-            dmarc_reports: self.dmarc_reports.or(base.dmarc_reports),
-            report_address: self.report_address.or(base.report_address),
-            dane: self.dane || base.dane,
-            arc_seal: self.arc_seal || base.arc_seal,
-            channel_binding: self.channel_binding || base.channel_binding,
-            scram_sha1: self.scram_sha1 || base.scram_sha1,
-            recipients_per_hour: self.recipients_per_hour.or(base.recipients_per_hour),
             dns: self.dns.or(base.dns),
-            milter: self.milter.or(base.milter),
-            dnsbl: self.dnsbl.or(base.dnsbl),
-            dnswl: self.dnswl.or(base.dnswl),
             junk_training: self.junk_training.or(base.junk_training),
-            trusted_forwarder: self.trusted_forwarder.or(base.trusted_forwarder),
-            junk_score: self.junk_score.or(base.junk_score),
-            quarantine_score: self.quarantine_score.or(base.quarantine_score),
-            reject_score: self.reject_score.or(base.reject_score),
-            dkim_rotation: self.dkim_rotation.or(base.dkim_rotation),
-            greylist: self.greylist || base.greylist,
-            require_reverse_dns: self.require_reverse_dns || base.require_reverse_dns,
-            greeting_delay: self.greeting_delay.or(base.greeting_delay),
             join: self.join.or(base.join),
             // One source says both or neither: a file named on the command line stands over a token in the file.
             token: if self.token_file.is_some() { None } else { self.token.clone().or(base.token) },
@@ -312,9 +175,6 @@ impl Settings {
             log_format: self.log_format.or(base.log_format),
             certificate: self.certificate.or(base.certificate),
             private_key: self.private_key.or(base.private_key),
-            queue_retry_first: self.queue_retry_first.or(base.queue_retry_first),
-            queue_expiry: self.queue_expiry.or(base.queue_expiry),
-            queue_delay_notice: self.queue_delay_notice.or(base.queue_delay_notice),
             catch_up_rate: self.catch_up_rate.or(base.catch_up_rate),
             scrub_interval: self.scrub_interval.or(base.scrub_interval),
             block_cache: self.block_cache.or(base.block_cache),
@@ -337,7 +197,7 @@ mod tests {
         let arguments: Vec<_> = command.get_arguments().collect();
         assert!(arguments.len() > 20);
         for argument in arguments {
-            let expected = format!("MAILNODE_{}", argument.get_id().as_str().to_uppercase());
+            let expected = format!("MAILNODE_{}", argument.get_id().as_str().to_uppercase().replace('-', "_"));
             assert_eq!(argument.get_env().and_then(|name| name.to_str()), Some(expected.as_str()));
         }
     }

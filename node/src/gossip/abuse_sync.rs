@@ -4,7 +4,6 @@
 use super::broadcast;
 use crate::context::Services;
 use mail::auth::logins::Logins;
-use mail::inbound::Greylist;
 use mail::limits::logins::{KNOWN_SAVE_INTERVAL, NEWS_INTERVAL};
 use mail::peer_messages::Broadcast;
 use std::path::Path;
@@ -30,7 +29,7 @@ pub async fn run(services: Services) {
 
 /// Nothing is sent again to a node that is unreachable: it counts the failures it sees itself.
 async fn tell(services: &Services, logins: &Logins) {
-    if let Some(notice) = services.greylist.as_ref().and_then(Greylist::take_news) {
+    if let Some(notice) = services.greylist.take_news() {
         broadcast::tell(services, notice).await;
     }
     if let Some(notice) = services.sending.take_news() {

@@ -24,7 +24,7 @@ pub fn hear(services: &Services, policies: Policies) {
         let heard = match Broadcast::of(notice) {
             Some(Broadcast::Logins) => decode_as(Broadcast::Logins.tag(), notice).map(|news: News| logins.hear(&news)),
             Some(Broadcast::MtaStsPolicies) => policies.hear(notice),
-            Some(Broadcast::Greylist) => greylist.as_ref().map_or(Ok(()), |list| list.hear(notice, clock.now())),
+            Some(Broadcast::Greylist) => greylist.hear(notice, clock.now()),
             Some(Broadcast::SendingRate) => sending.hear(notice, clock.now()),
             Some(Broadcast::Backup) => backup.hear(notice),
             None => Err(ReadError("unknown kind of broadcast".into())),

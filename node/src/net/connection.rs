@@ -150,7 +150,7 @@ impl Connection {
         let stream = handshake.await.map_err(|_| io::ErrorKind::TimedOut)??;
         Ok(Connection {
             stream: Stream::Tls(Box::new(stream)),
-            offers_channel_binding: tls.offers_channel_binding,
+            offers_channel_binding: tls.offers_channel_binding.get(),
             ..self
         })
     }

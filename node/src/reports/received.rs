@@ -10,6 +10,7 @@ use cluster::Bodies;
 use mail::body::beginning;
 use mail::directory::normalise_address;
 use mail::inbound::ReportIntake;
+use mail::live::Live;
 use mail::optional::Step;
 use model::{BodyRef, MessageId, UnixMillis};
 use protocols::address::Address;
@@ -45,7 +46,7 @@ pub struct Arrival {
 #[derive(Clone)]
 pub struct Received {
     /// Where reports are sent to, as the directory writes addresses; `None` takes none.
-    address: Option<Arc<str>>,
+    address: Live<Option<String>>,
     folder: Arc<Path>,
     waiting: Arc<Semaphore>,
     /// Held while a mail is read: one at a time.
@@ -54,9 +55,9 @@ pub struct Received {
 
 impl Received {
     /// Takes the reports in mail for `address`, and keeps their summaries in `folder`.
-    pub fn new(address: Option<&str>, folder: PathBuf) -> Received {
+    pub fn new(address: Live<Option<String>>, folder: PathBuf) -> Received {
         Received {
-            address: address.map(Into::into),
+            address,
             folder: folder.into(),
             waiting: Arc::new(Semaphore::new(RECEIVED_REPORTS_WAITING_MAX)),
             journal: Arc::default(),
@@ -64,8 +65,8 @@ impl Received {
     }
 
     fn is_for(&self, recipient: &Address) -> bool {
-        let Some(address) = &self.address else { return false };
-        normalise_address(&recipient.to_string()).is_ok_and(|recipient| *recipient == **address)
+        let Some(address) = self.address.get() else { return false };
+        normalise_address(&recipient.to_string()).is_ok_and(|recipient| recipient == address)
     }
 
     /// The latest reports here, the earliest first; those on one domain if it is given.
@@ -205,7 +206,7 @@ mod tests {
 
     #[test]
     fn the_address_is_compared_as_the_directory_does() {
-        let received = Received::new(Some("reports@example.org"), PathBuf::new());
+        let received = Received::new(Some("reports@example.org".to_owned()).into(), PathBuf::new());
         let is_for = |address: &str| received.is_for(&Address::parse(address).unwrap());
         assert!(is_for("Reports@EXAMPLE.org") && !is_for("ann@example.org"));
     }

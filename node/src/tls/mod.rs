@@ -11,6 +11,7 @@ pub use protocols::x509::not_after;
 pub use reload::reload_when_changed;
 pub use self_signed::write_self_signed;
 
+use mail::live::Live;
 use parking_lot::RwLock;
 use protocols::tlsa::Tlsa;
 use rustls::client::danger::ServerCertVerifier;
@@ -29,7 +30,7 @@ pub struct Tls {
     config: Arc<ServerConfig>,
     certificate: Arc<CurrentCertificate>,
     /// Whether logins can be bound to the connection.
-    pub offers_channel_binding: bool,
+    pub offers_channel_binding: Live<bool>,
 }
 
 #[derive(Debug)]
@@ -57,7 +58,7 @@ impl Tls {
         // Sealed tickets instead of a session cache: nothing to keep per client.
         config.ticketer = ring::Ticketer::new().map_err(TlsError::Rustls)?;
         config.send_tls13_tickets = 1;
-        Ok(Tls { config: Arc::new(config), certificate, offers_channel_binding: false })
+        Ok(Tls { config: Arc::new(config), certificate, offers_channel_binding: false.into() })
     }
 
     /// The same for a protocol with these names in ALPN. A client that offers others only is refused with the alert

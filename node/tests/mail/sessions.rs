@@ -88,13 +88,14 @@ impl Node {
             passwords: Passwords::new(world.directory.clone(), [7; 32], 1).unwrap(),
             tls: tls.clone(),
             filters,
+            message_bytes_max: mail::limits::MESSAGE_BYTES_MAX,
         });
         let everywhere = ["127.0.0.0/8".parse().unwrap()];
         let spec = |name, service| ListenerSpec {
             name,
             sockets: vec![node::net::bind(name, "127.0.0.1:0".parse().unwrap()).unwrap()],
             security: Security::StartTls,
-            protocol: Arc::new(Smtp::new(service, shared.clone())),
+            protocol: Arc::new(Smtp::new(service, shared.clone().into())),
             // Behind a balancer a test chooses where it connects from.
             balancers: node::net::Balancers::new(if name == "balanced" { &everywhere } else { &[] }),
         };

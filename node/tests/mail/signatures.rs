@@ -226,7 +226,7 @@ async fn keys_of_a_scheduled_rotation_sign_only_after_their_records_are_publishe
         let records = published.iter().map(|key| Record::of("example.org", key).unwrap());
         let zone = records.fold(Zone::default(), |zone, record| zone.text(&record.name, &record.text));
         let (dns, age) = (Dns::at(zone.serve().await).unwrap(), Duration::from_millis(30 * DAY_MS));
-        Rotation { keys: maker.clone(), dns: Arc::new(dns), age }.round(day(number)).await;
+        Rotation { keys: maker.clone(), dns: Arc::new(dns), age: Some(age).into() }.round(day(number)).await;
         read(&world.directory, "example.org").unwrap()
     };
     let signing = |keys: &[DomainKey], number| -> Vec<bool> {

@@ -174,7 +174,7 @@ impl World {
         let filters = Filters::new(directory.clone(), "one".to_owned());
         let delivery = Delivery::new(cluster.clone(), clock, plan.retry, Arc::default()).filtered_by(filters);
         let counts = Counts::new(Arc::new(Stopped(SystemClock.now())));
-        let received = Received::new(Some(ANN.0), data.path().join("received-reports"));
+        let received = Received::new(Some(ANN.0.to_owned()).into(), data.path().join("received-reports"));
         let mut world =
             World { cluster, delivery, directory, accounts, counts, received, plan, queue: None, _data: data };
         world.start_queue().await;
@@ -193,29 +193,29 @@ impl World {
         let mut routes: Vec<Route> = plan.routes.iter().map(|route| route.parse().unwrap()).collect();
         routes.extend(relay.map(Route::of_all));
         let shares = Shares::new(self.directory.clone(), self.cluster.clone());
+        let outside: Arc<dyn mail::queue::Outside> = Arc::new(Sender {
+            router: Router::new(dns, routes, "node.example.org", plan.port).coming_from(&plan.sources),
+            connector: Connector::new(&plan.own_ports, plan.authorities.clone()).unwrap().coming_from(&plan.sources),
+            hostname: "node.example.org".into(),
+            hosts: Hosts::default(),
+            shares: shares.clone(),
+            // However slow the machine is, none is closed between two messages of a test.
+            idle: IdleSessions::lasting(Duration::from_secs(600)),
+            policies,
+            counts: Some(self.counts.clone()),
+        });
         let worker = Worker {
             readers: Default::default(),
             cluster: self.cluster.clone(),
             directory: self.directory.clone(),
             delivery: self.delivery.clone(),
-            outside: Arc::new(Sender {
-                router: Router::new(dns, routes, "node.example.org", plan.port).coming_from(&plan.sources),
-                connector: Connector::new(&plan.own_ports, plan.authorities.clone())
-                    .unwrap()
-                    .coming_from(&plan.sources),
-                hostname: "node.example.org".into(),
-                hosts: Hosts::default(),
-                shares: shares.clone(),
-                // However slow the machine is, none is closed between two messages of a test.
-                idle: IdleSessions::lasting(Duration::from_secs(600)),
-                policies,
-                counts: Some(self.counts.clone()),
-            }),
+            outside: outside.into(),
             hostname: "node.example.org".into(),
             destinations: Destinations::limited(shares),
             clock: Arc::new(SystemClock),
-            retry: plan.retry,
-            signing: SigningKeys::new(self.directory.clone()).sealing(true),
+            retry: plan.retry.into(),
+            expiry: Default::default(),
+            signing: SigningKeys::new(self.directory.clone()).sealing(true.into()),
             claims: ClaimTerms::default(),
             metrics: Arc::default(),
         };

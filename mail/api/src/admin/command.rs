@@ -6,6 +6,7 @@ use super::identity::DkimChange;
 use super::items::ImportItem;
 use super::queue::{QueueChange, QueueFilter, SendingLimitChange};
 use super::quota::QuotaChange;
+use super::settings::SettingsCommand;
 use crate::undelete::{Selection, UndeleteAction};
 use serde::{Deserialize, Serialize};
 
@@ -187,6 +188,8 @@ pub enum AdminCommand {
     },
     /// Global Sieve scripts by name.
     SieveList,
+    /// About the cluster's settings.
+    Settings(SettingsCommand),
     /// Why scripts of an account failed.
     SieveFailures {
         /// Whose.
@@ -350,6 +353,9 @@ impl AdminCommand {
     /// Whether it changes anything; the others only look.
     pub fn changes(&self) -> bool {
         use AdminCommand::*;
+        if let Settings(command) = self {
+            return command.changes();
+        }
         if let Backup(command) = self {
             return command.changes();
         }

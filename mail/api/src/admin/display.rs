@@ -61,6 +61,7 @@ impl Display for AdminCommand {
             QuotaList => write!(out, "quota list"),
             SieveSet { name, text: Some(text) } => write!(out, "sieve global set {name} ({} bytes)", text.len()),
             SieveSet { name, text: None } => write!(out, "sieve global remove {name}"),
+            Settings(command) => write!(out, "{command}"),
             SieveList => write!(out, "sieve global list"),
             SieveFailures { address } => write!(out, "sieve errors {address}"),
             AliasAdd { address, targets } => write!(out, "alias add {address} {}", targets.join(" ")),

@@ -13,6 +13,7 @@ mod repair;
 mod reply;
 mod reports;
 mod roster;
+mod settings;
 mod sieve;
 mod trace;
 mod transfer;
@@ -34,6 +35,10 @@ pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport, UnavailableL
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
 pub use roster::{
     InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ShardItem, TokenItem, group_name,
+};
+pub use settings::{
+    SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsCommand,
+    SettingsEdit, SettingsOutcome, SettingsReply, SettingsRevision,
 };
 pub use sieve::SieveFailureItem;
 pub use trace::{TraceItem, TraceReport};

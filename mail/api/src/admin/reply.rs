@@ -10,6 +10,7 @@ use super::quota::QuotaItem;
 use super::repair::RepairReport;
 use super::reports::ReceivedReports;
 use super::roster::{InvitationItem, MoveItem, NodeItem, RemovedAccount, ShardItem, TokenItem};
+use super::settings::SettingsReply;
 use super::sieve::SieveFailureItem;
 use super::trace::TraceReport;
 use crate::undelete::{AddressOwners, DeletedPage};
@@ -28,6 +29,8 @@ pub enum AdminReply {
     Backup(BackupReply),
     /// Every session and app password of an account.
     Accesses(Vec<AccessItem>),
+    /// About the cluster's settings.
+    Settings(SettingsReply),
     /// A new second factor.
     SecondFactor(SecondFactorItem),
     /// See [`AdminCommand::Status`].

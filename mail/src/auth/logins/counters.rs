@@ -39,6 +39,17 @@ impl Counters {
         Counters { rule, entries_max, slots: Vec::new(), places: HashMap::new(), hand: 0 }
     }
 
+    /// Goes on under another rule, with the same counts.
+    pub fn set_rule(&mut self, rule: Rule, now: u64) {
+        let old_ms = self.failure_ms();
+        self.rule = rule;
+        let new_ms = self.failure_ms();
+        for slot in &mut self.slots {
+            slot.settle(now);
+            slot.debt_ms = slot.debt_ms.saturating_mul(new_ms) / old_ms;
+        }
+    }
+
     /// Failures that are not forgiven yet, rounded up.
     pub fn failures(&self, key: Key, now: u64) -> u32 {
         let debt = self.slot(key).map_or(0, |slot| slot.debt_at(now));

@@ -44,6 +44,7 @@ use crate::limits::logins::CHECK_PATIENCE;
 use crate::limits::{
     ARGON2_LANES, ARGON2_MEMORY_KIB, ARGON2_PASSES, VERIFIED_PASSWORD_LIFETIME, VERIFIED_PASSWORDS_MAX,
 };
+use crate::live::Live;
 use crate::metrics::Metrics;
 use argon2::password_hash::PasswordHasher;
 use argon2::{Algorithm, Argon2, Params, Version};
@@ -66,7 +67,7 @@ pub const FAKE_SALT_SETTING: &str = "sasl-fake-salt-key";
 #[derive(Clone)]
 pub struct Passwords {
     shared: Arc<Shared>,
-    offers_sha1: bool,
+    offers_sha1: Live<bool>,
 }
 
 struct Shared {
@@ -173,7 +174,7 @@ impl Passwords {
             temporary: temporary::Temporary::new(),
             watches: watch::Watches::default(),
         };
-        Ok(Passwords { shared: Arc::new(shared), offers_sha1: false })
+        Ok(Passwords { shared: Arc::new(shared), offers_sha1: false.into() })
     }
 
     /// Checks a password that SASLprep has prepared ([`prepare_password`]; the SASL machines do). A wrong one is logged and

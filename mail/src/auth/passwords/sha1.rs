@@ -2,6 +2,7 @@
 //! one. What does not succeed is tried again at the next such login.
 
 use super::{Passwords, Queue};
+use crate::live::Live;
 use cluster::runtime::{blocking, spawn};
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, Sha1Keys};
@@ -11,18 +12,18 @@ use protocols::sasl::{Password, ScramKeys};
 
 impl Passwords {
     /// Offers SCRAM-SHA-1 or does not.
-    pub fn offering_sha1(self, offers_sha1: bool) -> Passwords {
+    pub fn offering_sha1(self, offers_sha1: Live<bool>) -> Passwords {
         Passwords { offers_sha1, ..self }
     }
 
     /// Whether SCRAM-SHA-1 is offered.
     pub fn offers_sha1(&self) -> bool {
-        self.offers_sha1
+        self.offers_sha1.get()
     }
 
     /// Keeps the keys of `password` if they are wanted and it is the account's password. A failure is logged.
     pub async fn keep_sha1_keys(&self, address: &str, password: &Password) {
-        if self.offers_sha1
+        if self.offers_sha1.get()
             && let Err(error) = self.write_sha1_keys(address, password.clone()).await
         {
             tracing::warn!(account = address, error, "failed to store SCRAM-SHA-1 keys, will retry at the next login");
@@ -31,7 +32,7 @@ impl Passwords {
 
     /// The same in the background, for an account that has no keys.
     pub(super) fn complete_sha1_keys(&self, (account, address): (AccountId, &str), password: &Password) {
-        if self.offers_sha1 && matches!(self.kept_sha1_keys(account), Ok(None)) {
+        if self.offers_sha1.get() && matches!(self.kept_sha1_keys(account), Ok(None)) {
             let (passwords, address, password) = (self.clone(), address.to_owned(), password.clone());
             spawn(async move { passwords.keep_sha1_keys(&address, &password).await });
         }

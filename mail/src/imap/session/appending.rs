@@ -3,7 +3,6 @@
 use super::super::catenate;
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
-use crate::limits::MESSAGE_BYTES_MAX;
 use crate::mailbox::append::Appends;
 use crate::mailbox::parts;
 use model::directory::quota::Usage;
@@ -30,7 +29,7 @@ impl MailboxSession {
         internal_date: Option<i64>,
         size_bytes: u64,
     ) -> Answer {
-        if size_bytes > MESSAGE_BYTES_MAX {
+        if size_bytes > self.mailboxes.message_bytes_max() {
             return Err(StoreError::TooBig);
         }
         if self.mailboxes.proposer.cluster.store().space().full {

@@ -35,7 +35,8 @@ impl UserMail {
         let credential = self.grant.name();
         let exchange =
             self.backend.mailboxes.exchange(&self.owner, Some(&credential), &self.backend.outbox, request).await?;
-        Ok(exchange.response(&session::state(self.owner.id, self.backend.keys.push_key().as_deref())))
+        let (push_key, bytes_max) = (self.backend.keys.push_key(), self.backend.mailboxes.message_bytes_max());
+        Ok(exchange.response(&session::state(self.owner.id, push_key.as_deref(), bytes_max)))
     }
 
     async fn keep(&self, content: Content) -> Result<(OperationId, u64), StoreError> {
@@ -68,8 +69,8 @@ impl UserMail {
 
 impl MailAccount for UserMail {
     fn session(&self, server: &str) -> Answer {
-        let push_key = self.backend.keys.push_key();
-        let session = session::resource(server, self.owner.id, &self.owner.address, push_key.as_deref());
+        let (push_key, bytes_max) = (self.backend.keys.push_key(), self.backend.mailboxes.message_bytes_max());
+        let session = session::resource(server, self.owner.id, &self.owner.address, push_key.as_deref(), bytes_max);
         Answer { status: 200, media_type: JSON, body: session.to_string().into_bytes() }
     }
 

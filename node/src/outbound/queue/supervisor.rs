@@ -50,7 +50,7 @@ impl Queue {
         let counting = tokio::spawn(backlog::count(first.worker.clone(), attempts.clone()));
         let told = supervisor.clone();
         let telling = tokio::spawn(async move { while told.cast(Message::Led(gains.next().await)).is_ok() {} });
-        let outside = Arc::clone(&first.worker.outside);
+        let outside = first.worker.outside.get();
         let (_telling, _counting) = (AbortOnDropHandle::new(telling), AbortOnDropHandle::new(counting));
         Ok(Queue { supervisor, handle, attempts, cut, outside, _telling, _counting })
     }

@@ -22,7 +22,6 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::imap::MailboxSession;
-use mail::limits::MESSAGE_BYTES_MAX;
 use mail::mailbox::Mailboxes;
 use protocols::imap::{Config, Session};
 use std::sync::Arc;
@@ -53,7 +52,7 @@ impl Imap {
             channel_binding: connection.channel_binding(),
             scram_sha1: self.passwords.offers_sha1(),
             compress: true,
-            append_bytes_max: MESSAGE_BYTES_MAX,
+            append_bytes_max: self.mailboxes.message_bytes_max(),
             jmap_session: self.jmap_session.as_deref().map(str::to_owned),
         }
     }

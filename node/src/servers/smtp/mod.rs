@@ -10,10 +10,11 @@ use crate::tls::Tls;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::inbound::Inbound;
+use mail::live::Live;
 use protocols::smtp::server::Service;
 use std::sync::Arc;
 
-/// What every SMTP session of the node shares.
+/// What SMTP sessions share. It is built again when the settings change; a session keeps the one that it began with.
 pub struct SmtpServices {
     /// Decides on incoming mail and delivers it.
     pub inbound: Arc<Inbound>,
@@ -23,17 +24,19 @@ pub struct SmtpServices {
     pub tls: Tls,
     /// Content filters that are asked about mail of other hosts and of users.
     pub filters: Vec<Arc<FilterAddress>>,
+    /// Announced by SIZE (RFC 1870).
+    pub message_bytes_max: u64,
 }
 
 /// One of the three services on its listeners.
 pub struct Smtp {
     service: Service,
-    shared: Arc<SmtpServices>,
+    shared: Live<Arc<SmtpServices>>,
 }
 
 impl Smtp {
     /// `service` says which rules hold: mail from other hosts, from users, or from a local agent.
-    pub fn new(service: Service, shared: Arc<SmtpServices>) -> Smtp {
+    pub fn new(service: Service, shared: Live<Arc<SmtpServices>>) -> Smtp {
         Smtp { service, shared }
     }
 }
@@ -72,7 +75,7 @@ impl Protocol for Smtp {
     }
 
     fn serve(&self, connection: Connection, context: SessionContext) -> BoxFuture<'static, SessionSummary> {
-        let session = session::Session::new(self.service, self.shared.clone(), connection, context);
+        let session = session::Session::new(self.service, self.shared.get(), connection, context);
         Box::pin(session.run())
     }
 }

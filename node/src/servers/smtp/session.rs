@@ -14,7 +14,6 @@ use mail::auth::logins::Attempt;
 use mail::auth::passwords::Grant;
 use mail::ids;
 use mail::inbound::{ContentFilter as _, InboundSession};
-use mail::limits::MESSAGE_BYTES_MAX;
 use mail::metrics::Refusal;
 use protocols::limits::smtp::SERVER_TIMEOUT;
 use protocols::sasl::Mechanism;
@@ -63,7 +62,7 @@ impl Session {
         let config = Config {
             hostname: shared.inbound.hostname.clone(),
             service,
-            message_bytes_max: MESSAGE_BYTES_MAX,
+            message_bytes_max: shared.message_bytes_max,
             tls: connection.tls().map_or(Tls::Offered, |info| Tls::Active(told(info))),
             channel_binding: connection.channel_binding(),
             peer_is_loopback: connection.is_from_here(),

@@ -16,12 +16,21 @@ use std::collections::BTreeMap;
 
 /// The resource for the owner of an account. `server` is where the client reaches this server, `push_key` the public key with which it
 /// signs push messages, in base64url.
-pub fn resource(server: &str, account: AccountId, address: &str, push_key: Option<&str>) -> Value {
+pub fn resource(
+    server: &str,
+    account: AccountId,
+    address: &str,
+    push_key: Option<&str>,
+    message_bytes_max: u64,
+) -> Value {
     let id = ids::account(account);
-    let offers = |capability: Capability| Some((capability.uri(), offered(capability, server, push_key)?));
+    let offers =
+        |capability: Capability| Some((capability.uri(), offered(capability, server, push_key, message_bytes_max)?));
     let of_server: BTreeMap<_, _> = Capability::ALL.into_iter().filter_map(offers).collect();
-    let of_account: BTreeMap<_, _> =
-        Capability::ALL.into_iter().filter_map(|capability| Some((capability.uri(), permitted(capability)?))).collect();
+    let of_account: BTreeMap<_, _> = Capability::ALL
+        .into_iter()
+        .filter_map(|capability| Some((capability.uri(), permitted(capability, message_bytes_max)?)))
+        .collect();
     let primary: BTreeMap<_, _> = of_account.keys().map(|name| (*name, id.as_str())).collect();
     json!({
         "capabilities": of_server,
@@ -34,15 +43,15 @@ pub fn resource(server: &str, account: AccountId, address: &str, push_key: Optio
         "downloadUrl": format!("{server}/jmap/download/{{accountId}}/{{blobId}}/{{name}}?type={{type}}"),
         "uploadUrl": format!("{server}/jmap/upload/{{accountId}}"),
         "eventSourceUrl": format!("{server}/jmap/events?types={{types}}&closeafter={{closeafter}}&ping={{ping}}"),
-        "state": state(account, push_key),
+        "state": state(account, push_key, message_bytes_max),
     })
 }
 
 /// What the server says of a capability; `None` when it does not have it.
-fn offered(capability: Capability, server: &str, push_key: Option<&str>) -> Option<Value> {
+fn offered(capability: Capability, server: &str, push_key: Option<&str>, message_bytes_max: u64) -> Option<Value> {
     Some(match capability {
         Capability::Core => json!({
-            "maxSizeUpload": UPLOAD_BYTES_MAX,
+            "maxSizeUpload": UPLOAD_BYTES_MAX.min(message_bytes_max),
             "maxConcurrentUpload": UPLOADS_AT_ONCE_MAX,
             "maxSizeRequest": REQUEST_BYTES_MAX,
             "maxConcurrentRequests": REQUESTS_AT_ONCE_MAX,
@@ -64,13 +73,14 @@ fn offered(capability: Capability, server: &str, push_key: Option<&str>) -> Opti
 }
 
 /// What a capability allows with the account; `None` when it has no methods.
-fn permitted(capability: Capability) -> Option<Value> {
+fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
     Some(match capability {
         Capability::Mail => json!({
             "maxMailboxesPerEmail": null,
             "maxMailboxDepth": null,
             "maxSizeMailboxName": FOLDER_LEVEL_CHARACTERS_MAX,
-            "maxSizeAttachmentsPerEmail": UPLOAD_BYTES_MAX,
+            // Base64 writes 57 bytes as a line of 78.
+            "maxSizeAttachmentsPerEmail": message_bytes_max / 78 * 57,
             "emailQuerySortOptions": [
                 "receivedAt", "size", "from", "to", "subject", "sentAt", "hasKeyword", "allInThreadHaveKeyword",
                 "someInThreadHaveKeyword",
@@ -79,7 +89,9 @@ fn permitted(capability: Capability) -> Option<Value> {
         }),
         Capability::Submission => json!({
             "maxDelayedSend": HOLD_SECONDS_MAX,
-            "submissionExtensions": { "FUTURERELEASE": [], "DSN": [], "SIZE": [], "8BITMIME": [], "SMTPUTF8": [] },
+            "submissionExtensions": {
+                "FUTURERELEASE": [], "DSN": [], "SIZE": [message_bytes_max.to_string()], "8BITMIME": [], "SMTPUTF8": [],
+            },
         }),
         // There is one address book.
         Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": false }),
@@ -97,9 +109,9 @@ fn permitted(capability: Capability) -> Option<Value> {
     })
 }
 
-/// The state of the resource. While an account exists, it changes only with the key (RFC 9749 section 5).
-pub fn state(account: AccountId, push_key: Option<&str>) -> String {
+/// The state of the resource. It changes with the size limit, and with the key (RFC 9749 section 5).
+pub fn state(account: AccountId, push_key: Option<&str>, message_bytes_max: u64) -> String {
     // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
     let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
-    format!("{}-6{key}", ids::account(account))
+    format!("{}-6{key}-{message_bytes_max:x}", ids::account(account))
 }

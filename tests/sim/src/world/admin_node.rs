@@ -16,6 +16,7 @@ use mail::dkim::{KeyGenerator, KeyManager};
 use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
 use mail::mailbox::Mailboxes;
 use mail::reports::Question;
+use mail::settings::{Overrides, Settings};
 use mail_api::admin::{AdminError, AdminReply};
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
@@ -40,6 +41,8 @@ pub struct Node {
     pub admin: Admin,
     /// Reads the node's replica of the directory.
     pub directory: Directory,
+    /// The settings in force.
+    pub settings: Settings,
     /// Stores and queues mail.
     pub delivery: Delivery,
     /// Its mailboxes.
@@ -51,6 +54,8 @@ pub struct Node {
 pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailboxes, backup: Backup) -> Node {
     let (cluster, clock) = (mailboxes.proposer().cluster.clone(), mailboxes.proposer().clock.clone());
     let directory = Directory::new(LocalDirectory(cluster.clone()));
+    let settings = Settings::new(directory.clone(), Overrides::default());
+    let publishing = settings.clone().publish_overrides(cluster.clone(), clock.clone());
     let delivery = Delivery::new(cluster.clone(), clock, RETRY, Arc::default());
     // Which key signs depends on the time, so nodes whose clocks differ may disagree about it.
     let dkim_keys = KeyManager::new(cluster.clone(), directory.clone(), true_clock(), Arc::new(SeededKeys));
@@ -77,14 +82,16 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
     let jobs = Jobs {
         mailboxes: mailboxes.clone(),
         dkim_keys: dkim_keys.clone(),
-        dkim_rotation: Some(Rotation { keys: dkim_keys.clone(), dns: internet.clone(), age: KEY_AGE }),
+        dkim_rotation: Rotation { keys: dkim_keys.clone(), dns: internet.clone(), age: Some(KEY_AGE).into() },
         reporter,
         intervals: INTERVALS,
     };
     jobs.start(&stop);
+    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(publishing));
     let admin = Admin::new(Services {
         cluster,
         directory: directory.clone(),
+        settings: settings.clone(),
         passwords: administration.passwords.clone(),
         passkeys: Passkeys::new(administration.passwords.clone(), mailboxes.clone()),
         mailboxes: mailboxes.clone(),
@@ -96,7 +103,7 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         stop: stop.clone(),
         local_node: Arc::new(NoMachine),
     });
-    Node { admin, directory, delivery, mailboxes, _jobs: stop.drop_guard() }
+    Node { admin, directory, settings, delivery, mailboxes, _jobs: stop.drop_guard() }
 }
 
 /// Draws Ed25519 keys from the seed. They make each generation of keys unique.
@@ -111,19 +118,11 @@ impl KeyGenerator for SeededKeys {
     }
 }
 
-/// A simulated node has no listeners, files or relays.
+/// A simulated node has no listeners or files.
 struct NoMachine;
 
 impl LocalNode for NoMachine {
     fn execute<'a>(&'a self, _: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
         Box::pin(std::future::ready(Err(AdminError::Refused(format!("{command:?} needs a real machine")))))
-    }
-
-    fn relay_for(&self, _: &str) -> Option<String> {
-        None
-    }
-
-    fn relay_name(&self, text: &str) -> Result<String, String> {
-        Ok(text.to_owned())
     }
 }

@@ -35,6 +35,8 @@ pub enum Refused {
     Recipients(Vec<String>),
     /// The account has written to too many recipients within an hour.
     TooMany,
+    /// It has more than so many bytes.
+    TooLarge(u64),
     /// It cannot be stored now.
     Unavailable,
 }
@@ -47,6 +49,10 @@ impl Refused {
             }
             // RFC 8620 section 5.3.
             Refused::TooMany => SetError::new("rateLimit", "too many recipients within an hour, try again later"),
+            // RFC 8621 section 7.5.
+            Refused::TooLarge(bytes_max) => {
+                SetError::new("tooLarge", "the message is too large").with("maxSize", json!(bytes_max))
+            }
             Refused::Unavailable => {
                 SetError::new("serverUnavailable", "the message cannot be stored now, try again later")
             }

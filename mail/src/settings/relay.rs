@@ -1,6 +1,6 @@
 //! Next hops that an operator names: for all mail (`--relay`) or for some domains (`--route`). It connects to nothing.
 
-use crate::config::HostPort;
+use super::parse::HostPort;
 use protocols::sasl::Password;
 use std::fmt;
 use std::str::FromStr;
@@ -62,6 +62,11 @@ pub fn find<'a>(routes: &'a [Route], domain: &str) -> Option<&'a Relay> {
     fitting.max_by_key(|route| (!route.domains.starts_with('*'), route.domains.len())).map(|route| &route.relay)
 }
 
+/// Normalises a relay in the form of `--route` to its name in the queue.
+pub(crate) fn relay_name(text: &str) -> Result<String, String> {
+    format!("x={text}").parse::<Route>().map(|route| route.relay.to_string())
+}
+
 impl FromStr for Route {
     type Err = String;
 
@@ -92,6 +97,13 @@ mod tests {
 
     fn route(text: &str) -> Route {
         text.parse().unwrap()
+    }
+
+    #[test]
+    fn relays_are_named_as_the_queue_names_them() {
+        assert_eq!(relay_name("[mx.example.net]:25").unwrap(), "mx.example.net:25");
+        assert_eq!(relay_name("lmtp:127.0.0.1:24").unwrap(), "lmtp:127.0.0.1:24");
+        assert!(relay_name("mx:smtp").is_err());
     }
 
     #[test]

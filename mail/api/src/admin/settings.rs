@@ -1,0 +1,175 @@
+//! The cluster's settings. Every value is a list of texts in the syntax of the flags; a single value has one item.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// Replaces a secret in replies. In a command, an item that contains it means the stored item that is shown so.
+pub const SECRET_MASK: &str = "(secret)";
+
+/// Values by the names of their settings. A login is the user name and the password on two lines.
+pub type SettingTexts = BTreeMap<String, Vec<String>>;
+
+/// A command about the settings.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SettingsCommand {
+    /// All settings. Without a quorum, from this node's copy.
+    List,
+    /// The latest changes.
+    History,
+    /// Changes all of the given settings, or none.
+    Change(SettingsEdit),
+}
+
+/// A change of several settings.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SettingsEdit {
+    /// The new values. An empty list unsets.
+    pub values: SettingTexts,
+    /// Also unsets every setting that is not in `values`.
+    pub replace: bool,
+    /// Only checks, and reports what would change.
+    pub dry_run: bool,
+    /// Allows a shorter retention, and a replacement by nothing.
+    pub confirmed: bool,
+}
+
+/// The reply to a [`SettingsCommand`]. It contains no secret.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SettingsReply {
+    /// Grouped by section.
+    List(Vec<SettingItem>),
+    /// The newest first.
+    History(Vec<SettingsRevision>),
+    /// What a change did.
+    Changed(SettingsOutcome),
+}
+
+/// Where a value comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SettingSource {
+    /// Nobody has set it.
+    Default,
+    /// The replicated settings.
+    Cluster,
+    /// A node's configuration file.
+    File,
+    /// A node's environment.
+    Environment,
+    /// A node's command line.
+    Flag,
+}
+
+/// One setting.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingItem {
+    /// The name of its flag.
+    pub name: String,
+    /// Its heading in the reference.
+    pub section: String,
+    /// Its help text.
+    pub description: String,
+    /// Whether it takes several items.
+    pub is_list: bool,
+    /// The value in force on the node that answers.
+    pub value: Vec<String>,
+    /// The source of `value`.
+    pub source: SettingSource,
+    /// The replicated value; empty when unset.
+    pub cluster: Vec<String>,
+    /// The nodes that have their own value.
+    pub overrides: Vec<SettingOverride>,
+}
+
+/// A value that a node was last started with.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingOverride {
+    /// The setting.
+    pub name: String,
+    /// The node's name.
+    pub node: String,
+    /// A flag, the environment or the file.
+    pub source: SettingSource,
+    /// A long list is abridged.
+    pub value: Vec<String>,
+}
+
+/// The difference in one setting. Stored in the history.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingChange {
+    /// The setting.
+    pub name: String,
+    /// The old value, or the items that left a list.
+    pub removed: Vec<String>,
+    /// The new value, or the items that entered a list.
+    pub added: Vec<String>,
+}
+
+/// The result of a change.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingsOutcome {
+    /// The revision that is now in force.
+    pub revision: u64,
+    /// Empty when the settings were so already.
+    pub changes: Vec<SettingChange>,
+    /// Where the named or changed settings have no effect.
+    pub overrides: Vec<SettingOverride>,
+}
+
+/// An entry of the history. Stored as JSON, so a field is only ever added with a default.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingsRevision {
+    /// Counts the changes from 1.
+    pub revision: u64,
+    /// RFC 3339.
+    pub time: String,
+    /// The node that took the command.
+    pub node: String,
+    /// Long lists are abridged.
+    pub changes: Vec<SettingChange>,
+}
+
+impl SettingsCommand {
+    /// Whether it writes.
+    pub fn changes(&self) -> bool {
+        matches!(self, SettingsCommand::Change(edit) if !edit.dry_run)
+    }
+}
+
+/// Without values, which may be secret.
+impl fmt::Display for SettingsCommand {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            SettingsCommand::List => write!(out, "settings list"),
+            SettingsCommand::History => write!(out, "settings history"),
+            SettingsCommand::Change(edit) if edit.dry_run => write!(out, "settings diff"),
+            SettingsCommand::Change(edit) if edit.replace => write!(out, "settings apply"),
+            SettingsCommand::Change(SettingsEdit { values, .. }) => {
+                write!(out, "settings {}", if values.values().all(Vec::is_empty) { "unset" } else { "set" })?;
+                values.keys().try_for_each(|name| write!(out, " {name}"))
+            }
+        }
+    }
+}
+
+impl fmt::Debug for SettingsCommand {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, out)
+    }
+}
+
+impl fmt::Display for SettingSource {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(match self {
+            SettingSource::Default => "default",
+            SettingSource::Cluster => "cluster",
+            SettingSource::File => "file",
+            SettingSource::Environment => "environment",
+            SettingSource::Flag => "flag",
+        })
+    }
+}

@@ -1,0 +1,223 @@
+//! Parsers of single values, the same for commands, flags, environment and files. Errors say what is expected.
+
+use super::AlertTo;
+use crate::directory::normalise_new_address;
+use crate::limits::MESSAGE_BYTES_MAX;
+use crate::limits::settings::{GREETING_DELAY_SECONDS_MAX, MESSAGE_BYTES_MIN};
+use crate::limits::undelete::RETENTION_SECONDS_MAX;
+use protocols::sasl::Password;
+use std::fmt;
+use std::net::{IpAddr, Ipv6Addr};
+use std::time::Duration;
+
+const TIME_UNITS: [(&str, u64); 4] = [("d", 86_400), ("h", 3_600), ("m", 60), ("s", 1)];
+
+/// A user name and its password.
+pub type Login = (String, Password);
+
+/// A host name or address with a port.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HostPort {
+    /// A name, or an address without brackets.
+    pub host: String,
+    /// A port.
+    pub port: u16,
+}
+
+impl fmt::Display for HostPort {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let HostPort { host, port } = self;
+        if host.contains(':') { write!(out, "[{host}]:{port}") } else { write!(out, "{host}:{port}") }
+    }
+}
+
+impl std::str::FromStr for HostPort {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<HostPort, String> {
+        host_port(text)
+    }
+}
+
+/// A DNS list of unwanted hosts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BlockList {
+    /// Its zone.
+    pub zone: String,
+    /// What it counts against a host; `None` refuses it.
+    pub points: Option<u32>,
+}
+
+pub(super) fn number(text: &str) -> Result<u32, String> {
+    text.parse().map_err(|_| "expected a whole number".to_owned())
+}
+
+/// `true` or `false`.
+pub fn boolean(text: &str) -> Result<bool, String> {
+    text.parse().map_err(|_| "expected true or false".to_owned())
+}
+
+/// A host name, in A-labels.
+pub fn hostname(text: &str) -> Result<String, String> {
+    // Greetings are ASCII (RFC 5321 section 4.1.1.1), so a Unicode name is said in A-label form.
+    let expected = || "expected a host name such as mail.example.org".to_owned();
+    let ascii = idna::domain_to_ascii(text).map_err(|_| expected())?;
+    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'.';
+    let valid = !ascii.is_empty() && ascii.len() <= 253 && ascii.bytes().all(allowed) && !ascii.starts_with('.');
+    if valid { Ok(ascii.trim_end_matches('.').to_owned()) } else { Err(expected()) }
+}
+
+/// An address, normalised.
+pub fn mail_address(text: &str) -> Result<String, String> {
+    normalise_new_address(text).map_err(|error| format!("{error}; expected an address such as reports@example.org"))
+}
+
+/// `HOST:PORT`, with an IPv6 address in brackets.
+pub fn host_port(text: &str) -> Result<HostPort, String> {
+    let expected = || "expected HOST:PORT".to_owned();
+    let (host, port) = text.rsplit_once(':').ok_or_else(expected)?;
+    let port = port.parse().ok().filter(|port| *port != 0).ok_or_else(expected)?;
+    let bracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')?.split('%').next());
+    if let Some(address) = bracketed.and_then(|address| address.parse::<Ipv6Addr>().ok()) {
+        return Ok(HostPort { host: address.to_string(), port });
+    }
+    Ok(HostPort { host: hostname(host).map_err(|_| expected())?, port })
+}
+
+pub(super) fn seconds(text: &str) -> Result<u64, String> {
+    let seconds = text.parse().ok().filter(|seconds| (1..=86_400).contains(seconds));
+    seconds.ok_or_else(|| "expected a number of seconds from 1 to 86400".to_owned())
+}
+
+/// A number with a unit.
+pub(super) fn duration(text: &str) -> Result<Duration, String> {
+    let seconds = with_unit(text, &TIME_UNITS).filter(|seconds| (1..=30 * 86_400).contains(seconds));
+    seconds.map(Duration::from_secs).ok_or_else(|| "expected a duration such as 90m, 36h or 5d, up to 30d".to_owned())
+}
+
+pub(super) fn duration_or_never(text: &str) -> Result<Duration, String> {
+    if text == "never" { Ok(Duration::MAX) } else { duration(text) }
+}
+
+pub(super) fn points(text: &str) -> Result<u32, String> {
+    let points = text.parse().ok().filter(|points| (1..=100).contains(points));
+    points.ok_or_else(|| "expected a score from 1 to 100".to_owned())
+}
+
+pub(super) fn key_days(text: &str) -> Result<Duration, String> {
+    let days = text.parse().ok().filter(|days| (7..=3_650).contains(days));
+    let age = days.map(|days: u64| Duration::from_secs(days * 86_400));
+    age.ok_or_else(|| "expected a number of days from 7 to 3650".to_owned())
+}
+
+pub(super) fn block_list(text: &str) -> Result<BlockList, String> {
+    let (zone, counted) = text.split_once('=').map_or((text, None), |(zone, counted)| (zone, Some(counted)));
+    Ok(BlockList { zone: hostname(zone)?, points: counted.map(points).transpose()? })
+}
+
+pub(super) fn greeting_delay(text: &str) -> Result<u64, String> {
+    let seconds = text.parse().ok().filter(|seconds| *seconds <= GREETING_DELAY_SECONDS_MAX);
+    seconds.ok_or_else(|| format!("expected a number of seconds from 0 to {GREETING_DELAY_SECONDS_MAX}"))
+}
+
+/// A zone without the secret key of a subscription, with which it may begin.
+pub fn public_zone(zone: &str) -> &str {
+    const KEY_CHARACTERS_MIN: usize = 20;
+    let key = zone.split('.').position(|label| label.len() >= KEY_CHARACTERS_MIN);
+    key.and_then(|place| zone.splitn(place + 2, '.').last()).unwrap_or(zone)
+}
+
+fn with_unit(text: &str, units: &[(&str, u64)]) -> Option<u64> {
+    units.iter().find_map(|(unit, factor)| text.strip_suffix(unit)?.parse::<u64>().ok()?.checked_mul(*factor))
+}
+
+/// In seconds.
+pub(crate) fn retention(text: &str) -> Result<u64, String> {
+    let seconds = if text == "0" { Some(0) } else { with_unit(text, &TIME_UNITS) };
+    let seconds = seconds.filter(|seconds| *seconds <= RETENTION_SECONDS_MAX);
+    seconds.ok_or_else(|| "expected a duration such as 36h or 30d, up to ten years, or 0".to_owned())
+}
+
+/// In the largest unit that divides it.
+pub(crate) fn duration_text(seconds: u64) -> String {
+    let unit = TIME_UNITS.iter().find(|(_, factor)| seconds > 0 && seconds.is_multiple_of(*factor));
+    unit.map_or_else(|| "0".to_owned(), |(unit, factor)| format!("{}{unit}", seconds / factor))
+}
+
+pub(super) fn message_size(text: &str) -> Result<u64, String> {
+    let text = text.to_ascii_uppercase().replace(' ', "");
+    let text = text.strip_suffix("IB").or(text.strip_suffix('B')).unwrap_or(&text);
+    let bytes = with_unit(text, &[("M", 1 << 20), ("K", 1 << 10), ("", 1)]);
+    let (least, most) = (MESSAGE_BYTES_MIN, MESSAGE_BYTES_MAX);
+    let expected = || format!("expected a size such as 25M, from {}K to {}M", least >> 10, most >> 20);
+    bytes.filter(|bytes| (least..=most).contains(bytes)).ok_or_else(expected)
+}
+
+pub(super) fn from_check(text: &str) -> Result<(), String> {
+    matches!(text, "enforce" | "log").then_some(()).ok_or_else(|| "expected enforce or log".to_owned())
+}
+
+pub(super) fn login(text: &str) -> Result<Login, String> {
+    match text.split('\n').collect::<Vec<_>>()[..] {
+        [user, password] if !user.is_empty() && !password.is_empty() => {
+            Ok((user.to_owned(), Password::new(password.to_owned())))
+        }
+        _ => Err("expected two lines, user name and password".to_owned()),
+    }
+}
+
+pub(super) fn host_login(text: &str) -> Result<(HostPort, Login), String> {
+    let (host, lines) = text.split_once('=').ok_or("expected HOST:PORT= and a login")?;
+    Ok((host_port(host)?, login(lines)?))
+}
+
+/// A name that a certificate and an SRV record can have.
+pub(super) fn public_hostname(text: &str) -> Result<String, String> {
+    let name = hostname(text)?;
+    let is_valid = name.parse::<IpAddr>().is_err() && idna::domain_to_ascii_strict(&name).is_ok();
+    is_valid.then_some(name).ok_or_else(|| "expected a host name such as mail.example.org".to_owned())
+}
+
+/// Adds an item to those before it.
+pub(super) fn alert_to(all: &mut AlertTo, text: &str) -> Result<(), String> {
+    if text.contains(|letter: char| letter.is_whitespace() || ",;<>".contains(letter)) {
+        return Err("expected one plain address such as ops@example.org".to_owned());
+    }
+    let address = (text != "none").then(|| mail_address(text)).transpose()?;
+    match (&mut *all, address) {
+        (AlertTo::Administrators, address) => *all = AlertTo::Addresses(Vec::from_iter(address)),
+        (AlertTo::Addresses(others), Some(address)) if !others.is_empty() => others.push(address),
+        _ => return Err("expected either addresses or none".to_owned()),
+    }
+    Ok(())
+}
+
+pub(super) fn webhook(text: &str) -> Result<String, String> {
+    let rest = text.strip_prefix("https://").or(text.strip_prefix("http://")).unwrap_or_default();
+    let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
+    let has_host = host_port(authority).or_else(|_| host_port(&format!("{authority}:443"))).is_ok();
+    let is_valid = has_host && text.bytes().all(|byte| byte.is_ascii_graphic());
+    let expected = "expected a URL such as https://hooks.example.org/token, without a user name";
+    is_valid.then(|| text.to_owned()).ok_or_else(|| expected.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_are_parsed_or_refused() {
+        assert_eq!(
+            [duration("90m"), duration("36h")],
+            [5_400, 129_600].map(|seconds| Ok(Duration::from_secs(seconds)))
+        );
+        assert_eq!(duration_or_never("never"), Ok(Duration::MAX));
+        assert!(mail_address("reports").is_err() && mail_address("Reports@example.org").is_ok());
+        assert!(hostname("").is_err());
+        assert!(seconds("0").is_err());
+        assert!(["", "5", "0d", "31d", "-1h", "5 d"].iter().all(|text| duration(text).is_err()));
+        assert!(block_list("list.test=0").is_err() && block_list("=3").is_err() && block_list("list.test=3").is_ok());
+        assert!(["25M", "25 MB", "25mib", "26214400"].iter().all(|text| message_size(text) == Ok(25 << 20)));
+        assert_eq!([0, 90, 172_800].map(duration_text), ["0", "90s", "2d"]);
+    }
+}

@@ -1,0 +1,141 @@
+//! The parsed values of all settings, and the rules for combining them. Pure.
+
+use super::filter::FilterAddress;
+use super::parse::{BlockList, HostPort, Login};
+use super::relay::{Relay, Route};
+use super::stored::Stored;
+use super::{Overrides, TABLE};
+use crate::retry::{Expiry, Retry};
+use mail_api::admin::SettingTexts;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Each field is the setting of its name. It holds secrets, so it has no `Debug`. `Default` is blank: the defaults of
+/// the settings are in the table.
+#[derive(Clone, Default, PartialEq)]
+#[expect(missing_docs, reason = "described in the table")]
+pub struct Values {
+    /// In A-labels.
+    pub public_hostname: Option<String>,
+    pub alert_to: AlertTo,
+    /// An `http` or `https` URL. Secret.
+    pub alert_webhook: Option<String>,
+    pub channel_binding: bool,
+    pub scram_sha1: bool,
+    pub message_bytes_max: u64,
+    pub filters: Vec<Arc<FilterAddress>>,
+    pub dnsbl: Vec<BlockList>,
+    pub dnswl: Vec<String>,
+    pub greylist: bool,
+    pub requires_reverse_dns: bool,
+    pub greeting_delay: Duration,
+    pub dmarc_observe_only: bool,
+    pub trusted_forwarders: Vec<String>,
+    pub junk_score: Option<u32>,
+    pub quarantine_score: Option<u32>,
+    pub reject_score: Option<u32>,
+    /// With their logins. The relay is the route for `*`.
+    pub routes: Vec<Route>,
+    pub(super) relay: Option<HostPort>,
+    pub(super) relay_login: Option<Login>,
+    pub(super) route_logins: Vec<(HostPort, Login)>,
+    pub dane: bool,
+    pub arc_seal: bool,
+    pub dkim_rotation: Option<Duration>,
+    pub recipients_per_hour: u32,
+    /// The `queue-…` settings.
+    pub retry: Retry,
+    /// `queue-expiry` for mail that is queued already.
+    pub expiry: Expiry,
+    pub dmarc_reports: bool,
+    pub tls_reports: bool,
+    pub report_address: Option<String>,
+}
+
+/// Who gets alerts by mail.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum AlertTo {
+    /// All accounts that are administrators.
+    #[default]
+    Administrators,
+    /// These normalised addresses; empty for `none`.
+    Addresses(Vec<String>),
+}
+
+impl Values {
+    /// The values of one source over the defaults.
+    ///
+    /// # Errors
+    /// The first wrong value or combination, without secrets.
+    pub fn checked(texts: &SettingTexts) -> Result<Values, String> {
+        for setting in TABLE {
+            texts.get(setting.name).map_or(Ok(()), |items| setting.check(items))?;
+        }
+        let values = Values::parsed(texts);
+        values.contradiction().map_or_else(|| Ok(values.with_logins()), Err)
+    }
+
+    /// Each source was checked alone. What has lost its counterpart to an override has no effect.
+    pub(super) fn in_force(stored: &Stored, overrides: &Overrides) -> Values {
+        let mut values = Values::parsed(&overrides.over(&stored.values)).with_logins();
+        values.expiry =
+            Expiry { lifetime_ms: values.retry.lifetime_ms, former_ms: stored.former_expiries_ms[..].into() };
+        values
+    }
+
+    /// Skips what only a later release understands.
+    pub(crate) fn parsed(texts: &SettingTexts) -> Values {
+        let mut values = Values::default();
+        for setting in TABLE {
+            let given = texts.get(setting.name).into_iter().flatten().map(String::as_str);
+            for item in setting.default.into_iter().chain(given) {
+                if let Err(reason) = (setting.read)(&mut values, item) {
+                    tracing::warn!(setting = setting.name, reason, "ignoring a stored value; upgrade this node");
+                }
+            }
+        }
+        values
+    }
+
+    fn contradiction(&self) -> Option<String> {
+        let is_used = |host: &HostPort| self.routes.iter().any(|route| route.relay.address == *host);
+        let mut domains = BTreeSet::new();
+        Some(if let Some((host, _)) = self.route_logins.iter().find(|(host, _)| !is_used(host)) {
+            format!("route-login: no route uses {host}")
+        } else if self.relay_login.is_some() && self.relay.is_none() {
+            "relay-login requires relay".to_owned()
+        } else if let Some(twice) = self.routes.iter().find(|route| !domains.insert(&route.domains)) {
+            format!("route: duplicate route for {}", twice.domains)
+        } else if self.junk_score.is_none() && self.dnsbl.iter().any(|list| list.points.is_some()) {
+            "dnsbl with points requires junk-score".to_owned()
+        } else if self.junk_score.is_none() && self.quarantine_score.or(self.reject_score).is_some() {
+            "quarantine-score and reject-score require junk-score".to_owned()
+        } else {
+            return None;
+        })
+    }
+
+    fn with_logins(mut self) -> Values {
+        for Route { relay, .. } in &mut self.routes {
+            relay.login =
+                self.route_logins.iter().rfind(|(host, _)| *host == relay.address).map(|(_, login)| login.clone());
+        }
+        let relay = self.relay.clone().map(|address| Relay { login: self.relay_login.clone(), ..Relay::new(address) });
+        self.routes.extend(relay.map(Route::of_all));
+        self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::limits::MESSAGE_BYTES_MAX;
+
+    #[test]
+    fn the_defaults_of_the_table_are_valid_and_agree_with_the_limits() {
+        let defaults = TABLE.iter().map(|setting| (setting.name.to_owned(), setting.default_items())).collect();
+        let values = Values::checked(&defaults).unwrap();
+        assert_eq!((values.retry, values.message_bytes_max), (Retry::default(), MESSAGE_BYTES_MAX));
+    }
+}

@@ -1,0 +1,138 @@
+//! `settings …`
+
+use super::arguments::{ChangeOptions, Listing, SettingsCommand};
+use super::exit::{Exit, Failure};
+use super::listing::{json, print, print_raw, show};
+use super::run::unexpected;
+use crate::admin::{AdminCommand, AdminReply, Client};
+use crate::config::{read_logins, read_shared, shared_setting};
+use crate::terminal::table;
+use crate::text_file;
+use mail_api::admin::{
+    self, SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
+    SettingsReply,
+};
+use std::io;
+use std::path::Path;
+
+pub fn run(data: &Path, command: SettingsCommand) -> Result<Exit, Failure> {
+    let edit = |values, replace, ChangeOptions { yes, listing }| {
+        change(data, SettingsEdit { values, replace, dry_run: false, confirmed: yes }, listing)
+    };
+    match command {
+        SettingsCommand::List(how) => show(&list(data)?, how, &["NAME", "VALUE", "SOURCE", "OVERRIDES"], row),
+        SettingsCommand::Export => print_raw(&exported(&list(data)?)),
+        SettingsCommand::History(how) => history(data, how),
+        SettingsCommand::Set { name, values, options } => edit(typed(name, values)?, false, options),
+        SettingsCommand::Unset { names, options } => {
+            names.iter().try_for_each(|name| shared_setting(name).map(drop)).map_err(io::Error::other)?;
+            edit(names.into_iter().map(|name| (name, Vec::new())).collect(), false, options)
+        }
+        SettingsCommand::Apply { file, options } => edit(in_file(&file)?, true, options),
+        SettingsCommand::Diff { file, listing } => {
+            let edit = SettingsEdit { values: in_file(&file)?, replace: true, dry_run: true, confirmed: false };
+            change(data, edit, listing)
+        }
+    }
+}
+
+fn typed(name: String, mut items: Vec<String>) -> io::Result<SettingTexts> {
+    let setting = shared_setting(&name).map_err(io::Error::other)?;
+    if items == ["-"] {
+        items = vec![text_file::first_line(io::stdin().lock())?.unwrap_or_default().trim().to_owned()];
+    }
+    if setting.is_list() {
+        // Also as `settings list` prints them: `a, b`.
+        let split = items.iter().flat_map(|item| item.trim_end_matches(',').split(','));
+        items = split.map(|item| item.trim().to_owned()).collect();
+    }
+    if items.len() == 1 || setting.is_list() {
+        read_logins(&name, &mut items, Path::new("")).map_err(io::Error::other)?;
+    }
+    Ok([(name, items)].into())
+}
+
+fn in_file(path: &Path) -> io::Result<SettingTexts> {
+    let mut values = read_shared(path).map_err(io::Error::other)?;
+    for (name, items) in &mut values {
+        read_logins(name, items, path.parent().unwrap_or(path)).map_err(io::Error::other)?;
+    }
+    Ok(values)
+}
+
+fn call(data: &Path, command: admin::SettingsCommand) -> Result<SettingsReply, Failure> {
+    match Client::connect(data)?.call(AdminCommand::Settings(command))? {
+        AdminReply::Settings(reply) => Ok(reply),
+        _ => Err(unexpected()),
+    }
+}
+
+fn list(data: &Path) -> Result<Vec<SettingItem>, Failure> {
+    let SettingsReply::List(items) = call(data, admin::SettingsCommand::List)? else { return Err(unexpected()) };
+    Ok(items)
+}
+
+fn row(item: &SettingItem) -> Vec<String> {
+    let is_hidden = item.source != SettingSource::Cluster && !item.cluster.is_empty();
+    let hidden = if is_hidden { format!(" (cluster: {})", cell(&item.cluster)) } else { String::new() };
+    let on_node = |own: &SettingOverride| format!("{}: {} ({})", own.node, cell(&own.value), own.source);
+    let overrides: Vec<String> = item.overrides.iter().map(on_node).collect();
+    vec![item.name.clone(), cell(&item.value), format!("{}{hidden}", item.source), overrides.join("; ")]
+}
+
+/// One long list would widen all rows of a table. `export` and `--json` have all of it.
+fn cell(items: &[String]) -> String {
+    match items {
+        [] => "-".to_owned(),
+        [first, second, rest @ ..] if rest.len() > 1 => format!("{first}, {second}, ..."),
+        _ => items.join(", "),
+    }
+}
+
+fn exported(items: &[SettingItem]) -> String {
+    let mut text = format!("# For `mailnode settings apply`. {SECRET_MASK} keeps the secret that the cluster has.\n");
+    let literal = |item: &String| {
+        let is_bare =
+            item.parse::<bool>().is_ok() || item.parse::<u32>().is_ok_and(|number| number.to_string() == *item);
+        if is_bare { item.clone() } else { toml::Value::from(item.as_str()).to_string() }
+    };
+    for SettingItem { name, cluster, is_list, .. } in items.iter().filter(|item| !item.cluster.is_empty()) {
+        let value = cluster.iter().map(literal).collect::<Vec<_>>().join(",\n    ");
+        text += &if *is_list { format!("{name} = [\n    {value},\n]\n") } else { format!("{name} = {value}\n") };
+    }
+    text
+}
+
+fn change(data: &Path, edit: SettingsEdit, how: Listing) -> Result<Exit, Failure> {
+    let reply = call(data, admin::SettingsCommand::Change(edit))?;
+    let SettingsReply::Changed(outcome) = reply else { return Err(unexpected()) };
+    if how.json {
+        return json(&outcome);
+    }
+    let mut text: String = outcome.changes.iter().flat_map(lines).map(|line| line + "\n").collect();
+    if text.is_empty() {
+        text += "no changes\n";
+    }
+    for SettingOverride { name, node, source, value } in &outcome.overrides {
+        text += &format!("note: {name} is overridden on node {node}: {} ({source})\n", cell(value));
+    }
+    print(&text)
+}
+
+fn lines(change: &SettingChange) -> impl Iterator<Item = String> {
+    let signed = change.removed.iter().map(|item| ('-', item)).chain(change.added.iter().map(|item| ('+', item)));
+    signed.map(|(sign, item)| format!("{sign} {} {item}", change.name))
+}
+
+fn history(data: &Path, how: Listing) -> Result<Exit, Failure> {
+    let SettingsReply::History(all) = call(data, admin::SettingsCommand::History)? else { return Err(unexpected()) };
+    if how.json {
+        return json(&all);
+    }
+    let mut rows = vec![["REVISION", "TIME", "NODE", "CHANGE"].map(str::to_owned).to_vec()];
+    for entry in &all {
+        let row = |line| vec![entry.revision.to_string(), entry.time.clone(), entry.node.clone(), line];
+        rows.extend(entry.changes.iter().flat_map(lines).map(row));
+    }
+    print(&table(&rows))
+}
