@@ -326,6 +326,13 @@ fn so_have_undelete_and_resynchronisation_of_format_13() {
     assert_eq!(format!("{:016x}", hash(states.bytes())), "2fc8319a07ba3b7b");
 }
 
+#[test]
+fn so_have_the_directory_commands_of_format_14() {
+    let log =
+        [Command::Directory(DirectoryCommand::AddDomain { name: "y".into() })].into_iter().chain(directory_log(14));
+    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "6cc48fce4c9c2db7");
+}
+
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {
     let members = frozen::up_to(format, frozen::member_commands()).map(DirectoryCommand::Members);
     let access = frozen::up_to(format, frozen::access_commands());

@@ -2,6 +2,7 @@
 
 mod access;
 mod account;
+mod addresses;
 mod common;
 mod copy_part;
 mod corpus;

@@ -5,6 +5,7 @@ mod account_files;
 mod backup;
 mod clients;
 mod company_day;
+mod daily_tasks;
 mod damage;
 mod diagnostics;
 mod documents;

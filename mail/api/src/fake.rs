@@ -309,7 +309,7 @@ impl Rows {
                 let is_in = |address: &&String, name: &str| address.ends_with(&format!("@{name}"));
                 let item = |(name, ()): (String, ())| {
                     let accounts = self.accounts.keys().filter(|address| is_in(address, &name)).count() as u64;
-                    DomainItem { name, catch_all: None, accounts }
+                    DomainItem { name, catch_all: None, accounts, alias_of: None }
                 };
                 Ok(AdminReply::Domains(items.map(item).collect()))
             }
@@ -339,7 +339,11 @@ impl Rows {
             }
             AdminCommand::AliasList(page) => {
                 let items = behind(&page, self.aliases.iter());
-                let item = |(address, targets): (String, &Vec<String>)| AliasItem { address, targets: targets.clone() };
+                let item = |(address, targets): (String, &Vec<String>)| AliasItem {
+                    address,
+                    targets: targets.clone(),
+                    ..AliasItem::default()
+                };
                 Ok(AdminReply::Aliases(items.map(item).collect()))
             }
             other => refused(&format!("a fake node does not know {other:?}")),

@@ -17,7 +17,7 @@ use mail_api::admin::{AdminError, AdminReply, AliasItem, ImportItem, ImportOutco
 use model::directory::import::NewAccount;
 use model::directory::row::{Credentials, NodeRow, NodeState};
 use model::directory::{DirectoryCommand, domain_of, send_as, view};
-use model::limits::{ACCOUNT_NAME_BYTES_MAX, ALIASES_PER_IMPORTED_MAX};
+use model::limits::ALIASES_PER_IMPORTED_MAX;
 use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use protocols::sasl::Password;
 use std::collections::{BTreeMap, BTreeSet};
@@ -77,9 +77,7 @@ impl Checked {
 pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
     let address =
         unquoted(&item.address).and_then(|plain| normalise_new_address(&plain)).map_err(|error| error.to_string())?;
-    if item.name.len() > ACCOUNT_NAME_BYTES_MAX || item.name.chars().any(char::is_control) {
-        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or contains control characters"));
-    }
+    super::rename::check_display_name(&item.name)?;
     let mut weakness = None;
     let mut plain = |password: &str| {
         weakness = strength::check(&address, password).err();
@@ -326,15 +324,18 @@ pub(super) fn export(admin: &Admin, after: u64) -> Result<AdminReply, AdminError
     Ok(AdminReply::Exported { items: page.into_iter().map(|(_, item)| item).collect(), next })
 }
 
-/// A page of aliases, behind `after`. Those with several targets come without targets: no account can take them along.
+/// A page of aliases, behind `after`. Lists and restricted aliases come without targets: no account can take them along.
 pub(super) fn export_aliases(admin: &Admin, after: Option<&str>) -> Result<AdminReply, AdminError> {
-    let page = |rows: &dyn Read| view::aliases_after(rows, after, IMPORT_BATCH_ACCOUNTS_MAX);
-    let page = admin.services.directory.with_rows(page).map_err(unreadable)?;
-    let items = page.into_iter().map(|(address, row)| {
-        let targets = if row.targets.len() == 1 { row.targets } else { Vec::new() };
-        AliasItem { address, targets }
-    });
-    Ok(AdminReply::Aliases(items.collect()))
+    let page = |rows: &dyn Read| {
+        let mut items = Vec::new();
+        for (address, row) in view::aliases_after(rows, after, IMPORT_BATCH_ACCOUNTS_MAX)? {
+            let is_plain = row.targets.len() == 1 && model::directory::aliases::senders(rows, &address)?.is_none();
+            let targets = if is_plain { row.targets } else { Vec::new() };
+            items.push(AliasItem { address, targets, ..AliasItem::default() });
+        }
+        Ok(items)
+    };
+    admin.services.directory.with_rows(page).map(AdminReply::Aliases).map_err(unreadable)
 }
 
 #[cfg(test)]

@@ -1,14 +1,14 @@
 //! Removing an account: first the aliases that lead to it alone, then the account, then its mail, which takes a while.
 
-use super::Admin;
-use super::addresses::removed_with_account;
+use super::aliases::removed_with_account;
 use super::arguments::address;
 use super::errors::{about, unreadable};
+use super::{Admin, references};
 use crate::jobs::remove_mailboxes;
-use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, LEFT_COUNTED_MAX};
+use crate::limits::admin::LEFT_COUNTED_MAX;
 use crate::replication::rules::retains;
 use mail_api::admin::{AdminError, AdminReply, RemovedAccount};
-use model::directory::row::AliasRow;
+use model::directory::rename::Referrer;
 use model::directory::{DirectoryCommand, view};
 use model::mailbox::row;
 use model::txn::scan_prefix;
@@ -81,35 +81,14 @@ fn count(rows: &dyn Read, account: AccountId) -> Result<Option<u64>, ReadError> 
 
 /// Aliases that lead to an account alone, and everything else that leads to it.
 fn leading_to(rows: &dyn Read, address: &str) -> Result<(Vec<String>, Vec<String>), ReadError> {
-    let (mut alone, mut others, mut after) = (Vec::new(), Vec::new(), None);
-    loop {
-        let page = view::aliases_after(rows, after.as_deref(), IMPORT_BATCH_ACCOUNTS_MAX)?;
-        let Some((last, _)) = page.last() else { break };
-        after = Some(last.clone());
-        for (alias, AliasRow { targets }) in page {
-            match targets.iter().filter(|target| is_of(target, address)).count() {
-                0 => {}
-                count if count == targets.len() => alone.push(alias),
-                _ => others.push(alias),
-            }
-        }
-    }
-    for (domain, row) in view::domains(rows)? {
-        if row.catch_all.is_some_and(|target| is_of(&target, address)) {
-            others.push(format!("the catch-all address of {domain}"));
+    let (mut alone, mut others) = (Vec::new(), Vec::new());
+    for reference in references::to(rows, address)? {
+        match reference.referrer {
+            Referrer::Alias(alias) if reference.is_sole => alone.push(alias),
+            _ => others.push(reference.name),
         }
     }
     Ok((alone, others))
-}
-
-/// Whether mail to `target` is for the account, a folder of it included (`user+folder@`).
-fn is_of(target: &str, address: &str) -> bool {
-    let without_folder = || {
-        let (local, domain) = target.rsplit_once('@')?;
-        let (user, _) = local.split_once('+').filter(|(user, _)| !user.is_empty())?;
-        Some(format!("{user}@{domain}"))
-    };
-    target == address || without_folder().as_deref() == Some(address)
 }
 
 #[cfg(test)]

@@ -8,9 +8,9 @@ use crate::accounts::Account;
 use crate::auth::passwords::{Passwords, TooMany, generated};
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
-use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Page};
+use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Forwarding, Page};
 use model::directory::row::{AccountRow, Credentials};
-use model::directory::{DirectoryCommand, send_as, shared, undelete, view};
+use model::directory::{DirectoryCommand, forward, send_as, shared, undelete, view};
 use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
@@ -103,9 +103,10 @@ pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError>
 
 pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
     let (id, row) = existing(admin, name)?;
-    let read = |rows: &dyn Read| Ok((shared::is_shared(rows, id)?, send_as::grants(rows, id)?));
-    let (shared, grants) = admin.services.directory.with_rows(read).map_err(unreadable)?;
-    Ok(AdminReply::Account(AccountDetails { item: item(id, row, shared), send_as: Vec::from_iter(grants) }))
+    let read = |rows: &dyn Read| Ok((shared::is_shared(rows, id)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
+    let (shared, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+    let forward = forward.map(|row| Forwarding { targets: row.targets, keeps_copy: row.keeps_copy });
+    Ok(AdminReply::Account(AccountDetails { item: item(id, row, shared), send_as: Vec::from_iter(grants), forward }))
 }
 
 fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
@@ -125,6 +126,11 @@ fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
 pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
     let known = admin.services.directory.account(name).map_err(unreadable)?;
     known.ok_or_else(|| AdminError::Refused(format!("{name}: {NO_ACCOUNT}")))
+}
+
+/// As [`existing`], for work in its shard.
+pub(super) fn owner(admin: &Admin, name: &str) -> Result<Account, AdminError> {
+    existing(admin, name).map(|(id, row)| Account { id, shard: row.shard, address: row.address })
 }
 
 /// What is kept of the password, and the password when it was made here.

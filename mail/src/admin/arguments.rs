@@ -37,6 +37,11 @@ pub(super) fn target_address(admin: &Admin, text: &str) -> Result<String, AdminE
     normalise_target(&plain, is_local).map_err(|error| wrong(text, error))
 }
 
+/// [`target_address`] of each.
+pub(super) fn target_addresses(admin: &Admin, texts: &[String]) -> Result<Vec<String>, AdminError> {
+    texts.iter().map(|text| target_address(admin, text)).collect()
+}
+
 /// As [`domain`], for one that is to be made.
 pub(super) fn new_domain(text: &str) -> Result<String, AdminError> {
     local_domain(text).map_err(|error| wrong(text, error))

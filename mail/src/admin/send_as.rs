@@ -44,7 +44,7 @@ pub(super) fn parse_grants(senders: &[String]) -> Result<BTreeSet<String>, Strin
     if grants.len() > SEND_AS_PER_ACCOUNT_MAX { Err(too_many()) } else { Ok(grants) }
 }
 
-fn parse_grant(text: &str) -> Result<String, String> {
+pub(super) fn parse_grant(text: &str) -> Result<String, String> {
     // Without its `@`, a mistyped address would grant a whole domain.
     let (local, domain) = text.rsplit_once('@').ok_or("expected an address, or @DOMAIN for a whole domain")?;
     if local.is_empty() {

@@ -5,8 +5,8 @@ use super::errors::{NO_LEADER, accepted, unavailable, unreadable};
 use super::quorum::lost_quorum;
 use super::{LocalCommand, LocalNode};
 use super::{
-    account_removal, accounts, addresses, credentials, dkim, groups, membership, queue, quota, send_as, sending_limits,
-    settings, sieve, undelete,
+    account_removal, accounts, aliases, credentials, dkim, domains, forwarding, groups, membership, queue, quota,
+    rename, send_as, sending_limits, settings, sieve, undelete, vacation,
 };
 use crate::accounts::Account;
 use crate::auth::passkeys::Passkeys;
@@ -23,7 +23,7 @@ use cluster::{Clock, Cluster};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply};
+use mail_api::admin::{AccessChange, AddressCommand, AdminCommand, AdminError, AdminReply};
 use model::directory::DirectoryCommand;
 use model::directory::row::NodeState;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
@@ -97,6 +97,12 @@ impl Admin {
         read.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)
     }
 
+    /// Waits until this node's replica of the directory has every acknowledged change.
+    pub(super) async fn catch_up(&self) -> Result<(), AdminError> {
+        let Services { directory, cluster, .. } = &self.services;
+        directory.catch_up_for_change(cluster).await.map_err(|error| unavailable(&error))
+    }
+
     /// Refuses what nodes of earlier releases could not read.
     pub(super) async fn needs_format(&self, feature: Feature, before: &str) -> Result<(), AdminError> {
         if self.services.cluster.supports(feature).await {
@@ -132,8 +138,7 @@ impl Admin {
     async fn run(&self, command: AdminCommand) -> Result<AdminReply, AdminError> {
         use AdminCommand::*;
         if changes_directory(&command) && !faults::planted(Fault::AdminReadsStale) {
-            let Services { directory, cluster, .. } = &self.services;
-            directory.catch_up_for_change(cluster).await.map_err(|error| unavailable(&error))?;
+            self.catch_up().await?;
         }
         let local = |command| self.services.local_node.execute(self, command);
         match command {
@@ -141,12 +146,12 @@ impl Admin {
             Backup(command) => {
                 Ok(AdminReply::Backup(self.services.backup.execute(command, &self.services.mailboxes).await?))
             }
-            DomainAdd { name } => addresses::add_domain(self, &name).await,
-            DomainRemove { name } => addresses::remove_domain(self, &name).await,
-            DomainList(page) => addresses::list_domains(self, page).await,
+            DomainAdd { name } => domains::add(self, &name).await,
+            DomainRemove { name } => domains::remove(self, &name).await,
+            DomainList(page) => domains::list(self, page).await,
             Dkim { domain, change } => dkim::change(self, &domain, change).await,
             DnsRecords { domain, check } => local(LocalCommand::DnsRecords { domain, check }).await,
-            CatchAll { domain, target } => addresses::set_catch_all(self, &domain, target.as_deref()).await,
+            CatchAll { domain, target } => domains::set_catch_all(self, &domain, target.as_deref()).await,
             AccountAdd { address, password, admin } => accounts::add(self, &address, password, admin, None).await,
             AccountPassword { address, password } => accounts::set_password(self, &address, password).await,
             AccountAccess { address, valid_seconds } => accounts::open(self, &address, valid_seconds),
@@ -182,9 +187,10 @@ impl Admin {
             // The admin socket itself takes it over.
             Transfer { .. } => Err(AdminError::Refused("mail import and export require the admin socket".to_owned())),
             AliasExport { after } => account_import::export_aliases(self, after.as_deref()),
-            AliasAdd { address, targets } => addresses::add_alias(self, &address, &targets).await,
-            AliasRemove { address } => addresses::remove_alias(self, &address).await,
-            AliasList(page) => addresses::list_aliases(self, &page),
+            AliasAdd { address, targets } => aliases::add(self, &address, &targets).await,
+            AliasRemove { address } => aliases::remove(self, &address).await,
+            AliasList(page) => aliases::list(self, page).await,
+            Address(command) => self.run_address(command).boxed().await,
             QueueList { page, filter } => queue::list(self, &page, filter).await,
             QueueShow { id } => queue::show(self, &id).await,
             QueueChange { id, change } => queue::change(self, &id, change).await,
@@ -208,6 +214,20 @@ impl Admin {
                 local(LocalCommand::ShardRepair { shard, write, skip_entry }).await
             }
             ShardRebalance { dry_run } => membership::rebalance(self, dry_run).await,
+        }
+    }
+
+    async fn run_address(&self, command: AddressCommand) -> Result<AdminReply, AdminError> {
+        use AddressCommand::*;
+        match command {
+            Rename { old, new } => rename::set_address(self, &old, &new).await,
+            Name { address, name } => rename::set_display_name(self, &address, &name).await,
+            Forward { address, forward } => forwarding::set(self, &address, forward).await,
+            VacationShow { address } => vacation::show(self, &address).await,
+            VacationSet { address, vacation } => vacation::set(self, &address, vacation).await,
+            Members { address, members, add } => aliases::change_members(self, &address, &members, add).await,
+            Senders { address, senders } => aliases::set_senders(self, &address, &senders).await,
+            DomainAlias { domain, target } => domains::set_alias(self, &domain, target.as_deref()).await,
         }
     }
 }

@@ -120,6 +120,19 @@ fn queue_recipient(asked: &Recipient, address: String) -> QueueRecipient {
     QueueRecipient { address, original, notify, progress: Progress::Pending, last_text: String::new() }
 }
 
+/// Addresses a message of the cluster's own to where its one recipient leads. The queue itself follows neither
+/// forwarding nor aliases that lead outside.
+pub fn address_to(row: &mut QueueRow, targets: &[Target]) {
+    let Some(asked) = row.recipients.pop() else { return };
+    let member = |address: String| {
+        let original =
+            (address != asked.address && asked.address.is_ascii()).then(|| format!("rfc822;{}", asked.address));
+        QueueRecipient { address, original, ..asked.clone() }
+    };
+    let addresses = targets.iter().filter_map(|target| local(target).or_else(|| outside(target)));
+    row.recipients = addresses.take(RECIPIENTS_MAX).map(member).collect();
+}
+
 fn local(target: &Target) -> Option<String> {
     match target {
         Target::Account { address, folder: Some(folder), .. } => {

@@ -163,7 +163,7 @@ impl Filing<'_> {
             if !self.may_send(target.account, &mail).await? {
                 continue;
             }
-            match Sent::mail(self.delivery, self.filters, &mail).await {
+            match Sent::mail(self.delivery, self.filters, target.account, &mail).await {
                 Ok(sent) => taker.sent.push(sent),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
                 Err(reply) if mail.purpose == Purpose::Notification => {

@@ -11,6 +11,7 @@ mod room;
 mod script_copies;
 mod sending;
 
+pub use enqueue::address_to;
 pub use enqueue::bounded;
 pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};

@@ -7,7 +7,7 @@ use super::{Delivery, Message, enqueue, listed, shard_for, unavailable};
 use crate::TRACE;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::optional::Step;
-use crate::recipients::{LocalTarget, Resolved};
+use crate::recipients::{LocalTarget, Resolved, Sender};
 use crate::replication::propose::propose_until;
 use crate::scripts::{Arrival, Filters};
 use cluster::runtime::blocking;
@@ -68,30 +68,36 @@ impl Sent {
             mail.sender = Address::parse(&target.address).ok();
             mail.ret = mail.ret.filter(|_| mail.requires_tls).or(redirect.ret);
         }
-        Sent::prepare(delivery, filters, mail, vec![recipient], content).await
+        Sent::prepare(delivery, filters, target.account, mail, vec![recipient], content).await
     }
 
     /// A message that a script wrote.
-    pub(super) async fn mail(delivery: &Delivery, filters: &Filters, mail: &NewMail) -> Result<Sent, Reply> {
+    pub(super) async fn mail(
+        delivery: &Delivery,
+        filters: &Filters,
+        account: AccountId,
+        mail: &NewMail,
+    ) -> Result<Sent, Reply> {
         let NewMail { sender, recipients, content, .. } = mail.clone();
         let body = if content.is_ascii() { Body::SevenBit } else { Body::EightBit };
         let smtputf8 = recipients.iter().chain(&sender).any(|address| !address.is_ascii())
             || fields(&content).any(|field| !field.whole.is_ascii());
         let envelope = Mail { sender, body, smtputf8, ..Mail::default() };
         let recipients = recipients.into_iter().map(Recipient::new).collect();
-        Sent::prepare(delivery, filters, envelope, recipients, Content::Written(Arc::new(content))).await
+        Sent::prepare(delivery, filters, account, envelope, recipients, Content::Written(Arc::new(content))).await
     }
 
     async fn prepare(
         delivery: &Delivery,
         filters: &Filters,
+        account: AccountId,
         mail: Mail,
         recipients: Vec<Recipient>,
         content: Content,
     ) -> Result<Sent, Reply> {
         let (policy, mut resolved) = (filters.policy(delivery.clock.now()), Vec::new());
         for recipient in recipients {
-            resolved.push(policy.check_recipient(true, &recipient).await?);
+            resolved.push(policy.check_recipient(Sender { account: Some(account), address: None }, &recipient).await?);
         }
         let leads = |outside: bool| {
             resolved.iter().flat_map(|to| &to.targets).any(|to| matches!(to, Target::Outside(_)) == outside)

@@ -24,7 +24,7 @@ use futures::future::BoxFuture;
 use known::Known;
 use model::directory::domain_of;
 use model::directory::row::AccountRow;
-use model::directory::view::{self, NoTarget, Target};
+use model::directory::view::{self, Expansion, NoTarget, Target};
 use model::{AccountId, GroupId, ReadError};
 use names::older_form;
 use parking_lot::Mutex;
@@ -70,6 +70,7 @@ struct Found {
     /// Counts the changes, so that an answer read before a change is not kept after it.
     generation: u64,
     targets: HashMap<String, Arc<[Target]>>,
+    expansions: HashMap<String, Arc<Expansion>>,
 }
 
 /// Where an address leads.
@@ -94,44 +95,56 @@ impl Directory {
         Directory { shared: Arc::new(shared) }
     }
 
-    /// Where mail for `address` (as it came, not yet normalised) goes. An impossible address is [`NoTarget::NotLocal`]
+    /// Whom `address` (as it came, not yet normalised) stands for. An impossible address is [`NoTarget::NotLocal`]
     /// or, under a local domain, [`NoTarget::Unknown`].
     ///
     /// # Errors
     /// When the rows cannot be read.
     pub fn resolve(&self, address: &str) -> Result<Resolution, ReadError> {
-        let Ok(normalised) = normalise_address(address) else { return Ok(Resolution::Nowhere(NoTarget::NotLocal)) };
+        let found = self.look_up(address, |found| &mut found.targets, view::resolve)?;
+        Ok(found.map_or_else(Resolution::Nowhere, Resolution::Targets))
+    }
+
+    /// As [`Self::resolve`], for a message that is being accepted: see [`view::expand`].
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn expand(&self, address: &str) -> Result<Result<Arc<Expansion>, NoTarget>, ReadError> {
+        self.look_up(address, |found| &mut found.expansions, view::expand)
+    }
+
+    fn look_up<T: ?Sized, R: Into<Arc<T>>>(
+        &self,
+        address: &str,
+        cache: impl Fn(&mut Found) -> &mut HashMap<String, Arc<T>>,
+        read: impl Fn(&dyn model::Read, &str) -> Result<Result<R, NoTarget>, ReadError>,
+    ) -> Result<Result<Arc<T>, NoTarget>, ReadError> {
+        let Ok(normalised) = normalise_address(address) else { return Ok(Err(NoTarget::NotLocal)) };
         // Two spellings of one normalised address can be two accounts.
         let older = older_form(address);
         let generation = {
-            let found = self.shared.found.lock();
-            if let Some(targets) = found.targets.get(older.as_ref().unwrap_or(&normalised)) {
-                return Ok(Resolution::Targets(Arc::clone(targets)));
+            let mut found = self.shared.found.lock();
+            if let Some(answer) = cache(&mut found).get(older.as_ref().unwrap_or(&normalised)) {
+                return Ok(Ok(Arc::clone(answer)));
             }
             found.generation
         };
         if !self.has_domain(domain_of(&normalised))? {
-            return Ok(Resolution::Nowhere(NoTarget::NotLocal));
+            return Ok(Err(NoTarget::NotLocal));
         }
         let rows = self.shared.source.rows()?;
-        match view::resolve(&*rows, &stored_names::recipient(&*rows, address, &normalised)?)? {
-            Ok(targets) => {
-                let targets: Arc<[Target]> = targets.into();
-                self.remember(generation, older.unwrap_or(normalised), &targets);
-                Ok(Resolution::Targets(targets))
-            }
-            Err(reason) => Ok(Resolution::Nowhere(reason)),
-        }
-    }
-
-    fn remember(&self, generation: u64, address: String, targets: &Arc<[Target]>) {
+        let answer = read(&*rows, &stored_names::recipient(&*rows, address, &normalised)?)?.map(Into::into);
         let mut found = self.shared.found.lock();
-        if found.generation == generation {
-            if found.targets.len() >= RESOLUTIONS_REMEMBERED_MAX {
-                found.targets.clear();
+        if let Ok(answer) = &answer
+            && found.generation == generation
+        {
+            let cache = cache(&mut found);
+            if cache.len() >= RESOLUTIONS_REMEMBERED_MAX {
+                cache.clear();
             }
-            found.targets.insert(address, Arc::clone(targets));
+            cache.insert(older.unwrap_or(normalised), Arc::clone(answer));
         }
+        Ok(answer)
     }
 
     /// The account with this address, as a person types it, quoted or not; aliases and sub-addresses are not followed.
@@ -231,6 +244,7 @@ impl Directory {
         let mut found = self.shared.found.lock();
         found.generation += 1;
         found.targets.clear();
+        found.expansions.clear();
     }
 }
 

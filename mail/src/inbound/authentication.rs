@@ -79,10 +79,15 @@ impl Authenticator {
 
     /// The domain that lets a host send, by its SPF record, before the message comes.
     pub async fn responsible_domain(&self, client: &Client) -> Option<String> {
+        self.spf(client).await.and_then(|(outcome, domain)| (outcome == Outcome::Pass).then_some(domain))
+    }
+
+    /// The result of SPF and the domain that it is about; `None` when the DNS takes too long.
+    pub async fn spf(&self, client: &Client) -> Option<(Outcome, String)> {
         let (deadline, mut answers) = (Instant::now() + AUTHENTICATION_PATIENCE, Answers::default());
         loop {
             let question = match check_client(client, &answers) {
-                Ok(spf) => return (spf.outcome == Outcome::Pass).then_some(spf.domain),
+                Ok(spf) => return Some((spf.outcome, spf.domain)),
                 Err(question) => question,
             };
             let answer = timeout_at(deadline, self.dns.answer(&question)).await.ok()?;

@@ -3,6 +3,7 @@
 use super::{ContentFilter, InboundSession, sender_policy};
 use crate::accounts::Account;
 use crate::metrics::Refusal;
+use crate::recipients::Sender;
 use protocols::limits::smtp::{RECIPIENTS_MAX, SUBMITTED_RECIPIENTS_MAX};
 use protocols::smtp::server::Service;
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
@@ -14,6 +15,7 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// The reply that refuses the sender.
     pub async fn check_mail(&mut self, helo: &str, user: Option<&Account>, mail: &Mail) -> Result<(), Reply> {
+        self.sender.clone_from(&mail.sender);
         self.recipients.clear();
         self.targets = 0;
         self.announced_bytes = mail.size;
@@ -45,7 +47,14 @@ impl<F: ContentFilter> InboundSession<F> {
         if let Some(host) = &mut self.host {
             metrics.count(Refusal::Host, host.check_recipient(recipient, self.recipients.len()).await)?;
         }
-        let resolved = self.services.policy().check_recipient(self.service == Service::Submission, recipient).await?;
+        let account = user.filter(|_| self.service == Service::Submission).map(|user| user.id);
+        let policy = self.services.policy();
+        let resolved = policy.check_recipient(Sender { account, address: self.sender.as_ref() }, recipient).await?;
+        if let Some(host) = &self.host
+            && policy.is_restricted(&recipient.address)?
+        {
+            host.check_spf(&self.services).await?;
+        }
         if self.service != Service::Submission {
             // A user's message to several people goes to the others at once; the queue tries this one again.
             metrics.count(Refusal::Quota, self.services.delivery.check_room(&resolved, self.announced_bytes))?;

@@ -11,6 +11,7 @@ use crate::ip::is_public;
 use cluster::runtime::{JoinHandle, spawn};
 use futures::future::join_all;
 use futures::join;
+use protocols::authentication::Outcome;
 use protocols::authentication::{Client, Results};
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::srs::is_rewritten;
@@ -204,6 +205,25 @@ impl Host {
             return Ok(());
         }
         Err(Reply::new(451, EnhancedCode::new(4, 7, 1), "Greylisted, try again in a few minutes"))
+    }
+
+    /// For a recipient that admits senders by their address: the sender's domain must not disown this host.
+    ///
+    /// # Errors
+    /// The reply that refuses it (RFC 7372 section 3.2).
+    pub async fn check_spf(&self, services: &Inbound) -> Result<(), Reply> {
+        let Some(client) = &self.client else { return Ok(()) };
+        match services.authenticator.spf(client).await {
+            Some((Outcome::Fail | Outcome::SoftFail, _)) => {
+                Err(Reply::new(550, EnhancedCode::new(5, 7, 23), "This list does not accept senders that fail SPF"))
+            }
+            Some((Outcome::TempError, _)) | None => Err(Reply::new(
+                451,
+                EnhancedCode::new(4, 7, 24),
+                "The sender's SPF record cannot be read, try again later",
+            )),
+            Some(_) => Ok(()),
+        }
     }
 
     /// The header section of its message has ended.

@@ -32,6 +32,8 @@ pub struct InboundSession<F> {
     /// The accepted recipients of the transaction, and the number of targets that they resolve to.
     pub(super) recipients: Vec<Resolved>,
     pub(super) targets: usize,
+    /// The envelope sender of the transaction.
+    pub(super) sender: Option<protocols::address::Address>,
     /// What the client announced for the message (RFC 1870).
     pub(super) announced_bytes: Option<u64>,
     tarpit: Tarpit,
@@ -54,6 +56,7 @@ impl<F: ContentFilter> InboundSession<F> {
             host,
             recipients: Vec::new(),
             targets: 0,
+            sender: None,
             announced_bytes: None,
             tarpit: Tarpit::default(),
             spool: None,

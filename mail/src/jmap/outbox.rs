@@ -2,7 +2,7 @@
 
 use crate::delivery::{Delivery, Message};
 use crate::directory::Directory;
-use crate::recipients::Policy;
+use crate::recipients::{Policy, Sender};
 use crate::sending_rate::SendingRate;
 use futures::future::BoxFuture;
 use model::directory::view::Target;
@@ -47,8 +47,9 @@ impl Outbox {
         let Outgoing { header, content, mail, recipients, send_at } = message;
         let policy = Policy { directory: &self.directory, hostname: &self.hostname, now };
         let (mut resolved, mut invalid) = (Vec::with_capacity(recipients.len()), Vec::new());
+        let sender = Sender { account: Some(owner), address: mail.sender.as_ref() };
         for recipient in &recipients {
-            match policy.check_recipient(true, recipient).await {
+            match policy.check_recipient(sender, recipient).await {
                 Ok(found) => resolved.push(found),
                 Err(reply) if reply.is_permanent() => invalid.push(recipient.address.to_string()),
                 Err(_) => return Err(Refused::Unavailable),

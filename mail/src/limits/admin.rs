@@ -10,6 +10,10 @@ pub const STALE_PLANS_MAX: usize = 8;
 pub const TOKEN_VALID_SECONDS_MAX: u64 = 30 * 24 * 3600;
 /// Items in one page of a listing; the client asks for the next.
 pub const ADMIN_PAGE_ITEMS_MAX: usize = 1_000;
+/// The text of a vacation reply that an administrator sets: ten pages, which fit an object however JSON escapes them.
+pub const VACATION_TEXT_BYTES_MAX: usize = 32 * 1024;
+/// Its subject: fits one line of a header (RFC 5322 section 2.1.1).
+pub const VACATION_SUBJECT_BYTES_MAX: usize = 900;
 /// Accounts in one request of an import or one page of an export.
 pub const IMPORT_BATCH_ACCOUNTS_MAX: usize = model::limits::IMPORTED_PER_ENTRY_MAX;
 /// Bytes of accounts in one request of an import, and so in one log entry (at most 2 MiB): leaves room for SCRAM keys.

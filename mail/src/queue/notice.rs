@@ -11,8 +11,6 @@ use crate::ids;
 use crate::limits::queue::{RETURNED_BYTES_MAX, RETURNED_HEADER_BYTES_MAX};
 use crate::retry::Retry;
 use cluster::{Bodies, BodyReader};
-use model::directory::view::Target;
-use model::limits::RECIPIENTS_MAX;
 use model::queue::NewQueued;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Content, Notify, QueueRecipient, QueueRow};
@@ -88,18 +86,6 @@ pub fn author_domain(directory: &Directory, hostname: &str, row: &QueueRow) -> R
         }
     }
     Ok(fallback_domain(directory)?.unwrap_or_else(|| hostname.to_owned()))
-}
-
-/// Addresses a report to the members of an alias that leads outside: the queue itself expands only those that stay here.
-pub fn expand_alias(report: &mut QueueRow, targets: &[Target]) {
-    let is_outside = |target: &Target| matches!(target, Target::Outside(_));
-    let Some(alias) = report.recipients.first().filter(|_| targets.iter().any(is_outside)).cloned() else { return };
-    let member = |(Target::Account { address, .. } | Target::Outside(address)): &Target| QueueRecipient {
-        address: address.clone(),
-        original: Some(format!("rfc822;{}", alias.address)).filter(|original| original.is_ascii()),
-        ..alias.clone()
-    };
-    report.recipients = targets.iter().take(RECIPIENTS_MAX).map(member).collect();
 }
 
 fn requires_tls(header: &[u8]) -> bool {

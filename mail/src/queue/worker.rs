@@ -12,7 +12,7 @@ use super::sorting::Group;
 use super::{ClaimTerms, Outside};
 use crate::body::beginning;
 use crate::delivery::{Delivery, outcome_for};
-use crate::directory::{Directory, Resolution};
+use crate::directory::Directory;
 use crate::dkim::{Signatures, SigningKeys};
 use crate::ids;
 use crate::limits::queue::{QUEUE_TROUBLE_WAIT, SLOW_AFTER, TURN_PATIENCE};
@@ -238,11 +238,8 @@ impl Worker {
 
     async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {
         let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
-        let targets = match self.directory.resolve(&row.sender) {
-            Ok(Resolution::Targets(targets)) => Some(targets),
-            _ => None,
-        };
-        let sender_is_local = targets.is_some();
+        let expansion = self.directory.expand(&row.sender).ok().and_then(Result::ok);
+        let sender_is_local = expansion.is_some();
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let directory = self.directory.clone();
         let composed = blocking(move || {
@@ -252,8 +249,8 @@ impl Worker {
             notice::compose(&bodies, &occasion, &notice)
         });
         let mut composed = composed.await??;
-        if let (Some(new), Some(targets)) = (&mut composed, targets) {
-            notice::expand_alias(&mut new.row, &targets);
+        if let (Some(new), Some(expansion)) = (&mut composed, expansion) {
+            crate::delivery::address_to(&mut new.row, &expansion.targets);
         }
         Ok(composed)
     }

@@ -1,10 +1,12 @@
 //! Resolves envelope addresses against the directory: who may use a sender address, and where a recipient leads.
 //! Used by delivery, Sieve and the queue; imports none of them.
 
+mod lists;
 mod policy;
 mod srs;
 mod targets;
 
+pub use lists::Sender;
 pub use policy::Policy;
 pub use srs::outgoing_sender;
 pub use targets::{LocalTarget, Resolved, as_written, local_targets};

@@ -1,13 +1,15 @@
 //! Checks sender addresses and resolves recipients against the directory. Stateless.
 
+use super::lists::{Sender, admits};
 use super::srs::first_sender;
 use super::{Resolved, as_written};
 use crate::directory::{Directory, Resolution, normalise_address};
 use model::directory::send_as::{self, FromCheck};
-use model::directory::view::{NoTarget, Target};
+use model::directory::view::{self, Expansion, NoTarget, Target};
 use model::{AccountId, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Recipient, Reply};
+use std::sync::Arc;
 
 /// The directory, and the name of this host, whose postmaster is known.
 #[derive(Clone, Copy)]
@@ -102,16 +104,16 @@ impl Policy<'_> {
         }
     }
 
-    /// Where a recipient leads; outside only when `may_relay`. Before one is refused for good this node's copy of the directory is
+    /// Where a recipient leads; outside only for an account. Before one is refused for good this node's copy of the directory is
     /// brought up to date.
     ///
     /// # Errors
     /// The reply that refuses it.
-    pub async fn check_recipient(&self, may_relay: bool, recipient: &Recipient) -> Result<Resolved, Reply> {
-        match self.resolve_recipient(may_relay, recipient) {
+    pub async fn check_recipient(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
+        match self.resolve_recipient(sender, recipient) {
             Err(reply) if reply.is_permanent() => {
                 if self.directory.catch_up().await {
-                    self.resolve_recipient(may_relay, recipient)
+                    self.resolve_recipient(sender, recipient)
                 } else {
                     Err(Reply::new(
                         451,
@@ -124,7 +126,7 @@ impl Policy<'_> {
         }
     }
 
-    fn resolve_recipient(&self, may_relay: bool, recipient: &Recipient) -> Result<Resolved, Reply> {
+    fn resolve_recipient(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
         let address = &recipient.address;
         match first_sender(self.directory, address, self.now).map_err(|error| unreadable(&error))? {
             None => {}
@@ -139,17 +141,20 @@ impl Policy<'_> {
                 return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
             }
         }
-        let targets = match self.resolve(address)? {
-            Resolution::Targets(targets) => as_written(address, &targets),
-            Resolution::Nowhere(reason) if self.is_postmaster(address, reason) => self.postmasters()?,
-            Resolution::Nowhere(NoTarget::NotLocal) if may_relay => vec![Target::Outside(address.to_string())],
-            Resolution::Nowhere(NoTarget::NotLocal) => {
+        let targets = match self.expand(address.local_part(), address.domain())? {
+            Ok(expansion) => {
+                self.check_lists(&expansion, sender)?;
+                as_written(address, &expansion.targets)
+            }
+            Err(reason) if self.is_role(address, reason) => self.postmasters(address.domain())?,
+            Err(NoTarget::NotLocal) if sender.account.is_some() => vec![Target::Outside(address.to_string())],
+            Err(NoTarget::NotLocal) => {
                 return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), "Relaying denied"));
             }
-            Resolution::Nowhere(NoTarget::Unknown) => {
+            Err(NoTarget::Unknown) => {
                 return Err(Reply::new(550, EnhancedCode::new(5, 1, 1), "No such user here"));
             }
-            Resolution::Nowhere(NoTarget::Loop) => {
+            Err(NoTarget::Loop) => {
                 return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), "Alias loop detected"));
             }
         };
@@ -162,18 +167,44 @@ impl Policy<'_> {
         self.directory.resolve(&plain).map_err(|error| unreadable(&error))
     }
 
-    /// RFC 5321 section 4.5.1: mail to postmaster of this host and of its domains is taken, alias or not.
-    fn is_postmaster(&self, address: &Address, reason: NoTarget) -> bool {
-        let is_ours = || reason == NoTarget::Unknown || address.domain() == self.hostname.to_ascii_lowercase();
-        address.local_part().eq_ignore_ascii_case("postmaster") && is_ours()
+    fn expand(&self, local: &str, domain: &str) -> Result<Result<Arc<Expansion>, NoTarget>, Reply> {
+        self.directory.expand(&format!("{local}@{domain}")).map_err(|error| unreadable(&error))
     }
 
-    /// The oldest account that administers.
-    fn postmasters(&self) -> Result<Vec<Target>, Reply> {
-        let admin = self.directory.with_rows(model::directory::view::first_admin);
-        let admin = admin.map_err(|error| unreadable(&error))?;
-        let target = admin.map(|(account, row)| Target::Account { account, address: row.address, folder: None });
-        target.map(|target| vec![target]).ok_or_else(|| {
+    /// Whether an address takes mail from certain senders only.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn is_restricted(&self, address: &Address) -> Result<bool, Reply> {
+        Ok(self.expand(address.local_part(), address.domain())?.is_ok_and(|found| !found.restricted.is_empty()))
+    }
+
+    fn check_lists(&self, expansion: &Expansion, sender: Sender<'_>) -> Result<(), Reply> {
+        for list in &expansion.restricted {
+            if !self.directory.with_rows(|rows| admits(rows, list, sender)).map_err(|error| unreadable(&error))? {
+                return Err(Reply::new(550, EnhancedCode::new(5, 7, 2), "You are not allowed to write to this list"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Mail to postmaster (RFC 5321 section 4.5.1) and abuse (RFC 2142) of this host and of its domains is taken, alias
+    /// or not.
+    fn is_role(&self, address: &Address, reason: NoTarget) -> bool {
+        let is_ours = || reason == NoTarget::Unknown || address.domain() == self.hostname.to_ascii_lowercase();
+        ["postmaster", "abuse"].iter().any(|role| address.local_part().eq_ignore_ascii_case(role)) && is_ours()
+    }
+
+    /// The postmaster of a domain, or else the oldest account that administers.
+    fn postmasters(&self, domain: &str) -> Result<Vec<Target>, Reply> {
+        if let Ok(postmaster) = self.expand("postmaster", domain)? {
+            return Ok(postmaster.targets.clone());
+        }
+        let admin = self.directory.with_rows(|rows| match view::first_admin(rows)? {
+            Some((_, row)) => Ok(view::expand(rows, &row.address)?.ok()),
+            None => Ok(None),
+        });
+        admin.map_err(|error| unreadable(&error))?.map(|admin| admin.targets).ok_or_else(|| {
             Reply::new(450, EnhancedCode::new(4, 1, 1), "No postmaster is configured yet, try again later")
         })
     }

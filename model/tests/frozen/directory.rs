@@ -3,10 +3,15 @@
 use super::{Encoded, Sample, samples};
 use model::directory::DirectoryCommand;
 use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor, Sha1Keys};
+use model::directory::aliases::Senders;
+use model::directory::forward::Forward;
 use model::directory::import::NewAccount;
 use model::directory::members::MemberCommand;
+use model::directory::password_link::PasswordLink;
 use model::directory::recovery::Recovery;
+use model::directory::rename::Referrer;
 use model::directory::row::{Credentials, NodeFacts, NodeNames, NodeState, ScramKeys, SettingValue};
+use model::directory::settings::Swap;
 use model::{AccountId, GroupId, NodeId};
 
 pub(super) fn encode(encoded: &mut Encoded) {
@@ -15,6 +20,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(access_commands());
     encoded.add(samples!(NodeState: 2 Active, 2 Draining, 2 Leaving, 2 Removed));
     encoded.add(samples!(AccessKind: 6 Session, 6 AppPassword));
+    encoded.add(samples!(Referrer: 14 Alias("a@x".into()), 14 CatchAll("x".into()), 14 Forward(AccountId(3))));
 }
 
 fn credentials(hash: &str) -> Credentials {
@@ -58,6 +64,22 @@ pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
         13 SkipAccountIds,
         13 RetireAccount { address: "dan@x".into() },
         13 ForgetRetired { address: "dan@x".into(), account: AccountId(4) },
+        14 SwapSettings { swaps: vec![Swap::new("name", Some("value".into()), Some("other".into()))] },
+        14 SetPasswordLink { account: AccountId(1), link: Some(PasswordLink { hash: [5; 32], expires_at: u64::MAX }) },
+        14 RedeemPasswordLink { account: AccountId(1), hash: [5; 32], credentials: credentials("$d") },
+        14 RenameAccount { old: "ann@x".into(), new: "berg@x".into() },
+        14 UpdateReferrer { referrer: Referrer::Alias("sales@x".into()), old: "ann@x".into() },
+        14 SetDisplayName { account: AccountId(1), name: "Berg".into() },
+        14 SetForward {
+            account: AccountId(2),
+            forward: Some(Forward { targets: vec!["b@y".into()], keeps_copy: true }),
+        },
+        14 ChangeMembers { address: "sales@x".into(), add: vec!["cat@x".into()], remove: vec!["bob@y".into()] },
+        14 RestrictAlias {
+            address: "sales@x".into(),
+            senders: Some(Senders { members: true, accounts: false, listed: ["@y".to_owned()].into() }),
+        },
+        14 SetDomainAlias { domain: "y".into(), target: Some("x".into()) },
         1 RemoveAlias { address: "sales@x".into() },
         1 RemoveAccount { address: "ben@x".into() },
         1 RemoveDomain { name: "y".into() },

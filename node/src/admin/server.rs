@@ -90,7 +90,11 @@ mod tests {
                 AdminCommand::AccountPassword { .. } => Ok(AdminReply::Password("generated".to_owned())),
                 AdminCommand::AliasList(Page { after: Some(_) }) => Ok(AdminReply::Aliases(Vec::new())),
                 AdminCommand::AliasList(_) => {
-                    let item = super::super::AliasItem { address: "a@b".to_owned(), targets: vec!["c@d".to_owned()] };
+                    let item = super::super::AliasItem {
+                        address: "a@b".to_owned(),
+                        targets: vec!["c@d".to_owned()],
+                        ..Default::default()
+                    };
                     Ok(AdminReply::Aliases(vec![item]))
                 }
                 _ => Err(AdminError::Refused("no".to_owned())),

@@ -1,6 +1,7 @@
 //! Flags and commands, with their help.
 
 mod access;
+mod address;
 mod backup;
 mod cluster;
 mod group;
@@ -14,6 +15,7 @@ mod sieve;
 mod undelete;
 
 pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
+pub use address::{AccountAddressCommand, AliasCommand, MemberCommand, Members, VacationArguments};
 pub use backup::{AccessOptions, BackupCommand, Inspected, RestoreArguments};
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
 pub use group::GroupCommand;
@@ -270,6 +272,18 @@ pub enum DomainCommand {
         /// Domain name, such as example.org
         name: String,
     },
+    /// Give a domain all addresses of another one, and add it if it is new
+    #[command(after_help = "Example:\n  mailnode domain alias example.net example.org\n  mailnode dns example.net")]
+    Alias {
+        /// The domain that becomes an alias
+        domain: String,
+        /// The local domain that has the accounts
+        #[arg(required_unless_present = "off")]
+        target: Option<String>,
+        /// Make it an independent domain again
+        #[arg(long, conflicts_with = "target")]
+        off: bool,
+    },
     /// List local domains
     List(Listing),
     /// Manage DKIM signing keys
@@ -331,6 +345,9 @@ pub enum AccountCommand {
         #[command(flatten)]
         listing: Listing,
     },
+    /// Names, forwarding and the vacation reply
+    #[command(flatten)]
+    Address(AccountAddressCommand),
     /// Manage additional sender addresses of an account
     #[command(subcommand)]
     SendAs(SendAsCommand),
@@ -425,27 +442,6 @@ pub struct PasswordSource {
     /// Generate a password and print it
     #[arg(long, conflicts_with = "password_stdin")]
     pub generate: bool,
-}
-
-/// `alias …`
-#[derive(Debug, Subcommand)]
-pub enum AliasCommand {
-    /// Create or replace an alias
-    #[command(after_help = "Example:\n  mailnode alias add sales@example.org ann@example.org bob@example.net")]
-    Add {
-        /// Alias address
-        address: String,
-        /// Target addresses
-        #[arg(required = true)]
-        targets: Vec<String>,
-    },
-    /// List aliases
-    List(Listing),
-    /// Remove an alias
-    Remove {
-        /// Alias address
-        address: String,
-    },
 }
 
 /// The answer to the question that a command asks on a terminal before it does what cannot be undone. Scripts, whose

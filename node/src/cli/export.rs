@@ -63,7 +63,7 @@ fn aliases_by_target(client: &mut Client) -> Result<HashMap<String, Vec<String>>
         };
         let Some(last) = page.last() else { return Ok(by_target) };
         after = Some(last.address.clone());
-        for AliasItem { address, targets } in page {
+        for AliasItem { address, targets, .. } in page {
             by_target.entry(targets.into_iter().next().unwrap_or_default()).or_default().push(address);
         }
     }

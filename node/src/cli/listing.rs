@@ -15,9 +15,14 @@ use std::io::{self, Write as _};
 /// Local domains.
 pub fn domains(items: &[DomainItem], how: Listing) -> Result<Exit, Failure> {
     let row = |item: &DomainItem| {
-        vec![item.name.clone(), item.accounts.to_string(), item.catch_all.clone().unwrap_or_default()]
+        vec![
+            item.name.clone(),
+            item.accounts.to_string(),
+            item.catch_all.clone().unwrap_or_default(),
+            item.alias_of.clone().unwrap_or_default(),
+        ]
     };
-    show(items, how, &["DOMAIN", "ACCOUNTS", "CATCH-ALL"], row)
+    show(items, how, &["DOMAIN", "ACCOUNTS", "CATCH-ALL", "ALIAS OF"], row)
 }
 
 /// Accounts.
@@ -75,7 +80,11 @@ pub fn accesses(items: &[AccessItem], how: Listing) -> Result<Exit, Failure> {
 
 /// Aliases.
 pub fn aliases(items: &[AliasItem], how: Listing) -> Result<Exit, Failure> {
-    show(items, how, &["ALIAS", "TARGETS"], |item| vec![item.address.clone(), item.targets.join(" ")])
+    let row = |item: &AliasItem| {
+        let senders = (item.senders != ["anyone"]).then(|| format!("  (senders: {})", item.senders.join(" ")));
+        vec![item.address.clone(), item.targets.join(" ") + &senders.unwrap_or_default()]
+    };
+    show(items, how, &["ALIAS", "TARGETS"], row)
 }
 
 /// Queued messages.

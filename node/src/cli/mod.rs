@@ -2,6 +2,7 @@
 
 mod access;
 mod accounts_file;
+mod address;
 mod arguments;
 mod backup;
 mod backup_access;

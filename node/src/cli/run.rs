@@ -1,17 +1,17 @@
 //! Carries out a command against a running node and shows what came back.
 
 use super::arguments::{
-    AccountCommand, AliasCommand, Command, DomainCommand, ImportKind, Listing, PasswordSource, ReportsCommand,
-    SieveCommand,
+    AccountCommand, Command, DomainCommand, ImportKind, Listing, PasswordSource, ReportsCommand, SieveCommand,
 };
 use super::exit::{Exit, Failure};
 use super::{
-    access, consent, export, group, identity, import, listing, mail, members, password, queue, quota, sieve_global,
-    status, waiting,
+    access, address, consent, export, group, identity, import, listing, mail, members, password, queue, quota,
+    sieve_global, status, waiting,
 };
 use crate::admin::{AdminCommand, AdminReply, Client, ClientError, some_of};
 use ::mail::auth::passwords::strength::{self, Weak};
 use ::mail::directory::login_name;
+use mail_api::admin::AddressCommand;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;
@@ -49,8 +49,10 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::AppPassword(command) => access::app_password(&mut client, command),
         Command::Passkey(command) => access::passkey(&mut client, command),
         Command::SecondFactor(command) => access::second_factor(&mut client, command),
-        Command::Alias(command) => alias(&mut client, command),
-        Command::CatchAll { domain, target, off: _ } => done(&mut client, AdminCommand::CatchAll { domain, target }),
+        Command::Alias(command) => address::alias(&mut client, command),
+        Command::CatchAll { domain, target, off: _ } => {
+            address::change(&mut client, AdminCommand::CatchAll { domain, target })
+        }
         Command::Status { listing: how, watch: false } => status(&mut client, how),
         Command::Status { listing: how, watch: true } => watch(data, how),
         Command::Verify(how) => super::verify::run(&mut client, how),
@@ -124,6 +126,9 @@ fn domain(client: &mut Client, command: DomainCommand) -> Result<Exit, Failure> 
     match command {
         DomainCommand::Add { name } => done(client, AdminCommand::DomainAdd { name }),
         DomainCommand::Remove { name } => done(client, AdminCommand::DomainRemove { name }),
+        DomainCommand::Alias { domain, target, off: _ } => {
+            address::change(client, AdminCommand::Address(AddressCommand::DomainAlias { domain, target }))
+        }
         DomainCommand::Dkim(command) => identity::dkim(client, command),
         DomainCommand::List(how) => {
             let take = |reply| if let AdminReply::Domains(items) = reply { Some(items) } else { None };
@@ -164,6 +169,7 @@ fn account(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
             remove_account(client, address, wait)
         }
         AccountCommand::Show { address, listing } => super::send_as::show_account(client, address, listing),
+        AccountCommand::Address(command) => address::account(client, command),
         AccountCommand::SendAs(command) => super::send_as::run(client, command),
         AccountCommand::FromCheck { mode, listing } => super::send_as::from_check(client, mode, listing),
         AccountCommand::List(how) => {
@@ -185,18 +191,6 @@ fn remove_account(client: &mut Client, address: String, wait: bool) -> Result<Ex
         listing::print(&format!("still referenced by: {}\n", some_of(&removed.still_there)))?;
     }
     if wait { waiting::for_mail(client, &removed) } else { Ok(Exit::Done) }
-}
-
-fn alias(client: &mut Client, command: AliasCommand) -> Result<Exit, Failure> {
-    match command {
-        AliasCommand::Add { address, targets } => done(client, AdminCommand::AliasAdd { address, targets }),
-        AliasCommand::Remove { address } => done(client, AdminCommand::AliasRemove { address }),
-        AliasCommand::List(how) => {
-            let take = |reply| if let AdminReply::Aliases(items) = reply { Some(items) } else { None };
-            let items = client.list(AdminCommand::AliasList, take, |item| item.address.clone())?;
-            listing::aliases(&items, how)
-        }
-    }
 }
 
 pub(super) fn done(client: &mut Client, command: AdminCommand) -> Result<Exit, Failure> {

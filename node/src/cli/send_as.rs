@@ -39,7 +39,8 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
     if how.json {
         return listing::json(&account);
     }
-    let AccountDetails { item, send_as } = account;
+    let AccountDetails { item, send_as, forward } = account;
+    let forward = forward.map(|to| to.targets.join(" ") + if to.keeps_copy { " (keeps a copy)" } else { " (no copy)" });
     let yes_no = |is_so| if is_so { "yes" } else { "no" }.to_owned();
     let rows = [
         ("address", item.address),
@@ -50,6 +51,7 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
         ("enabled", yes_no(item.enabled)),
         ("shared", yes_no(item.shared)),
         ("send-as", send_as.join(" ")),
+        ("forward", forward.unwrap_or_default()),
     ];
     listing::print(&table(&rows.map(|(label, value)| vec![label.to_owned(), value])))
 }

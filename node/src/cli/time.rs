@@ -13,6 +13,22 @@ pub fn parse_time(text: &str) -> Result<UnixMillis, String> {
     parse(text.trim(), SystemClock.now(), &Local)
 }
 
+/// As [`parse_time`], for the start of a period: an age is an error.
+pub fn parse_start(text: &str) -> Result<UnixMillis, String> {
+    if DateTime::parse_from_rfc3339(text).is_err() && without_zone(text).is_none() {
+        return Err("expected a date (2027-01-31), a local time (\"2027-01-31 14:30\") or RFC 3339".to_owned());
+    }
+    parse_time(text)
+}
+
+/// As [`parse_start`], for the end of a period: a date includes its whole day.
+pub fn parse_end(text: &str) -> Result<UnixMillis, String> {
+    match NaiveDate::parse_from_str(text, "%Y-%m-%d") {
+        Ok(day) => parse_start(&format!("{day} 23:59:59")),
+        Err(_) => parse_start(text),
+    }
+}
+
 fn parse(text: &str, now: UnixMillis, zone: &impl TimeZone) -> Result<UnixMillis, String> {
     let millis = if let Ok(time) = DateTime::parse_from_rfc3339(text) {
         u64::try_from(time.timestamp_millis()).ok()

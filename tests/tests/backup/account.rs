@@ -3,6 +3,21 @@
 use super::*;
 
 #[test]
+fn a_renamed_account_is_restored_by_either_address() {
+    let shell = Shell::new(None);
+    let (_node, mut imap) = shell.start_live();
+    append(&mut imap, "INBOX", "", &letter("deleted", 100));
+    shell.run("live", "backup set target --key-file key").ok();
+    let moment = shell.save();
+    expunge(&mut imap, "INBOX", "1");
+    shell.run("live", &format!("account rename {ANN} berg@example.org")).ok();
+    for account in [format!("{ANN} --dry-run"), format!("berg@example.org --at {moment}")] {
+        let report = shell.json("live", &format!("restore target --account {account}"));
+        assert_eq!([&report["accounts"], &report["messages"]], [0, 1], "{account}");
+    }
+}
+
+#[test]
 fn what_an_account_lacks_comes_back_once() {
     let shell = Shell::new(None);
     let (node, mut imap) = shell.start_live();

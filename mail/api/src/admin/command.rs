@@ -1,6 +1,7 @@
 //! What an administrator can ask for. Plain data; a field is only ever added with a default.
 
 use super::access::AccessChange;
+use super::address::AddressCommand;
 use super::backup::BackupCommand;
 use super::identity::DkimChange;
 use super::items::ImportItem;
@@ -23,6 +24,8 @@ pub enum AdminCommand {
         /// Its name.
         name: String,
     },
+    /// About names, forwarding, lists and vacation replies.
+    Address(AddressCommand),
     /// A domain without accounts and aliases stops being local.
     DomainRemove {
         /// Its name.
@@ -381,6 +384,7 @@ impl AdminCommand {
                 | AccountCheck { .. }
                 | AccountExport { .. }
                 | AccountLeft { .. }
+                | Address(AddressCommand::VacationShow { .. })
                 | AliasList(_)
                 | AliasExport { .. }
                 | QueueList { .. }

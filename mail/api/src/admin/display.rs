@@ -64,6 +64,7 @@ impl Display for AdminCommand {
             Settings(command) => write!(out, "{command}"),
             SieveList => write!(out, "sieve global list"),
             SieveFailures { address } => write!(out, "sieve errors {address}"),
+            Address(command) => write!(out, "{command}"),
             AliasAdd { address, targets } => write!(out, "alias add {address} {}", targets.join(" ")),
             AliasRemove { address } => write!(out, "alias remove {address}"),
             AliasList(_) => write!(out, "alias list"),

@@ -1,6 +1,7 @@
 //! What is said of domains, accounts and aliases. Plain data; a field is only ever added with a
 //! default.
 
+use super::address::Forwarding;
 use serde::{Deserialize, Serialize};
 
 /// A local domain.
@@ -12,6 +13,9 @@ pub struct DomainItem {
     pub catch_all: Option<String>,
     /// Accounts in it.
     pub accounts: u64,
+    /// The domain whose addresses it has too.
+    #[serde(default)]
+    pub alias_of: Option<String>,
 }
 
 /// An account.
@@ -45,6 +49,9 @@ pub struct AccountDetails {
     pub item: AccountItem,
     /// Addresses, and domains as `@domain`, that it may send as besides its own; sorted.
     pub send_as: Vec<String>,
+    /// Where its mail is forwarded.
+    #[serde(default)]
+    pub forward: Option<Forwarding>,
 }
 
 /// An account that comes from another server, as a line of a file gives it.
@@ -104,10 +111,16 @@ pub enum ImportOutcome {
 }
 
 /// An alias.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct AliasItem {
     /// Its address.
     pub address: String,
     /// Where its mail goes.
     pub targets: Vec<String>,
+    /// Who may write to it, as [`super::AddressCommand::Senders`] takes them.
+    #[serde(default)]
+    pub senders: Vec<String>,
+    /// Those of its targets that lead nowhere.
+    #[serde(default)]
+    pub dead_ends: Vec<String>,
 }

@@ -1,6 +1,7 @@
 //! Administration: commands, replies and what they are made of.
 
 mod access;
+mod address;
 mod backup;
 mod command;
 mod display;
@@ -20,6 +21,7 @@ mod transfer;
 mod verify;
 
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
+pub use address::{AddressChange, AddressCommand, Forwarding, Vacation};
 pub use backup::{
     AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
     BackupTarget, BackupVerified, RestoreOptions, RestoreReport,

@@ -1,6 +1,7 @@
 //! What comes of a command. Plain data; a field is only ever added with a default.
 
 use super::access::{AccessItem, SecondFactorItem};
+use super::address::{AddressChange, Vacation};
 use super::backup::{BackupReply, BackupStatus};
 use super::group::GroupItem;
 use super::identity::{DkimKeyItem, DnsRecordItem};
@@ -45,6 +46,10 @@ pub enum AdminReply {
     Groups(Vec<GroupItem>),
     /// A page.
     Accounts(Vec<AccountItem>),
+    /// Done; mail to an address goes elsewhere now.
+    Changed(AddressChange),
+    /// The vacation reply of an account.
+    Vacation(Vacation),
     /// One account.
     Account(AccountDetails),
     /// The mode of the `From` check: `enforce` or `log`.

@@ -48,9 +48,10 @@ pub fn restore_account(
     let (live, address) = (Live(mailboxes), login_name(&request.address));
     let point = RestorePoint::find(repository, request.options)?;
     let mut source = Source::new(repository, point, request.options.at.is_some())?;
-    let existing = model::directory::view::account_by_address(&live.read(GroupId::DIRECTORY)?, &address)?;
+    let existing = current_owner(&live.read(GroupId::DIRECTORY)?, &address)?;
+    let owners = source.owners(&address, existing.as_ref())?;
     let present = existing.clone().filter(|_| request.options.at.is_none());
-    let Some(owner) = find_owner(&mut source, &address, present)? else {
+    let Some(owner) = find_owner(&mut source, &address, owners, present)? else {
         return Ok(source.point.finish(RestoreReport::default()));
     };
     let existing = existing.map(|(id, row)| Account { id, shard: row.shard, address: row.address });
@@ -80,10 +81,24 @@ pub fn restore_account(
     Ok(source.point.finish(report))
 }
 
+/// The account that has the address, or had it until it was renamed.
+fn current_owner(directory: &dyn model::Read, address: &str) -> Result<Option<(AccountId, AccountRow)>> {
+    use model::directory::{rename, view};
+    let Some(id) = view::account_id(directory, address)?.or(rename::former_owner(directory, address)?) else {
+        return Ok(None);
+    };
+    Ok(view::account(directory, id)?.map(|row| (id, row)))
+}
+
 /// `None` when the backup has only other accounts than the `present` one. The mail of an earlier owner of the address
 /// is restored only when the administrator names its time.
-fn find_owner(source: &mut Source, address: &str, present: Option<(AccountId, AccountRow)>) -> Result<Option<Owner>> {
-    let mut owners = source.owners(address)?.into_iter().peekable();
+fn find_owner(
+    source: &mut Source,
+    address: &str,
+    owners: Vec<Owner>,
+    present: Option<(AccountId, AccountRow)>,
+) -> Result<Option<Owner>> {
+    let mut owners = owners.into_iter().peekable();
     let is_saved = |saved: &Owner| {
         present.as_ref().is_none_or(|(id, row)| (*id, row.created_at) == (saved.id, saved.row.created_at))
     };

@@ -70,10 +70,10 @@ impl Source {
         Ok(())
     }
 
-    /// The accounts that had an address, the latest first.
-    pub fn owners(&mut self, address: &str) -> Result<Vec<Owner>> {
+    /// The accounts that had an address, the latest first. Its `current` owner counts under earlier names too.
+    pub fn owners(&mut self, address: &str, current: Option<&(AccountId, AccountRow)>) -> Result<Vec<Owner>> {
         let mut owners = Vec::new();
-        let start = || Owners { address, found: Vec::new() };
+        let start = || Owners { address, current, found: Vec::new() };
         self.follow(GroupId::DIRECTORY, start, |follower, _, _| {
             owners.extend(follower.found.into_iter().rev());
             Ok(())
@@ -106,12 +106,17 @@ pub struct Owner {
 
 struct Owners<'a> {
     address: &'a str,
+    current: Option<&'a (AccountId, AccountRow)>,
     found: Vec<Owner>,
 }
 
 impl Follower for Owners<'_> {
     fn see(&mut self, rows: &dyn Read, at: UnixMillis, _: Option<&[Touch]>) -> Result<ControlFlow<()>> {
-        if let Some((id, row)) = view::account_by_address(rows, self.address)? {
+        let mut owner = view::account_by_address(rows, self.address)?;
+        if let (None, Some((id, now))) = (&owner, self.current) {
+            owner = view::account(rows, *id)?.filter(|then| then.created_at == now.created_at).map(|row| (*id, row));
+        }
+        if let Some((id, row)) = owner {
             let has_second_factor = access::second_factor(rows, id)?.is_some();
             self.found.pop_if(|last| last.id == id);
             self.found.push(Owner { id, row, has_second_factor, until: at, exists: true });

@@ -83,7 +83,7 @@ async fn remove(world: &World, address: &str) -> Option<u64> {
     if let Ok(AdminReply::Removed(account)) = answer.result { Some(account.id) } else { None }
 }
 
-async fn pause(random: &mut Random) {
+pub(super) async fn pause(random: &mut Random) {
     sleep(Duration::from_millis(random.range(1, 500))).await;
 }
 
@@ -93,6 +93,10 @@ fn creation(address: &str, number: u64) -> AdminCommand {
     if number.is_multiple_of(4) {
         return AdminCommand::AccountAdd { address, password: None, admin: false };
     }
+    import(address)
+}
+
+pub(super) fn import(address: String) -> AdminCommand {
     let hash = Some(HASH.to_owned());
     let item = ImportItem { address, hash, ..ImportItem::default() };
     AdminCommand::AccountImport { accounts: vec![item] }
@@ -100,13 +104,13 @@ fn creation(address: &str, number: u64) -> AdminCommand {
 
 /// What becomes of a command that has been applied before.
 #[derive(PartialEq)]
-enum Repeat {
+pub(super) enum Repeat {
     Succeeds,
     IsRefused,
 }
 
 /// A command may only be refused because an earlier attempt may have been applied.
-fn expect_done(world: &World, what: &str, answer: &Answer, repeat: Repeat) {
+pub(super) fn expect_done(world: &World, what: &str, answer: &Answer, repeat: Repeat) {
     let is_done = match &answer.result {
         Ok(AdminReply::Imported(outcomes)) => {
             outcomes == &[ImportOutcome::Made] || answer.was_retried && outcomes == &[ImportOutcome::AlreadyThere]

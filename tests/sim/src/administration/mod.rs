@@ -8,6 +8,7 @@
 
 pub mod accounts;
 pub mod dkim;
+mod lists;
 
 use crate::executor;
 use crate::network::Machine;
@@ -33,6 +34,7 @@ const ACCOUNTS: u64 = 8;
 /// Adds the domains that exist before the faults begin.
 pub async fn prepare(world: &World) {
     execute(world, AdminCommand::DomainAdd { name: DOMAIN.to_owned() }).await;
+    lists::prepare(world).await;
     for domain in dkim::OLD_DOMAINS {
         let command = Command::Directory(DirectoryCommand::AddDomain { name: domain.to_owned() });
         let added = on(world, 1, |node| async move {
@@ -54,10 +56,11 @@ pub fn clients(
 ) -> Vec<BoxFuture<'static, ()>> {
     reports::begin(administration, length);
     let account = |number| accounts::run(world.clone(), administration.clone(), number, length).boxed();
+    let lists = (0..lists::ADMINISTRATORS).map(|number| lists::run(world.clone(), number).boxed());
     let steps = length.as_secs() / 2;
     let domain = |name| dkim::run(world.clone(), administration.clone(), name, steps).boxed();
     let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS);
-    (0..ACCOUNTS).map(account).chain(domains.map(domain)).collect()
+    (0..ACCOUNTS).map(account).chain(lists).chain(domains.map(domain)).collect()
 }
 
 /// The final answer to a command.

@@ -1,0 +1,72 @@
+//! Domains, their catch-all addresses, and domain aliases.
+
+use super::Admin;
+use super::aliases::redirected;
+use super::arguments::{existing_domain, new_domain, target_address};
+use super::errors::{NO_DOMAIN, about, explained, unreadable};
+use super::paging::page_of;
+use mail_api::admin::{AdminError, AdminReply, DomainItem, Page};
+use model::directory::row::DomainRow;
+use model::directory::{DirectoryCommand, domain_aliases, view};
+use model::{Feature, Read, ReadError, Refusal};
+
+pub(super) async fn add(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let added = new_domain(name)?;
+    // Before the domain, so that none of its mail leaves unsigned. Keys that a failure leaves behind serve the next try.
+    admin.services.dkim_keys.ensure(&added).await.map_err(AdminError::Unavailable)?;
+    admin.change_directory(DirectoryCommand::AddDomain { name: added }).await.map_err(about(name))?;
+    Ok(AdminReply::Done)
+}
+
+pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let removed = existing_domain(admin, name)?;
+    let reply = admin.try_to_change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await?;
+    let in_use = "still has accounts or aliases, or another domain is an alias of it";
+    explained(reply, name, &[(Refusal::NotFound, NO_DOMAIN), (Refusal::Cannot, in_use)])?;
+    admin.services.dkim_keys.forget(&removed).await.map_err(AdminError::Unavailable)?;
+    Ok(AdminReply::Done)
+}
+
+pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminError> {
+    let look = move |rows: &dyn Read| {
+        let domains = page_of(view::domains(rows)?, &page, |(name, _)| name.as_str());
+        let item = |(name, row): (String, DomainRow)| {
+            let accounts = view::count_accounts(rows, Some(&name))?;
+            let alias_of = domain_aliases::target(rows, &name)?;
+            Ok(DomainItem { name, catch_all: row.catch_all, accounts, alias_of })
+        };
+        domains.into_iter().map(item).collect::<Result<_, ReadError>>()
+    };
+    Ok(AdminReply::Domains(admin.read_directory(look).await?))
+}
+
+pub(super) async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str>) -> Result<AdminReply, AdminError> {
+    let target = target.map(|target| target_address(admin, target)).transpose()?;
+    let command = DirectoryCommand::SetCatchAll { domain: existing_domain(admin, name)?, target: target.clone() };
+    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, NO_DOMAIN)])?;
+    redirected(admin, Vec::new(), Vec::from_iter(target)).await
+}
+
+pub(super) async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::DomainAliases, "adding domain aliases").await?;
+    let (domain, directory) = (existing_domain(admin, name)?, &admin.services.directory);
+    let target = target.map(|target| existing_domain(admin, target)).transpose()?;
+    let target_of = |domain: &str| directory.with_rows(|rows| domain_aliases::target(rows, domain)).map_err(unreadable);
+    // Checked here as well, so that a refused command adds no domain.
+    if let Some(target) = &target {
+        if !directory.is_local_domain(target).map_err(unreadable)? {
+            return Err(AdminError::Refused(format!("{target}: {NO_DOMAIN}")));
+        }
+        if let Some(main) = target_of(target)? {
+            return Err(AdminError::Refused(format!("{target} is itself an alias of {main}")));
+        }
+        if !directory.is_local_domain(&domain).map_err(unreadable)? {
+            add(admin, name).await?;
+        }
+    }
+    let replaced = Vec::from_iter(target_of(&domain)?.filter(|old| Some(old) != target.as_ref()));
+    let reply = admin.try_to_change_directory(DirectoryCommand::SetDomainAlias { domain, target }).await?;
+    let chain = "a domain cannot be an alias of itself, nor while it has aliases; see: mailnode domain list";
+    explained(reply, name, &[(Refusal::NotFound, NO_DOMAIN), (Refusal::Cannot, chain)])?;
+    redirected(admin, replaced, Vec::new()).await
+}

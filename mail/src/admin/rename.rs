@@ -1,0 +1,78 @@
+//! Changes the address or the display name of an account. The directory changes in one entry; what follows only tidies
+//! up, and is done again when the command is repeated.
+
+use super::accounts::{existing, owner};
+use super::arguments::{address, new_address};
+use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, unreadable};
+use super::jmap_objects::Object;
+use super::paging::fitting;
+use super::{Admin, references};
+use crate::accounts::Account;
+use mail_api::admin::{AddressChange, AdminError, AdminReply};
+use model::directory::quota::Quota;
+use model::directory::{DirectoryCommand, rename, view};
+use model::limits::ACCOUNT_NAME_BYTES_MAX;
+use model::mailbox::journal::Kind;
+use model::{Feature, Read, Refusal};
+
+pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Rename, "renaming accounts").await?;
+    let (old, new) = (address(admin, typed_old)?, new_address(admin, typed_new)?);
+    let command = DirectoryCommand::RenameAccount { old: old.clone(), new: new.clone() };
+    let reply = admin.try_to_change_directory(command).await?;
+    admin.catch_up().await?;
+    let directory = &admin.services.directory;
+    let owners = |rows: &dyn Read| Ok((rename::former_owner(rows, &old)?, view::account_id(rows, &new)?));
+    let (former, current) = directory.with_rows(owners).map_err(unreadable)?;
+    if former.is_none() || former != current {
+        let wording = [
+            (Refusal::NoAccount, NO_ACCOUNT),
+            (Refusal::NotFound, &format!("cannot become {new}: {NOT_LOCAL}")),
+            (Refusal::Exists, &format!("cannot become {new}, which already exists as an account or alias")),
+        ];
+        explained(reply, typed_old, &wording)?;
+    }
+    let updated = update_referrers(admin, &old).await?;
+    let account = owner(admin, &new)?;
+    let quota = |address| directory.with_rows(|rows| Quota::of(rows, account.id, address)).map_err(unreadable);
+    let warning = format!("the quota of the new domain applies from now on; see: mailnode quota show {new}");
+    let warnings = Vec::from_iter((quota(&old)? != quota(&new)?).then_some(warning));
+    // An address that the owner has chosen stays.
+    own_identity(admin, account)
+        .edit(|identity| identity.retain(|name, value| name != "email" || *value != old))
+        .await?;
+    Ok(AdminReply::Changed(AddressChange { updated, warnings, ..AddressChange::default() }))
+}
+
+/// Afterwards the old address can be removed or given to someone else.
+async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<String>, AdminError> {
+    let (address, mut updated) = (old.to_owned(), Vec::new());
+    for reference in admin.read_directory(move |rows| references::to(rows, &address)).await? {
+        let command = DirectoryCommand::UpdateReferrer { referrer: reference.referrer, old: old.to_owned() };
+        explained(admin.try_to_change_directory(command).await?, old, &[])?;
+        updated.push(reference.name);
+    }
+    Ok(fitting(updated))
+}
+
+pub(super) async fn set_display_name(admin: &Admin, address: &str, name: &str) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Rename, "changing display names").await?;
+    check_display_name(name).map_err(AdminError::Refused)?;
+    let (account, _) = existing(admin, address)?;
+    let command = DirectoryCommand::SetDisplayName { account, name: name.trim().to_owned() };
+    explained(admin.try_to_change_directory(command).await?, address, &[])?;
+    own_identity(admin, owner(admin, address)?).edit(|identity| drop(identity.remove("name"))).await?;
+    Ok(AdminReply::Changed(AddressChange::default()))
+}
+
+pub(super) fn check_display_name(name: &str) -> Result<(), String> {
+    if name.len() > ACCOUNT_NAME_BYTES_MAX || name.chars().any(char::is_control) {
+        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or contains control characters"));
+    }
+    Ok(())
+}
+
+/// The identity that every account has. Its name and address default to the directory's.
+fn own_identity(admin: &Admin, owner: Account) -> Object<'_> {
+    Object { admin, owner, kind: Kind::IDENTITY, id: "own" }
+}

@@ -1,0 +1,51 @@
+//! Decides whether a restricted list admits a sender. Pure.
+
+use crate::directory::normalise_address;
+use model::directory::aliases::{self, Senders};
+use model::directory::domain_of;
+use model::directory::view::{self, Target, split_subaddress};
+use model::{AccountId, Read, ReadError};
+use protocols::address::Address;
+
+/// Who sends a message.
+#[derive(Clone, Copy, Debug)]
+pub struct Sender<'a> {
+    /// The account that has logged in, or whose script sends.
+    pub account: Option<AccountId>,
+    /// The envelope sender. With an account, one that it may use.
+    pub address: Option<&'a Address>,
+}
+
+pub(super) fn admits(rows: &dyn Read, list: &str, sender: Sender<'_>) -> Result<bool, ReadError> {
+    let Some(Senders { members, accounts, listed }) = aliases::senders(rows, list)? else { return Ok(true) };
+    let names = names(rows, sender)?;
+    let is_listed = |name: &String| listed.contains(name) || listed.contains(&format!("@{}", domain_of(name)));
+    if accounts && sender.account.is_some() || names.iter().any(is_listed) {
+        return Ok(true);
+    }
+    let is_sender = |target: &Target| match target {
+        Target::Account { account, .. } => sender.account == Some(*account),
+        Target::Outside(address) => normalise_address(address).is_ok_and(|address| names.contains(&address)),
+    };
+    // An alias among the senders stands for its members.
+    let addresses = listed.iter().map(String::as_str).filter(|entry| !entry.starts_with('@'));
+    for address in addresses.chain(members.then_some(list)) {
+        if view::resolve(rows, address)?.is_ok_and(|targets| targets.iter().any(is_sender)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The normalised addresses that the sender goes by. Anyone can claim a local one, so that counts only after a login.
+fn names(rows: &dyn Read, sender: Sender<'_>) -> Result<Vec<String>, ReadError> {
+    let account = sender.account.map(|account| view::account(rows, account)).transpose()?.flatten();
+    let mut names = Vec::from_iter(account.map(|row| row.address));
+    if let Some(address) = sender.address
+        && let Ok(address) = normalise_address(&format!("{}@{}", address.local_part(), address.domain()))
+        && (sender.account.is_some() || view::domain(rows, domain_of(&address))?.is_none())
+    {
+        names.extend([split_subaddress(&address).0, address]);
+    }
+    Ok(names)
+}

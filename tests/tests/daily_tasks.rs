@@ -1,0 +1,217 @@
+//! An administrator's daily commands, each by what becomes of mail afterwards.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use clients::imap::Imap;
+use clients::smtp::Smtp;
+use serde_json::{Value, json};
+use std::io::Write;
+use std::net::TcpStream;
+use tests::cluster::{PATIENCE, wait_until};
+use tests::name_server::NameServer;
+use tests::node::Node;
+use tests::programs::{Program, installed};
+use tests::sink::Sink;
+
+const PASSWORD: &str = "wind over water";
+
+struct Office {
+    node: Node,
+    relay: Sink,
+    dns: NameServer,
+    directory: tempfile::TempDir,
+}
+
+/// `ann@` is short for `ann@example.org`.
+fn full(word: &str) -> String {
+    if word.ends_with('@') { format!("{word}example.org") } else { word.to_owned() }
+}
+
+impl Office {
+    fn start(flags: &[&str]) -> Office {
+        let (directory, relay, dns) = (tempfile::tempdir().unwrap(), Sink::start().unwrap(), NameServer::start());
+        let usual = format!(
+            "--ephemeral-ports --bind 127.0.0.1 --hostname mail.example.org --relay {} --dns {}",
+            relay.address, dns.address
+        );
+        let flags: Vec<_> = usual.split(' ').chain(flags.iter().copied()).collect();
+        let mut node = Node::spawn(&directory.path().join("data"), &flags).unwrap();
+        node.ready().unwrap();
+        ["ann@", "bob@"].iter().for_each(|user| node.add_account(&full(user), PASSWORD));
+        Office { node, relay, dns, directory }
+    }
+
+    #[track_caller]
+    fn exits(&self, code: i32, command: &str) -> String {
+        let words: Vec<_> = command.split(' ').map(full).collect();
+        let output = self.node.cli(&words.iter().map(String::as_str).collect::<Vec<_>>());
+        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert_eq!(output.status.code(), Some(code), "{command}: {said}");
+        said
+    }
+
+    #[track_caller]
+    fn run(&self, command: &str) -> String {
+        self.exits(0, command)
+    }
+
+    fn receive(&self, from: &str, to: &str) -> u16 {
+        send(Smtp::connect(self.node.address("smtp")).unwrap(), None, from, to)
+    }
+
+    fn submit(&self, user: &str, from: &str, to: &str) -> u16 {
+        send(Smtp::connect(self.node.address("submission")).unwrap(), Some(user), from, to)
+    }
+
+    #[track_caller]
+    fn has(&self, user: &str, folder: &str, count: u64) -> Imap {
+        let mut imap = Imap::connect(self.node.address("imap")).unwrap();
+        imap.login(&full(user), PASSWORD).unwrap();
+        let mut exists = || imap.ok(&format!("EXAMINE {folder}")).unwrap().exists().unwrap();
+        wait_until(&format!("mail of {user}"), PATIENCE, || exists() >= count);
+        assert_eq!(exists(), count);
+        imap
+    }
+
+    fn relayed(&self, to: &str, count: usize) {
+        let seen = || self.relay.counts().recipients.iter().filter(|line| line.to_lowercase().contains(to)).count();
+        wait_until(&format!("mail to {to}"), PATIENCE, || seen() == count);
+    }
+
+    fn jmap(&self, user: &str, method: &str, mut arguments: Value) -> Value {
+        let curl = |path: &str, more: &[&str]| {
+            let (url, login) =
+                (format!("https://{}/jmap/{path}", self.node.address("https")), format!("{}:{PASSWORD}", full(user)));
+            let said = Program::new("curl", self.directory.path()).args(["-sSk", "--user", &login, &url]).args(more);
+            serde_json::from_str::<Value>(&said.run().ok()).unwrap()
+        };
+        arguments["accountId"] = curl("session", &[])["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone();
+        let using =
+            ["core", "mail", "submission", "vacationresponse"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+        let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
+        curl("api", &["--json", &request.to_string()])["methodResponses"][0][1].clone()
+    }
+}
+
+/// The code of the first refusal, or 250.
+fn send(mut smtp: Smtp, user: Option<&str>, from: &str, to: &str) -> u16 {
+    let (from, to) = (full(from), full(to));
+    smtp.command("EHLO client.example.net").unwrap();
+    let login = user.map(|user| format!("AUTH PLAIN {}", STANDARD.encode(format!("\0{}\0{PASSWORD}", full(user)))));
+    let message = format!("From: {from}\r\nTo: {to}\r\nSubject: Lunch\r\n\r\nAt noon?\r\n.");
+    let lines =
+        login.into_iter().chain([format!("MAIL FROM:<{from}>"), format!("RCPT TO:<{to}>"), "DATA".into(), message]);
+    lines.map(|line| smtp.command(&line).unwrap().code).find(|code| *code >= 400).unwrap_or(250)
+}
+
+#[test]
+fn a_renamed_account_keeps_its_mail_its_lists_and_its_signature() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.run("alias add all@ ann@ bob@");
+    office.receive("eve@example.net", "ann@");
+    office.jmap("ann@", "Identity/set", json!({ "update": { "own": { "name": "Lee", "textSignature": "Bye" } } }));
+    assert!(office.exits(1, "account rename ann@ all@").contains("already exists"));
+    assert!(office.run("account rename Ann@ berg@").contains("also updated: all@example.org"));
+    office.run("account rename ann@ berg@");
+    office.run("account name berg@ Bérg");
+    let own = &office.jmap("berg@", "Identity/get", json!({}))["list"][0];
+    assert_eq!([&own["email"], &own["name"], &own["textSignature"]], ["berg@example.org", "Bérg", "Bye"]);
+    assert_eq!(office.submit("ann@", "ann@", "bob@"), 535);
+    assert_eq!(office.submit("berg@", "ann@", "ann+Archive@"), 250);
+    office.has("berg@", "Archive", 1);
+    assert_eq!(office.run("alias remove ann@"), "");
+    office.receive("eve@example.net", "all@");
+    office.has("berg@", "INBOX", 2);
+}
+
+#[test]
+fn forwarding_and_the_vacation_reply() {
+    let office = Office::start(&[]);
+    office.run("account forward ann@ bob@ home@example.net");
+    office.receive("eve@example.net", "ann@");
+    assert!(office.run("account forward ann@ home@example.net --no-copy").contains("replaced: bob@example.org home@"));
+    office.receive("eve@example.net", "ann@");
+    office.relayed("home@example.net", 2);
+    office.has("ann@", "INBOX", 1);
+    office.run("account forward ann@ bob@ --no-copy");
+    assert_eq!(
+        [office.submit("bob@", "ann@", "x@example.net"), office.submit("ann@", "ann@", "x@example.net")],
+        [553, 250]
+    );
+    assert!(office.run("account show ann@").contains("bob@example.org (no copy)"));
+
+    assert!(office.exits(1, "account vacation ann@ --text Away --until 2020-01-01").contains("in the future"));
+    assert!(
+        office.run("account vacation ann@ --text Sailing --subject Away --until 2099-01-01").contains("without a copy")
+    );
+    office.run("account forward ann@ --off");
+    office.has("bob@", "INBOX", 1);
+    office.submit("bob@", "bob@", "ann@");
+    let reply = office.has("bob@", "INBOX", 2).ok("FETCH 2 BODY[]").unwrap().text();
+    assert!(reply.contains("Subject: Away") && reply.contains("Sailing"), "{reply}");
+    office.run("account vacation ann@ --off");
+    let shown: Value = serde_json::from_str(&office.run("account vacation ann@ --json")).unwrap();
+    assert_eq!((&shown["enabled"], &shown["text"]), (&json!(false), &json!("Sailing")));
+}
+
+#[test]
+fn members_and_senders_of_a_list() {
+    let office = Office::start(&[]);
+    assert!(office.run("alias add team@ anne@ bob@").contains("anne@example.org leads nowhere"));
+    assert!(office.run("alias list").contains("lead nowhere: anne@example.org"));
+    assert_eq!(office.run("alias add team@ ann@"), "replaced: anne@example.org bob@example.org\n");
+    assert!(office.exits(1, "alias member remove team@ ann@").contains("at least one member"));
+    office.run("alias member add team@ bob@ Pat@example.net Sam@example.net");
+    assert!(office.exits(1, "alias member remove team@ bob@ eve@").contains("eve@example.org is not a member"));
+    office.run("alias member remove team@ bob@ sam@example.net");
+    office.run("alias add everyone@ team@");
+    office.run("alias add board@ bob@");
+    for (senders, expected) in [
+        ("members", [250, 550, 250, 550, 550]),
+        ("accounts", [250, 250, 550, 550, 550]),
+        ("board@ @example.net", [550, 250, 250, 250, 550]),
+        ("anyone", [250; 5]),
+    ] {
+        office.run(&format!("alias senders team@ {senders}"));
+        let [ann, bob] = ["ann@", "bob@"].map(|user| office.submit(user, user, "team+x@"));
+        let [pat, sam, forged] =
+            ["pat@example.net", "sam@example.net", "ann@"].map(|from| office.receive(from, "everyone@"));
+        assert_eq!([ann, bob, pat, sam, forged], expected, "{senders}");
+    }
+    office.has("ann@", "INBOX", 12);
+    office.has("bob@", "INBOX", 0);
+}
+
+#[test]
+fn a_restricted_list_refuses_a_member_that_fails_spf() {
+    let office = Office::start(&["--proxy-protocol-from", "127.0.0.0/8"]);
+    office.dns.text("example.net", "v=spf1 ip4:11.0.0.7 ~all");
+    office.run("alias add team@ ann@ pat@example.net");
+    office.run("alias senders team@ members");
+    for (host, to, expected) in [(7, "team@", 250), (8, "team@", 550), (8, "ann@", 250)] {
+        let mut stream = TcpStream::connect(office.node.address("smtp")).unwrap();
+        stream.write_all(format!("PROXY TCP4 11.0.0.{host} 127.0.0.1 40000 25\r\n").as_bytes()).unwrap();
+        assert_eq!(send(Smtp::greeted(stream).unwrap(), None, "pat@example.net", to), expected, "{host} {to}");
+    }
+}
+
+#[test]
+fn a_domain_alias_has_the_addresses_of_its_domain_and_abuse_reaches_the_administrator() {
+    let office = Office::start(&[]);
+    office.exits(1, "domain alias example.com exmaple.org");
+    assert!(!office.run("domain list").contains("example.com"));
+    office.run("domain alias example.com example.org");
+    assert_eq!(office.submit("bob@", "bob@example.com", "ann@example.com"), 250);
+    assert_eq!(office.receive("eve@example.net", "nobody@example.com"), 550);
+    office.run("account forward admin@ ann@");
+    assert_eq!(office.receive("eve@example.net", "Abuse@example.com"), 250);
+    office.has("ann@", "INBOX", 2);
+    office.run("alias add postmaster@ bob@");
+    office.receive("eve@example.net", "abuse@");
+    office.has("bob@", "INBOX", 1);
+    office.run("domain alias example.com --off");
+    assert_eq!(office.receive("eve@example.net", "ann@example.com"), 550);
+}
