@@ -9,6 +9,7 @@
 pub const TRACE: &str = "trace";
 
 pub mod accounts;
+pub mod acme;
 pub mod admin;
 pub mod auth;
 pub mod backup;

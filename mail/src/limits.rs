@@ -1,5 +1,6 @@
 //! Every bound of the application layer (I9), each with its reason. Those of protocols and of replicated state are in their crates.
 
+pub mod acme;
 pub mod admin;
 pub mod backup;
 pub mod inbound;

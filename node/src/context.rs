@@ -6,6 +6,7 @@ use crate::net::Gate;
 use crate::reports::Reports;
 use crate::tls::Tls;
 use cluster::{Clock, Cluster};
+use mail::acme::Acme;
 use mail::auth::passwords::Passwords;
 use mail::backup::Backup;
 use mail::directory::Directory;
@@ -28,6 +29,8 @@ pub struct Services {
     pub passwords: Passwords,
     /// For STARTTLS.
     pub tls: Tls,
+    /// Orders certificates.
+    pub acme: Acme,
     /// This machine's settings.
     pub config: Arc<Config>,
     /// The cluster's settings, as they are in force here.

@@ -1,5 +1,6 @@
 //! Every bound of the node's edge (I9), each with its reason. Bounds of protocols and of replicated state stand in their crates.
 
+pub mod acme;
 pub mod sessions;
 
 use std::time::Duration;

@@ -5,8 +5,9 @@ use rustix::process::{Pid, Signal, kill_process_group};
 use std::env;
 use std::ffi::OsStr;
 use std::io::{Read, Write};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::os::unix::process::CommandExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
@@ -27,6 +28,25 @@ pub fn installed(programs: &[&str]) -> bool {
 /// Reports that a test did not run because a program is not installed.
 pub fn missing(what: &str) {
     clients::skip(&format!("not installed: {what}"));
+}
+
+/// A file of a Debian package that `.ci/setup` has unpacked, or that is installed. Reports a skip when there is none.
+pub fn unpacked(package: &str, file: &str) -> Option<PathBuf> {
+    let roots = [env::home_dir().unwrap_or_default().join(".cache/mailnode-tools").join(package), "/".into()];
+    let found = roots.iter().map(|root| root.join(file)).find(|path| path.is_file());
+    if found.is_none() {
+        missing(&format!("{package} (see .ci/setup)"));
+    }
+    found
+}
+
+/// For a server that cannot report its port. The IP address is a random one, so that no other test takes the port first.
+///
+/// # Panics
+/// When there is no free port.
+pub fn free_address() -> SocketAddr {
+    let ip = Ipv4Addr::new(127, 0, fastrand::u8(2..8), fastrand::u8(1..255));
+    TcpListener::bind((ip, 0)).and_then(|socket| socket.local_addr()).expect("a free port")
 }
 
 fn in_path(program: &str) -> bool {

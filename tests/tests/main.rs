@@ -2,6 +2,7 @@
 //! tests run side by side.
 
 mod account_files;
+mod acme;
 mod backup;
 mod clients;
 mod company_day;

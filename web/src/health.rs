@@ -31,7 +31,7 @@ pub fn router(endpoints: Endpoints, health: Arc<dyn Health>) -> Router {
     router.with_state(health)
 }
 
-/// People type names without a scheme. Nothing but health and metrics is served without TLS.
+/// People type names without a scheme. Nothing but health, metrics and ACME challenges is served without TLS.
 async fn to_https(uri: Uri, headers: HeaderMap) -> Response {
     let host = headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let name = if host.starts_with('[') { host.split_inclusive(']').next() } else { host.split(':').next() };
@@ -99,7 +99,7 @@ mod tests {
         let socket = Arc::new(TcpListener::bind("127.0.0.1:0").await.unwrap());
         let address = socket.local_addr().unwrap();
         let (stop, stopped) = oneshot::channel::<()>();
-        tokio::spawn(crate::serve(socket, endpoints, Arc::new(health), async { drop(stopped.await) }));
+        tokio::spawn(crate::serve(socket, endpoints, Arc::new(health), None, async { drop(stopped.await) }));
         (address, stop)
     }
 

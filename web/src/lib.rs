@@ -14,6 +14,7 @@ mod site;
 
 pub use health::{Endpoints, router};
 pub use router::MailServices;
+pub use server::challenges::{Challenges, Handshake};
 pub use server::listener::Incoming;
 pub use server::proxies::Proxies;
 pub use server::tls::SPOKEN;
@@ -28,7 +29,6 @@ use server::listener::{BoundedListener, Peer};
 use std::io;
 use std::sync::Arc;
 use tokio::sync::watch;
-use tokio_rustls::TlsAcceptor;
 
 /// Serves until `stop`; requests on their way are answered.
 ///
@@ -38,16 +38,18 @@ pub async fn serve(
     incoming: impl Incoming,
     endpoints: Endpoints,
     health: Arc<dyn Health>,
+    challenges: Option<Arc<dyn Challenges>>,
     stop: impl Future<Output = ()> + Send + 'static,
 ) -> io::Result<()> {
-    let service = router(endpoints, health).into_make_service_with_connect_info::<Peer>();
+    let challenges = challenges.map(server::challenges::routes).unwrap_or_default();
+    let service = router(endpoints, health).merge(challenges).into_make_service_with_connect_info::<Peer>();
     axum::serve(BoundedListener::new(incoming, CHECKS, Proxies::default()), service).with_graceful_shutdown(stop).await
 }
 
 /// Serves mail over HTTPS until `stop`; requests on their way are answered. `proxies` are asked by clients, whose addresses they name.
 pub async fn serve_mail(
     incoming: impl Incoming,
-    acceptor: TlsAcceptor,
+    handshake: Handshake,
     services: MailServices,
     proxies: Proxies,
     stop: impl Future<Output = ()> + Send + 'static,
@@ -59,5 +61,5 @@ pub async fn serve_mail(
     let router = router::router(services)
         .layer(Extension(Stopping(is_stopping.clone())))
         .layer(middleware::from_fn_with_state(proxies, server::proxies::find_client));
-    server::tls::serve(listener, acceptor, router, is_stopping).await;
+    server::tls::serve(listener, handshake, router, is_stopping).await;
 }

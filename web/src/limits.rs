@@ -113,3 +113,6 @@ pub const UNREAD_PATIENCE: Duration = Duration::from_secs(1);
 pub const ACCOUNT_REQUEST_BYTES_MAX: usize = 4_096;
 /// Bytes of what pages store for their owner.
 pub const PREFERENCES_BYTES_MAX: usize = 16 * 1024;
+
+/// The token of an ACME challenge may become a file name. CAs use 43 characters.
+pub const ACME_TOKEN_BYTES_MAX: usize = 255;

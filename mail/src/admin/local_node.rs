@@ -2,7 +2,7 @@
 
 use super::Admin;
 use futures::future::BoxFuture;
-use mail_api::admin::{AdminError, AdminReply};
+use mail_api::admin::{AdminError, AdminReply, LocalCertificate};
 
 /// The variants of [`mail_api::admin::AdminCommand`] that are about this machine. Their fields are described there.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,4 +20,7 @@ pub enum LocalCommand {
 pub trait LocalNode: Send + Sync {
     /// Executes a command; `admin` provides the cluster's part of the reply.
     fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
+
+    /// The certificate on this node's disk.
+    fn certificate(&self) -> Option<LocalCertificate>;
 }

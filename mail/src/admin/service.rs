@@ -9,6 +9,7 @@ use super::{
     rename, send_as, sending_limits, settings, sieve, undelete, vacation,
 };
 use crate::accounts::Account;
+use crate::acme::Acme;
 use crate::auth::passkeys::Passkeys;
 use crate::auth::passwords::Passwords;
 use crate::backup::Backup;
@@ -48,6 +49,8 @@ pub struct Services {
     pub backup: Backup,
     /// Creates and rotates DKIM keys.
     pub dkim_keys: KeyManager,
+    /// Orders certificates.
+    pub acme: Acme,
     /// The wall clock.
     pub clock: Arc<dyn Clock>,
     /// The issuer that authenticator apps show for a second factor.
@@ -149,6 +152,10 @@ impl Admin {
             DomainAdd { name } => domains::add(self, &name).await,
             DomainRemove { name } => domains::remove(self, &name).await,
             DomainList(page) => domains::list(self, page).await,
+            Certificate(command) => {
+                let local = self.services.local_node.certificate();
+                Ok(AdminReply::Certificate(self.services.acme.execute(command, local).await?))
+            }
             Dkim { domain, change } => dkim::change(self, &domain, change).await,
             DnsRecords { domain, check } => local(LocalCommand::DnsRecords { domain, check }).await,
             CatchAll { domain, target } => domains::set_catch_all(self, &domain, target.as_deref()).await,

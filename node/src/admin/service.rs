@@ -43,6 +43,7 @@ pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailb
         mailboxes,
         backup: services.backup.clone(),
         dkim_keys: crate::dkim::key_manager(services),
+        acme: services.acme.clone(),
         clock: Arc::clone(&services.clock),
         hostname: services.config.hostname.clone(),
         processors: crate::runtime::processors(),
@@ -69,5 +70,9 @@ impl LocalNode for NodeAdmin {
             }
         }
         .boxed()
+    }
+
+    fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {
+        Some(self.services.tls.local())
     }
 }

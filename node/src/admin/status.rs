@@ -83,6 +83,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         disk_full: space.full,
         scrubbed_at: scrub.finished_at.map(rfc3339),
         scrubbing: scrub.position.is_some(),
+        certificate_warnings: services.tls.warnings().await?,
         backup,
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),

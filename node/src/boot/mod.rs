@@ -2,6 +2,7 @@
 //! The only place that knows every part.
 
 mod banner;
+mod certificates;
 mod damage;
 mod error;
 mod first_start;
@@ -20,6 +21,7 @@ mod sockets;
 pub use error::BootError;
 pub use sockets::Sockets;
 
+use crate::acme::{self, Responder};
 use crate::admin::{self, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
@@ -258,6 +260,8 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, mut tls: Tls) ->
         counts: Counts::new(Arc::clone(&clock)),
         received: Received::new(report_address, config.data.join("received-reports")),
     };
+    let acme = certificates::service(config, &cluster, &directory, &settings)?;
+    tls.serve_replicated(acme.clone(), &config.hostname, config.certificate.is_some());
     let stop = CancellationToken::new();
     Ok(Services {
         backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
@@ -269,6 +273,7 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, mut tls: Tls) ->
         settings,
         reports,
         tls,
+        acme,
         config: Arc::clone(config),
         clock,
         metrics,
@@ -349,7 +354,8 @@ async fn serve(
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
     let mail = https::start(services, mailboxes, outbox, Documents { policy: own_policy, autoconfig })?;
-    let acceptor = services.tls.speaking(&web::SPOKEN).acceptor();
+    let challenges = Arc::new(Responder { acme: services.acme.clone(), webroot: services.config.acme_webroot.clone() });
+    let handshake = web::Handshake { acceptor: services.tls.speaking(&web::SPOKEN).acceptor(), challenges };
     for (service, listener) in web {
         // A scraper asks itself; no balancer stands in front of it.
         let balancers = if service == Service::Metrics { &[][..] } else { &services.config.proxy_protocol_from[..] };
@@ -358,9 +364,10 @@ async fn serve(
         if service == Service::Https {
             let stop = services.stop.clone().cancelled_owned();
             let proxies = web::Proxies::new(&services.config.forwarded_from);
-            tokio::spawn(web::serve_mail(incoming, acceptor.clone(), mail.clone(), proxies, stop));
+            tokio::spawn(web::serve_mail(incoming, handshake.clone(), mail.clone(), proxies, stop));
         } else {
-            tokio::spawn(web::serve(incoming, endpoints, health.clone(), last.clone().cancelled_owned()));
+            let challenges = (service == Service::Http).then(|| handshake.challenges.clone());
+            tokio::spawn(web::serve(incoming, endpoints, health.clone(), challenges, last.clone().cancelled_owned()));
         }
     }
     services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
@@ -399,6 +406,10 @@ fn start_background(services: &Services, files: &CertificateFiles) {
         services.settings.clone().publish_overrides(services.cluster.clone(), services.clock.clone()).boxed(),
     );
     in_background(revocation::watch(services.clone()).boxed());
+    in_background(services.acme.clone().run().boxed());
+    if let Some(options) = services.config.acme.clone() {
+        in_background(acme::turn_on(services.acme.clone(), options).boxed());
+    }
     in_background(node_state::watch(services.clone()).boxed());
     in_background(node_state::watch_quorums(services.clone()).boxed());
     in_background(replication_progress::tell(services.clone()).boxed());

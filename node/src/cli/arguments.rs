@@ -3,6 +3,7 @@
 mod access;
 mod address;
 mod backup;
+mod certificate;
 mod cluster;
 mod group;
 mod mail;
@@ -17,6 +18,7 @@ mod undelete;
 pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
 pub use address::{AccountAddressCommand, AliasCommand, MemberCommand, Members, VacationArguments};
 pub use backup::{AccessOptions, BackupCommand, Inspected, RestoreArguments};
+pub use certificate::CertificateCommand;
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
 pub use group::GroupCommand;
 pub use mail::{ExportArguments, ImapAccountsArguments, ImapOptions, ImportCommand, ImportOptions, PlaceOptions};
@@ -180,6 +182,9 @@ pub enum Command {
     /// Restore everything, or one account, from a backup
     #[command(after_help = backup::RESTORE_HELP)]
     Restore(RestoreArguments),
+    /// Manage TLS certificates and ACME
+    #[command(subcommand)]
+    Certificate(CertificateCommand),
     /// Manage join tokens for new nodes
     #[command(subcommand)]
     Token(TokenCommand),

@@ -6,6 +6,7 @@ mod address;
 mod arguments;
 mod backup;
 mod backup_access;
+mod certificate;
 mod consent;
 mod exit;
 mod export;

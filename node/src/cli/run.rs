@@ -56,6 +56,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Status { listing: how, watch: false } => status(&mut client, how),
         Command::Status { listing: how, watch: true } => watch(data, how),
         Command::Verify(how) => super::verify::run(&mut client, how),
+        Command::Certificate(command) => super::certificate::run(&mut client, command),
         Command::Token(command) => members::token(&mut client, command),
         Command::Node(command) => members::node(&mut client, command),
         Command::Shard(command) => members::shard(&mut client, command),

@@ -21,7 +21,7 @@ fn text(report: &StatusReport) -> String {
         let _ = writeln!(text, "{:<9} {sentence}", if number == 0 { "cluster" } else { "" });
     }
     let _ = writeln!(text, "node      {} ({}), mailnode {}, {state}", report.name, report.hostname, report.version);
-    for note in &report.notes {
+    for note in report.notes.iter().chain(&report.certificate_warnings) {
         let _ = writeln!(text, "note      {note}");
     }
     let _ = writeln!(text, "process   {}, up {}", report.pid, duration(report.uptime_seconds));

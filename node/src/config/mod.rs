@@ -1,9 +1,11 @@
 //! What belongs to this machine: where the data is, what the node is called, where it listens. Flags, environment and
 //! one small TOML file have the same names and the same parsers; everything else is replicated and set by the CLI.
 
+mod acme;
 mod defaults;
 mod environment;
 mod file;
+mod hmac_keys;
 mod listeners;
 mod parse;
 mod secrets;
@@ -11,6 +13,7 @@ mod settings;
 mod shared;
 mod suggest;
 
+pub use acme::AcmeFlags;
 pub use defaults::SERVICE_DATA;
 pub use environment::unknown_variables;
 pub use file::{FileError, read_shared};
@@ -71,6 +74,10 @@ pub struct Config {
     pub log_format: LogFormat,
     /// The operator's certificate; `None` makes a self-signed one in the data directory.
     pub certificate: Option<CertificateFiles>,
+    /// Stored for the cluster after the start, which turns ACME on.
+    pub acme: Option<mail_api::admin::AcmeOptions>,
+    /// Where another ACME client puts its challenges.
+    pub acme_webroot: Option<PathBuf>,
     /// What this node gives per second to others that catch up; `None` is the cluster's own.
     pub catch_up_bytes_per_second: Option<u64>,
     /// The time from the start of one scrub to the next; `None` for never.
@@ -174,6 +181,8 @@ impl Config {
             push_networks: settings.push_networks.unwrap_or_default(),
             log_format: settings.log_format.unwrap_or_default(),
             certificate,
+            acme: settings.acme_flags.of_node(settings.acme)?,
+            acme_webroot: settings.acme_webroot,
             catch_up_bytes_per_second: settings.catch_up_rate.map(|megabytes| megabytes.saturating_mul(1_000_000)),
             scrub_interval: settings
                 .scrub_interval

@@ -1,6 +1,6 @@
 //! Parsers of single values, the same for flags, environment and file. Errors say what is expected.
 
-pub use mail::settings::parse::{BlockList, HostPort, boolean, host_port, hostname};
+pub use mail::settings::parse::{BlockList, HostPort, boolean, host_port, hostname, mail_address};
 
 use super::suggest;
 use ipnet::IpNet;

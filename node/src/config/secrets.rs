@@ -35,7 +35,7 @@ pub fn login_in(path: PathBuf) -> Result<(String, Password), ConfigError> {
     })
 }
 
-fn read<T>(path: PathBuf, parse: impl FnOnce(&Text) -> Result<T, String>) -> Result<T, ConfigError> {
+pub(super) fn read<T>(path: PathBuf, parse: impl FnOnce(&Text) -> Result<T, String>) -> Result<T, ConfigError> {
     let text = text_file::read(&path).map_err(|error| error.to_string());
     text.and_then(|text| parse(&text)).map_err(|reason| ConfigError::Named { path, reason })
 }

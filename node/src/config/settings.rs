@@ -1,5 +1,6 @@
 //! The settings as they are given: each optional, the same from flags, environment and file.
 
+use super::acme::{self, AcmeFlags};
 use super::listeners::Service;
 use super::parse::{self, HostPort, LogFormat, Token};
 use super::shared::SharedFlags;
@@ -79,6 +80,17 @@ pub struct Settings {
     #[arg(help_heading = TLS)]
     #[arg(long, value_name = "FILE", env = "MAILNODE_PRIVATE_KEY", hide_env = true)]
     pub private_key: Option<PathBuf>,
+    /// Order and renew certificates for the whole cluster; accepts the CA's terms of service
+    #[arg(help_heading = acme::HEADING)]
+    #[arg(long, env = "MAILNODE_ACME", hide_env = true)]
+    pub acme: bool,
+    /// How they are ordered
+    #[command(flatten)]
+    pub acme_flags: AcmeFlags,
+    /// Serve the http-01 challenges that another client, such as certbot, writes to this webroot
+    #[arg(help_heading = acme::HEADING)]
+    #[arg(long, env = "MAILNODE_ACME_WEBROOT", hide_env = true, value_name = "DIR")]
+    pub acme_webroot: Option<PathBuf>,
     /// Cluster port of an existing node to join; ignored if the data directory already belongs to a cluster
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_JOIN", hide_env = true, value_parser = parse::host_port)]
@@ -173,6 +185,9 @@ impl Settings {
             forwarded_from: self.forwarded_from.or(base.forwarded_from),
             push_networks: self.push_networks.or(base.push_networks),
             log_format: self.log_format.or(base.log_format),
+            acme: self.acme || base.acme,
+            acme_flags: self.acme_flags.over(base.acme_flags),
+            acme_webroot: self.acme_webroot.or(base.acme_webroot),
             certificate: self.certificate.or(base.certificate),
             private_key: self.private_key.or(base.private_key),
             catch_up_rate: self.catch_up_rate.or(base.catch_up_rate),

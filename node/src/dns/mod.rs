@@ -1,8 +1,13 @@
 //! The DNS resolver of a node, with its cache and DNSSEC validation. Distinguishes answers, negative answers and
 //! temporary failures; decides nothing about delivery.
 
+mod authoritative;
 mod dnssec;
 mod name_servers;
+mod update;
+
+pub use authoritative::Authoritative;
+pub use update::Updater;
 
 use crate::limits::{DNS_ATTEMPTS, DNS_QUERIES_MAX, DNS_TIMEOUT};
 use dnssec::{Validated, Validator};
@@ -202,6 +207,17 @@ impl Dns {
         Err(trouble.or(gone).cloned().unwrap_or(DnsError::NoRecord))
     }
 
+    /// As [`Self::addresses`], for a host that may be given as an IP address.
+    ///
+    /// # Errors
+    /// As [`Self::addresses`].
+    pub async fn addresses_or_literal(&self, host: &str) -> Result<Vec<IpAddr>, DnsError> {
+        match host.parse() {
+            Ok(address) => Ok(vec![address]),
+            Err(_) => self.addresses(host).await,
+        }
+    }
+
     /// The answer to a question about the sender of a message. A name that cannot be one does not exist.
     pub async fn answer(&self, question: &Question) -> Answer {
         let (found, kind) = match question {
@@ -249,12 +265,6 @@ impl Dns {
     /// # Errors
     /// As [`Self::addresses`].
     pub async fn issuers(&self, domain: &str) -> Result<Vec<String>, DnsError> {
-        let issuer = |data: &RData| match data {
-            RData::CAA(caa) if caa.tag.eq_ignore_ascii_case("issue") => {
-                Some(caa.value_as_issue().ok().and_then(|(name, _)| name).as_ref().map(plain).unwrap_or_default())
-            }
-            _ => None,
-        };
         Ok(self.records(&name(domain)?, RecordType::CAA).await?.iter().filter_map(issuer).collect())
     }
 
@@ -285,6 +295,15 @@ fn answer(question: &Question, records: &[RData]) -> Answer {
             Answer::Names(names.into_iter().map(|(_, name)| name).collect())
         }
         _ => Answer::Nothing { name_exists: true },
+    }
+}
+
+fn issuer(data: &RData) -> Option<String> {
+    match data {
+        RData::CAA(caa) if caa.tag.eq_ignore_ascii_case("issue") => {
+            Some(caa.value_as_issue().ok().and_then(|(name, _)| name).as_ref().map(plain).unwrap_or_default())
+        }
+        _ => None,
     }
 }
 

@@ -4,7 +4,7 @@
 use super::{DnsError, classify};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use hickory_resolver::TokioResolver;
-use hickory_resolver::config::{ResolverConfig, ResolverOpts};
+use hickory_resolver::config::{ResolveHosts, ResolverConfig, ResolverOpts};
 use hickory_resolver::lookup::Lookup;
 use hickory_resolver::net::NetError;
 use hickory_resolver::net::runtime::TokioRuntimeProvider;
@@ -38,6 +38,13 @@ impl NameServers {
         let mut options = self.options.clone();
         options.preserve_intermediates = true;
         NameServers::new(self.config.clone(), options, Some(anchors))
+    }
+
+    /// The same servers, without a cache and without the hosts file.
+    pub fn uncached(&self) -> Result<NameServers, DnsError> {
+        let mut options = self.options.clone();
+        (options.cache_size, options.use_hosts_file) = (0, ResolveHosts::Never);
+        NameServers::new(self.config.clone(), options, None)
     }
 
     /// The first clear answer of any server: records, NXDOMAIN or NODATA. Without one, the first error.

@@ -42,10 +42,7 @@ impl Destinations {
     /// # Errors
     /// [`NoAddress`].
     pub async fn addresses(&self, host: &str) -> Result<Vec<IpAddr>, NoAddress> {
-        let mut found = match host.parse() {
-            Ok(address) => vec![address],
-            Err(_) => self.dns.addresses(host).await?,
-        };
+        let mut found = self.dns.addresses_or_literal(host).await?;
         let own = self.own_addresses().await;
         found.retain(|address| self.is_allowed(*address) || is_public(*address) && !own.contains(address));
         found.truncate(HOST_ADDRESSES_MAX);

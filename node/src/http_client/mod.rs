@@ -11,4 +11,4 @@ mod text;
 
 pub use destination::{Destinations, NoAddress};
 pub use foreign::{Failure, Foreign};
-pub use request::{Response, authorities, connect, send, tls, tls_trusting};
+pub use request::{Response, authorities, connect, exchange, send, tls, tls_trusting};

@@ -1,45 +1,40 @@
-//! The server's TLS: one rustls configuration whose certificate can be exchanged while the node runs.
+//! The server's TLS: one rustls configuration whose certificates can be exchanged while the node runs.
 
+mod certificate;
 mod chain;
 mod files;
 mod reload;
+mod report;
+mod selection;
 mod self_signed;
 pub mod tlsa;
 
+pub use certificate::Certificate;
 pub use files::{CertificateFiles, TlsError};
 pub use protocols::x509::not_after;
 pub use reload::reload_when_changed;
 pub use self_signed::write_self_signed;
 
+use mail::acme::Acme;
 use mail::live::Live;
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
 use protocols::tlsa::Tlsa;
+use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
-use rustls::client::{WebPkiServerVerifier, verify_server_name};
 use rustls::crypto::ring;
 use rustls::pki_types::{ServerName, UnixTime};
-use rustls::server::{ClientHello, ParsedCertificate, ResolvesServerCert};
-use rustls::sign::CertifiedKey;
 use rustls::{RootCertStore, ServerConfig};
-use std::sync::Arc;
+use selection::{Replicated, Selection};
+use std::sync::{Arc, OnceLock};
 use tokio_rustls::TlsAcceptor;
 
 /// The server's side of TLS. Clones share the certificate.
 #[derive(Clone)]
 pub struct Tls {
     config: Arc<ServerConfig>,
-    certificate: Arc<CurrentCertificate>,
+    selection: Arc<Selection>,
     /// Whether logins can be bound to the connection.
     pub offers_channel_binding: Live<bool>,
-}
-
-#[derive(Debug)]
-struct CurrentCertificate(RwLock<Arc<CertifiedKey>>);
-
-impl ResolvesServerCert for CurrentCertificate {
-    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        Some(Arc::clone(&self.0.read()))
-    }
 }
 
 impl Tls {
@@ -48,17 +43,18 @@ impl Tls {
     /// # Errors
     /// Names the file that cannot be read or does not fit.
     pub fn load(files: &CertificateFiles) -> Result<Tls, TlsError> {
-        let certificate = Arc::new(CurrentCertificate(RwLock::new(Arc::new(files.read()?))));
+        let local = RwLock::new(Certificate(Arc::new(files.read()?)));
+        let selection = Arc::new(Selection { local, replicated: OnceLock::new() });
         let provider = Arc::new(ring::default_provider());
         let mut config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .map_err(TlsError::Rustls)?
             .with_no_client_auth()
-            .with_cert_resolver(Arc::clone(&certificate) as Arc<dyn ResolvesServerCert>);
+            .with_cert_resolver(selection.clone());
         // Sealed tickets instead of a session cache: nothing to keep per client.
         config.ticketer = ring::Ticketer::new().map_err(TlsError::Rustls)?;
         config.send_tls13_tickets = 1;
-        Ok(Tls { config: Arc::new(config), certificate, offers_channel_binding: false.into() })
+        Ok(Tls { config: Arc::new(config), selection, offers_channel_binding: false.into() })
     }
 
     /// The same for a protocol with these names in ALPN. A client that offers others only is refused with the alert
@@ -75,27 +71,30 @@ impl Tls {
         TlsAcceptor::from(Arc::clone(&self.config))
     }
 
-    /// When the certificate that is shown now ends; see [`not_after`].
+    /// From now on the cluster's certificates are served too. `has_files`: the loaded one is the operator's.
+    pub fn serve_replicated(&self, acme: Acme, hostname: &str, has_files: bool) {
+        let hostname = idna::domain_to_ascii(hostname).unwrap_or_default();
+        self.selection.replicated.get_or_init(|| Replicated { acme, hostname, has_files, cache: Mutex::default() });
+    }
+
+    /// When the certificate for clients without SNI ends; see [`not_after`].
     pub fn not_after(&self) -> Option<i64> {
-        self.certificate.0.read().end_entity_cert().ok().and_then(|certificate| not_after(certificate))
+        not_after(self.selection.select(None).end_entity())
     }
 
-    /// The TLSA record for the certificate that is shown now.
-    pub fn tlsa(&self) -> Option<Tlsa> {
-        Tlsa::of_key(self.certificate.0.read().end_entity_cert().ok()?)
+    /// The TLSA record for the certificate that is served for this host name.
+    pub fn tlsa(&self, host: &str) -> Option<Tlsa> {
+        Tlsa::of_key(self.selection.select(Some(host)).end_entity())
     }
 
-    /// Whether the certificate that is shown now is for this host name.
+    /// Whether there is a certificate for this host name.
     pub fn is_for(&self, host: &str) -> bool {
-        let key = Arc::clone(&self.certificate.0.read());
-        let parsed = key.end_entity_cert().and_then(ParsedCertificate::try_from);
-        let (Ok(certificate), Ok(name)) = (parsed, ServerName::try_from(host)) else { return false };
-        verify_server_name(&certificate, &name).is_ok()
+        self.selection.select(Some(host)).covers(host)
     }
 
-    /// Whether these authorities have signed the certificate that is shown now, for this host name.
+    /// Whether these authorities have signed the certificate that is served for this host name.
     pub fn is_trusted(&self, host: &str, authorities: &Arc<RootCertStore>) -> bool {
-        let key = Arc::clone(&self.certificate.0.read());
+        let key = self.selection.select(Some(host)).0;
         let provider = Arc::new(ring::default_provider());
         let verifier = WebPkiServerVerifier::builder_with_provider(authorities.clone(), provider).build();
         let (Ok(verifier), Ok(name)) = (verifier, ServerName::try_from(host)) else { return false };
@@ -109,7 +108,7 @@ impl Tls {
     /// As [`Self::load`].
     pub fn reload(&self, files: &CertificateFiles) -> Result<(), TlsError> {
         let fresh = Arc::new(files.read()?);
-        *self.certificate.0.write() = fresh;
+        *self.selection.local.write() = Certificate(fresh);
         Ok(())
     }
 }
@@ -119,7 +118,7 @@ mod tests {
     use super::*;
 
     fn served(tls: &Tls) -> Vec<u8> {
-        tls.certificate.0.read().cert.first().map(|certificate| certificate.to_vec()).unwrap_or_default()
+        tls.selection.select(None).end_entity().to_vec()
     }
 
     #[test]

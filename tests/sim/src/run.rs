@@ -3,7 +3,8 @@
 use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
-    accounts, acknowledged, bodies, dkim_keys, filed, index, liveness, outside, replicas, reports, snoozes, submissions,
+    accounts, acknowledged, bodies, certificates, dkim_keys, filed, index, liveness, outside, replicas, reports,
+    snoozes, submissions,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
@@ -273,6 +274,7 @@ async fn live(
     }
     if let Some(administration) = administration {
         reports::check(world, administration, settings.machines).await;
+        certificates::check(world, &administration.ca).await;
         dkim_keys::check(world, administration).await;
         accounts::check(world, administration).await;
     }

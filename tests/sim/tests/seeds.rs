@@ -77,6 +77,7 @@ fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
     assert_eq!(first, second, "two runs differ");
     assert_eq!(first.violations, Vec::<String>::new());
     assert!(first.faults.contains_key("account removed"));
+    assert!(first.faults.contains_key("certificate renewed"));
 }
 
 #[test]

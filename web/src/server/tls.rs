@@ -1,6 +1,7 @@
 //! Connections over TLS, each with the version of HTTP that its handshake chose. `axum::serve` would find that out from the first bytes, in a
 //! buffer of twice the size for as long as the connection lives: thousands of pages keep one to hear of changes.
 
+use super::challenges::Handshake;
 use super::listener::{BoundedListener, BoundedStream, Incoming, Peer};
 use axum::Router;
 use axum::extract::ConnectInfo;
@@ -13,7 +14,6 @@ use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use std::pin::{Pin, pin};
 use tokio::sync::watch;
-use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 use tower_service::Service;
 
@@ -23,7 +23,7 @@ pub const SPOKEN: [&str; 2] = ["h2", "http/1.1"];
 /// Serves until the sender of `stopping` is gone; requests on their way are answered.
 pub async fn serve(
     mut listener: BoundedListener<impl Incoming>,
-    acceptor: TlsAcceptor,
+    handshake: Handshake,
     router: Router,
     stopping: watch::Receiver<()>,
 ) {
@@ -35,7 +35,7 @@ pub async fn serve(
             accepted = listener.accept() => accepted,
             () = &mut stopped => break,
         };
-        let (accept, router, stopping) = (acceptor.accept(stream), router.clone(), stopping.clone());
+        let (accept, router, stopping) = (handshake.clone().accept(stream), router.clone(), stopping.clone());
         let (peer, open) = (Peer(peer.ip().to_canonical()), open.clone());
         // A slow handshake holds up no other client.
         tokio::spawn(async move {
@@ -45,7 +45,8 @@ pub async fn serve(
             };
             match secure {
                 // A task of its own has no place for a handshake any more: thousands are open.
-                Ok(secure) => drop(tokio::spawn(answer(secure, peer, router, (stopping, open)))),
+                Ok(Some(secure)) => drop(tokio::spawn(answer(secure, peer, router, (stopping, open)))),
+                Ok(None) => {}
                 Err(error) => tracing::trace!(%error, peer = %peer.0, "https: the handshake failed"),
             }
         });

@@ -3,6 +3,7 @@
 use super::access::AccessChange;
 use super::address::AddressCommand;
 use super::backup::BackupCommand;
+use super::certificate::CertificateCommand;
 use super::identity::DkimChange;
 use super::items::ImportItem;
 use super::queue::{QueueChange, QueueFilter, SendingLimitChange};
@@ -17,6 +18,8 @@ use serde::{Deserialize, Serialize};
 pub enum AdminCommand {
     /// How the node stands.
     Status,
+    /// About certificates and ACME.
+    Certificate(CertificateCommand),
     /// About backup and restore.
     Backup(BackupCommand),
     /// Makes a domain local.
@@ -357,6 +360,9 @@ impl AdminCommand {
     pub fn changes(&self) -> bool {
         use AdminCommand::*;
         if let Settings(command) = self {
+            return command.changes();
+        }
+        if let Certificate(command) = self {
             return command.changes();
         }
         if let Backup(command) = self {

@@ -9,6 +9,7 @@ impl Display for AdminCommand {
         use AdminCommand::*;
         match self {
             Status => write!(out, "status"),
+            Certificate(command) => write!(out, "{command}"),
             Backup(command) => write!(out, "{command}"),
             DomainAdd { name } => write!(out, "domain add {name}"),
             DomainRemove { name } => write!(out, "domain remove {name}"),

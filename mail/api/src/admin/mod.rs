@@ -3,6 +3,7 @@
 mod access;
 mod address;
 mod backup;
+mod certificate;
 mod command;
 mod display;
 mod group;
@@ -25,6 +26,10 @@ pub use address::{AddressChange, AddressCommand, Forwarding, Vacation};
 pub use backup::{
     AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
     BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
+};
+pub use certificate::{
+    AcmeOptions, AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply, CertificateState,
+    ChallengeKind, HmacKey, LocalCertificate,
 };
 pub use command::{AdminCommand, Page};
 pub use group::GroupItem;

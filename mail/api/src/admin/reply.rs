@@ -3,6 +3,7 @@
 use super::access::{AccessItem, SecondFactorItem};
 use super::address::{AddressChange, Vacation};
 use super::backup::{BackupReply, BackupStatus};
+use super::certificate::CertificateReply;
 use super::group::GroupItem;
 use super::identity::{DkimKeyItem, DnsRecordItem};
 use super::items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
@@ -26,6 +27,8 @@ pub enum AdminReply {
     Done,
     /// Done, under this password that the node made.
     Password(String),
+    /// About certificates and ACME.
+    Certificate(CertificateReply),
     /// About backup and restore.
     Backup(BackupReply),
     /// Every session and app password of an account.
@@ -169,6 +172,9 @@ pub struct StatusReport {
     /// Whether it is scrubbing now.
     #[serde(default)]
     pub scrubbing: bool,
+    /// Certificates that are missing, end soon or are for another name.
+    #[serde(default)]
+    pub certificate_warnings: Vec<String>,
     /// `None` when no backup is set.
     #[serde(default)]
     pub backup: Option<BackupStatus>,

@@ -7,6 +7,7 @@
 //! ```
 
 pub mod accounts;
+pub mod certificates;
 pub mod dkim;
 mod lists;
 
@@ -60,7 +61,8 @@ pub fn clients(
     let steps = length.as_secs() / 2;
     let domain = |name| dkim::run(world.clone(), administration.clone(), name, steps).boxed();
     let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS);
-    (0..ACCOUNTS).map(account).chain(lists).chain(domains.map(domain)).collect()
+    let certificates = certificates::run(world.clone(), administration.ca.clone()).boxed();
+    (0..ACCOUNTS).map(account).chain(lists).chain(domains.map(domain)).chain([certificates]).collect()
 }
 
 /// The final answer to a command.

@@ -3,6 +3,7 @@
 pub(crate) mod accounts;
 pub mod acknowledged;
 pub mod bodies;
+pub mod certificates;
 pub mod compare_and_set;
 pub(crate) mod dkim_keys;
 pub mod email_changes;

@@ -7,6 +7,7 @@ use crate::network::Machine;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;
+use mail::acme::Acme;
 use mail::admin::{Admin, LocalCommand, LocalNode, Services};
 use mail::auth::passkeys::Passkeys;
 use mail::backup::Backup;
@@ -39,6 +40,8 @@ const RSA_KEY: &str = include_str!("../../../../protocols/auth/src/dkim/test_key
 pub struct Node {
     /// Executes admin commands.
     pub admin: Admin,
+    /// Answers challenges.
+    pub acme: Acme,
     /// Reads the node's replica of the directory.
     pub directory: Directory,
     /// The settings in force.
@@ -79,6 +82,15 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         };
         Box::pin(std::future::ready(answer))
     }));
+    let acme = Acme {
+        cluster: cluster.clone(),
+        directory: directory.clone(),
+        clock: true_clock(),
+        authority: Arc::new(administration.ca.clone()),
+        dns: Arc::new(administration.ca.clone()),
+        public_hostname: Some(super::ca::NAMES[0].to_owned()).into(),
+    };
+    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(acme.clone().run()));
     let jobs = Jobs {
         mailboxes: mailboxes.clone(),
         dkim_keys: dkim_keys.clone(),
@@ -97,13 +109,14 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         mailboxes: mailboxes.clone(),
         backup,
         dkim_keys,
+        acme: acme.clone(),
         clock: true_clock(),
         hostname: format!("node.{DOMAIN}"),
         processors: 1,
         stop: stop.clone(),
         local_node: Arc::new(NoMachine),
     });
-    Node { admin, directory, settings, delivery, mailboxes, _jobs: stop.drop_guard() }
+    Node { admin, acme, directory, settings, delivery, mailboxes, _jobs: stop.drop_guard() }
 }
 
 /// Draws Ed25519 keys from the seed. They make each generation of keys unique.
@@ -124,5 +137,9 @@ struct NoMachine;
 impl LocalNode for NoMachine {
     fn execute<'a>(&'a self, _: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
         Box::pin(std::future::ready(Err(AdminError::Refused(format!("{command:?} needs a real machine")))))
+    }
+
+    fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {
+        None
     }
 }

@@ -16,6 +16,8 @@ pub type SeenKeys = BTreeSet<(String, String)>;
 
 /// The state of such a seed outside of the cluster.
 pub struct Administration {
+    /// Issues certificates.
+    pub ca: super::ca::Ca,
     /// DNS records, and the reports that were received.
     pub internet: Arc<internet::Internet>,
     /// The counts of each machine, and the time of day for reports.
@@ -34,6 +36,7 @@ impl Administration {
         let passwords =
             Passwords::new(Directory::new(super::queue::NobodyHere), [0; 32], 1).expect("argon2 takes its parameters");
         Arc::new(Administration {
+            ca: Default::default(),
             internet: Arc::default(),
             reports: Arc::default(),
             accounts: Mutex::default(),

@@ -4,6 +4,7 @@ pub mod admin_node;
 pub mod administration;
 pub mod application;
 pub mod bucket;
+pub mod ca;
 pub mod host;
 pub mod inbound;
 pub mod internet;

@@ -1,0 +1,230 @@
+//! Commands and replies about the certificates that the cluster orders by ACME (RFC 8555). Times are RFC 3339.
+
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
+
+/// A command about certificates.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CertificateCommand {
+    /// Turns ACME on for the cluster, which accepts the CA's terms of service. Replies [`CertificateReply::Acme`].
+    On {
+        /// What is left out keeps its stored value.
+        options: Box<AcmeOptions>,
+        /// What is left out gets its default instead.
+        reset: bool,
+    },
+    /// Stops ordering and renewing. Options, keys and certificates are kept. Replies [`CertificateReply::Acme`].
+    Off,
+    /// Lists names, those of hosts first.
+    List {
+        /// 0, or `next` of the previous page.
+        from: usize,
+    },
+    /// Ends the back-off of certificates that are missing or due, or orders others ahead of time.
+    Renew {
+        /// Ordered even if not due.
+        names: Vec<String>,
+        /// Stands for all names.
+        all: bool,
+        /// Replaces their private keys too.
+        new_key: bool,
+    },
+}
+
+/// How certificates are ordered. Also stored in the directory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AcmeOptions {
+    /// The URL of the CA's directory; `None` is Let's Encrypt.
+    pub directory: Option<String>,
+    /// Roots for the connection to the CA instead of the system's, each DER in Base64.
+    pub roots: Vec<String>,
+    /// A mail address for the CA's notices.
+    pub contact: Option<String>,
+    /// External account binding (RFC 8555 section 7.3.4).
+    pub external_account: Option<HmacKey>,
+    /// Used in turn while validation fails; empty for all that are possible.
+    pub challenges: Vec<ChallengeKind>,
+    /// Host and port of the name server that takes updates for dns-01 (RFC 2136).
+    pub dns_server: Option<(String, u16)>,
+    /// Signs those updates (RFC 8945).
+    pub dns_key: Option<HmacKey>,
+}
+
+/// A shared secret, which `Debug` omits (I14).
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HmacKey {
+    /// Its name or key ID.
+    pub name: String,
+    /// `hmac-sha256`, `hmac-sha384` or `hmac-sha512`.
+    pub algorithm: String,
+    /// The decoded secret.
+    pub secret: Vec<u8>,
+}
+
+/// How control of a name is proven.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ChallengeKind {
+    /// On port 80.
+    #[serde(rename = "http-01")]
+    Http,
+    /// On port 443 (RFC 8737).
+    #[serde(rename = "tls-alpn-01")]
+    TlsAlpn,
+    /// By a TXT record.
+    #[serde(rename = "dns-01")]
+    Dns,
+}
+
+/// The result of a [`CertificateCommand`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CertificateReply {
+    /// The configuration now; `None` when ACME is off.
+    Acme(Option<AcmeStatus>),
+    /// One page.
+    List(Box<CertificateList>),
+    /// The names that the leader tries next.
+    Renewing(Vec<String>),
+}
+
+/// The configuration without its secrets, and the state of the account.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AcmeStatus {
+    /// The URL of the CA's directory.
+    pub directory: String,
+    /// The address for the CA's notices.
+    pub contact: Option<String>,
+    /// In the order of use.
+    pub challenges: Vec<ChallengeKind>,
+    /// The account's URL, once it is registered.
+    pub account: Option<String>,
+    /// The URL of the terms that were accepted.
+    pub terms_of_service: Option<String>,
+    /// The CA's names in CAA records, if it has published any.
+    pub caa_identities: Vec<String>,
+    /// Why the last request to the CA failed.
+    pub problem: Option<String>,
+    /// When the back-off after that ends.
+    pub retry_at: Option<String>,
+}
+
+/// A page of certificates.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CertificateList {
+    /// `None` when ACME is off.
+    pub acme: Option<AcmeStatus>,
+    /// The certificate on the disk of the node that replies.
+    pub local: Option<LocalCertificate>,
+    /// One for each name.
+    pub certificates: Vec<CertificateItem>,
+    /// Where the next page begins, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<usize>,
+}
+
+/// The certificate of `--certificate`, or the one that the node has generated.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LocalCertificate {
+    /// Whether the node has generated it.
+    pub self_signed: bool,
+    /// Its DNS names.
+    pub names: Vec<String>,
+    /// The end of its validity.
+    pub expires_at: Option<String>,
+}
+
+/// A name and its certificate.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CertificateItem {
+    /// With A-labels.
+    pub name: String,
+    /// What the leader is doing about it.
+    pub state: CertificateState,
+    /// `None` until there is a certificate.
+    pub expires_at: Option<String>,
+    /// When it is ordered next, if that depends on time.
+    pub order_at: Option<String>,
+    /// Why it waits or has failed.
+    pub reason: Option<String>,
+}
+
+/// In every state, the last certificate of the name is still served.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CertificateState {
+    /// Issued, and not due for renewal.
+    Valid,
+    /// Missing or due, and not ordered yet.
+    Waiting,
+    /// The CA has an open order.
+    Ordering,
+    /// The last order failed.
+    Failed,
+    /// Not renewed any more.
+    Retired,
+}
+
+impl CertificateCommand {
+    /// Whether it changes the directory.
+    pub fn changes(&self) -> bool {
+        !matches!(self, Self::List { .. })
+    }
+}
+
+impl fmt::Display for CertificateCommand {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::On { .. } => write!(out, "certificate on"),
+            Self::Off => write!(out, "certificate off"),
+            Self::List { .. } => write!(out, "certificate list"),
+            Self::Renew { names, all, new_key } => {
+                write!(out, "certificate renew")?;
+                let flags = [all.then_some("--all"), new_key.then_some("--new-key")].into_iter().flatten();
+                names.iter().map(String::as_str).chain(flags).try_for_each(|word| write!(out, " {word}"))
+            }
+        }
+    }
+}
+
+impl fmt::Debug for HmacKey {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.debug_struct("HmacKey").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+impl ChallengeKind {
+    /// As in the RFCs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Http => "http-01",
+            Self::TlsAlpn => "tls-alpn-01",
+            Self::Dns => "dns-01",
+        }
+    }
+}
+
+impl FromStr for ChallengeKind {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let found =
+            [Self::Http, Self::TlsAlpn, Self::Dns].into_iter().find(|kind| kind.name().eq_ignore_ascii_case(text));
+        found.ok_or_else(|| "expected http-01, tls-alpn-01 or dns-01".to_owned())
+    }
+}
+
+impl CertificateState {
+    /// As in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Valid => "valid",
+            Self::Waiting => "waiting",
+            Self::Ordering => "ordering",
+            Self::Failed => "failed",
+            Self::Retired => "retired",
+        }
+    }
+}
