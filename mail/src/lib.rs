@@ -42,4 +42,5 @@ pub mod sending_rate;
 pub mod settings;
 pub mod threads;
 pub mod time;
+pub mod trace;
 pub mod undelete;

@@ -355,6 +355,16 @@ pub const TRACE_SEGMENT_BYTES: u64 = 16 * 1024 * 1024;
 pub const TRACE_LIFETIME: Duration = Duration::from_secs(14 * 24 * 3600);
 /// Events that wait for the disk; beyond it they are lost.
 pub const TRACE_EVENTS_WAITING_MAX: usize = 16 * 1024;
+/// Messages whose events wait for their outcome: more than a node receives at once. Beyond it the oldest are written.
+pub const TRACE_UNDECIDED_MAX: usize = 4096;
+/// Bytes of the file of refusals, about 50,000 of them. At this size it is compacted to half.
+pub const REFUSALS_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// The file is also compacted so often, which deletes expired refusals.
+pub const REFUSALS_COMPACTION_INTERVAL: Duration = Duration::from_secs(24 * 3600);
+/// Refusals of one host that wait for the disk, so that a flood leaves room for those of other hosts.
+pub const REFUSALS_WAITING_PER_HOST_MAX: usize = 1024;
+/// Refusals that each node shows for an address or host: about a screen.
+pub const TRACED_REFUSALS_MAX: usize = 50;
 /// Messages of an address whose ways are shown.
 pub const TRACED_MESSAGES_MAX: usize = 50;
 /// Bytes of events that a node answers with: a message to thousands of recipients has as many.

@@ -2,11 +2,11 @@
 //! entry of the shard; what scripts send is queued behind it, under ids that follow from the message, so that a delivery that is
 //! tried again stores and sends nothing twice (I7, I8).
 
+use super::filed::Chosen;
 use super::owner_notice::vacation_failure;
 use super::sending::{Sent, caused_by};
 use super::{Delivery, unavailable};
 use crate::accounts::Account;
-use crate::ids;
 use crate::limits::{ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX, VACATION_NOTICE_INTERVAL_MS};
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
@@ -16,6 +16,7 @@ use crate::replication::rules::by_latest_rules;
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
 use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted};
+use crate::{TRACE, ids};
 use cluster::ReadView;
 use cluster::runtime::blocking;
 use faults::Fault;
@@ -49,6 +50,8 @@ struct Filing<'a> {
 struct Taker {
     target: LocalTarget,
     copies: Vec<FiledCopy>,
+    chosen: Chosen,
+    is_discarded: bool,
     sent: Vec<Sent>,
     seen: Vec<Entry>,
     failure: Option<Failure>,
@@ -97,7 +100,10 @@ impl Delivery {
         let mut results = Vec::with_capacity(targets.len());
         for (target, decision) in targets.iter().zip(decisions) {
             results.push(match decision {
-                Decision::Refused(reply) => Err(reply),
+                Decision::Refused(reply) => {
+                    tracing::debug!(target: TRACE, id = %arrival.id, to = target.address, "rejected by a Sieve script");
+                    Err(reply)
+                }
                 Decision::AsAddressed => {
                     let (body, folder) =
                         (filing.keep_body(arrival.at(target).body.clone()).await?, target.folder.clone());
@@ -148,6 +154,8 @@ impl Filing<'_> {
                 Err(reply) => return Err(reply),
             }
         }
+        taker.is_discarded = copies.is_empty() && taker.sent.is_empty();
+        let mut chosen = Vec::new();
         for copy in copies {
             let body = match &copy.edited {
                 None => received,
@@ -156,9 +164,16 @@ impl Filing<'_> {
                     self.keep_body(body).await?
                 }
             };
-            let filed = self.copy(target, copy, body, |origin, text| fail(&mut taker, origin, text)).await?;
+            let (folder, mut is_missing) = (copy.folder.clone(), copy.is_missing);
+            let not_created = |origin, text| {
+                is_missing = true;
+                fail(&mut taker, origin, text);
+            };
+            let filed = self.copy(target, copy, body, not_created).await?;
             taker.copies.push(filed);
+            chosen.push((folder, is_missing));
         }
+        taker.chosen = Some(chosen);
         for (mail, copy) in mails {
             if !self.may_send(target.account, &mail).await? {
                 continue;
@@ -207,7 +222,7 @@ impl Filing<'_> {
         body: u16,
         fail: impl FnOnce(Origin, String),
     ) -> Result<FiledCopy, Reply> {
-        let Copy { folder, create, flags, keywords, edited: _ } = copy;
+        let Copy { folder, create, flags, keywords, .. } = copy;
         let folder = if faults::planted(Fault::FiledInInbox) { INBOX.to_owned() } else { folder };
         if let Some(origin) = create {
             let account = Account { id: target.account, shard: self.shard, address: target.address.clone() };
@@ -297,8 +312,13 @@ impl Filing<'_> {
         let (message, recipients) = (self.arrival.id, recipients.collect());
         let command = MailboxCommand::File { message, bodies: std::mem::take(&mut self.bodies), recipients };
         let targets: Vec<LocalTarget> = self.takers.iter().map(|taker| taker.target.clone()).collect();
-        let results = self.delivery.deliver_by((self.shard, operation), message, command, &targets).await?;
+        let chosen: Vec<Chosen> = self.takers.iter_mut().map(|taker| taker.chosen.take()).collect();
+        let results = self.delivery.deliver_by((self.shard, operation), message, command, &targets, &chosen).await?;
         for (taker, _) in self.takers.iter().zip(&results).filter(|(_, result)| result.is_ok()) {
+            if taker.is_discarded {
+                let from = self.arrival.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+                tracing::info!(id = %message, from, to = taker.target.address, "message discarded by a Sieve script");
+            }
             self.delivery.send(self.arrival, taker.target.account, &taker.sent).await?;
             for entry in &taker.seen {
                 if let Err(reply) = self.remember(taker.target.account, entry).await {
@@ -324,6 +344,8 @@ impl Taker {
         Taker {
             target,
             copies: Vec::new(),
+            chosen: None,
+            is_discarded: false,
             sent: Vec::new(),
             seen: Vec::new(),
             failure: None,
@@ -334,7 +356,14 @@ impl Taker {
 
 impl Copy {
     fn of(folder: &str) -> Copy {
-        Copy { folder: folder.to_owned(), create: None, flags: Flags::NONE, keywords: Vec::new(), edited: None }
+        Copy {
+            folder: folder.to_owned(),
+            create: None,
+            is_missing: false,
+            flags: Flags::NONE,
+            keywords: Vec::new(),
+            edited: None,
+        }
     }
 }
 

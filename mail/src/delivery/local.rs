@@ -1,12 +1,13 @@
 //! Delivery into mailboxes of this cluster: one `Deliver` per shard, each mailbox at most once per message id (I7).
 
-use super::{Delivery, listed, unavailable};
+use super::filed::Chosen;
+use super::{Delivery, unavailable};
 use crate::accounts::{Account, propose_for};
+use crate::ids;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::recipients::LocalTarget;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::{Arrival, Decision};
-use crate::{TRACE, ids};
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
 use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
@@ -78,15 +79,15 @@ impl Delivery {
             match self.propose_delivery((shard, operation), command, targets).await? {
                 // A recipient has a script after all. The shard remembers the refusal under this operation id (I8).
                 Applied::Refused(Refusal::Stale) => operation = ids::operation(self.clock.now()),
-                reply => return self.results(shard, message, reply, targets),
+                reply => return self.results(shard, message, reply, targets, &[]).await,
             }
         }
         if let Some(decisions) = self.decide(shard, arrival, targets).await? {
             return self.deliver_sorted((shard, operation), arrival, targets, decisions).await;
         }
         let (body, recipients) = parts();
-        self.deliver_by((shard, operation), message, MailboxCommand::Deliver { message, body, recipients }, targets)
-            .await
+        let command = MailboxCommand::Deliver { message, body, recipients };
+        self.deliver_by((shard, operation), message, command, targets, &[]).await
     }
 
     /// Carries out a command that delivers to these mailboxes; answers for every target in order.
@@ -96,9 +97,10 @@ impl Delivery {
         message: MessageId,
         command: MailboxCommand,
         targets: &[LocalTarget],
+        chosen: &[Chosen],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let reply = self.propose_delivery((shard, operation), command, targets).await?;
-        self.results(shard, message, reply, targets)
+        self.results(shard, message, reply, targets, chosen).await
     }
 
     async fn propose_delivery(
@@ -119,12 +121,13 @@ impl Delivery {
     }
 
     /// Counts and logs what the shard has delivered; answers for every target in order.
-    fn results(
+    async fn results(
         &self,
         shard: GroupId,
         message: MessageId,
         reply: Applied,
         targets: &[LocalTarget],
+        chosen: &[Chosen],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let outcome = match reply {
             Applied::Delivered(outcome) if outcome.len() == targets.len() => outcome,
@@ -132,9 +135,7 @@ impl Delivery {
         };
         let copies = outcome.iter().filter(|delivered| matches!(delivered, Delivered::In { .. })).count();
         self.metrics.deliveries_local.add(copies as u64);
-        let there = targets.iter().zip(&outcome).filter(|(_, one)| matches!(one, Delivered::In { .. }));
-        let to = listed(there.map(|(target, _)| target.address.as_str()));
-        tracing::debug!(target: TRACE, id = %message, shard = shard.0, to, "in the mailbox, on a majority of its replicas");
+        self.trace_filing((shard, message), targets, chosen, &outcome).await;
         Ok(outcome.into_iter().map(result).collect())
     }
 }

@@ -3,6 +3,7 @@
 
 mod delivered_to;
 mod enqueue;
+mod filed;
 mod filtering;
 mod local;
 mod own;

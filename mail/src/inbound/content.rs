@@ -4,6 +4,7 @@ use super::authentication::refusal;
 use super::session::{InboundSession, not_stored};
 use super::spool::Spool;
 use super::{ContentFilter, Findings};
+use crate::TRACE;
 use crate::metrics::Refusal;
 use crate::optional::Step;
 use protocols::authentication::Policy;
@@ -17,9 +18,11 @@ impl<F: ContentFilter> InboundSession<F> {
     pub(super) async fn judge(&mut self, spool: &mut Spool) -> Result<Findings, Reply> {
         self.authenticate(spool).await?;
         let quarantine = self.weigh(spool).await?;
-        let mut findings = self.services.metrics.count(Refusal::Filter, self.filter.end().await)?;
+        let filtered = self.services.metrics.count(Refusal::Filter, self.filter.end().await);
+        let mut findings =
+            filtered.inspect_err(|_| tracing::debug!(target: TRACE, id = %spool.id(), "stopped by a milter"))?;
         if findings.is_junk {
-            spool.deliver_to_junk();
+            spool.deliver_to_junk("a milter marked it as spam");
         }
         findings.quarantine = findings.quarantine.or(quarantine);
         Ok(findings)
@@ -67,7 +70,7 @@ impl<F: ContentFilter> InboundSession<F> {
             return Ok(Some(score.summary()));
         }
         if points >= thresholds.junk {
-            spool.deliver_to_junk();
+            spool.deliver_to_junk(&format!("of its {}", score.summary()));
         }
         Ok(None)
     }

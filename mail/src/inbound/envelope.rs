@@ -19,13 +19,7 @@ impl<F: ContentFilter> InboundSession<F> {
         self.recipients.clear();
         self.targets = 0;
         self.announced_bytes = mail.size;
-        self.check_sender(helo, user, mail).await.inspect_err(|reply| {
-            let from = mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
-            tracing::info!(session = %self.id, peer = %self.peer, from, %reply, "sender refused");
-        })
-    }
-
-    async fn check_sender(&mut self, helo: &str, user: Option<&Account>, mail: &Mail) -> Result<(), Reply> {
+        self.message = None;
         sender_policy::check_sender(&self.services, self.service, user, mail).await?;
         let Some(host) = &mut self.host else { return Ok(()) };
         self.services.metrics.count(Refusal::Host, host.check_sender(helo, &self.services.hostname, mail))
@@ -36,13 +30,6 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// The reply of the first check that refuses it.
     pub async fn check_recipient(&mut self, user: Option<&Account>, recipient: &Recipient) -> Result<(), Reply> {
-        self.add_recipient(user, recipient).await.inspect_err(|reply| {
-            let to = recipient.address.to_string();
-            tracing::info!(session = %self.id, peer = %self.peer, to, %reply, "recipient refused");
-        })
-    }
-
-    async fn add_recipient(&mut self, user: Option<&Account>, recipient: &Recipient) -> Result<(), Reply> {
         let metrics = &self.services.metrics;
         if let Some(host) = &mut self.host {
             metrics.count(Refusal::Host, host.check_recipient(recipient, self.recipients.len()).await)?;

@@ -6,9 +6,10 @@ use super::spool::Spool;
 use super::tarpit::Tarpit;
 use super::{ContentFilter, Inbound, sender_policy};
 use crate::accounts::Account;
-use crate::delivery::{Answers, listed};
+use crate::delivery::Answers;
 use crate::ids::{self, SessionId};
 use crate::recipients::Resolved;
+use crate::trace::RECEIVING;
 use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
 use protocols::smtp::header_peek::HeaderFacts;
@@ -37,7 +38,11 @@ pub struct InboundSession<F> {
     /// What the client announced for the message (RFC 1870).
     pub(super) announced_bytes: Option<u64>,
     tarpit: Tarpit,
-    spool: Option<Spool>,
+    pub(super) spool: Option<Spool>,
+    /// For the log: the transaction's message from DATA on, and its size once it is complete.
+    pub(super) message: Option<MessageId>,
+    pub(super) message_bytes: Option<u64>,
+    pub(super) is_refusal_logged: bool,
     /// Why the message under way is not taken although it is still coming.
     failure: Option<Reply>,
     accepted: u64,
@@ -60,6 +65,9 @@ impl<F: ContentFilter> InboundSession<F> {
             announced_bytes: None,
             tarpit: Tarpit::default(),
             spool: None,
+            message: None,
+            message_bytes: None,
+            is_refusal_logged: false,
             failure: None,
             accepted: 0,
         }
@@ -94,6 +102,8 @@ impl<F: ContentFilter> InboundSession<F> {
         let now = self.services.clock.now();
         let recipients = std::mem::take(&mut self.recipients);
         let (peer, id) = ((self.peer, self.service), ids::operation(now));
+        (self.message, self.message_bytes, self.is_refusal_logged) = (Some(id), None, false);
+        tracing::debug!(target: RECEIVING, %id, "receiving a message");
         self.filter.begin(id.to_string()).await?;
         let begun = Spool::begin(&self.services, id, envelope, recipients, peer, !self.filter.is_empty(), now).await;
         self.spool = Some(begun.map_err(|error| not_stored(&error))?);
@@ -113,14 +123,15 @@ impl<F: ContentFilter> InboundSession<F> {
         self.filter.end_header(header, facts.ended_by_empty_line).await;
     }
 
-    /// Drops the message under way, and returns its id.
-    pub fn abort_message(&mut self) -> Option<MessageId> {
+    /// Drops the message under way.
+    pub fn abort_message(&mut self) {
         self.reset();
-        self.spool.take().map(|spool| spool.id())
+        self.spool = None;
     }
 
     /// The message of `bytes` bytes is complete: checks and delivers it. An accepted message is durable (I1).
     pub async fn end_message(&mut self, bytes: u64) -> Vec<Verdict> {
+        self.message_bytes = Some(bytes);
         let answers = if self.service == Service::Lmtp { Answers::Each } else { Answers::One };
         let Some(mut spool) = self.spool.take() else {
             let reply = self
@@ -131,15 +142,14 @@ impl<F: ContentFilter> InboundSession<F> {
             return vec![Verdict::Refuse(reply); RECIPIENTS_MAX];
         };
         let id = spool.id();
-        let sender = spool.envelope().mail.sender.clone();
+        let helo = spool.envelope().helo.clone();
         let findings = match self.judge(&mut spool).await {
             Ok(findings) if findings.is_discarded => {
-                tracing::info!(%id, session = %self.id, "message discarded by a milter");
+                self.log_dropped(&spool, "message discarded by a milter", None);
                 return vec![accepted(id)];
             }
             Ok(findings) => findings,
             Err(reply) => {
-                tracing::info!(%id, session = %self.id, %reply, "message refused");
                 self.services.metrics.messages_refused.increment();
                 return vec![Verdict::Refuse(reply)];
             }
@@ -153,17 +163,10 @@ impl<F: ContentFilter> InboundSession<F> {
             }
         };
         let results = self.services.delivery.accept(&message, answers).await;
-        let refused = results.iter().find_map(|result| result.as_ref().err());
-        let (session, recipients) = (self.id, message.recipients.len());
-        let from = sender.as_ref().map(ToString::to_string).unwrap_or_default();
-        match refused {
-            None => {
-                let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
-                tracing::info!(%id, %session, from, to, recipients, bytes, "message accepted");
-            }
-            Some(reply) => tracing::info!(%id, %session, from, recipients, bytes, %reply, "message refused"),
-        }
         let is_taken = results.iter().any(Result::is_ok);
+        if is_taken {
+            self.log_accepted(&message, &helo, &results);
+        }
         if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {
             self.services.reports.take(self.services.bodies.clone(), id, message.accepted_at, from, mail.clone());
         }
@@ -188,10 +191,7 @@ impl<F: ContentFilter> InboundSession<F> {
             let header = spool.take_header();
             let unverified = match sender_policy::check_authors(&self.services, user, &header).await {
                 Ok(unverified) => unverified,
-                Err(reply) => {
-                    tracing::info!(id = %spool.id(), session = %self.id, %reply, "message refused");
-                    return self.lose_message(reply);
-                }
+                Err(reply) => return self.lose_message(reply),
             };
             if let Some(from) = &unverified {
                 tracing::warn!(

@@ -5,6 +5,7 @@ use super::Findings;
 use super::Inbound;
 use super::authentication::{Arriving, Authenticator};
 use super::trace_fields::{Header, Top};
+use crate::TRACE;
 use crate::body::{BodyWriter, Head, Pieces};
 use crate::delivery::{Delivery, Message};
 use crate::optional::Step;
@@ -138,7 +139,7 @@ impl Spool {
         let judged = Step::Score.run_async(self.id, by.judge(arriving, now / 1000)).await;
         let Some(results) = judged.flatten() else { return Ok(None) };
         if by.policy(&results) == Policy::Quarantine {
-            self.deliver_to_junk();
+            self.deliver_to_junk("it failed DMARC and the policy is quarantine");
         }
         Ok(Some(self.results.insert(results)))
     }
@@ -155,7 +156,9 @@ impl Spool {
 
     /// The message is suspicious. An alias with members here does not forward it to its outside members: that would cost this
     /// host its reputation. One without members here does, as no mailbox would keep the message; so does any for a user's mail.
-    pub fn deliver_to_junk(&mut self) {
+    /// `reason` follows "because" in the trace.
+    pub fn deliver_to_junk(&mut self, reason: &str) {
+        tracing::debug!(target: TRACE, id = %self.id, reason, "classified as junk");
         for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
             if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
                 tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to external recipients");

@@ -21,6 +21,17 @@ pub enum Verdict {
 }
 
 impl Verdict {
+    /// Its name in the log.
+    pub fn name(self) -> &'static str {
+        match self {
+            Verdict::Delivered => "Delivered",
+            Verdict::Relayed { .. } => "Relayed",
+            Verdict::Refused => "Refused",
+            Verdict::Later => "Later",
+            Verdict::Soon => "Soon",
+        }
+    }
+
     /// Whether the recipient is tried again.
     pub fn is_deferred(self) -> bool {
         matches!(self, Verdict::Later | Verdict::Soon)

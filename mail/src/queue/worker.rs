@@ -331,9 +331,10 @@ fn local_result(recipient: u32, outcome: Result<(), Reply>) -> RecipientResult {
 pub(super) fn log(job: &Job, results: &[RecipientResult]) {
     for result in results {
         let to = job.row.recipients.get(result.recipient as usize).map_or("", |to| to.address.as_str());
-        let (message, verdict, reply) = (job.message, result.verdict, &result.reply);
+        let (message, verdict, reply) = (job.message, result.verdict.name(), &result.reply);
         let host = result.host.as_deref().unwrap_or("");
         let tls = result.protection.map_or("", Protection::name);
-        tracing::info!(id = %message, to, ?verdict, host, tls, %reply, attempt = job.row.attempts + 1, "delivery attempt");
+        let (from, attempt) = (&job.row.sender, job.row.attempts + 1);
+        tracing::info!(id = %message, from, to, %verdict, host, tls, %reply, attempt, "delivery attempt");
     }
 }

@@ -99,6 +99,8 @@ pub struct Copy {
     pub folder: String,
     /// The command for which the folder is made first.
     pub create: Option<Origin>,
+    /// The folder neither exists nor is created, so the copy goes to the inbox.
+    pub is_missing: bool,
     /// System flags.
     pub flags: Flags,
     /// Keywords.
@@ -321,8 +323,9 @@ fn copy(owner: &Owner<'_>, store: Store) -> Result<Copy, ReadError> {
         }
     }
     let create = found.is_none() && store.mailbox.create;
+    let is_missing = found.is_none() && !create;
     let folder = if create { owner.new_folder(&store.mailbox.name)? } else { found.unwrap_or(store.mailbox.name) };
-    Ok(Copy { folder, create: create.then_some(store.origin), flags, keywords, edited: store.edited })
+    Ok(Copy { folder, create: create.then_some(store.origin), is_missing, flags, keywords, edited: store.edited })
 }
 
 /// The reply that refuses the message (RFC 5429 section 2.1), as one line of ASCII. From the queue the sender gets it in a report.

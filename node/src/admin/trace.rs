@@ -4,10 +4,11 @@ use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, TraceItem, TraceReport};
 use crate::observe::trace::way;
 use chrono::{DateTime, SecondsFormat};
+use mail::trace::sentence;
 use serde_json::{Map, Value};
 
 pub(super) async fn show(admin: &NodeAdmin, about: &str) -> Result<AdminReply, AdminError> {
-    let way = way(&admin.services.cluster, &admin.services.config, about.trim())
+    let way = way(&admin.services.cluster, &admin.services.config, about.trim().trim_matches(['<', '>']))
         .await
         .map_err(|error| AdminError::Unavailable(error.to_string()))?;
     let missing = way.missing.into_iter().map(|(node, reason)| format!("{node}: {reason}"));
@@ -25,5 +26,6 @@ fn item(node: String, mut event: Map<String, Value>) -> TraceItem {
     let (id, said) = (text("id"), text("message"));
     let text = |value: Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let details = event.into_iter().map(|(name, value)| (name, text(value))).filter(|(_, value)| !value.is_empty());
-    TraceItem { at, node, id, event: said, details: details.collect() }
+    let details = details.collect();
+    TraceItem { at, node, id, text: sentence(&said, &details), event: said, details }
 }

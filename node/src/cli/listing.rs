@@ -8,6 +8,7 @@ use crate::admin::{
 };
 use crate::terminal::printable::{printable, printable_json};
 use crate::terminal::table;
+use mail::trace::sentence;
 use serde::Serialize;
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -111,13 +112,17 @@ pub fn trace(report: &TraceReport, how: Listing) -> Result<Exit, Failure> {
     }
     let mut text = String::new();
     let mut id = "";
-    for item in &report.events {
+    // Each message's events stay together; ids begin with the time.
+    let mut events = Vec::from_iter(&report.events);
+    events.sort_by_key(|item| item.id.get(..31));
+    for item in events {
         if item.id != id {
             id = &item.id;
             let _ = writeln!(text, "{}", printable(id));
         }
-        let details: Vec<_> = item.details.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        let line = format!("{}  {}  {}  {}", item.at, item.node, item.event, details.join(" "));
+        // Until its restart after an upgrade, the node may be one that sends no text.
+        let said = if item.text.is_empty() { &sentence(&item.event, &item.details) } else { &item.text };
+        let line = format!("{}  {}  {said}", item.at, item.node);
         let _ = writeln!(text, "  {}", printable(line.trim_end()));
     }
     print_raw(if text.is_empty() { "no matching events found\n" } else { &text })

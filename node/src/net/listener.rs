@@ -222,6 +222,7 @@ async fn accept_loop(listener: ActorRef<ListenerMessage>, start: ListenerStart) 
                     Refused::Closed => tracing::debug!(listener = start.spec.name, %peer, "sent elsewhere"),
                     _ => refusals.log(start.spec.name, peer, reason),
                 }
+                start.spec.protocol.turned_away(peer.ip(), reason);
                 turn_away(&stream, start.spec.security, &*start.spec.protocol, reason);
             }
         }

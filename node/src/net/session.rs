@@ -1,12 +1,12 @@
 //! What a protocol driver is given and what it gives back: the seam between sockets and protocols.
 
-use super::{Connection, Permit, Pool, TlsInfo, Traffic};
+use super::{Connection, Permit, Pool, Refused, TlsInfo, Traffic};
 use futures::future::BoxFuture;
 use mail::ids::SessionId;
 use protocols::sasl::Revocation;
 use std::fmt;
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -30,6 +30,9 @@ pub trait Protocol: Send + Sync + 'static {
     fn closed_line(&self) -> &'static str {
         self.busy_line()
     }
+
+    /// Called for each connection that gets no session. Must not block.
+    fn turned_away(&self, _peer: IpAddr, _reason: Refused) {}
 
     /// Talks to one client until the end of the session. Runs in an actor of its own; a panic ends this session only.
     /// Under implicit TLS the handshake is already done. Must end soon after `session.stop` is cancelled, having told

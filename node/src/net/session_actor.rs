@@ -122,6 +122,7 @@ impl SessionStart {
                 ended.peer = source;
                 if let Err(reason) = context.permit.count(source.ip()) {
                     ended.is_quiet = true;
+                    protocol.turned_away(source.ip(), reason);
                     turn_away(&stream, security, &*protocol, reason);
                     return Err(SessionEnd::Refused("too many sessions from this address"));
                 }

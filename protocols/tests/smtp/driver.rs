@@ -6,7 +6,7 @@
 use protocols::address::Address;
 use protocols::sasl::{Password, ScramKeys};
 use protocols::smtp::server::{
-    AuthMaterial, Config, Denial, Event, Fact, PasswordVerdict, ScramVerdict, Server, Service, Tls, Verdict,
+    AuthMaterial, Config, Denial, Event, Fact, PasswordVerdict, Refusal, ScramVerdict, Server, Service, Tls, Verdict,
 };
 use protocols::smtp::{EnhancedCode, Envelope, Reply, TlsInfo};
 
@@ -16,8 +16,10 @@ pub struct Driver {
     pub server: Server,
     /// Every byte that was written.
     pub written: Vec<u8>,
-    /// Every event but writes and chunks, as text; the content of a message appears with its end.
+    /// Every event but writes, chunks and refusals, as text; the content of a message appears with its end.
     pub log: Vec<String>,
+    /// What the machine reported as refused.
+    pub refusals: Vec<Refusal>,
     /// Complete messages.
     pub messages: Vec<Vec<u8>>,
     /// The last envelope.
@@ -53,6 +55,7 @@ impl Driver {
             server: Server::new(config),
             written: Vec::new(),
             log: Vec::new(),
+            refusals: Vec::new(),
             messages: Vec::new(),
             envelope: None,
             message: Vec::new(),
@@ -135,7 +138,11 @@ impl Driver {
                 self.server.answer_mail(decide_sender(mail.sender.as_ref())).unwrap();
             }
             Event::CheckRecipient(recipient) => {
-                self.server.answer_recipient(decide_recipient(&recipient.address)).unwrap();
+                let verdict = decide_recipient(&recipient.address);
+                if let Verdict::Refuse(reply) = &verdict {
+                    self.log.push(format!("recipient refused {}", reply.code()));
+                }
+                self.server.answer_recipient(verdict).unwrap();
             }
             Event::DataStart(envelope) => self.start(*envelope),
             Event::DataChunk(bytes) => {
@@ -152,6 +159,7 @@ impl Driver {
                 self.message.clear();
                 self.log.push(format!("abort {reason:?}"));
             }
+            Event::Fact(Fact::Refused(refusal)) => self.refusals.push(*refusal),
             Event::Fact(fact) => self.log.push(describe(&fact)),
             Event::Close(reason) => {
                 self.closed = true;
@@ -223,6 +231,6 @@ fn describe(fact: &Fact) -> String {
         Fact::Denied { username, denial: Denial::Disabled } => format!("account disabled {username}"),
         Fact::Denied { username, denial: Denial::AppPassword } => format!("app password needed {username}"),
         Fact::PlaintextDiscarded { .. } => "plaintext discarded".into(),
-        Fact::RecipientRefused { reply } => format!("recipient refused {}", reply.code()),
+        Fact::Refused(_) => unreachable!("refusals have their own list"),
     }
 }

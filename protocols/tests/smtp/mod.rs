@@ -6,4 +6,5 @@ mod client_driver;
 mod corpus;
 mod driver;
 mod properties;
+mod refusals;
 mod transcripts;

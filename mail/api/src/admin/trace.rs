@@ -23,6 +23,9 @@ pub struct TraceItem {
     pub id: String,
     /// What happened, in the words of the log.
     pub event: String,
+    /// The event and its details as a sentence. The wording may change.
+    #[serde(default)]
+    pub text: String,
     /// What else is known.
     pub details: BTreeMap<String, String>,
 }

@@ -1,17 +1,21 @@
-//! Takes the events that name a message from the log and hands them to the thread that writes them.
+//! Takes the events that name a message from the log and hands them to the threads that write them.
 
-use crate::limits::TRACE_EVENTS_WAITING_MAX;
+use super::now_ms;
+use super::refusals::Refusals;
+use crate::limits::{TRACE_EVENTS_WAITING_MAX, TRACE_UNDECIDED_MAX};
 use crate::observe::journal::Journal;
 use crate::observe::log_batching::Gathering;
 use mail::TRACE;
+use mail::trace::{ACCEPTED, RECEIVING, REFUSED};
 use model::OperationId;
+use parking_lot::Mutex;
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::io;
 use std::iter;
 use std::sync::OnceLock;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::time::{SystemTime, UNIX_EPOCH};
 use tracing::field::{Field, Visit};
 use tracing::level_filters::LevelFilter;
 use tracing::{Event, Subscriber};
@@ -20,23 +24,69 @@ use tracing_subscriber::layer::{Context, Layer};
 use tracing_subscriber::registry::LookupSpan;
 
 /// Where events go; a process has one log and one node.
-static RECORDED: OnceLock<SyncSender<String>> = OnceLock::new();
+static RECORDED: OnceLock<Stores> = OnceLock::new();
 
 /// The field that names a message.
 const ID: &str = "id";
 
-/// A layer of the log that records what happens to messages, whatever the log itself shows.
-pub fn layer<S: Subscriber + for<'a> LookupSpan<'a>>() -> impl Layer<S> {
-    let wanted = [(TRACE, LevelFilter::DEBUG), ("mail", LevelFilter::INFO), ("node", LevelFilter::INFO)];
-    Recorder.with_filter(Targets::new().with_targets(wanted))
+struct Stores {
+    journal: SyncSender<String>,
+    refusals: Refusals,
+    /// The events of messages that are neither accepted nor refused yet, the oldest message first.
+    undecided: Mutex<BTreeMap<OperationId, Vec<String>>>,
 }
 
-/// Events are written into `journal` from now on, by a thread of their own. Only the first call counts.
-pub fn record_into(journal: Journal) -> io::Result<()> {
+impl Stores {
+    fn begin(&self, id: OperationId) {
+        let mut undecided = self.undecided.lock();
+        undecided.insert(id, Vec::new());
+        if undecided.len() > TRACE_UNDECIDED_MAX
+            && let Some((_, events)) = undecided.pop_first()
+        {
+            self.write(events);
+        }
+    }
+
+    fn add(&self, target: &str, id: OperationId, mut fields: Map<String, Value>) {
+        let refused_peer =
+            fields.get("peer").filter(|_| target == REFUSED).and_then(|peer| peer.as_str()?.parse().ok());
+        fields.insert("at".to_owned(), now_ms().into());
+        let event = Value::Object(fields).to_string();
+        let mut events = {
+            let mut undecided = self.undecided.lock();
+            match undecided.get_mut(&id) {
+                Some(events) if target != ACCEPTED && target != REFUSED => return events.push(event),
+                _ => undecided.remove(&id).unwrap_or_default(),
+            }
+        };
+        events.push(event);
+        match refused_peer {
+            Some(peer) => self.refusals.add(peer, &events),
+            None => self.write(events),
+        }
+    }
+
+    fn write(&self, events: Vec<String>) {
+        for event in events {
+            // When the disk is far behind, the trace has a gap and the mail goes on.
+            let _ = self.journal.try_send(event);
+        }
+    }
+}
+
+/// A layer of the log that records what happens to messages, whatever the log itself shows.
+pub fn layer<S: Subscriber + for<'a> LookupSpan<'a>>() -> impl Layer<S> {
+    let unlogged = [TRACE, RECEIVING, REFUSED].map(|target| (target, LevelFilter::DEBUG));
+    let logged = ["mail", "node"].map(|target| (target, LevelFilter::INFO));
+    Recorder.with_filter(Targets::new().with_targets(unlogged).with_targets(logged))
+}
+
+/// Events are written into `journal` or `refusals` from now on. Only the first call counts.
+pub fn record_into(journal: Journal, refusals: Refusals) -> io::Result<()> {
     let (sender, lines) = sync_channel(TRACE_EVENTS_WAITING_MAX);
     std::thread::Builder::new().name("trace".to_owned()).spawn(move || write(journal, &lines))?;
     // A second node in a process is a test's.
-    let _ = RECORDED.set(sender);
+    let _ = RECORDED.set(Stores { journal: sender, refusals, undecided: Mutex::default() });
     Ok(())
 }
 
@@ -68,13 +118,10 @@ impl<S: Subscriber> Layer<S> for Recorder {
         let mut fields = Fields(Map::new());
         event.record(&mut fields);
         // Other things have ids too.
-        let names_message =
-            fields.0.get(ID).and_then(Value::as_str).is_some_and(|id| OperationId::from_hex(id).is_some());
-        if names_message {
-            let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
-            fields.0.insert("at".to_owned(), u64::try_from(now).unwrap_or_default().into());
-            // When the disk is far behind, the trace has a gap and the mail goes on.
-            let _ = recorded.try_send(Value::Object(fields.0).to_string());
+        let Some(id) = fields.0.get(ID).and_then(Value::as_str).and_then(OperationId::from_hex) else { return };
+        match event.metadata().target() {
+            RECEIVING => recorded.begin(id),
+            target => recorded.add(target, id, fields.0),
         }
     }
 }

@@ -3,6 +3,8 @@
 
 mod layer;
 mod question;
+mod refusals;
+mod subject;
 
 pub use layer::layer;
 pub use question::way;
@@ -14,6 +16,7 @@ use mail::peer_messages::Query;
 use model::codec;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The folder in the data directory. It may be deleted at any time.
 const FOLDER: &str = "trace";
@@ -25,7 +28,7 @@ const BOUNDS: Bounds = Bounds { bytes: TRACE_BYTES_MAX, segment_bytes: TRACE_SEG
 /// # Errors
 /// When the folder cannot be made, or there is no thread for it.
 pub fn start(data: &Path) -> io::Result<()> {
-    layer::record_into(Journal::open(&folder(data), BOUNDS)?)
+    layer::record_into(Journal::open(&folder(data), BOUNDS)?, refusals::Refusals::start(folder(data))?)
 }
 
 /// Answers a question of another node from what is recorded in this data directory.
@@ -41,4 +44,8 @@ pub async fn answer(data: PathBuf, question: Bytes) -> Result<Bytes, String> {
 
 fn folder(data: &Path) -> PathBuf {
     data.join(FOLDER)
+}
+
+fn now_ms() -> u64 {
+    u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or_default()
 }

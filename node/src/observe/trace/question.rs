@@ -1,8 +1,10 @@
-//! The way of a message, or of the latest messages of an address, gathered from all nodes.
+//! The way of a message, or of the latest messages and refusals of an address or host, gathered from all nodes.
 
 use super::folder;
+use super::refusals::{self, Record, fair_share, records};
+use super::subject::Subject;
 use crate::config::Config;
-use crate::limits::{TRACE_ANSWER_BYTES_MAX, TRACED_MESSAGES_MAX};
+use crate::limits::{TRACE_ANSWER_BYTES_MAX, TRACED_MESSAGES_MAX, TRACED_REFUSALS_MAX};
 use crate::observe::journal::lines;
 use cluster::Cluster;
 use futures::future::join;
@@ -14,13 +16,15 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
-/// What a node is asked.
+/// What a node is asked. Variants are only added at the end.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Question {
     /// The ids of the latest messages from or to an address.
     Messages(String),
     /// All events of messages with these ids, as JSON objects.
     Events(Vec<String>),
+    /// The events of the latest refusals of an address or host. Nodes up to release 0.4.0 answer with an error.
+    Refusals(String),
 }
 
 /// What all nodes know.
@@ -31,13 +35,20 @@ pub struct Way {
     pub missing: Vec<(String, String)>,
 }
 
-/// The way of the messages that `text` names: an id, or an address.
+/// The way of the messages that `text` names: an id, or a [`Subject`].
 pub async fn way(cluster: &Cluster, config: &Config, text: &str) -> io::Result<Way> {
+    let mut way = Way { events: Vec::new(), missing: Vec::new() };
     let ids = if OperationId::from_hex(text).is_some() {
         vec![text.to_ascii_lowercase()]
     } else {
         let mut found: Vec<String> = Vec::new();
-        for (_, answer) in ask(cluster, config, Question::Messages(text.to_owned())).await? {
+        let [messages, refused] =
+            [Question::Messages, Question::Refusals].map(|question| ask(cluster, config, question(text.to_owned())));
+        let (messages, refused) = join(messages, refused).await;
+        for (node, answer) in refused? {
+            way.events.extend(answer.iter().flatten().filter_map(|line| Some((node.clone(), parse(line)?))));
+        }
+        for (_, answer) in messages? {
             found.extend(answer.unwrap_or_default());
         }
         // Ids begin with the time.
@@ -45,7 +56,8 @@ pub async fn way(cluster: &Cluster, config: &Config, text: &str) -> io::Result<W
         found.dedup();
         found.split_off(found.len().saturating_sub(TRACED_MESSAGES_MAX))
     };
-    let mut way = Way { events: Vec::new(), missing: Vec::new() };
+    // A message that was refused for only some recipients is in both answers.
+    way.events.retain(|(_, event)| id(event).is_none_or(|id| !ids.contains(&id)));
     for (node, answer) in ask(cluster, config, Question::Events(ids)).await? {
         match answer {
             Ok(lines) => way.events.extend(lines.iter().filter_map(|line| Some((node.clone(), parse(line)?)))),
@@ -78,12 +90,12 @@ async fn ask(cluster: &Cluster, config: &Config, question: Question) -> io::Resu
 /// As the system says.
 pub fn answer(folder: &Path, question: &Question) -> io::Result<Vec<String>> {
     match question {
-        Question::Messages(address) => {
-            let address = address.to_lowercase();
+        Question::Messages(text) => {
+            let subject = Subject::new(text);
             let mut ids = BTreeSet::new();
             lines(folder, |line| {
-                if line.to_lowercase().contains(&address) {
-                    ids.extend(parse(&line).filter(|event| names(event, &address)).and_then(|event| id(&event)));
+                if subject.is_in(&line) {
+                    ids.extend(parse(&line).and_then(|event| id(&event)));
                 }
                 if ids.len() > TRACED_MESSAGES_MAX {
                     ids.pop_first();
@@ -103,7 +115,16 @@ pub fn answer(folder: &Path, question: &Question) -> io::Result<Vec<String>> {
                 }
                 bytes < TRACE_ANSWER_BYTES_MAX
             })?;
+            let file = refusals::read(folder)?;
+            let refused =
+                records(&file).flat_map(Record::events).filter(|event| ids.iter().any(|id| event.contains(id)));
+            found.extend(fitting(refused, bytes));
             Ok(found)
+        }
+        Question::Refusals(text) => {
+            let (subject, file) = (Subject::new(text), refusals::read(folder)?);
+            let found = records(&file).filter(|record| record.events().any(|event| subject.is_in(event)));
+            Ok(fitting(fair_share(found, TRACED_REFUSALS_MAX, |_| 1).into_iter().flat_map(Record::events), 0))
         }
     }
 }
@@ -117,10 +138,13 @@ fn id(event: &Map<String, Value>) -> Option<String> {
     event.get("id")?.as_str().map(str::to_owned)
 }
 
-/// Whether the address is a word of a field.
-fn names(event: &Map<String, Value>, address: &str) -> bool {
-    let texts = event.values().filter_map(Value::as_str);
-    texts.flat_map(str::split_whitespace).any(|word| word.to_lowercase() == address)
+/// The events that fit into an answer that has `bytes` already.
+fn fitting<'a>(events: impl Iterator<Item = &'a str>, mut bytes: usize) -> Vec<String> {
+    let fits = |event: &&str| {
+        bytes += event.len();
+        bytes < TRACE_ANSWER_BYTES_MAX
+    };
+    events.take_while(fits).map(str::to_owned).collect()
 }
 
 #[cfg(test)]

@@ -5,13 +5,16 @@ mod pace;
 mod session;
 
 use crate::config::FilterAddress;
-use crate::net::{Connection, Pool, Protocol, SessionContext, SessionSummary};
+use crate::net::{Connection, Pool, Protocol, Refused, SessionContext, SessionSummary};
 use crate::tls::Tls;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
+use mail::ids;
 use mail::inbound::Inbound;
 use mail::live::Live;
+use mail::trace::REFUSED;
 use protocols::smtp::server::Service;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// What SMTP sessions share. It is built again when the settings change; a session keeps the one that it began with.
@@ -72,6 +75,20 @@ impl Protocol for Smtp {
 
     fn busy_line(&self) -> &'static str {
         "421 4.3.2 Too many connections, try again later\r\n"
+    }
+
+    /// Only for the trace: the listener logs a summary, because these come in floods.
+    fn turned_away(&self, peer: IpAddr, reason: Refused) {
+        let reason = match reason {
+            Refused::Full => "the node has too many connections",
+            Refused::TooManyFromAddress => "too many connections from this address",
+            Refused::TooManyFromNetwork => "too many connections from this network",
+            Refused::TooOftenFromAddress => "this address connects too often",
+            Refused::TooManyOfAccount => "too many connections of this account",
+            Refused::Closed => "the node is out of service",
+        };
+        let id = ids::operation(self.shared.get().inbound.clock.now());
+        tracing::debug!(target: REFUSED, %id, service = self.name(), %peer, reason, "connection refused");
     }
 
     fn serve(&self, connection: Connection, context: SessionContext) -> BoxFuture<'static, SessionSummary> {

@@ -187,10 +187,8 @@ impl Session {
             Event::DataEnd { bytes } => self.end_message(bytes).await,
             Event::DataAbort(reason) => {
                 self.end_data();
-                if let Some(message) = self.inbound.abort_message() {
-                    let session = self.context.id;
-                    tracing::info!(id = %message, %session, ?reason, "message aborted");
-                }
+                self.inbound.log_abort(reason);
+                self.inbound.abort_message();
                 Ok(())
             }
             Event::Fact(Fact::Authenticated { username }) => match self.logged_in(&username).await {
@@ -311,7 +309,7 @@ impl Session {
         answered
     }
 
-    fn note(&self, fact: &Fact) {
+    fn note(&mut self, fact: &Fact) {
         let session = self.context.id;
         match fact {
             // Each has a step of its own.
@@ -319,7 +317,7 @@ impl Session {
             Fact::PlaintextDiscarded { bytes } => {
                 tracing::warn!(%session, peer = %self.context.peer, bytes, "discarded plaintext sent after STARTTLS");
             }
-            Fact::RecipientRefused { reply } => tracing::debug!(%session, %reply, "recipient refused"),
+            Fact::Refused(refusal) => self.inbound.log_refusal(self.machine.helo(), self.user.as_ref(), refusal),
         }
     }
 

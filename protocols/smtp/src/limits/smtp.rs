@@ -96,3 +96,5 @@ pub const CLIENT_DATA_BLOCK_TIMEOUT: Duration = Duration::from_secs(3 * 60);
 pub const CLIENT_DATA_END_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// How long a client waits for the reply to QUIT: nothing depends on it.
 pub const CLIENT_QUIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// Bytes of a MAIL or RCPT line that are searched for the path of a refusal: the verb and the longest valid path.
+pub const REFUSED_PATH_BYTES_MAX: usize = 320;

@@ -3,7 +3,7 @@
 use super::{CLOSE_TIMEOUT, Session};
 use crate::net::{SessionEnd, SessionSummary};
 use mail::metrics::{Counter, Refusal};
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols::smtp::{EnhancedCode, Reply, server};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::timeout;
 
@@ -30,6 +30,7 @@ impl Session {
         let reply = Reply::new(554, EnhancedCode::new(5, 5, 1), "Protocol error: command sent before the greeting");
         let mut line = Vec::new();
         reply.encode(&mut line);
+        self.inbound.log_refusal(None, None, &server::Refusal::of_connection(reply));
         // The session ends whether or not the client hears why.
         let _ = self.write(&line).await;
         let _ = timeout(CLOSE_TIMEOUT, self.connection.shutdown()).await;

@@ -4,7 +4,7 @@ use super::super::command::{self, Command, CommandError, Hello, RecipientArgumen
 use super::super::envelope::{Body, Envelope, Mail, Recipient};
 use super::super::reply::{EnhancedCode, Reply};
 use super::content::Content;
-use super::event::{Abort, CloseReason, Event, Fact, Verdict};
+use super::event::{Abort, CloseReason, Event, Verdict};
 use super::{ChunkSize, Mode, Server, Service, Step, Tls, Transaction, Waiting};
 use crate::limits::smtp::{
     AUTH_LINE_BYTES_MAX, COMMAND_LINE_BYTES_MAX, DISCARD_BYTES_MAX, RECIPIENTS_MAX, SKIPPED_LINE_BYTES_MAX,
@@ -35,6 +35,9 @@ impl Server {
             let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), "This is not an HTTP server, closing connection");
             self.close_with(&reply, CloseReason::Http);
             return Step::Again;
+        }
+        if line != Line::Partial {
+            self.refusals.command(self.input.pending(), self.in_transaction());
         }
         match line {
             Line::Partial => {
@@ -190,7 +193,7 @@ impl Server {
         if self.session.helo.is_none() {
             return self.out_of_sequence("Send HELO, EHLO or LHLO first");
         }
-        if !matches!(self.transaction, Transaction::None) {
+        if self.in_transaction() {
             return self.out_of_sequence("A mail transaction is already in progress");
         }
         if self.config.service == Service::Submission && self.session.authenticated.is_none() {
@@ -273,7 +276,6 @@ impl Server {
     pub(super) fn recipient_decided(&mut self, recipient: Recipient, verdict: Verdict) {
         let text = match verdict {
             Verdict::Refuse(reply) => {
-                self.fact(Fact::RecipientRefused { reply: reply.clone() });
                 let permanent = reply.is_permanent();
                 self.refuse(reply);
                 if permanent {

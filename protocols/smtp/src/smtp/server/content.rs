@@ -125,7 +125,7 @@ impl Content {
     }
 
     /// What the whole message, or a chunk of it, is to be refused with.
-    fn refusal(&self) -> Option<Reply> {
+    pub(super) fn refusal(&self) -> Option<Reply> {
         self.refusal.clone().or_else(|| self.fault().map(fault_reply))
     }
 
@@ -266,6 +266,9 @@ impl Server {
 
     fn content_complete(&mut self, mut content: Content) {
         content.finish(&mut self.events);
+        if self.config.service == Service::Lmtp {
+            self.refusals.expect_reply_per_recipient();
+        }
         match content.refusal() {
             Some(reply) => self.refuse_content(reply, content.recipients),
             None => {

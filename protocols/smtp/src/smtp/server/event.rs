@@ -3,6 +3,7 @@
 use super::super::envelope::{Envelope, Mail, Recipient};
 use super::super::header_peek::HeaderFacts;
 use super::super::reply::Reply;
+use super::refusal::Refusal;
 use bytes::Bytes;
 use protocols_base::sasl::{Denial, Failure, Mechanism, Password};
 use std::borrow::Cow;
@@ -123,11 +124,8 @@ pub enum Fact {
         /// How many.
         bytes: usize,
     },
-    /// A recipient was refused.
-    RecipientRefused {
-        /// What the client was told.
-        reply: Reply,
-    },
+    /// Mail was refused, by the machine or by the driver.
+    Refused(Box<Refusal>),
 }
 
 /// The driver's decision on a sender, a recipient or a message.

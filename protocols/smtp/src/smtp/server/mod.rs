@@ -10,10 +10,12 @@ mod commands;
 mod config;
 mod content;
 mod event;
+mod refusal;
 
 pub use config::{AuthMaterial, Config, Service, Tls};
 pub use event::{Abort, CloseReason, Event, Fact, NotAwaited, Verdict};
 pub use protocols_base::sasl::{Denial, PasswordVerdict, ScramVerdict};
+pub use refusal::{Refusal, Stage};
 
 use super::envelope::{Envelope, Mail, Recipient, TlsInfo, Transport};
 use super::reply::{EnhancedCode, Reply};
@@ -37,6 +39,7 @@ pub struct Server {
     session: Session,
     transaction: Transaction,
     stopping: bool,
+    refusals: refusal::Tracker,
 }
 
 /// What outlives a transaction.
@@ -129,6 +132,7 @@ impl Server {
             session: Session::default(),
             transaction: Transaction::None,
             stopping: false,
+            refusals: refusal::Tracker::default(),
         };
         server.reply(&greeting);
         server
@@ -333,7 +337,18 @@ impl Server {
     }
 
     fn reply(&mut self, reply: &Reply) {
+        self.report_refusal(reply);
         reply.encode(&mut self.output);
+    }
+
+    fn report_refusal(&mut self, reply: &Reply) {
+        if let Some(refusal) = self.refusals.reply(reply, self.in_transaction()) {
+            self.fact(Fact::Refused(Box::new(refusal)));
+        }
+    }
+
+    fn in_transaction(&self) -> bool {
+        !matches!(self.transaction, Transaction::None)
     }
 
     /// Sends a refusal of the driver; a 421 ends the session (RFC 5321 section 3.8).
@@ -393,6 +408,10 @@ impl Server {
             _ => None,
         };
         if let Some(content) = content {
+            // The client has left before the reply.
+            if let Some(reply) = content.refusal() {
+                self.report_refusal(&reply);
+            }
             content.give_up(Abort::SessionEnd, &mut self.events);
         }
         if !self.output.is_empty() {

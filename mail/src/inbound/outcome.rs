@@ -1,0 +1,75 @@
+//! The one log line for each outcome of incoming mail: accepted, refused, discarded or aborted.
+
+use super::InboundSession;
+use super::spool::Spool;
+use crate::accounts::Account;
+use crate::delivery::{Message, listed};
+use crate::trace::{ACCEPTED, REFUSED};
+use crate::{TRACE, ids};
+use protocols::smtp::server::{Abort, Refusal, Service, Stage};
+use protocols::smtp::{Mail, Reply};
+
+impl<F> InboundSession<F> {
+    /// Logs a refusal that the protocol machine reports. Before DATA there is no message, so it gets an id of its own.
+    pub fn log_refusal(&mut self, helo: Option<&str>, user: Option<&Account>, refusal: &Refusal) {
+        let Refusal { stage, sender: from, recipients, reply } = refusal;
+        let message = self.message.filter(|_| *stage == Stage::Message);
+        self.is_refusal_logged |= message.is_some();
+        let id = message.unwrap_or_else(|| ids::operation(self.services.clock.now()));
+        let what = match stage {
+            Stage::Connection => "connection",
+            Stage::Sender => "sender",
+            Stage::Recipient => "recipient",
+            Stage::Message => "message",
+        };
+        let service = match self.service {
+            Service::Mx => "smtp",
+            Service::Submission => "submission",
+            Service::Lmtp => "lmtp",
+        };
+        let (session, peer, account) = (self.id, self.peer, user.map(|user| &user.address));
+        let to = listed(recipients.iter());
+        let (recipients, bytes) = (message.map(|_| recipients.len()), message.and(self.message_bytes));
+        tracing::info!(
+            target: REFUSED,
+            %id, %session, service, %peer, helo, account, from, to, recipients, bytes, %reply,
+            "{what} refused"
+        );
+    }
+
+    /// Logs that the client gave up the message under way. Other aborts are followed by a refusal.
+    pub fn log_abort(&self, abort: Abort) {
+        let reason = match abort {
+            Abort::Reset => "the client reset the transaction",
+            Abort::SessionEnd => "the connection ended before the message was complete",
+            _ => return,
+        };
+        if let Some(spool) = self.spool.as_ref().filter(|_| !self.is_refusal_logged) {
+            self.log_dropped(spool, "message aborted", Some(reason));
+        }
+    }
+
+    /// Logs a message that is dropped without a negative reply.
+    pub(super) fn log_dropped(&self, spool: &Spool, event: &str, reason: Option<&str>) {
+        let (id, session, peer, envelope) = (spool.id(), self.id, self.peer, spool.envelope());
+        let (helo, from) = (&envelope.helo, sender(&envelope.mail));
+        let to = listed(envelope.recipients.iter().map(|to| to.address.to_string()));
+        tracing::info!(target: REFUSED, %id, %session, %peer, helo, from, to, reason, "{event}");
+    }
+
+    /// `results` has one entry for all recipients, or one for each.
+    pub(super) fn log_accepted(&self, message: &Message, helo: &str, results: &[Result<(), Reply>]) {
+        let (id, session, peer, from) = (message.id, self.id, self.peer, sender(&message.mail));
+        let taken = message.recipients.iter().zip(results.iter().cycle()).filter(|(_, result)| result.is_ok());
+        let (recipients, bytes) = (taken.clone().count(), self.message_bytes);
+        let to = listed(taken.map(|(to, _)| to.recipient.address.to_string()));
+        tracing::info!(target: ACCEPTED, %id, %session, from, to, recipients, bytes, %peer, helo, "message accepted");
+        if let Some(reason) = &message.quarantine {
+            tracing::debug!(target: TRACE, %id, reason, "held in quarantine");
+        }
+    }
+}
+
+fn sender(mail: &Mail) -> String {
+    mail.sender.as_ref().map(ToString::to_string).unwrap_or_default()
+}
