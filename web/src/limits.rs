@@ -109,6 +109,8 @@ pub const UNREAD_PATIENCE: Duration = Duration::from_secs(1);
 
 // The owner's account.
 
+/// Bytes of an autodiscover request, which needs no login. Outlook sends about 400.
+pub const AUTODISCOVER_REQUEST_BYTES_MAX: usize = 16 * 1024;
 /// Bytes of a request that changes a password and the like.
 pub const ACCOUNT_REQUEST_BYTES_MAX: usize = 4_096;
 /// Bytes of what pages store for their owner.

@@ -1,6 +1,6 @@
 //! The router of the HTTPS port: joins the endpoints and adds the headers and limits that hold for all of them.
 
-use crate::auth::{account, login};
+use crate::auth::{account, login, password_link};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::request_drain::read_rest;
 use crate::site::{discovery, page};
@@ -11,6 +11,7 @@ use axum::response::Response;
 use axum::routing::get;
 use axum::{Router, middleware};
 use mail_api::mail::{Discovery, MailService, RemoteContent};
+use mail_api::password_link::PasswordLinks;
 use std::sync::Arc;
 
 /// What answers the requests of the HTTPS port.
@@ -18,20 +19,23 @@ use std::sync::Arc;
 pub struct MailServices {
     /// Logins and JMAP.
     pub mail: Arc<dyn MailService>,
-    /// Autoconfig and the MTA-STS policy.
+    /// Settings for mail programs, and the MTA-STS policy.
     pub discovery: Arc<dyn Discovery>,
     /// Remote images and unsubscribing.
     pub remote: Arc<dyn RemoteContent>,
+    /// Links that set a password.
+    pub links: Arc<dyn PasswordLinks>,
 }
 
 /// The routes of the port.
 pub fn router(services: MailServices) -> Router {
-    let MailServices { mail, discovery, remote } = services;
+    let MailServices { mail, discovery, remote, links } = services;
     Router::new()
         .route("/healthz", get(|| async { "ok\n" }))
         .merge(jmap::routes())
         .merge(login::routes())
         .merge(account::routes())
+        .merge(password_link::routes(links))
         .merge(message::routes(remote))
         .merge(discovery::routes(discovery))
         .merge(page::routes())
@@ -86,7 +90,8 @@ pub mod tests {
 
     /// These accounts, on a fake node.
     pub fn services(mail: Mail) -> MailServices {
-        MailServices { mail, discovery: Arc::new(FakeNode::default()), remote: Arc::new(FakeNode::default()) }
+        let fake = Arc::new(FakeNode::default());
+        MailServices { mail, discovery: fake.clone(), remote: fake.clone(), links: fake }
     }
 
     async fn ask(

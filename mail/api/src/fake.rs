@@ -6,6 +6,8 @@ use crate::mail::{
     Answer, Blob, ByteRange, Content, Discovery, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn,
     RemoteContent, SocketMessage, StateChange, TokenIn,
 };
+use crate::password_link::{LinkError, PasswordLinks};
+use crate::servers::Servers;
 use crate::{AdminService, Health};
 use futures::future::{self, BoxFuture};
 use futures::stream::BoxStream;
@@ -126,6 +128,21 @@ impl Discovery for FakeNode {
 
     fn autoconfig(&self) -> String {
         "<clientConfig/>".to_owned()
+    }
+
+    fn servers(&self) -> Servers {
+        Servers { host: "mail.example.org".to_owned(), ports: Vec::new(), https: None }
+    }
+}
+
+/// It has no links.
+impl PasswordLinks for FakeNode {
+    fn check_link<'a>(&'a self, _: IpAddr, _: &'a str) -> BoxFuture<'a, Result<String, LinkError>> {
+        future::err(LinkError::Invalid).boxed()
+    }
+
+    fn redeem_link<'a>(&'a self, _: IpAddr, _: &'a str, _: &'a str) -> BoxFuture<'a, Result<(), LinkError>> {
+        future::err(LinkError::Invalid).boxed()
     }
 }
 

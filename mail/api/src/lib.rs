@@ -6,6 +6,8 @@ pub mod account;
 pub mod admin;
 pub mod fake;
 pub mod mail;
+pub mod password_link;
+pub mod servers;
 pub mod undelete;
 
 use admin::{AdminCommand, AdminError, AdminReply};

@@ -3,6 +3,7 @@
 pub use crate::account::LoginError;
 
 use crate::account::{AccountCommand, AccountError, AccountReply};
+use crate::servers::Servers;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use serde::Deserialize;
@@ -244,6 +245,9 @@ pub trait Discovery: Send + Sync + 'static {
 
     /// The settings for mail programs, as the XML document of autoconfig.
     fn autoconfig(&self) -> String;
+
+    /// Where mail programs connect.
+    fn servers(&self) -> Servers;
 }
 
 /// Requests to the servers that a message names, made on behalf of its reader.

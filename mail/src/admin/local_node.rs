@@ -23,4 +23,7 @@ pub trait LocalNode: Send + Sync {
 
     /// The certificate on this node's disk.
     fn certificate(&self) -> Option<LocalCertificate>;
+
+    /// Where users reach the webmail, such as `https://mail.example.org`; `None` without an HTTPS listener.
+    fn webmail_origin(&self) -> Option<String>;
 }

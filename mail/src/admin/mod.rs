@@ -20,6 +20,7 @@ mod jmap_objects;
 mod local_node;
 mod membership;
 mod paging;
+mod password_link;
 mod queue;
 mod quorum;
 mod quota;

@@ -203,6 +203,7 @@ impl Admin {
             QueueChange { id, change } => queue::change(self, &id, change).await,
             SendingLimit { of, change } => sending_limits::change(self, &of, change).await,
             SendingLimitList => sending_limits::list(self).await,
+            PasswordLink(command) => self.change_password_link(command).await,
             Trace { about } => local(LocalCommand::Trace { about }).await,
             ReportList { domain } => local(LocalCommand::ReportList { domain }).await,
             TokenCreate { valid_seconds } => membership::create_token(self, valid_seconds).await,

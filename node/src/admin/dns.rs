@@ -5,6 +5,7 @@ use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, DnsRecordItem, ListenerItem};
 use crate::discovery::autoconfig::port;
 use crate::discovery::mta_sts::{self, host_names};
+use crate::discovery::servers::public_hostname;
 use crate::dkim::key_manager;
 use crate::dns::Dns;
 use crate::http_client::authorities;
@@ -22,16 +23,17 @@ use std::sync::Arc;
 use tokio::time::timeout;
 
 /// Services that programs find by SRV records (RFC 6186, RFC 8314 section 5.1, RFC 5804 section 1.8, RFC 8620
-/// section 2.2), by listener.
-const FOUND_BY_SRV: [(&str, &str); 8] = [
-    ("submissions", "_submissions"),
-    ("submission", "_submission"),
-    ("imaps", "_imaps"),
-    ("imap", "_imap"),
-    ("pop3s", "_pop3s"),
-    ("pop3", "_pop3"),
-    ("managesieve", "_sieve"),
-    ("https", "_jmap"),
+/// section 2.2, MS-OXDISCO), by listener. The priorities prefer IMAP to POP3, and implicit TLS to STARTTLS.
+const FOUND_BY_SRV: [(&str, &str, u16); 9] = [
+    ("submissions", "_submissions", 0),
+    ("submission", "_submission", 10),
+    ("imaps", "_imaps", 0),
+    ("imap", "_imap", 10),
+    ("pop3s", "_pop3s", 20),
+    ("pop3", "_pop3", 30),
+    ("managesieve", "_sieve", 0),
+    ("https", "_jmap", 0),
+    ("https", "_autodiscover", 0),
 ];
 
 /// A host with the addresses that the DNS has for it; none when there is no answer.
@@ -62,7 +64,8 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
         idna::domain_to_ascii(domain).map_err(|_| AdminError::Refused(format!("{domain}: not a domain name")))?;
     let dns = Dns::configured(admin.services.config.dns).map_err(|error| AdminError::Unavailable(error.to_string()))?;
     let services = &admin.services;
-    let (hosts, sources, certificates) = futures::join!(
+    let (public, hosts, sources, certificates) = futures::join!(
+        join_all(public_hostname(services).map(|name| resolved(&dns, name))),
         hosts(admin, &dns),
         sources::of_all_nodes(&services.cluster, &services.config.hostname, &services.config.source_addresses),
         tlsa::of_all_nodes(&services.cluster, &services.config.hostname, &services.tls),
@@ -83,14 +86,18 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     if services.tls.is_trusted(&services.config.hostname, &authorities) {
         records.extend(sts_records(&ascii, &hosts));
     }
-    records.extend(service_records(&ascii, &hosts, &admin.facts.listeners));
-    records.extend(hosts.first().map(|host| autoconfig_record(&ascii, host)));
+    let for_users = if public.is_empty() { &hosts } else { &public };
+    records.extend(service_records(&ascii, for_users, &admin.facts.listeners));
+    records.extend(for_users.first().into_iter().flat_map(|host| setup_records(&ascii, host)));
+    let is_unresolved = |host: &&Host| host.addresses.is_empty() && hosts.iter().all(|node| node.name != host.name);
+    records.extend(public.iter().filter(is_unresolved).flat_map(host_records));
     records.extend(tlsa_records(certificates, &hosts));
     records.push(caa_record(&ascii));
     records.extend(hosts.iter().flat_map(host_records));
     if must_check {
-        let addresses: Vec<IpAddr> = hosts.iter().flat_map(|host| host.addresses.clone()).collect();
+        let addresses: Vec<IpAddr> = hosts.iter().chain(&public).flat_map(|host| host.addresses.clone()).collect();
         check(&dns, &addresses, &mut records).await;
+        allow_missing_autodiscover(&mut records);
     }
     Ok(AdminReply::DnsRecords(records))
 }
@@ -98,13 +105,14 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
 /// The nodes' host names, each once.
 async fn hosts(admin: &NodeAdmin, dns: &Dns) -> Result<Vec<Host>, AdminError> {
     let names = host_names(&admin.services.directory).map_err(unreadable)?;
-    let host = |name: String| async move {
-        let found = timeout(DNS_HOSTS_PATIENCE, dns.addresses(&name)).await;
-        let mut addresses = found.ok().and_then(Result::ok).unwrap_or_default();
-        addresses.sort_unstable();
-        Host { name, addresses, sources: Vec::new() }
-    };
-    Ok(join_all(names.into_iter().map(host)).await)
+    Ok(join_all(names.into_iter().map(|name| resolved(dns, name))).await)
+}
+
+async fn resolved(dns: &Dns, name: String) -> Host {
+    let found = timeout(DNS_HOSTS_PATIENCE, dns.addresses(&name)).await;
+    let mut addresses = found.ok().and_then(Result::ok).unwrap_or_default();
+    addresses.sort_unstable();
+    Host { name, addresses, sources: Vec::new() }
 }
 
 fn record(name: String, kind: &str, value: String, comment: &str) -> DnsRecordItem {
@@ -214,17 +222,32 @@ fn sts_records(domain: &str, hosts: &[Host]) -> Vec<DnsRecordItem> {
 }
 
 fn service_records(domain: &str, hosts: &[Host], listeners: &[ListenerItem]) -> Vec<DnsRecordItem> {
-    let served = FOUND_BY_SRV.iter().filter_map(|(listener, service)| Some((service, port(listeners, listener)?)));
-    let of_hosts = served.flat_map(|(service, port)| {
-        hosts.iter().map(move |host| (format!("{service}._tcp.{domain}."), format!("0 1 {port} {}.", host.name)))
+    let served = FOUND_BY_SRV
+        .iter()
+        .filter_map(|(listener, service, priority)| Some((service, priority, port(listeners, listener)?)));
+    let of_hosts = served.flat_map(|(service, priority, port)| {
+        hosts
+            .iter()
+            .map(move |host| (format!("{service}._tcp.{domain}."), format!("{priority} 1 {port} {}.", host.name)))
     });
     let mut comment = "Service discovery for mail clients";
     of_hosts.map(|(name, value)| record(name, "SRV", value, std::mem::take(&mut comment))).collect()
 }
 
-fn autoconfig_record(domain: &str, host: &Host) -> DnsRecordItem {
-    let comment = "Autoconfiguration for Thunderbird and other clients: the certificate must also cover this name";
-    record(format!("autoconfig.{domain}."), "CNAME", format!("{}.", host.name), comment)
+fn setup_records(domain: &str, host: &Host) -> [DnsRecordItem; 2] {
+    [("autoconfig", "Thunderbird and other clients"), ("autodiscover", "Outlook")].map(|(label, clients)| {
+        let comment = format!("Autoconfiguration for {clients}: the certificate must also cover this name");
+        record(format!("{label}.{domain}."), "CNAME", format!("{}.", host.name), &comment)
+    })
+}
+
+/// Outlook needs only one of its two records, and a domain may leave both to an Exchange server.
+fn allow_missing_autodiscover(records: &mut [DnsRecordItem]) {
+    let of_outlook =
+        records.iter_mut().filter(|record| record.name.trim_start_matches('_').starts_with("autodiscover."));
+    for check in of_outlook.filter_map(|record| record.check.as_mut()).filter(|check| check.result == "missing") {
+        (check.result, check.remark) = ("optional".to_owned(), "not published".to_owned());
+    }
 }
 
 /// RFC 7672 section 2.2.3.
@@ -321,7 +344,7 @@ mod tests {
             "example.org. MX 10 b.example.org.",
             "example.org. TXT \"v=spf1 ip4:192.0.2.1 ip6:2001:db8::1 a:b.example.org -all\"",
             "_imaps._tcp.example.org. SRV 0 1 993 a.example.org.",
-            "_pop3s._tcp.example.org. SRV 0 1 995 a.example.org.",
+            "_pop3s._tcp.example.org. SRV 20 1 995 a.example.org.",
             "_sieve._tcp.example.org. SRV 0 1 4190 a.example.org.",
             "1.2.0.192.in-addr.arpa. PTR a.example.org.",
             &format!("1.{}8.b.d.0.1.0.0.2.ip6.arpa. PTR a.example.org.", "0.".repeat(23)),

@@ -2,6 +2,7 @@
 
 use super::{AdminError, AdminReply, ListenerItem, dns, repair, reports, status, trace, verify};
 use crate::context::Services;
+use crate::discovery::servers;
 use crate::net::Permits;
 use crate::search::SearchIndex;
 use futures::FutureExt;
@@ -74,5 +75,9 @@ impl LocalNode for NodeAdmin {
 
     fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {
         Some(self.services.tls.local())
+    }
+
+    fn webmail_origin(&self) -> Option<String> {
+        servers::of(&self.services, &self.facts.listeners).https
     }
 }

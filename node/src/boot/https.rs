@@ -24,7 +24,8 @@ pub fn start(
     let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
     let jmap = JmapService::new(JmapOptions { passwords: services.passwords.clone(), mailboxes, outbox, keys });
     let remote = Remote(push::foreign(services)?);
-    Ok(MailServices { mail: Arc::new(jmap), discovery: Arc::new(documents), remote: Arc::new(remote) })
+    let links = Arc::new(services.passwords.clone());
+    Ok(MailServices { mail: Arc::new(jmap), discovery: Arc::new(documents), remote: Arc::new(remote), links })
 }
 
 struct NodeKeys {

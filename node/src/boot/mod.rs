@@ -337,7 +337,7 @@ async fn serve(
     let listeners = listeners::table(&network, &web, services.cluster.cluster_address());
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
-    let autoconfig = crate::discovery::autoconfig::document(&services.config.hostname, &listeners);
+    let documents = Documents { policy: own_policy, services: services.clone(), listeners: listeners.clone() };
     let last = CancellationToken::new();
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
     let facts = NodeFacts {
@@ -353,7 +353,7 @@ async fn serve(
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
-    let mail = https::start(services, mailboxes, outbox, Documents { policy: own_policy, autoconfig })?;
+    let mail = https::start(services, mailboxes, outbox, documents)?;
     let challenges = Arc::new(Responder { acme: services.acme.clone(), webroot: services.config.acme_webroot.clone() });
     let handshake = web::Handshake { acceptor: services.tls.speaking(&web::SPOKEN).acceptor(), challenges };
     for (service, listener) in web {

@@ -7,6 +7,7 @@ mod certificate;
 mod cluster;
 mod group;
 mod mail;
+mod password_link;
 mod personal;
 mod queue;
 mod quota;
@@ -22,6 +23,7 @@ pub use certificate::CertificateCommand;
 pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
 pub use group::GroupCommand;
 pub use mail::{ExportArguments, ImapAccountsArguments, ImapOptions, ImportCommand, ImportOptions, PlaceOptions};
+pub use password_link::PasswordLinkArguments;
 pub use personal::{ImportKind, PersonalImport};
 pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
@@ -194,13 +196,14 @@ pub enum Command {
     /// Manage shard placement
     #[command(subcommand)]
     Shard(ShardCommand),
-    /// Show a message's delivery history across all nodes
+    /// Show what happened to delivered and refused mail, across all nodes
     #[command(
-        after_help = "Examples:\n  mailnode trace 019b3c5e7d2a4f6b8c0d1e2f3a4b5c6d\n  mailnode trace ann@example.org\n\n\
+        after_help = "Examples:\n  mailnode trace 019b3c5e7d2a4f6b8c0d1e2f3a4b5c6d\n  mailnode trace ann@example.org\n  \
+        mailnode trace 192.0.2.7\n\n\
         The ID appears in the Received header, the SMTP reply and the log. History is kept for two weeks."
     )]
     Trace {
-        /// Message ID, or an address to show its recent messages
+        /// Message ID, or an address, domain, IP address or EHLO name to show its recent mail
         #[arg(value_name = "ID_OR_ADDRESS")]
         about: String,
         /// How it is shown
@@ -329,6 +332,8 @@ pub enum AccountCommand {
         #[command(flatten)]
         password: PasswordSource,
     },
+    /// Print a link that lets the user choose a new password, once
+    PasswordLink(PasswordLinkArguments),
     /// Print a temporary password for IMAP access to an account on this node, for migration
     #[command(
         after_help = "The account's own password is unchanged.\nThe temporary one cannot send mail and expires when the node restarts.\nExample:\n  mailnode account access ann@example.org --valid 2d"

@@ -19,6 +19,7 @@ mod listing;
 mod mail;
 mod members;
 mod password;
+mod password_link;
 mod personal;
 mod queue;
 mod quota;

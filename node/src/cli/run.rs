@@ -151,6 +151,7 @@ fn account(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
             let weakness = weakness(&address, password.as_deref());
             with_password(client, AdminCommand::AccountPassword { address, password }, weakness)
         }
+        AccountCommand::PasswordLink(arguments) => super::password_link::run(client, arguments),
         AccountCommand::Access { address, valid } => {
             let AdminReply::Password(password) =
                 client.call(AdminCommand::AccountAccess { address, valid_seconds: valid })?

@@ -2,24 +2,16 @@
 //! every address, so they do not reveal which accounts exist.
 
 use mail_api::admin::ListenerItem;
+use mail_api::servers::{Port, Servers};
 use std::net::SocketAddr;
 
-/// Listener, element, protocol and encryption. Programs take the first that they support: implicit TLS comes first (RFC 8314
-/// section 3).
-const SERVERS: [[&str; 4]; 6] = [
-    ["imaps", "incomingServer", "imap", "SSL"],
-    ["imap", "incomingServer", "imap", "STARTTLS"],
-    ["pop3s", "incomingServer", "pop3", "SSL"],
-    ["pop3", "incomingServer", "pop3", "STARTTLS"],
-    ["submissions", "outgoingServer", "smtp", "SSL"],
-    ["submission", "outgoingServer", "smtp", "STARTTLS"],
-];
-
 /// The XML document for a node. A valid host name needs no escaping; programs fill in the words between percent signs.
-pub fn document(hostname: &str, listeners: &[ListenerItem]) -> String {
-    let server = |[listener, element, protocol, encryption]: [&str; 4]| {
-        let port = port(listeners, listener)?;
-        Some(format!(
+pub fn document(servers: &Servers) -> String {
+    let hostname = &servers.host;
+    let server = |&Port { protocol, number: port, starttls }: &Port| {
+        let element = if protocol == "smtp" { "outgoingServer" } else { "incomingServer" };
+        let encryption = if starttls { "STARTTLS" } else { "SSL" };
+        format!(
             r#"    <{element} type="{protocol}">
       <hostname>{hostname}</hostname>
       <port>{port}</port>
@@ -28,9 +20,9 @@ pub fn document(hostname: &str, listeners: &[ListenerItem]) -> String {
       <authentication>password-cleartext</authentication>
     </{element}>
 "#
-        ))
+        )
     };
-    let servers: String = SERVERS.into_iter().filter_map(server).collect();
+    let servers: String = servers.ports.iter().map(server).collect();
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <clientConfig version="1.1">
@@ -58,7 +50,7 @@ mod tests {
         let listeners = [("smtp", 25), ("submission", 587), ("imap", 143), ("imaps", 10993)].map(|(name, port)| {
             ListenerItem { name: name.into(), address: format!("[::]:{port}"), tls: String::new() }
         });
-        let text = document("mail.example.org", &listeners);
+        let text = document(&crate::discovery::servers::at("mail.example.org".into(), &listeners));
         let ports: Vec<_> =
             text.lines().filter_map(|line| line.trim().strip_prefix("<port>")?.strip_suffix("</port>")).collect();
         assert_eq!(ports, ["10993", "143", "587"]);

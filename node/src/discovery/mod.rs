@@ -2,15 +2,21 @@
 
 pub mod autoconfig;
 pub mod mta_sts;
+pub mod servers;
 
+use crate::context::Services;
+use mail_api::admin::ListenerItem;
+use mail_api::servers::Servers;
 use mta_sts::OwnPolicy;
 
 /// What the HTTPS port serves of them.
 pub struct Documents {
     /// For other mail servers.
     pub policy: OwnPolicy,
-    /// For mail clients: see [`autoconfig::document`].
-    pub autoconfig: String,
+    /// Has the host name for mail clients.
+    pub services: Services,
+    /// Has their ports.
+    pub listeners: Vec<ListenerItem>,
 }
 
 impl mail_api::mail::Discovery for Documents {
@@ -19,6 +25,10 @@ impl mail_api::mail::Discovery for Documents {
     }
 
     fn autoconfig(&self) -> String {
-        self.autoconfig.clone()
+        autoconfig::document(&self.servers())
+    }
+
+    fn servers(&self) -> Servers {
+        servers::of(&self.services, &self.listeners)
     }
 }

@@ -3,3 +3,4 @@
 pub mod account;
 pub mod login;
 mod passkey;
+pub mod password_link;

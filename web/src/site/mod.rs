@@ -1,4 +1,6 @@
 //! What the HTTPS port serves without a login: the webmail page and the discovery documents.
 
+mod apple_profile;
+mod autodiscover;
 pub mod discovery;
 pub mod page;

@@ -141,6 +141,10 @@ export async function start() {
   return {
     ann,
     data: node.data,
+    base,
+    browser,
+    listeners: node.listeners,
+    run: node.run,
     /** Destroys Ann's objects of a type, including one that a request of the last test's page creates meanwhile. */
     clear: (type) =>
       until(`no ${type} is left`, async () => {

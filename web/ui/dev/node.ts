@@ -9,6 +9,8 @@ const PATHS = [
   "/contacts.vcf",
   "/export",
   "/import",
+  "/mail/",
+  "/password-link",
   "/mbox",
   "/message",
   "/image",

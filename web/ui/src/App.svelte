@@ -1,14 +1,22 @@
-<!-- Shows the login or the mail. -->
+<!-- Shows the login, the mail, or the page of a password link. -->
 <script lang="ts">
   import { t } from "./text";
   import Button from "./ui/Button.svelte";
   import Toasts from "./ui/Toasts.svelte";
+  import ChoosePassword from "./views/ChoosePassword.svelte";
   import Login from "./views/Login.svelte";
+  import { linkToken } from "./views/passwordLink";
   import { openSession, session } from "./views/session.svelte";
   import Shell from "./views/Shell.svelte";
+
+  let token = $state(linkToken(location.hash));
 </script>
 
-{#if session.phase === "login"}
+<svelte:window onhashchange={() => (token = linkToken(location.hash))} />
+
+{#if token !== null}
+  {#key token}<ChoosePassword {token} />{/key}
+{:else if session.phase === "login"}
   <Login />
 {:else if session.phase === "open"}
   <Shell />

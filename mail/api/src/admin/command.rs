@@ -9,6 +9,7 @@ use super::items::ImportItem;
 use super::queue::{QueueChange, QueueFilter, SendingLimitChange};
 use super::quota::QuotaChange;
 use super::settings::SettingsCommand;
+use crate::password_link::LinkCommand;
 use crate::undelete::{Selection, UndeleteAction};
 use serde::{Deserialize, Serialize};
 
@@ -270,9 +271,11 @@ pub enum AdminCommand {
     },
     /// Limits on mail to destinations that are set.
     SendingLimitList,
+    /// Creates or revokes a link that sets an account's password.
+    PasswordLink(LinkCommand),
     /// What happened to a message, or to the latest ones of an address.
     Trace {
-        /// The id or the address.
+        /// The id, or an address, domain or host.
         about: String,
     },
     /// Reports of other hosts.

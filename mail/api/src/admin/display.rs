@@ -74,6 +74,7 @@ impl Display for AdminCommand {
             QueueChange { id, change } => queue(out, id, change),
             SendingLimit { of, change } => sending_limit(out, of, change),
             SendingLimitList => write!(out, "queue limits"),
+            PasswordLink(command) => write!(out, "{command}"),
             Trace { about } => write!(out, "trace {about}"),
             ReportList { domain } => write!(out, "reports list{}", option("domain", domain.as_ref())),
             TokenCreate { valid_seconds } => write!(out, "token create --valid {}m", valid_seconds / 60),

@@ -15,6 +15,7 @@ use super::roster::{InvitationItem, MoveItem, NodeItem, RemovedAccount, ShardIte
 use super::settings::SettingsReply;
 use super::sieve::SieveFailureItem;
 use super::trace::TraceReport;
+use crate::password_link::LinkItem;
 use crate::undelete::{AddressOwners, DeletedPage};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -86,6 +87,8 @@ pub enum AdminReply {
     Quotas(Vec<QuotaItem>),
     /// Limits on mail to destinations.
     SendingLimits(Vec<SendingLimitItem>),
+    /// A new password link.
+    PasswordLink(LinkItem),
     /// What happened to messages.
     Trace(TraceReport),
     /// Reports of other hosts.

@@ -110,6 +110,9 @@ pub enum Reason {
     /// The password is right, the one-time password beside it is not.
     #[error("wrong one-time password")]
     WrongCode,
+    /// A password link is wrong, used, revoked or expired.
+    #[error("invalid password link")]
+    InvalidLink,
     /// A passkey was refused.
     #[error("passkey: {0}")]
     Passkey(protocols::passkey::Refusal),

@@ -12,6 +12,7 @@ pub mod foreign;
 #[cfg(test)]
 mod foreign_tests;
 pub mod generated;
+mod link;
 mod owner;
 #[cfg(test)]
 mod owner_tests;
@@ -30,6 +31,7 @@ mod writer;
 
 pub use accesses::{Origin, PAGE, app_password};
 pub use credential::Grant;
+pub(crate) use link::LinkToken;
 pub use owner::{NewPassword, Owner, OwnerError, Ways};
 pub use second_factor::{LogInError, otpauth, second_factor};
 pub use temporary::TooMany;

@@ -42,6 +42,9 @@ pub async fn run(world: Arc<World>, administration: Arc<Administration>, number:
     let change = QuotaChange::Set { bytes: None, messages: Some(QUOTA_MESSAGES) };
     let limited = execute(&world, AdminCommand::Quota { of: address.clone(), change }).await;
     expect_done(&world, &format!("setting the quota of {address}"), &limited, Repeat::Succeeds);
+    if number == 1 {
+        super::password_link::race(&world, &address).await;
+    }
     let may_reappear = created.was_retried || aliased.was_retried;
     let mut history =
         History { address: address.clone(), alias, is_removed: random.chance(60), removed_id: None, may_reappear };

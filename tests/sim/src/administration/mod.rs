@@ -10,6 +10,7 @@ pub mod accounts;
 pub mod certificates;
 pub mod dkim;
 mod lists;
+mod password_link;
 
 use crate::executor;
 use crate::network::Machine;

@@ -142,4 +142,8 @@ impl LocalNode for NoMachine {
     fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {
         None
     }
+
+    fn webmail_origin(&self) -> Option<String> {
+        Some("https://mail.example.org".to_owned())
+    }
 }

@@ -5,6 +5,7 @@
   import AppPasswords from "./AppPasswords.svelte";
   import Group from "./Group.svelte";
   import Loading from "./Loading.svelte";
+  import MailPrograms from "./MailPrograms.svelte";
   import { loadOwner, owner } from "./owner.svelte";
   import Passkeys from "./Passkeys.svelte";
   import PasswordDialog from "./PasswordDialog.svelte";
@@ -30,6 +31,7 @@
     </Group>
     {#if account.passkeys}<Passkeys passkeys={account.passkeys} />{/if}
     <AppPasswords passwords={account.appPasswords} />
+    <MailPrograms name={account.name} hasSecondFactor={account.secondFactor} />
     <Sessions sessions={account.sessions} />
   {/snippet}
 </Loading>

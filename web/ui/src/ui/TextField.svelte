@@ -44,6 +44,10 @@
     border-radius: var(--radius);
     background: var(--surface);
   }
+  input[readonly] {
+    border-color: var(--line);
+    background: var(--hover);
+  }
   input:focus-visible {
     outline-offset: 0;
   }

@@ -4,6 +4,7 @@
   import { t, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import TextField from "../ui/TextField.svelte";
+  import EntryForm from "./EntryForm.svelte";
   import { logIn, openSession, session } from "./session.svelte";
 
   const CODE_REASONS = ["code-needed", "wrong-code"];
@@ -32,73 +33,37 @@
   const message = $derived(reason && t(`login.${REASONS.includes(reason) ? reason : "unavailable"}` as Key));
 </script>
 
-<main>
-  <form onsubmit={submit}>
-    <img src="/favicon.svg" alt="" width="56" height="56" />
-    <h1>{t("login.title")}</h1>
-    {#if session.hasEnded && !message}<p role="status">{t("login.ended")}</p>{/if}
+<EntryForm title={t("login.title")} onsubmit={submit}>
+  {#if session.hasEnded && !message}<p role="status">{t("login.ended")}</p>{/if}
+  <TextField
+    label={t("login.name")}
+    bind:value={name}
+    type="email"
+    autocomplete="username"
+    required
+    autofocus
+  />
+  <TextField
+    label={t("login.password")}
+    bind:value={password}
+    type="password"
+    autocomplete="current-password"
+    required
+  />
+  {#if needsCode}
     <TextField
-      label={t("login.name")}
-      bind:value={name}
-      type="email"
-      autocomplete="username"
+      label={t("login.code")}
+      bind:value={code}
+      hint={t("login.codeHint")}
+      inputmode="numeric"
+      autocomplete="one-time-code"
       required
       autofocus
     />
-    <TextField
-      label={t("login.password")}
-      bind:value={password}
-      type="password"
-      autocomplete="current-password"
-      required
-    />
-    {#if needsCode}
-      <TextField
-        label={t("login.code")}
-        bind:value={code}
-        hint={t("login.codeHint")}
-        inputmode="numeric"
-        autocomplete="one-time-code"
-        required
-        autofocus
-      />
-    {/if}
-    {#if message}<p class:error={reason !== "code-needed"} role="alert">{message}</p>{/if}
-    <Button kind="primary" type="submit" disabled={isBusy}>{t("login.submit")}</Button>
-    {#if window.PublicKeyCredential}
-      <Button disabled={isBusy} onclick={usePasskey}><KeyRound size={17} />{t("login.usePasskey")}</Button>
-    {/if}
-  </form>
-</main>
-
-<style>
-  main {
-    display: grid;
-    place-items: center;
-    min-height: 100%;
-    padding: var(--space-4);
-  }
-  form {
-    display: grid;
-    gap: var(--space-4);
-    width: min(100%, 380px);
-    padding: var(--space-6);
-    border-radius: 16px;
-    background: var(--surface);
-    box-shadow: var(--shadow);
-  }
-  img {
-    justify-self: center;
-  }
-  h1 {
-    font-size: var(--text-xl);
-    font-weight: 600;
-    text-align: center;
-  }
-  p {
-    color: var(--ink-2);
-  }
-  .error {
-    color: var(--danger);
-  }
-</style>
+  {/if}
+  {#if message}<p class:error={reason !== "code-needed"} role="alert">{message}</p>{/if}
+  <Button kind="primary" type="submit" disabled={isBusy}>{t("login.submit")}</Button>
+  {#if window.PublicKeyCredential}
+    <Button disabled={isBusy} onclick={usePasskey}><KeyRound size={17} />{t("login.usePasskey")}</Button>
+  {/if}
+</EntryForm>

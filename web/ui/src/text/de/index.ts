@@ -5,6 +5,7 @@ import { contacts } from "./contacts";
 import { filters } from "./filters";
 import { mail } from "./mail";
 import { settings } from "./settings";
+import { setup } from "./setup";
 import { transfer } from "./transfer";
 import { ui } from "./ui";
 
@@ -14,6 +15,7 @@ export const de: Catalogue = {
   ...compose,
   ...contacts,
   ...settings,
+  ...setup,
   ...filters,
   ...transfer,
 };

@@ -1,0 +1,35 @@
+// Setting up an account: the page of a password link, and the details for mail programs.
+export const setup = {
+  "passwordLink.title": "Choose a password",
+  "passwordLink.hint": "At least 8 characters, ideally several words.",
+  "passwordLink.submit": "Save password",
+  "passwordLink.short": "This password is too short.",
+  "passwordLink.common": "This password is too common.",
+  "passwordLink.name": "This password is too similar to your address.",
+  "passwordLink.sequence": "This password is a repetition or a simple sequence.",
+  "passwordLink.unusable": "This password is too long or has characters that are not allowed.",
+  "passwordLink.unavailable": "The link cannot be checked right now. Try again in a few minutes.",
+  "passwordLink.invalidTitle": "This link is not valid",
+  "passwordLink.invalid":
+    "It was already used, has expired or is incomplete. Ask your administrator for a new one.",
+  "passwordLink.doneTitle": "Password saved",
+  "passwordLink.done":
+    "You can now log in as {name}. Mail programs that used the old password need the new one.",
+  "passwordLink.toLogin": "Go to login",
+  "programs.title": "Mail programs",
+  "programs.hint":
+    "Most programs need only your address and a password. If yours asks for more, enter these details.",
+  "programs.server": "Server",
+  "programs.user": "User name",
+  "programs.appPassword": "An app password",
+  "programs.anyPassword": "An app password, or your own",
+  "programs.imap": "Incoming (IMAP)",
+  "programs.smtp": "Outgoing (SMTP)",
+  "programs.pop3": "POP3",
+  "programs.port": "Port {port} with {tls}",
+  "programs.otherPort": "or port {port} with {tls}",
+  "programs.apple": "iPhone, iPad and Mac",
+  "programs.appleHint": "Download the profile in Safari, then install it in the device’s settings.",
+  "programs.profile": "Profile",
+  "programs.download": "Download profile",
+};
