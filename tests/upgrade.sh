@@ -19,3 +19,7 @@ fi
 cd "$(dirname "$0")/.."
 cargo test --locked --workspace --test processes -- --ignored --exact \
   three_nodes::upgraded::nodes_get_a_new_release_one_by_one_while_clients_work
+if "$MAILNODE_OLD_BINARY" trace --help >/dev/null 2>&1; then
+  cargo test --locked --workspace --test processes -- --ignored --exact \
+    trace::upgraded::nodes_of_two_releases_answer_each_other
+fi

@@ -162,6 +162,12 @@ fn a_decision_of_libmilter_holds_for_its_message_or_its_session() {
     send(&mut site.smtp(FORGED, "discard.example"), SENDER, &[USER], "seen");
     send(&mut site.smtp(NAMELESS, HOST), SENDER, &[USER], "seen");
 
+    for outcome in ["discarded by a milter: mail from", "550 5.7.1 100% unwanted"] {
+        wait_until(outcome, PATIENCE, || {
+            String::from_utf8_lossy(&site.node.cli(&["trace", USER]).stdout).contains(outcome)
+        });
+    }
+
     let (seen, others): (Vec<_>, Vec<_>) =
         site.messages("INBOX", 7).into_iter().partition(|one| one.contains("X-Host"));
     assert!(others.len() == 4 && others.iter().all(|one| one.contains("\r\nunfiltered")), "{others:?}");

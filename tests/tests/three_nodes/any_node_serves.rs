@@ -74,6 +74,10 @@ fn the_same_conversation_on_each_node_gives_the_same_answers() {
         assert!(cluster.deliver(node, "nobody@example.org", "x").unwrap_err().to_string().contains("550"));
         assert!(Imap::connect(cluster.address(node, "imap")).unwrap().login(USER, "wrong").is_err());
     }
+    cluster.wait_until("one node knows the refusals of all", PATIENCE, || {
+        let way = String::from_utf8(cluster.cli(0, &["trace", "nobody@example.org"]).stdout).unwrap();
+        (0..3).all(|node| way.contains(&format!("{}  refused at RCPT", cluster.name(node))))
+    });
     cluster.finish();
 }
 
