@@ -70,6 +70,9 @@ fn explained<'a>(target: &LocalTarget, wanted: &'a str, is_missing: bool) -> (&'
         "a Sieve script filed it".to_owned()
     } else if wanted == JUNK && target.recipient.sub_address().1 != Some(JUNK) {
         "it was classified as junk".to_owned()
+    } else if wanted == JUNK {
+        // The queue marks junk by this sub-address. An earlier event has the verdict, if there was one.
+        format!("it was classified as junk or addressed to +{JUNK}")
     } else {
         format!("it was addressed to {}", target.recipient)
     };

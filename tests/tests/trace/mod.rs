@@ -170,6 +170,11 @@ fn the_trace_names_the_folder_and_the_reason() {
     let counts =
         ["Junk, because it was classified", "Archive, because a Sieve", "but the folder Gone", "in the mailbox"];
     assert_eq!(counts.map(|text| lines_with(&trace, &[text])), [2, 1, 1, 8]);
+
+    // Mail for two shards goes through the queue.
+    site.session("smtp", PUBLIC).deliver(SENDER, &[ANN, BOB], &message(SENDER, "")).unwrap().expect(250).unwrap();
+    traced(&site.node, BOB, &["of bob@example.org, folder Junk, because it was classified as junk"]);
+    let trace = traced(&site.node, ANN, &["delivery attempt 1 to ann", "succeeded"]);
     assert!(!trace.contains('{') && !trace.contains("None"), "{trace}");
 }
 
