@@ -83,6 +83,15 @@ mod tests {
     }
 
     #[test]
+    fn new_routes_release_all_but_the_first_of_a_line() {
+        let parked = Parked::default();
+        (1..=3).for_each(|number| parked.push("a".into(), id(number)));
+        parked.keep_only_first();
+        assert!(parked.contains(id(1)) && !parked.contains(id(2)));
+        assert_eq!([parked.pop("a"), parked.pop("a")], [Some(id(1)), None]);
+    }
+
+    #[test]
     fn a_new_destination_has_room_however_many_wait() {
         let parked = Parked::default();
         parked.push("few".into(), id(0));

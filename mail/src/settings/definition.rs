@@ -112,7 +112,13 @@ impl Definition {
                 public if public == item => item.to_owned(),
                 public => format!("{SECRET_MASK}.{public}"),
             },
-            Kind::Switch | Kind::Single | Kind::Row | Kind::List => item.to_owned(),
+            // `USER:PASSWORD@HOST:PORT` is refused, and the refusal is logged.
+            Kind::Switch | Kind::Single | Kind::Row | Kind::List => match item.rsplit_once('@') {
+                Some((login, host)) if login.contains(':') && self.check_item(item).is_err() => {
+                    format!("{SECRET_MASK}@{host}")
+                }
+                _ => item.to_owned(),
+            },
         }
     }
 

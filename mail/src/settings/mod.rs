@@ -67,7 +67,7 @@ impl Settings {
         }
         let stored = directory.with_rows(Stored::read);
         let mut cached = cached.write();
-        // A replica that is being rebuilt is unreadable, then empty, then old. Mail must not bypass the relay meanwhile.
+        // A replica that is being rebuilt is unreadable, then empty, then old. The last values stay in force.
         if let Ok(stored) = stored {
             cached.checked_in = state;
             if stored.revision > cached.revision {
