@@ -31,6 +31,8 @@ pub struct Counts {
     pub taken: usize,
     /// RCPT commands as they came, of all messages.
     pub recipients: Vec<String>,
+    /// AUTH commands as they came.
+    pub logins: Vec<String>,
     /// Date fields as they came, of all messages.
     pub dates: Vec<String>,
     /// Whether the reply to the end of each message waits.
@@ -110,6 +112,11 @@ impl Shared {
                     is_content = true;
                     self.change(|counts| counts.begun += 1);
                     "354 go\r\n"
+                }
+                command if command.starts_with(b"EHLO") => "250-host\r\n250 AUTH PLAIN\r\n",
+                command if command.starts_with(b"AUTH") => {
+                    self.change(|counts| counts.logins.push(String::from_utf8_lossy(command).into_owned()));
+                    "235 ok\r\n"
                 }
                 command => {
                     if command.starts_with(b"RCPT") {

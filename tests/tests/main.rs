@@ -34,6 +34,7 @@ mod personal_import;
 mod poison;
 mod released;
 mod resync;
+mod settings;
 mod three_nodes;
 mod trace;
 mod undelete;

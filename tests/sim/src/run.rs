@@ -276,6 +276,7 @@ async fn live(
         reports::check(world, administration, settings.machines).await;
         certificates::check(world, &administration.ca).await;
         dkim_keys::check(world, administration).await;
+        crate::checks::settings::check(world, administration).await;
         accounts::check(world, administration).await;
     }
     index::check(world).await;

@@ -11,6 +11,7 @@ mod jmap_clients;
 mod logins;
 mod managesieve;
 mod mbsync;
+mod message_size;
 mod milters;
 mod neomutt;
 mod pop3;

@@ -2,7 +2,7 @@
 //! These seeds have no other mailbox clients: their accounts are not in the directory, so the jobs would delete them.
 //!
 //! ```text
-//! accounts, dkim → execute → world::admin_node (Admin, Jobs) → cluster
+//! accounts, dkim, settings → execute → world::admin_node (Admin, Jobs) → cluster
 //! world::admin_node → world::internet: DNS, and the receivers of reports
 //! ```
 
@@ -11,6 +11,7 @@ pub mod certificates;
 pub mod dkim;
 mod lists;
 mod password_link;
+pub mod settings;
 
 use crate::executor;
 use crate::network::Machine;
@@ -63,7 +64,8 @@ pub fn clients(
     let domain = |name| dkim::run(world.clone(), administration.clone(), name, steps).boxed();
     let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS);
     let certificates = certificates::run(world.clone(), administration.ca.clone()).boxed();
-    (0..ACCOUNTS).map(account).chain(lists).chain(domains.map(domain)).chain([certificates]).collect()
+    let settings = settings::run(world.clone(), administration.clone(), length).boxed();
+    (0..ACCOUNTS).map(account).chain(lists).chain(domains.map(domain)).chain([certificates, settings]).collect()
 }
 
 /// The final answer to a command.

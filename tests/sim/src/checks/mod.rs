@@ -18,6 +18,7 @@ pub mod outside;
 pub mod replicas;
 pub(crate) mod reports;
 pub mod resync;
+pub(crate) mod settings;
 pub mod snoozes;
 pub mod submissions;
 pub mod told_flags;

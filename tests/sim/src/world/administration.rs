@@ -4,6 +4,7 @@ use super::{internet, reports};
 use crate::book::History;
 use mail::auth::passwords::Passwords;
 use mail::directory::Directory;
+use mail_api::admin::SettingsOutcome;
 use parking_lot::Mutex;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,6 +25,8 @@ pub struct Administration {
     pub reports: Arc<reports::Yesterday>,
     /// What the administrator has done to each account.
     pub accounts: Mutex<Vec<History>>,
+    /// The acknowledged changes of settings.
+    pub settings: Mutex<Vec<SettingsOutcome>>,
     /// The signing keys that the administrator has seen.
     pub signing_keys: Mutex<SeenKeys>,
     /// Shared by all nodes: creating one costs a password hash, and nobody logs in.
@@ -40,6 +43,7 @@ impl Administration {
             internet: Arc::default(),
             reports: Arc::default(),
             accounts: Mutex::default(),
+            settings: Mutex::default(),
             signing_keys: Mutex::default(),
             passwords,
         })
