@@ -2,6 +2,7 @@
 
 pub mod acme;
 pub mod admin;
+pub mod alerts;
 pub mod backup;
 pub mod inbound;
 pub mod jobs;

@@ -26,6 +26,8 @@ pub enum Query {
     Trace = 1,
     /// Counts for outgoing reports, or received reports.
     Reports = 2,
+    /// Problems of the node's disk and certificates. Has no payload.
+    Health = b'H',
     /// The TLSA record of the node's certificate. Has no payload.
     Tlsa = b'K',
     /// The source addresses of outgoing mail. Has no payload.
@@ -48,7 +50,7 @@ impl Broadcast {
 impl Query {
     /// The kind of a message; `None` when it is empty or from a later release.
     pub fn of(message: &[u8]) -> Option<Query> {
-        let all = [Self::Trace, Self::Reports, Self::Tlsa, Self::SourceAddresses];
+        let all = [Self::Trace, Self::Reports, Self::Health, Self::Tlsa, Self::SourceAddresses];
         all.into_iter().find(|kind| message.first() == Some(&kind.tag()))
     }
 
@@ -74,7 +76,7 @@ mod tests {
             known(Broadcast::of),
             [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate), (5, Backup)]
         );
-        assert_eq!(known(Query::of), [(1, Trace), (2, Reports), (b'K', Tlsa), (b'S', SourceAddresses)]);
+        assert_eq!(known(Query::of), [(1, Trace), (2, Reports), (b'H', Health), (b'K', Tlsa), (b'S', SourceAddresses)]);
         assert_eq!((Broadcast::of(&[]), Query::of(&[])), (None, None));
     }
 }

@@ -7,6 +7,7 @@
 mod acme;
 mod actors;
 pub mod admin;
+mod alerts;
 pub mod backup;
 pub mod boot;
 pub mod cli;
@@ -15,6 +16,7 @@ pub mod context;
 pub mod discovery;
 pub mod dkim;
 pub mod dns;
+mod doctor;
 mod gossip;
 pub mod http_client;
 pub mod limits;

@@ -309,6 +309,10 @@ pub const CLI_LOOK_PATIENCE: Duration = Duration::from_secs(20);
 pub const CLI_CHANGE_PATIENCE: Duration = Duration::from_secs(180);
 /// How often `--wait` looks how far it is.
 pub const CLI_WAIT_INTERVAL: Duration = Duration::from_millis(500);
+/// The longest pause of `setup` between two checks of the DNS records, about 25 queries each.
+pub const SETUP_POLL_INTERVAL_MAX: Duration = Duration::from_secs(10);
+/// How long a started node may take to reach its peers before a missing quorum is logged: several attempts to connect.
+pub const QUORUM_START_GRACE: Duration = Duration::from_secs(10);
 /// A mailbox actor that had nothing to do for between one and two of these ends itself; starting one costs microseconds.
 pub const MAILBOX_ACTOR_IDLE: Duration = Duration::from_secs(30);
 /// How often a change is asked again because the actor that had it was lost, before it is given up.

@@ -3,6 +3,7 @@
 
 mod account_files;
 mod acme;
+mod alerts;
 mod backup;
 mod clients;
 mod company_day;
@@ -35,6 +36,7 @@ mod poison;
 mod released;
 mod resync;
 mod settings;
+mod setup;
 mod three_nodes;
 mod trace;
 mod undelete;

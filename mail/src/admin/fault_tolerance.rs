@@ -45,7 +45,7 @@ pub fn some_of(names: &[String]) -> String {
 }
 
 /// How many of its voters a group can still lose; `None` without a quorum.
-fn margin(shard: &ShardItem) -> Option<usize> {
+pub(crate) fn margin(shard: &ShardItem) -> Option<usize> {
     let voters = shard.replicas.iter().filter(|replica| replica.voter);
     let alive = voters.clone().filter(|replica| is_alive(replica)).count();
     alive.checked_sub(voters.count() / 2 + 1)

@@ -13,6 +13,8 @@ pub enum LocalCommand {
     Trace { about: String },
     ReportList { domain: Option<String> },
     Verify { start: bool },
+    Alert(mail_api::admin::AlertCommand),
+    Doctor(mail_api::admin::DoctorRequest),
     ShardRepair { shard: u32, write: bool, skip_entry: Option<u64> },
 }
 

@@ -144,6 +144,8 @@ pub struct QueueSummary {
     pub waiting_for_relay: u64,
     /// Why the newest of them waits.
     pub relay_fault: Option<(MessageId, String)>,
+    /// The oldest message that has failed repeatedly. Bounces and reports do not count: many can never be delivered.
+    pub oldest_deferred: Option<MessageId>,
 }
 
 /// Summarises all queues that can be read now, up to `most` messages.
@@ -171,6 +173,9 @@ pub async fn queue_summary(admin: &Admin, most: u64) -> Result<QueueSummary, Adm
 impl QueueSummary {
     fn add(&mut self, message: MessageId, row: &QueueRow) {
         self.count += 1;
+        if row.attempts > 1 && !row.sender.is_empty() && !is_held(row) {
+            self.oldest_deferred = Some(self.oldest_deferred.map_or(message, |oldest| oldest.min(message)));
+        }
         let mut pending = row.recipients.iter().filter(|recipient| recipient.progress.is_pending() && !is_held(row));
         if let Some(reason) = pending.find_map(|recipient| relay_fault::reason(&recipient.last_text)) {
             self.waiting_for_relay += 1;

@@ -206,6 +206,8 @@ impl Admin {
             PasswordLink(command) => self.change_password_link(command).await,
             Trace { about } => local(LocalCommand::Trace { about }).await,
             ReportList { domain } => local(LocalCommand::ReportList { domain }).await,
+            Alert(command) => local(LocalCommand::Alert(command)).await,
+            Doctor(request) => local(LocalCommand::Doctor(request)).await,
             TokenCreate { valid_seconds } => membership::create_token(self, valid_seconds).await,
             TokenList => membership::list_tokens(self).await,
             TokenRevoke { id } => membership::revoke_token(self, &id).await,
@@ -251,6 +253,7 @@ fn changes_directory(command: &AdminCommand) -> bool {
             | Transfer { .. }
             | QueueChange { .. }
             | NodeAddress { .. }
+            | Alert(_)
             | Verify { .. }
             | ShardRepair { .. }
             | ShardRebalance { .. }

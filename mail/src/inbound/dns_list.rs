@@ -47,6 +47,19 @@ enum Entry {
     QueryRefused,
 }
 
+/// What a block list says about one of the cluster's own addresses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Listing {
+    /// The list works and has no entry.
+    Absent,
+    /// It has an entry.
+    Listed,
+    /// It refuses the query.
+    Refused,
+    /// It fails the test queries in the address's family.
+    NotServed,
+}
+
 impl DnsList {
     /// The list in this zone, which decides alone.
     pub fn new(zone: String) -> DnsList {
@@ -72,6 +85,19 @@ impl DnsList {
             self.log_refusal();
         }
         matches!(answer, Ok((Some(Entry::Listed), true)))
+    }
+
+    /// Unlike [`Self::has`], distinguishes a clean address from a list that does not work. `None` when a query fails.
+    pub async fn listing(&self, dns: &dyn Resolver, address: IpAddr) -> Option<Listing> {
+        let entry = |address| self.entry(dns, Purpose::Block, address);
+        let test = |known| entry(test_address(known, address.is_ipv6()));
+        let (own, always, never) = join!(entry(address), test(ALWAYS), test(NEVER));
+        Some(match (own?, always?, never?) {
+            (Entry::QueryRefused, ..) => Listing::Refused,
+            (Entry::Listed, Entry::Listed, Entry::Nothing) => Listing::Listed,
+            (_, Entry::Listed, Entry::Nothing) => Listing::Absent,
+            _ => Listing::NotServed,
+        })
     }
 
     fn log_refusal(&self) {
@@ -109,10 +135,7 @@ impl DnsList {
         if let Some((_, works)) = known.filter(|(at, _)| at.elapsed() < DNS_LIST_CHECK_INTERVAL) {
             return works;
         }
-        let test = |address: Ipv4Addr| match is_ipv6 {
-            true => IpAddr::V6(address.to_ipv6_mapped()),
-            false => IpAddr::V4(address),
-        };
+        let test = |address| test_address(address, is_ipv6);
         let (Some(always), Some(never)) =
             join!(self.entry(dns, purpose, test(ALWAYS)), self.entry(dns, purpose, test(NEVER)))
         else {
@@ -133,6 +156,10 @@ impl DnsList {
         }
         works
     }
+}
+
+fn test_address(address: Ipv4Addr, is_ipv6: bool) -> IpAddr {
+    if is_ipv6 { address.to_ipv6_mapped().into() } else { address.into() }
 }
 
 /// Answers outside of 127.0.0.0/8 are those of a domain that was sold, or of a resolver that invents addresses.

@@ -26,7 +26,7 @@ mod trace_fields;
 
 pub use authentication::Authenticator;
 pub use content_filter::{ContentFilter, Findings};
-pub use dns_list::DnsList;
+pub use dns_list::{DnsList, Listing};
 pub use greylist::Greylist;
 pub use reverse_dns::HostName;
 pub use score::Thresholds;

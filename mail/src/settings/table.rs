@@ -317,6 +317,33 @@ pub static TABLE: &[Definition] = &[
         help: "URL that alerts are posted to; treated as a secret",
         read: |all, text| parse::webhook(text).map(|value| all.alert_webhook = Some(value)),
     },
+    Definition {
+        name: "alert-delay",
+        section: ALERTS,
+        kind: Kind::Single,
+        value_name: "TIME",
+        default: Some("5m"),
+        help: "How long a problem must last, or be gone, before an alert is sent",
+        read: |all, text| parse::duration(text).map(|value| all.alert_delay = value),
+    },
+    Definition {
+        name: "check-dnsbl",
+        section: ALERTS,
+        kind: Kind::Zones,
+        value_name: "ZONE",
+        default: None,
+        help: "DNS blocklist in which to look up the nodes' own addresses; may be repeated [default: those of dnsbl]",
+        read: |all, text| parse::hostname(text).map(|value| all.check_dnsbl.push(value)),
+    },
+    Definition {
+        name: "check-smtp",
+        section: ALERTS,
+        kind: Kind::Single,
+        value_name: "HOST:PORT",
+        default: None,
+        help: "Mail server to which `mailnode doctor` connects to test outgoing port 25",
+        read: |all, text| parse::host_port(text).map(|value| all.check_smtp = Some(value)),
+    },
 ];
 
 /// The setting of this name.

@@ -21,6 +21,9 @@ pub struct Values {
     pub alert_to: AlertTo,
     /// An `http` or `https` URL. Secret.
     pub alert_webhook: Option<String>,
+    pub alert_delay: Duration,
+    pub check_dnsbl: Vec<String>,
+    pub check_smtp: Option<HostPort>,
     pub channel_binding: bool,
     pub scram_sha1: bool,
     pub message_bytes_max: u64,
@@ -74,6 +77,11 @@ impl Values {
         }
         let values = Values::parsed(texts);
         values.contradiction().map_or_else(|| Ok(values.with_logins()), Err)
+    }
+
+    /// What is known without the cluster.
+    pub fn of_node(overrides: &Overrides) -> Values {
+        Values::in_force(&Stored::default(), overrides)
     }
 
     /// Each source was checked alone. What has lost its counterpart to an override has no effect.

@@ -51,7 +51,18 @@ impl Client {
     /// # Errors
     /// When none runs there.
     pub fn connect(data: &Path) -> Result<Client, ClientError> {
-        let patience = if data.is_dir() { CLI_START_PATIENCE } else { Duration::ZERO };
+        Client::connect_within(data, if data.is_dir() { CLI_START_PATIENCE } else { Duration::ZERO })
+    }
+
+    /// As [`Self::connect`], for a command that also works without a node.
+    ///
+    /// # Errors
+    /// When none runs there.
+    pub fn connect_now(data: &Path) -> Result<Client, ClientError> {
+        Client::connect_within(data, Duration::ZERO)
+    }
+
+    fn connect_within(data: &Path, patience: Duration) -> Result<Client, ClientError> {
         match once_started(patience, || socket::connect(data)) {
             Ok(stream) => Ok(Client { stream, look_patience: CLI_LOOK_PATIENCE, change_patience: CLI_CHANGE_PATIENCE }),
             Err(error) => Err(match error.kind() {

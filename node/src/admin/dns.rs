@@ -62,7 +62,8 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     let keys = key_manager(&admin.services).ensure(domain).await.map_err(AdminError::Unavailable)?;
     let ascii =
         idna::domain_to_ascii(domain).map_err(|_| AdminError::Refused(format!("{domain}: not a domain name")))?;
-    let dns = Dns::configured(admin.services.config.dns).map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    let dns = Dns::without_hosts_file(admin.services.config.dns)
+        .map_err(|error| AdminError::Unavailable(error.to_string()))?;
     let services = &admin.services;
     let (public, hosts, sources, certificates) = futures::join!(
         join_all(public_hostname(services).map(|name| resolved(&dns, name))),

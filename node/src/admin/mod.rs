@@ -5,6 +5,7 @@
 mod client;
 mod dns;
 mod dns_check;
+mod doctor;
 mod frame;
 mod protocol;
 mod readiness;

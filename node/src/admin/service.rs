@@ -25,6 +25,8 @@ pub struct NodeFacts {
     pub permits: Permits,
     /// Knows how much is still to be indexed.
     pub search: SearchIndex,
+    /// Lists and tests alerts.
+    pub alerts: mail::alerts::Alerts,
 }
 
 /// The admin commands about this machine.
@@ -65,6 +67,8 @@ impl LocalNode for NodeAdmin {
                 LocalCommand::Trace { about } => trace::show(self, &about).await,
                 LocalCommand::ReportList { domain } => reports::list(self, domain.as_deref()).await,
                 LocalCommand::Verify { start } => Ok(verify::verify(self, start).await),
+                LocalCommand::Alert(command) => self.facts.alerts.execute(command).await.map(AdminReply::Alert),
+                LocalCommand::Doctor(request) => super::doctor::check(self, admin, request).await,
                 LocalCommand::ShardRepair { shard, write, skip_entry } => {
                     repair::repair(self, shard, write, skip_entry).await
                 }

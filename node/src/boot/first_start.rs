@@ -1,6 +1,7 @@
 //! What a new cluster starts with: a domain with its DKIM keys, an administrator, a secret for made-up SCRAM salts. Every step may be
 //! repeated, so a start that was cut short is finished by the next.
 
+use crate::config::SetupFile;
 use crate::context::Services;
 use crate::dkim::key_manager;
 use crate::limits::DIRECTORY_WAIT;
@@ -11,7 +12,7 @@ use mail::directory::Directory;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
-use model::directory::DirectoryCommand;
+use model::directory::{DirectoryCommand, domain_of};
 use model::{Command, GroupId, Refusal, Reply, hex};
 use std::path::{Path, PathBuf};
 use storage::disk::{RealDisk, replace_durably};
@@ -20,7 +21,7 @@ use storage::disk::{RealDisk, replace_durably};
 const DONE_SETTING: &str = "first-start-done";
 
 /// The file of the first password, in the data directory.
-const PASSWORD_FILE: &str = "initial-password";
+pub const PASSWORD_FILE: &str = "initial-password";
 
 /// The administrator made at the first start.
 pub struct FirstAccount {
@@ -60,7 +61,7 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
         Reply::Done | Reply::Refused(Refusal::Exists) => {}
         reply => return Err(format!("cannot create domain {domain}: {reply:?}")),
     }
-    let address = format!("admin@{domain}");
+    let address = first_address(services.config.data.clone(), domain).await;
     let password = add_administrator(services, address.clone()).await?;
     // Before the next step: a start that is cut short here makes another password.
     let password = match shown {
@@ -80,6 +81,12 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
     .await?;
     services.directory.forget_answers();
     Ok(Some(FirstAccount { address, password }))
+}
+
+/// The account that `setup` has asked for, else `admin`.
+async fn first_address(data: PathBuf, domain: &str) -> String {
+    let wanted = tokio::task::spawn_blocking(move || SetupFile::read(&data).ok()?.account).await.ok().flatten();
+    wanted.filter(|address| domain_of(address) == domain).unwrap_or_else(|| format!("admin@{domain}"))
 }
 
 /// Writes the password where its owner alone can read it; what is there is replaced, a link not followed. Blocks.

@@ -19,6 +19,8 @@ mod signals;
 mod sockets;
 
 pub use error::BootError;
+pub use first_start::PASSWORD_FILE;
+pub use founding::check as check_data_directory;
 pub use sockets::Sockets;
 
 use crate::acme::{self, Responder};
@@ -61,15 +63,17 @@ use storage::Store;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Runs a node on its sockets until a signal stops it.
+/// Runs a node on its sockets until a signal stops it. Under `setup`, which reports by itself, it prints nothing.
 ///
 /// # Errors
 /// When it cannot start; says what to do where something can be done.
-pub async fn run(config: Config, sockets: Sockets) -> Result<(), BootError> {
+pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<(), BootError> {
     let config = Arc::new(config);
     let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
     let started = tokio::select! {
-        started = start(&config, sockets) => started.map_err(|error| damage::with_remedy(error, &config.data))?,
+        started = start(&config, sockets, is_setup) => {
+            started.map_err(|error| damage::with_remedy(error, &config.data))?
+        }
         reason = signals.next() => {
             // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
             tracing::info!(reason, "shutdown requested during startup");
@@ -99,7 +103,7 @@ struct Node {
     running: Running,
 }
 
-async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootError> {
+async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Result<Node, BootError> {
     let started = Instant::now();
     // First of all: nothing may be written to a directory over which a disk is still to be mounted.
     founding::check(config)?;
@@ -117,7 +121,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootE
     let serving = async {
         let services = start_services(config, cluster.clone(), tls).await?;
         services.settings.catch_up(was_member).await;
-        let first = first_start::prepare(&services, &config.domain, shown(config.log_format))
+        let first = first_start::prepare(&services, &config.domain, shown(config.log_format, is_setup))
             .await
             .map_err(BootError::FirstStart)?;
         let running = serve(&services, &files, Bound { sockets, admin: socket }, started).await?;
@@ -130,14 +134,16 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets) -> Result<Node, BootE
         serving = serving => serving?,
     };
     let domain = local_domain(&services.directory, &config.domain);
-    banner::print(config, &domain, &running.listeners, &running.unavailable, first.as_ref());
+    if !is_setup {
+        banner::print(config, &domain, &running.listeners, &running.unavailable, first.as_ref());
+    }
     Ok(Node { store, services, running })
 }
 
 /// How the first password is given: on a terminal, else in a file, since what a service prints is kept in journals that
 /// others read.
-fn shown(format: LogFormat) -> first_start::Shown {
-    let is_read_now = io::stdout().is_terminal() && format == LogFormat::Text;
+fn shown(format: LogFormat, is_setup: bool) -> first_start::Shown {
+    let is_read_now = io::stdout().is_terminal() && format == LogFormat::Text && !is_setup;
     if is_read_now { first_start::Shown::Printed } else { first_start::Shown::InFile }
 }
 
@@ -322,6 +328,7 @@ async fn serve(
     peer_rpc::answer(services);
     services.tasks.spawn(reports::keep(services.clone()));
     jobs::start(services, mailboxes.clone(), delivery.clone())?;
+    let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
     let authorities = Arc::new(http_client::authorities());
@@ -346,10 +353,12 @@ async fn serve(
         unavailable_listeners: sockets.unavailable.clone(),
         permits: permits.clone(),
         search,
+        alerts: alerts.clone(),
     };
     let transfers =
         Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
     let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
+    crate::alerts::start(alerts, services, Arc::clone(&commands)).map_err(protocols::not_started)?;
     tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });

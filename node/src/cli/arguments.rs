@@ -13,6 +13,7 @@ mod queue;
 mod quota;
 mod send_as;
 mod settings;
+mod setup;
 mod sieve;
 mod undelete;
 
@@ -29,6 +30,7 @@ pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
 pub use send_as::{FromCheckMode, SendAsCommand};
 pub use settings::{ChangeOptions, SettingsCommand};
+pub use setup::{AlertCommand, DoctorArguments, SetupArguments};
 pub use sieve::{GlobalCommand, SieveCommand};
 pub use undelete::UndeleteArguments;
 
@@ -50,6 +52,7 @@ or in the file given with --config (as port-offset). Mail policy is better set f
 all nodes with `mailnode settings set`; an option overrides that on its node.
 
 Examples:
+  mailnode setup                                 set up a new server, step by step
   mailnode                                       start a node with its data in ./mailnode-data
   mailnode --hostname mail.example.org           start a node for example.org
   mailnode domain add example.net                add a second domain
@@ -98,6 +101,12 @@ pub struct Arguments {
 /// Everything that is done to a running node.
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    /// Set up this server: domain, first account, DNS records and certificate
+    #[command(after_help = setup::SETUP_HELP)]
+    Setup(Box<SetupArguments>),
+    /// Check what decides whether mail will arrive, and say what to do
+    #[command(after_help = "Also works when the node is not running. The exit code is 1 when there is a problem.")]
+    Doctor(DoctorArguments),
     /// Manage local domains
     #[command(subcommand)]
     Domain(DomainCommand),
@@ -187,6 +196,9 @@ pub enum Command {
     /// Manage TLS certificates and ACME
     #[command(subcommand)]
     Certificate(CertificateCommand),
+    /// List or test alerts
+    #[command(subcommand)]
+    Alert(AlertCommand),
     /// Manage join tokens for new nodes
     #[command(subcommand)]
     Token(TokenCommand),

@@ -6,6 +6,7 @@ use super::listing;
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client, DkimChange, DkimKeyItem, DnsRecordItem};
 use crate::terminal::table;
+use mail::doctor::{is_open, result};
 
 pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> {
     let (domain, change, how) = match command {
@@ -37,12 +38,7 @@ pub fn dns(client: &mut Client, domain: String, check: bool, how: Listing) -> Re
         (false, false) => listing::print(&zone(&records))?,
         (false, true) => listing::print(&compared(&records))?,
     };
-    let is_to_do = |record: &DnsRecordItem| matches!(result(record), "missing" | "wrong");
-    Ok(if records.iter().any(is_to_do) { Exit::Refused } else { Exit::Done })
-}
-
-fn result(record: &DnsRecordItem) -> &str {
-    record.check.as_ref().map_or("", |check| &check.result)
+    Ok(if records.iter().any(is_open) { Exit::Refused } else { Exit::Done })
 }
 
 /// The result for each record, then those that are to be published.
@@ -53,7 +49,7 @@ fn compared(records: &[DnsRecordItem]) -> String {
         vec![result(record).to_owned(), record.kind.clone(), record.name.clone(), remark]
     };
     let mut text = table(&std::iter::once(titles).chain(records.iter().map(row)).collect::<Vec<_>>());
-    let open = records.iter().filter(|record| matches!(result(record), "missing" | "wrong"));
+    let open = records.iter().filter(|record| is_open(record));
     let open: Vec<DnsRecordItem> = open.cloned().collect();
     if !open.is_empty() {
         text.push_str(&format!("\n; Records to publish\n{}", zone(&open)));
@@ -62,7 +58,7 @@ fn compared(records: &[DnsRecordItem]) -> String {
 }
 
 /// Lines of a zone file (RFC 1035 section 5.1).
-fn zone(records: &[DnsRecordItem]) -> String {
+pub fn zone(records: &[DnsRecordItem]) -> String {
     let mut text = String::new();
     for DnsRecordItem { name, kind, value, comment, .. } in records {
         if !comment.is_empty() {

@@ -40,7 +40,10 @@ fn create_token(client: &mut Client, valid: u64, listing: Listing) -> Result<Exi
         return json(&serde_json::json!({ "id": id, "token": token.token, "address": token.address, "join": join }));
     }
     let minutes = token.valid_seconds / 60;
-    print(&format!("Run this on the new machine within {minutes} minutes (the token works once):\n\n  {join}\n"))
+    print(&format!(
+        "Run this on the new machine within {minutes} minutes (the token works once):\n\n  {join}\n\n\
+         For its DNS records and checks too, give the same options to: mailnode setup\n"
+    ))
 }
 
 fn join_command(token: &TokenItem) -> String {

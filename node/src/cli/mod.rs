@@ -3,11 +3,13 @@
 mod access;
 mod accounts_file;
 mod address;
+mod alert;
 mod arguments;
 mod backup;
 mod backup_access;
 mod certificate;
 mod consent;
+mod doctor;
 mod exit;
 mod export;
 mod group;
@@ -31,9 +33,11 @@ mod restore;
 mod run;
 mod send_as;
 mod settings;
+mod setup;
 mod sieve;
 mod sieve_global;
 mod status;
+mod systemd;
 mod time;
 mod undelete;
 mod verify;
@@ -57,6 +61,8 @@ pub fn main() -> Exit {
     let arguments = Arguments::parse();
     match arguments.command {
         None => node(arguments),
+        Some(Command::Setup(setup)) => setup::run(arguments.settings, *setup).unwrap_or_else(Failure::tell),
+        Some(Command::Doctor(doctor)) => doctor::run(arguments.settings, &doctor).unwrap_or_else(Failure::tell),
         Some(Command::Completions { shell }) => {
             let mut out = std::io::stdout();
             clap_complete::generate(shell, &mut Arguments::command(), "mailnode", &mut out);
@@ -80,12 +86,16 @@ pub fn main() -> Exit {
 }
 
 fn node(arguments: Arguments) -> Exit {
-    runtime::refuse_huge_pages();
     let format = arguments.settings.log_format.unwrap_or_default();
-    let config = match Config::settle(arguments.settings) {
-        Ok(config) => config,
-        Err(error) => return exit::tell_in(format, &error, Exit::Usage),
-    };
+    match Config::settle(arguments.settings) {
+        Ok(config) => serve(config, None),
+        Err(error) => exit::tell_in(format, &error, Exit::Usage),
+    }
+}
+
+/// Runs the node. `setup` is called once files and threads may be created.
+fn serve(config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<()>>>) -> Exit {
+    runtime::refuse_huge_pages();
     let format = config.log_format;
     // In this order: root binds ports, the user it then becomes makes files, and the first thread starts after that.
     privileges::keep_files_private();
@@ -97,7 +107,12 @@ fn node(arguments: Arguments) -> Exit {
         Ok(runs_as) => runs_as,
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
-    let _flushed_at_the_end = logging::start(config.log_format);
+    let is_setup = setup.is_some();
+    if let Some(Err(error)) = setup.map(|begin| begin()) {
+        return exit::tell_in(format, &error, Exit::NotStarted);
+    }
+    let _flushed_at_the_end =
+        if is_setup { logging::start_with(format, setup::LOG_FILTER) } else { logging::start(format) };
     match runs_as {
         RunsAs::Starter => {}
         RunsAs::User(user) => tracing::info!(user, "ports bound, root privileges dropped"),
@@ -109,7 +124,7 @@ fn node(arguments: Arguments) -> Exit {
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
     runtime.spawn(runtime::return_freed_memory());
-    let result = runtime.block_on(boot::run(config, sockets));
+    let result = runtime.block_on(boot::run(config, sockets, is_setup));
     // Work that was cut may still hold a thread; nothing depends on its end.
     runtime.shutdown_timeout(STRAGGLERS_TIMEOUT);
     match result {

@@ -57,6 +57,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Status { listing: how, watch: true } => watch(data, how),
         Command::Verify(how) => super::verify::run(&mut client, how),
         Command::Certificate(command) => super::certificate::run(&mut client, command),
+        Command::Alert(command) => super::alert::run(&mut client, command),
         Command::Token(command) => members::token(&mut client, command),
         Command::Node(command) => members::node(&mut client, command),
         Command::Shard(command) => members::shard(&mut client, command),
@@ -71,6 +72,8 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         | Command::Export(_)
         | Command::Backup(_)
         | Command::Restore(_)
+        | Command::Setup(_)
+        | Command::Doctor(_)
         | Command::Completions { .. }
         | Command::Cluster(_)
         | Command::Sieve(_) => Ok(Exit::Done),
@@ -211,12 +214,12 @@ fn with_password(client: &mut Client, command: AdminCommand, weakness: Option<We
 }
 
 /// The rules that bind users who choose their own password are only advice for the administrator.
-fn weakness(address: &str, password: Option<&str>) -> Option<Weak> {
+pub(super) fn weakness(address: &str, password: Option<&str>) -> Option<Weak> {
     strength::check(&login_name(address), password?).err()
 }
 
 /// The password that was given; `None` lets the node make one.
-fn given(address: &str, source: &PasswordSource) -> io::Result<Option<String>> {
+pub(super) fn given(address: &str, source: &PasswordSource) -> io::Result<Option<String>> {
     if source.generate {
         Ok(None)
     } else if source.password_stdin {

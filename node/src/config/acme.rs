@@ -46,7 +46,7 @@ pub struct AcmeFlags {
 }
 
 impl AcmeFlags {
-    pub(super) fn over(self, base: AcmeFlags) -> AcmeFlags {
+    pub(crate) fn over(self, base: AcmeFlags) -> AcmeFlags {
         AcmeFlags {
             acme_directory: self.acme_directory.or(base.acme_directory),
             acme_ca: self.acme_ca.or(base.acme_ca),
@@ -59,7 +59,7 @@ impl AcmeFlags {
     }
 
     /// The options of a node, if it has `--acme`. They must be valid alone, since they are stored after the start.
-    pub(super) fn of_node(self, is_on: bool) -> Result<Option<AcmeOptions>, ConfigError> {
+    pub(crate) fn of_node(self, is_on: bool) -> Result<Option<AcmeOptions>, ConfigError> {
         if !is_on && self != AcmeFlags::default() {
             let reason = "the acme-* options require acme, which accepts the CA's terms of service";
             return Err(ConfigError::Contradiction(reason.to_owned()));

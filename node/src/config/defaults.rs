@@ -23,7 +23,7 @@ fn first_that_exists(here: PathBuf, service: &Path) -> PathBuf {
 }
 
 /// The machine's name, `localhost` when it has none that can be said.
-pub(super) fn hostname() -> String {
+pub fn hostname() -> String {
     let name = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     parse::hostname(name.trim()).unwrap_or_else(|_| "localhost".to_owned())
 }
@@ -33,7 +33,7 @@ pub(super) fn name(hostname: &str) -> String {
 }
 
 /// `mail.example.org` serves `example.org`, `example.org` itself, and a machine without a domain `localhost`.
-pub(super) fn domain(hostname: &str) -> String {
+pub fn domain(hostname: &str) -> String {
     let domain = match hostname.split_once('.') {
         Some((_, parent)) if parent.contains('.') => parent,
         Some(_) => hostname,

@@ -5,7 +5,7 @@ use super::suggest::did_you_mean;
 
 const PREFIX: &str = "MAILNODE_";
 /// Variables without a key in the file: the file itself, what is logged, and what is meant for one start only.
-const OTHERS: [&str; 3] = ["MAILNODE_CONFIG", "MAILNODE_LOG", "MAILNODE_NEW_CLUSTER"];
+const OTHERS: [&str; 4] = ["MAILNODE_CONFIG", "MAILNODE_LOG", "MAILNODE_NEW_CLUSTER", "MAILNODE_PUBLIC_ADDRESS"];
 
 /// A warning per unknown variable, with the nearest right word.
 pub fn unknown_variables() -> Vec<String> {

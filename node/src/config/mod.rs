@@ -10,11 +10,12 @@ mod listeners;
 mod parse;
 mod secrets;
 mod settings;
+mod setup_file;
 mod shared;
 mod suggest;
 
 pub use acme::AcmeFlags;
-pub use defaults::SERVICE_DATA;
+pub use defaults::{SERVICE_DATA, domain as default_domain, hostname as default_hostname};
 pub use environment::unknown_variables;
 pub use file::{FileError, read_shared};
 pub use listeners::{Service, services};
@@ -22,6 +23,7 @@ pub use mail::settings::filter::{FilterAddress, OnFailure, Place};
 pub use mail::settings::relay;
 pub use parse::{BlockList, HostPort, LogFormat, Token};
 pub use settings::Settings;
+pub use setup_file::SetupFile;
 pub use shared::{read_logins, shared_setting};
 
 use crate::tls::CertificateFiles;
@@ -125,6 +127,12 @@ impl Config {
     /// Names file, line and word.
     pub fn settle(settings: Settings) -> Result<Config, ConfigError> {
         let settings = with_file(settings)?;
+        let remembered = SetupFile::read(&settings.data.clone().unwrap_or_else(defaults::data))?;
+        Config::from_merged(remembered.under(settings)?)
+    }
+
+    /// As [`Self::settle`], when the files have been read already.
+    pub(crate) fn from_merged(settings: Settings) -> Result<Config, ConfigError> {
         let hostname = settings.hostname.unwrap_or_else(defaults::hostname);
         let mut given = settings.listeners;
         if let Some(address) = settings.metrics {
@@ -238,7 +246,8 @@ fn join(
     }
 }
 
-fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
+/// The settings over those of the file that they name.
+pub(crate) fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
     match settings.config.clone() {
         Some(path) => Ok(settings.over(file::read(&path)?)),
         None => Ok(settings),

@@ -19,12 +19,16 @@ use hickory_resolver::proto::op::ResponseCode;
 use hickory_resolver::proto::rr::domain::Label;
 use hickory_resolver::proto::rr::rdata::TXT;
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
-use hickory_resolver::system_conf::read_system_conf;
+use hickory_resolver::system_conf::{parse_resolv_conf, read_system_conf};
 use name_servers::NameServers;
 use protocols::authentication::{Answer, Question};
 use protocols::tlsa::Tlsa;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+
+/// Where systemd-resolved listens, and where it lists the servers that it asks.
+const RESOLVED_STUB: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 53);
+const RESOLVED_UPSTREAM: &str = "/run/systemd/resolve/resolv.conf";
 
 /// A resolver with its cache. Clones share it.
 #[derive(Clone)]
@@ -86,6 +90,20 @@ impl Dns {
         })
     }
 
+    /// As [`Self::configured`], to see what others see. It bypasses /etc/hosts, which often maps the machine's own name
+    /// to 127.0.1.1, and systemd-resolved's stub, which answers from that file too.
+    ///
+    /// # Errors
+    /// When the resolver cannot be made.
+    pub fn without_hosts_file(server: Option<SocketAddr>) -> Result<Self, DnsError> {
+        let Some(Ok(system)) = server.is_none().then(read_system_conf) else { return Dns::configured(server) };
+        let is_stub = system.0.name_servers().iter().all(|server| server.ip == RESOLVED_STUB);
+        let upstream = is_stub.then(|| parse_resolv_conf(std::fs::read(RESOLVED_UPSTREAM).ok()?).ok()).flatten();
+        let (config, mut options) = upstream.unwrap_or(system);
+        options.use_hosts_file = ResolveHosts::Never;
+        Self::build(config, options)
+    }
+
     /// Asks the machine's configured name servers.
     ///
     /// # Errors
@@ -135,6 +153,12 @@ impl Dns {
     pub fn validating(self, anchors: Option<Arc<TrustAnchors>>) -> Result<Self, DnsError> {
         let validator = Validator::new(self.servers.validating(anchors.unwrap_or_default())?);
         Ok(Dns { validator: Some(Arc::new(validator)), ..self })
+    }
+
+    /// Whether the name server returns signatures that validate.
+    pub async fn can_validate(self) -> bool {
+        let Ok(dns) = self.validating(None) else { return false };
+        dns.validator().await.is_some()
     }
 
     async fn validator(&self) -> Option<&Validator> {

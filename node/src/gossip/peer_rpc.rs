@@ -14,8 +14,10 @@ pub fn answer(services: &Services) {
     let (data, reports) = (services.config.data.clone(), services.reports.clone());
     let (hostname, tls) = (services.config.hostname.clone(), services.tls.clone());
     let source_addresses = sources::answer(&hostname, &services.config.source_addresses);
+    let (store, own_tls) = (services.cluster.store().clone(), services.tls.clone());
     services.cluster.set_question_handler(Arc::new(move |question: Bytes| match Query::of(&question) {
         Some(Query::Reports) => reports.clone().answer(question).boxed(),
+        Some(Query::Health) => crate::alerts::answer(store.space(), own_tls.clone()).boxed(),
         Some(Query::Tlsa) => std::future::ready(tlsa::answer(&hostname, &tls)).boxed(),
         Some(Query::SourceAddresses) => std::future::ready(Ok(source_addresses.clone())).boxed(),
         Some(Query::Trace) => trace::answer(data.clone(), question).boxed(),

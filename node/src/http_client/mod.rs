@@ -8,7 +8,9 @@ mod destination;
 mod foreign;
 mod request;
 mod text;
+mod webhook;
 
 pub use destination::{Destinations, NoAddress};
 pub use foreign::{Failure, Foreign};
 pub use request::{Response, authorities, connect, exchange, send, tls, tls_trusting};
+pub use webhook::post_json;

@@ -64,10 +64,15 @@ fn report_panics_as_json() {
 
 /// Starts logging. A second call in one process changes nothing.
 pub fn start(format: LogFormat) -> Telemetry {
+    start_with(format, "")
+}
+
+/// As [`start`], with the filter that applies unless `MAILNODE_LOG` is set.
+pub fn start_with(format: LogFormat, filter: &str) -> Telemetry {
     let builder = NonBlockingBuilder::default().buffered_lines_limit(LINES_WAITING_MAX).lossy(true);
     let lines = BufWriter::with_capacity(WRITE_BYTES, io::stderr());
     let (writer, guard) = builder.finish(Output { lines, gathering: Gathering::default() });
-    let (filter, warning) = log_filter::parse(&std::env::var("MAILNODE_LOG").unwrap_or_default());
+    let (filter, warning) = log_filter::parse(&std::env::var("MAILNODE_LOG").unwrap_or_else(|_| filter.to_owned()));
     let is_json = format == LogFormat::Json;
     // Log lines repeat what remote servers and clients say.
     let printable = move || PrintableLines::new(writer.clone(), is_json);

@@ -23,6 +23,15 @@ impl Tls {
     /// When the directory cannot be read.
     pub async fn warnings(&self) -> Result<Vec<String>, AdminError> {
         let Some(replicated) = self.selection.replicated.get() else { return Ok(Vec::new()) };
+        Ok([self.own_warnings().await?, replicated.acme.warnings().await?].concat())
+    }
+
+    /// The warnings that other nodes do not share.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    pub async fn own_warnings(&self) -> Result<Vec<String>, AdminError> {
+        let Some(replicated) = self.selection.replicated.get() else { return Ok(Vec::new()) };
         let (acme, host, local) = (&replicated.acme, &replicated.hostname, self.selection.local.read().clone());
         let (served, now, mut warnings) = (self.selection.select(Some(host)), acme.clock.now(), Vec::new());
         if replicated.has_files {
@@ -38,7 +47,6 @@ impl Tls {
             let subject = format!("ACME is off, and the certificate for {host}");
             warnings.extend(served.validity().and_then(|validity| expiry_warning(&subject, &validity, now)));
         }
-        warnings.extend(acme.warnings().await?);
         Ok(warnings)
     }
 }

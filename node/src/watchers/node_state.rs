@@ -2,13 +2,17 @@
 //! them elsewhere. Also forgets remembered answers when the directory changes.
 
 use crate::context::Services;
+use crate::limits::QUORUM_START_GRACE;
 use crate::net::Gate;
 use mail::admin::lost_quorum;
 use mail::directory::Directory;
+use mail::limits::LEADERSHIP_LOOK_INTERVAL;
 use mail::replication::following::follow;
 use model::directory::row::NodeState;
 use model::directory::view;
 use model::{GroupId, NodeId};
+use std::sync::Arc;
+use tokio::time::{Instant, sleep};
 
 /// Follows the directory. Never ends.
 pub async fn watch(services: Services) {
@@ -22,7 +26,12 @@ pub async fn watch(services: Services) {
 
 /// Logs when groups lose their quorum and when all have one again. Never ends.
 pub async fn watch_quorums(services: Services) {
-    let mut known = services.cluster.lost_quorums();
+    let (cluster, started) = (&services.cluster, Instant::now());
+    let has_arrived = || cluster.peers().iter().all(|peer| peer.connected) && cluster.lost_quorums().is_empty();
+    while !has_arrived() && started.elapsed() < QUORUM_START_GRACE {
+        sleep(LEADERSHIP_LOOK_INTERVAL).await;
+    }
+    let mut known = Arc::default();
     loop {
         services.cluster.quorums_changed(&known).await;
         known = services.cluster.lost_quorums();

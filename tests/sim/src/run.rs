@@ -3,8 +3,8 @@
 use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
-    accounts, acknowledged, bodies, certificates, dkim_keys, filed, index, liveness, outside, replicas, reports,
-    snoozes, submissions,
+    accounts, acknowledged, alerts, bodies, certificates, dkim_keys, filed, index, liveness, outside, replicas,
+    reports, snoozes, submissions,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
@@ -275,6 +275,7 @@ async fn live(
     if let Some(administration) = administration {
         reports::check(world, administration, settings.machines).await;
         certificates::check(world, &administration.ca).await;
+        alerts::check(world, administration).await;
         dkim_keys::check(world, administration).await;
         crate::checks::settings::check(world, administration).await;
         accounts::check(world, administration).await;

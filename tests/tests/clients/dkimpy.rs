@@ -16,7 +16,7 @@ use tests::node::Node;
 use tests::programs::{Program, missing};
 
 /// Where `.ci/run` installs it, below the home directory.
-const PYTHON: &str = ".cache/mailnode-tools/jmap-clients/python/bin/python";
+pub const PYTHON: &str = ".cache/mailnode-tools/jmap-clients/python/bin/python";
 
 /// A host that refuses recipients called `refused`, and hands over what it takes. `hello` is its reply to EHLO.
 fn sink(hello: &'static str) -> (SocketAddr, Receiver<Vec<u8>>) {

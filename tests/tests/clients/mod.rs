@@ -3,7 +3,7 @@
 
 mod curl;
 mod damaged;
-mod dkimpy;
+pub mod dkimpy;
 mod generated;
 mod gsasl;
 mod jmap;

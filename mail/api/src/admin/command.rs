@@ -273,6 +273,10 @@ pub enum AdminCommand {
     SendingLimitList,
     /// Creates or revokes a link that sets an account's password.
     PasswordLink(LinkCommand),
+    /// Alerts by mail and webhook.
+    Alert(super::AlertCommand),
+    /// Checks what decides whether mail will arrive.
+    Doctor(super::DoctorRequest),
     /// What happened to a message, or to the latest ones of an address.
     Trace {
         /// The id, or an address, domain or host.
@@ -399,6 +403,8 @@ impl AdminCommand {
                 | QueueList { .. }
                 | QueueShow { .. }
                 | SendingLimitList
+                | Alert(super::AlertCommand::List)
+                | Doctor(_)
                 | Trace { .. }
                 | ReportList { .. }
                 | TokenList

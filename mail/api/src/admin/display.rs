@@ -19,6 +19,9 @@ impl Display for AdminCommand {
                 write!(out, "domain dkim rotate {domain} --after {}m", overlap_seconds / 60)
             }
             DnsRecords { domain, check } => write!(out, "dns {domain}{}", flag("check", *check)),
+            Alert(super::AlertCommand::List) => write!(out, "alert list"),
+            Alert(super::AlertCommand::Test) => write!(out, "alert test"),
+            Doctor(request) => write!(out, "doctor{}", flag("outside-checks", request.outside_checks)),
             CatchAll { domain, target } => write!(out, "catch-all {domain} {}", target.as_deref().unwrap_or("--off")),
             AccountAdd { address, admin, .. } => write!(out, "account add {address}{}", flag("admin", *admin)),
             AccountPassword { address, .. } => write!(out, "account password {address}"),

@@ -2,10 +2,12 @@
 
 mod access;
 mod address;
+mod alert;
 mod backup;
 mod certificate;
 mod command;
 mod display;
+mod doctor;
 mod group;
 mod identity;
 mod items;
@@ -23,6 +25,7 @@ mod verify;
 
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
 pub use address::{AddressChange, AddressCommand, Forwarding, Vacation};
+pub use alert::{AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
 pub use backup::{
     AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
     BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
@@ -32,6 +35,7 @@ pub use certificate::{
     ChallengeKind, HmacKey, LocalCertificate,
 };
 pub use command::{AdminCommand, Page};
+pub use doctor::{DoctorRequest, Finding, Severity};
 pub use group::GroupItem;
 pub use identity::{DkimChange, DkimKeyItem, DnsCheckItem, DnsRecordItem};
 pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};

@@ -89,6 +89,10 @@ pub enum AdminReply {
     SendingLimits(Vec<SendingLimitItem>),
     /// A new password link.
     PasswordLink(LinkItem),
+    /// About alerts.
+    Alert(super::AlertReply),
+    /// The results of `doctor`.
+    Findings(Vec<super::Finding>),
     /// What happened to messages.
     Trace(TraceReport),
     /// Reports of other hosts.

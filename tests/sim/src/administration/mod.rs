@@ -58,6 +58,7 @@ pub fn clients(
     length: Duration,
 ) -> Vec<BoxFuture<'static, ()>> {
     reports::begin(administration, length);
+    *administration.incidents.window.lock() = Some((cluster::runtime::Instant::now(), length));
     let account = |number| accounts::run(world.clone(), administration.clone(), number, length).boxed();
     let lists = (0..lists::ADMINISTRATORS).map(|number| lists::run(world.clone(), number).boxed());
     let steps = length.as_secs() / 2;

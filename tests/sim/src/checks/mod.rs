@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub mod acknowledged;
+pub(crate) mod alerts;
 pub mod bodies;
 pub mod certificates;
 pub mod compare_and_set;

@@ -99,6 +99,15 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         intervals: INTERVALS,
     };
     jobs.start(&stop);
+    let alerts = mail::alerts::Alerts {
+        cluster: cluster.clone(),
+        directory: directory.clone(),
+        delivery: delivery.clone(),
+        clock: true_clock(),
+        host: administration.incidents.clone(),
+        hostname: format!("node.{DOMAIN}"),
+    };
+    alerts.start(vec![Box::new(super::alerts::IncidentSensor(administration.incidents.clone()))], &stop);
     cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(publishing));
     let admin = Admin::new(Services {
         cluster,

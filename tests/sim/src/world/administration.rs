@@ -23,6 +23,8 @@ pub struct Administration {
     pub internet: Arc<internet::Internet>,
     /// The counts of each machine, and the time of day for reports.
     pub reports: Arc<reports::Yesterday>,
+    /// Problems, and the webhook that hears of them.
+    pub incidents: Arc<super::alerts::Incidents>,
     /// What the administrator has done to each account.
     pub accounts: Mutex<Vec<History>>,
     /// The acknowledged changes of settings.
@@ -42,6 +44,7 @@ impl Administration {
             ca: Default::default(),
             internet: Arc::default(),
             reports: Arc::default(),
+            incidents: Arc::default(),
             accounts: Mutex::default(),
             settings: Mutex::default(),
             signing_keys: Mutex::default(),

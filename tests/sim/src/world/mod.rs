@@ -2,6 +2,7 @@
 
 pub mod admin_node;
 pub mod administration;
+pub mod alerts;
 pub mod application;
 pub mod bucket;
 pub mod ca;

@@ -158,8 +158,8 @@ impl Outside for Way {
 
 impl Way {
     fn arrive(&self, destination: &str, message: MessageId, places: &[u32]) {
-        if let Some(administration) = self.world.administration.get().filter(|_| destination.ends_with(reports::SUFFIX))
-        {
+        let is_own_mail = destination.ends_with(reports::SUFFIX) || destination == super::alerts::DOMAIN;
+        if let Some(administration) = self.world.administration.get().filter(|_| is_own_mail) {
             let replicas = self.world.stores_with(self.shard).into_iter();
             let mut own = replicas.filter(|(machine, _)| *machine == self.machine);
             let row =

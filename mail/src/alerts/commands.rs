@@ -1,0 +1,54 @@
+//! `alert list` and `alert test`.
+
+use super::Alerts;
+use super::state::{Alert, Kind, Notification, Problem};
+use crate::directory::Resolution;
+use crate::time::rfc3339;
+use mail_api::admin::{AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
+use model::directory::view::NoTarget;
+
+impl Alerts {
+    /// Executes a command.
+    ///
+    /// # Errors
+    /// `Unavailable` when the directory cannot be read; `Refused` for a test without a destination.
+    pub async fn execute(&self, command: AlertCommand) -> Result<AlertReply, AdminError> {
+        let recipients = self.recipients().await.map_err(AdminError::Unavailable)?;
+        let webhook = self.host.options().webhook.is_some();
+        match command {
+            AlertCommand::List => {
+                let (state, local) = (self.state().map_err(AdminError::Unavailable)?, self.local_state().await);
+                let outbox = state.outbox.iter().chain(&local.outbox);
+                let webhook_pending = outbox.filter(|queued| webhook && queued.webhook_pending).count();
+                let alerts = state.open.into_iter().chain(local.open).map(item).collect();
+                Ok(AlertReply::List(AlertList { alerts, recipients, webhook, webhook_pending }))
+            }
+            AlertCommand::Test if recipients.is_empty() && !webhook => Err(AdminError::Refused(
+                "alerts have no destination; set one: mailnode settings set alert-to ADDRESS".to_owned(),
+            )),
+            AlertCommand::Test => Ok(AlertReply::Tested(self.test(recipients, webhook).await)),
+        }
+    }
+
+    async fn test(&self, recipients: Vec<String>, webhook: bool) -> Vec<AlertTestItem> {
+        let problem = Problem::new(Kind::Test, &self.hostname, "This is a test. Nothing is wrong.");
+        let notification = Notification::new(Alert::new(problem, self.clock.now()), None);
+        let mut items = Vec::new();
+        for destination in recipients {
+            let error = match self.directory.resolve(&destination) {
+                Ok(Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop)) => Some("no such local address".to_owned()),
+                _ => self.mail(&notification, &destination).await.err().map(|error| error.to_string()),
+            };
+            items.push(AlertTestItem { destination, error });
+        }
+        if webhook {
+            items
+                .push(AlertTestItem { destination: "webhook".to_owned(), error: self.post(&notification).await.err() });
+        }
+        items
+    }
+}
+
+fn item(Alert { problem: Problem { kind, subject, detail }, since, .. }: Alert) -> AlertItem {
+    AlertItem { kind, subject, since: rfc3339(since), detail }
+}

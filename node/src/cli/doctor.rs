@@ -1,0 +1,93 @@
+//! `doctor`: asks the running node, or checks this machine itself when there is none.
+
+use super::arguments::DoctorArguments;
+use super::exit::{Exit, Failure};
+use super::run::unexpected;
+use super::{listing, systemd};
+use crate::admin::{AdminCommand, AdminReply, Client, ClientError};
+use crate::config::{Config, Service, Settings};
+use crate::terminal::printable::printable;
+use crate::{doctor, net};
+use mail::settings::Values;
+use mail_api::admin::{DoctorRequest, Finding, Severity};
+use std::io::{self, ErrorKind};
+use std::net::UdpSocket;
+use std::sync::Arc;
+
+pub fn run(mut settings: Settings, arguments: &DoctorArguments) -> Result<Exit, Failure> {
+    let data = Config::data_directory(settings.clone()).map_err(io::Error::other)?;
+    let request = DoctorRequest { outside_checks: arguments.outside_checks };
+    let findings = match Client::connect_now(&data) {
+        Err(absent @ ClientError::NotRunning(_)) => {
+            systemd::adopt_environment(&data)?;
+            settings.data = Some(data);
+            let mut findings = without_node(Config::settle(settings).map_err(io::Error::other)?, request)?;
+            let remedy = "start it and repeat this: the cluster's settings, certificates and records were left out";
+            findings.push(Severity::Warning.finding("node", absent.to_string(), remedy));
+            findings
+        }
+        client => ask(&mut client?, request)?,
+    };
+    if arguments.listing.json { listing::json(&findings) } else { print(&findings) }?;
+    Ok(if findings.iter().any(is_problem) { Exit::Refused } else { Exit::Done })
+}
+
+pub fn is_problem(finding: &Finding) -> bool {
+    finding.severity == Severity::Problem
+}
+
+pub fn ask(client: &mut Client, request: DoctorRequest) -> Result<Vec<Finding>, Failure> {
+    match client.call(AdminCommand::Doctor(request))? {
+        AdminReply::Findings(findings) => Ok(findings),
+        _ => Err(unexpected()),
+    }
+}
+
+fn without_node(config: Config, request: DoctorRequest) -> io::Result<Vec<Finding>> {
+    let (values, config) = (Values::of_node(&config.overrides), Arc::new(config));
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let findings = runtime.block_on(doctor::check(&config, &values, request));
+    runtime.shutdown_background();
+    Ok([findings, ports(&config)].concat())
+}
+
+/// Binds and releases each port of a node that is not running.
+pub fn ports(config: &Config) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (service, addresses) in &config.listeners {
+        for address in addresses {
+            let error = if *service == Service::Cluster {
+                UdpSocket::bind(address).err()
+            } else if let Err(net::NetworkError::Bind { error, .. }) = net::bind(service.name(), *address) {
+                Some(error)
+            } else {
+                None
+            };
+            let Some(error) = error else { continue };
+            let remedy = match error.kind() {
+                ErrorKind::AddrInUse => {
+                    format!("stop the program that this shows: ss -lntup sport :{}", address.port())
+                }
+                ErrorKind::PermissionDenied => "run this as root".to_owned(),
+                _ => "give --bind an address of this machine".to_owned(),
+            };
+            let severity = if config.is_optional(*service) { Severity::Warning } else { Severity::Problem };
+            findings.push(severity.finding("ports", format!("{service} cannot listen on {address}: {error}"), remedy));
+        }
+    }
+    if findings.is_empty() {
+        findings.push(Finding::ok("ports", "all ports are free"));
+    }
+    findings
+}
+
+pub fn print(findings: &[Finding]) -> Result<Exit, Failure> {
+    let mut lines = String::new();
+    for Finding { check, severity, text, remedy } in findings {
+        lines += &format!("{:9}{check:13}{}\n", severity.word(), printable(text));
+        if !remedy.is_empty() {
+            lines += &format!("{:22}-> {remedy}\n", "");
+        }
+    }
+    listing::print(&lines)
+}

@@ -1,0 +1,134 @@
+//! `setup`: from a blank machine to a node with a domain, an account, DNS records and a certificate. Every step looks
+//! at what exists first, so it can be interrupted and repeated.
+//!
+//! ```text
+//! plan: flags and questions → here: a running node, the service, or this process → configure → publish
+//! ```
+
+mod configure;
+mod plan;
+mod publish;
+mod questions;
+
+use super::arguments::SetupArguments;
+use super::exit::{Exit, Failure};
+use super::run::unexpected;
+use super::{doctor, systemd};
+use crate::admin::{AdminCommand, AdminReply, Client, ClientError, StatusReport};
+use crate::boot::{self, privileges};
+use crate::config::{self, Config, Settings};
+use crate::limits::CLI_WAIT_INTERVAL;
+use plan::Plan;
+use std::io;
+use std::path::Path;
+use std::time::Duration;
+
+/// The node shares the terminal with setup, so it logs only what needs attention.
+pub const LOG_FILTER: &str = "warn,openraft=off,html5ever=error";
+
+pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failure> {
+    refuse_node_flags()?;
+    let data = Config::data_directory(settings.clone()).map_err(io::Error::other)?;
+    let is_service = systemd::adopt_environment(&data)?;
+    let running = match status(&data) {
+        Err(Failure::Client(ClientError::NotRunning(_))) => None,
+        status => Some(status?),
+    };
+    let operator = config::with_file(Settings { data: Some(data.clone()), ..settings }).map_err(io::Error::other)?;
+    let plan = Plan::new(&data, operator, arguments, running.as_ref())?;
+    if running.is_none() && !(is_service && systemd::is_running()) && !can_start(&plan.config)? {
+        return Ok(Exit::NotStarted);
+    }
+    if running.is_none() && !is_service {
+        return Ok(become_node(plan));
+    }
+    privileges::keep_files_private();
+    plan.file.write(&data)?;
+    if running.is_some() && plan.needs_restart && !(is_service && systemd::is_running()) {
+        return Err(io::Error::other("the running node has other settings; stop it, then run setup again").into());
+    }
+    if running.is_none() || plan.needs_restart {
+        systemd::enable_and_restart()?;
+        if !wait_for_node(&data, systemd::is_running) {
+            return Ok(super::exit::tell(&"the service did not start; see: journalctl -u mailnode", Exit::NotStarted));
+        }
+    }
+    finish(plan)
+}
+
+/// A flag before the command would be lost at the next start.
+fn refuse_node_flags() -> io::Result<()> {
+    let words = std::env::args_os().skip(1).take_while(|word| word != "setup");
+    let mut names = words.filter_map(|word| Some(word.to_str()?.strip_prefix("--")?.split('=').next()?.to_owned()));
+    match names.find(|name| name != "data" && name != "config") {
+        Some(name) => Err(io::Error::other(format!(
+            "put --{name} after `setup`; if `mailnode setup --help` does not list it, put it in the --config file"
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Runs before anything is written, and prints what is in the way.
+fn can_start(config: &Config) -> Result<bool, Failure> {
+    boot::check_data_directory(config).map_err(io::Error::other)?;
+    let mut problems = doctor::ports(config);
+    problems.push(crate::doctor::disk(&config.data));
+    problems.retain(doctor::is_problem);
+    doctor::print(&problems)?;
+    Ok(problems.is_empty())
+}
+
+/// Runs the node, and the rest of the setup in a thread beside it.
+fn become_node(plan: Plan) -> Exit {
+    let config = plan.config.clone();
+    let beside = move || {
+        plan.file.write(&plan.config.data)?;
+        let rest = move || {
+            let mut start = format!("mailnode --data {}", plan.config.data.display());
+            start.extend(plan.config_file.iter().map(|file| format!(" --config {}", file.display())));
+            wait_for_node(&plan.config.data, || true);
+            if let Err(failure) = finish(plan) {
+                failure.tell();
+                eprintln!("mailnode: setup has not finished; run it again");
+            }
+            // A closed standard output is no reason to stop the node.
+            let _ = super::listing::print(&format!("\nThe node runs until you stop it. To start it again: {start}\n"));
+        };
+        std::thread::Builder::new().name("setup".to_owned()).spawn(rest).map(drop)
+    };
+    super::serve(config, Some(Box::new(beside)))
+}
+
+fn finish(mut plan: Plan) -> Result<Exit, Failure> {
+    let domain = configure::run(&mut plan)?;
+    publish::run(&plan, &domain)
+}
+
+fn wait_for_node(data: &Path, is_alive: impl Fn() -> bool) -> bool {
+    while status(data).is_err() {
+        if !is_alive() {
+            return false;
+        }
+        pause(CLI_WAIT_INTERVAL);
+    }
+    true
+}
+
+fn status(data: &Path) -> Result<StatusReport, Failure> {
+    match Client::connect_now(data)?.call(AdminCommand::Status)? {
+        AdminReply::Status(report) => Ok(*report),
+        _ => Err(unexpected()),
+    }
+}
+
+impl Plan {
+    /// On a connection of its own: the node closes idle ones, and may restart while setup waits.
+    fn call(&self, command: AdminCommand) -> Result<AdminReply, ClientError> {
+        Client::connect(&self.config.data)?.call(command)
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "polls other processes and the DNS, on a thread of its own")]
+fn pause(duration: Duration) {
+    std::thread::sleep(duration);
+}

@@ -1,0 +1,132 @@
+//! The end of `setup`: checks the machine, prints the DNS records, and waits for them and for the certificate.
+
+use super::configure::certificates;
+use super::plan::Plan;
+use super::{pause, status};
+use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, DnsRecordItem};
+use crate::cli::doctor;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::identity::zone;
+use crate::cli::listing::print;
+use crate::cli::run::unexpected;
+use crate::limits::{CLI_WAIT_INTERVAL, SETUP_POLL_INTERVAL_MAX};
+use mail::doctor::{is_needed, result, to_publish};
+use mail_api::admin::{CertificateCommand, CertificateState, DoctorRequest, Finding};
+use std::net::SocketAddr;
+
+pub fn run(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
+    let mut before = findings(plan)?;
+    // The next steps deal with these.
+    before.retain(|finding| match finding.check.as_str() {
+        "records" | "certificate" => false,
+        check => check != "address" || !doctor::is_problem(finding),
+    });
+    print("\n")?;
+    doctor::print(&before)?;
+    print_records(plan, domain)?;
+    if !plan.waits {
+        print("\nOnce the records are published, check with: mailnode doctor\n")?;
+        return print_login(plan);
+    }
+    print("\n")?;
+    wait(|| missing_records(plan, domain))?;
+    print("The needed DNS records are published.\n")?;
+    let now = certificates(plan)?;
+    if now.acme.is_some() && now.local.is_none_or(|local| local.self_signed) && missing_certificate(plan)?.is_some() {
+        // Ends the back-off from the time when the name had no address.
+        plan.call(AdminCommand::Certificate(CertificateCommand::Renew {
+            names: Vec::new(),
+            all: false,
+            new_key: false,
+        }))?;
+        wait(|| missing_certificate(plan))?;
+    }
+    let mut after = findings(plan)?;
+    let is_new = |finding: &Finding| !before.contains(finding) && !["disk", "clock"].contains(&finding.check.as_str());
+    after.retain(|finding| is_new(finding) || doctor::is_problem(finding));
+    print("\n")?;
+    doctor::print(&after)?;
+    if after.iter().any(doctor::is_problem) {
+        print("\nFix the problems above, then check with: mailnode doctor\n")?;
+    }
+    print_login(plan)
+}
+
+fn findings(plan: &Plan) -> Result<Vec<Finding>, Failure> {
+    doctor::ask(&mut Client::connect(&plan.config.data)?, DoctorRequest::default())
+}
+
+fn records(plan: &Plan, domain: &str) -> Result<Vec<DnsRecordItem>, Failure> {
+    match plan.call(AdminCommand::DnsRecords { domain: domain.to_owned(), check: true })? {
+        AdminReply::DnsRecords(records) => Ok(records),
+        _ => Err(unexpected()),
+    }
+}
+
+fn print_records(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
+    let open = to_publish(&records(plan, domain)?, &plan.config.hostname, &plan.public_addresses);
+    let (needed, optional): (Vec<_>, Vec<_>) = open.into_iter().partition(|record| is_needed(record, domain));
+    if needed.is_empty() {
+        return Ok(Exit::Done);
+    }
+    let (needed, optional) = (zone(&needed), zone(&optional));
+    print(&format!("\nPublish these DNS records:\n\n;; Needed\n{needed}\n;; Recommended\n{optional};; End\n"))
+}
+
+/// Polls until nothing is missing, and prints what is whenever that changes.
+fn wait(missing: impl Fn() -> Result<Option<String>, Failure>) -> Result<(), Failure> {
+    let (mut printed, mut interval) = (String::new(), CLI_WAIT_INTERVAL);
+    loop {
+        let what = match missing() {
+            Ok(None) => return Ok(()),
+            Ok(Some(what)) => what,
+            Err(Failure::Client(ClientError::Node(AdminError::Unavailable(why)))) => format!("the cluster: {why}"),
+            Err(failure) => return Err(failure),
+        };
+        if what != printed {
+            print(&format!("Waiting for {what}\n"))?;
+            printed = what;
+        }
+        pause(interval);
+        interval = (interval + interval / 4).min(SETUP_POLL_INTERVAL_MAX);
+    }
+}
+
+fn missing_records(plan: &Plan, domain: &str) -> Result<Option<String>, Failure> {
+    let mut lines = String::new();
+    for record in records(plan, domain)?.iter().filter(|record| is_needed(record, domain) && result(record) != "ok") {
+        let remark = record.check.as_ref().map_or("", |check| &check.remark);
+        lines += format!("\n  {:5}{}  {remark}", record.kind, record.name).trim_end();
+    }
+    Ok((!lines.is_empty()).then(|| format!("these records (resolvers may take up to an hour to see them):{lines}")))
+}
+
+fn missing_certificate(plan: &Plan) -> Result<Option<String>, Failure> {
+    let (list, hostname) = (certificates(plan)?, &plan.config.hostname);
+    let own = list.certificates.into_iter().find(|item| item.name == *hostname);
+    let Some(acme) = list.acme.filter(|_| own.as_ref().is_none_or(|item| item.expires_at.is_none())) else {
+        return Ok(None);
+    };
+    let has_failed = acme.problem.is_some() || own.as_ref().is_some_and(|item| item.state == CertificateState::Failed);
+    let retry = if has_failed { "\n  To retry at once: mailnode certificate renew" } else { "" };
+    let reason = acme.problem.or(own.and_then(|item| item.reason));
+    let reason = reason.map(|reason| format!(": {reason}{retry}"));
+    Ok(Some(format!("the certificate of {hostname}{}", reason.unwrap_or_default())))
+}
+
+fn print_login(plan: &Plan) -> Result<Exit, Failure> {
+    let status = status(&plan.config.data)?;
+    let port = |service: &str| {
+        let listener = status.listeners.iter().find(|listener| listener.name == service)?;
+        listener.address.parse::<SocketAddr>().ok().map(|address| address.port())
+    };
+    let (host, mut text) = (&status.hostname, "\n".to_owned());
+    if let Some((imap, submission)) = port("imaps").zip(port("submissions")) {
+        text += &format!("Mail programs use {host} with TLS: IMAP on port {imap}, submission on port {submission}.\n");
+    }
+    if let Some(port) = port("https") {
+        let port = if port == 443 { String::new() } else { format!(":{port}") };
+        text += &format!("Log in at https://{host}{port}/ with your full address.\n");
+    }
+    print(&text)
+}
