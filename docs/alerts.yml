@@ -113,7 +113,7 @@ groups:
           severity: warning
         annotations:
           summary: "The {{ $labels.usage }} certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          command: "certbot renew    # for mail; the cluster certificate renews automatically: journalctl -u mailnode | grep certificate"
+          command: "mailnode certificate list    # for mail; the cluster certificate renews automatically: journalctl -u mailnode | grep certificate"
 
       - alert: MailnodeRefusedLogins
         expr: sum by (job) (rate(mailnode_logins_total{result!="accepted"}[10m])) * 60 > 60

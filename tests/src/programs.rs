@@ -40,7 +40,7 @@ pub fn unpacked(package: &str, file: &str) -> Option<PathBuf> {
     found
 }
 
-/// For a server that cannot report its port. The IP address is a random one, so that no other test takes the port first.
+/// For a server that cannot report its port. The IP address is random, so that no other test takes the port first.
 ///
 /// # Panics
 /// When there is no free port.

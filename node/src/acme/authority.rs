@@ -92,7 +92,7 @@ impl Client {
             let (account, credentials) = builder.create(&new, directory, external.as_ref()).await.map_err(classify)?;
             (account.id().to_owned(), STANDARD.encode(credentials.private_key().secret_pkcs8_der()))
         };
-        let caa_identities = meta.caa_identities.iter().map(|name| name.to_ascii_lowercase()).collect();
+        let caa_identities = meta.caa_identities.iter().flat_map(|name| idna::domain_to_ascii_strict(name)).collect();
         Ok(Account { url, key, terms_of_service: meta.terms_of_service, caa_identities })
     }
 }

@@ -1,4 +1,5 @@
-//! HTTPS for `instant_acme`, and its errors by their consequence. The operator names the CA, so it may be on a private network.
+//! HTTPS for `instant_acme`, and its errors by their consequence.
+//! The operator names the CA, so it may be on a private network.
 
 use crate::dns::Dns;
 use crate::http_client::{authorities, connect, exchange, tls_trusting};

@@ -83,9 +83,13 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     records.extend(policy_records(&ascii, admin.services.settings.current().report_address.as_deref()));
     let authorities = tokio::task::spawn_blocking(authorities).await;
     let authorities = Arc::new(authorities.map_err(|error| AdminError::Unavailable(error.to_string()))?);
+    let acme = services.acme.status().await?;
     // Without such a certificate the node has no policy to show.
     if services.tls.is_trusted(&services.config.hostname, &authorities) {
         records.extend(sts_records(&ascii, &hosts));
+    } else if acme.is_some() {
+        let comment = "Host of the MTA-STS policy, so that it gets a certificate".to_owned();
+        records.extend(sts_records(&ascii, &hosts).pop().map(|alias| DnsRecordItem { comment, ..alias }));
     }
     let for_users = if public.is_empty() { &hosts } else { &public };
     records.extend(service_records(&ascii, for_users, &admin.facts.listeners));
@@ -93,7 +97,10 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     let is_unresolved = |host: &&Host| host.addresses.is_empty() && hosts.iter().all(|node| node.name != host.name);
     records.extend(public.iter().filter(is_unresolved).flat_map(host_records));
     records.extend(tlsa_records(certificates, &hosts));
-    records.push(caa_record(&ascii));
+    records.push(caa_record(
+        &ascii,
+        acme.as_ref().and_then(|acme| acme.caa_identities.first()).map_or("letsencrypt.org", String::as_str),
+    ));
     records.extend(hosts.iter().flat_map(host_records));
     if must_check {
         let addresses: Vec<IpAddr> = hosts.iter().chain(&public).flat_map(|host| host.addresses.clone()).collect();
@@ -268,10 +275,10 @@ fn tlsa_records(answers: Result<BTreeSet<(String, String)>, String>, hosts: &[Ho
 }
 
 /// RFC 8659 section 4.2.
-fn caa_record(domain: &str) -> DnsRecordItem {
+fn caa_record(domain: &str, issuer: &str) -> DnsRecordItem {
     let comment =
         "Optional: one record for each CA that issues certificates for the domain, including for web servers (CAA)";
-    record(format!("{domain}."), "CAA", "0 issue \"letsencrypt.org\"".to_owned(), comment)
+    record(format!("{domain}."), "CAA", format!("0 issue {}", strings(issuer)), comment)
 }
 
 /// The addresses that a host's name lacks, and the names of its addresses, which belong to the zones of its network.

@@ -21,6 +21,8 @@ fn a_name_is_ordered_once_it_points_here_and_is_served_on_every_port() {
     let forbidden = wait_for_state(node, idn, "waiting", "CAA records forbid");
     assert_eq!(proxy.requests("/order-plz").len(), 1);
     assert_eq!(warnings(node), "[]");
+    let advised = run(node, &["dns", "example.org"]);
+    assert!(advised.contains("0 issue \"ca.example\"") && advised.contains("\nmta-sts.example.org."), "{advised}");
     site.knot.add(forbidden["reason"].as_str().unwrap().split_once("publish: ").unwrap().1);
     site.served(idn, &[]);
     run(node, &["domain", "remove", "bücher.example"]);

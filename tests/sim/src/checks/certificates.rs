@@ -1,5 +1,5 @@
-//! Each name that points here is renewed, and every node has its latest certificate and key. No change of leader causes a
-//! second certificate, a new key or an early retry.
+//! Each name that points here is renewed, and every node has its latest certificate and key. No change of leader
+//! causes a second certificate, a new key or an early retry.
 
 use crate::administration::{execute, on};
 use crate::world::ca::{Ca, NAMES};
