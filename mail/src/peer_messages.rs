@@ -71,7 +71,7 @@ mod tests {
     #[test]
     fn released_tags_keep_their_meaning() {
         use Broadcast::{Backup, Greylist, Logins, MtaStsPolicies, SendingRate};
-        use Query::{Reports, SourceAddresses, Tlsa, Trace};
+        use Query::{Health, Reports, SourceAddresses, Tlsa, Trace};
         assert_eq!(
             known(Broadcast::of),
             [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate), (5, Backup)]
