@@ -254,7 +254,7 @@ fn allow_missing_autodiscover(records: &mut [DnsRecordItem]) {
     let of_outlook =
         records.iter_mut().filter(|record| record.name.trim_start_matches('_').starts_with("autodiscover."));
     for check in of_outlook.filter_map(|record| record.check.as_mut()).filter(|check| check.result == "missing") {
-        (check.result, check.remark) = ("optional".to_owned(), "not published".to_owned());
+        (check.result, check.remark) = ("optional".to_owned(), "not published, or points elsewhere".to_owned());
     }
 }
 
