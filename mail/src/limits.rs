@@ -67,6 +67,10 @@ pub const MARKS_PER_CHANGE_MAX: usize = 100;
 pub const ACCEPT_PATIENCE: Duration = Duration::from_secs(8);
 /// Bytes of addresses that one log event lists.
 pub const LISTED_BYTES_MAX: usize = 2 * 1024;
+/// The start of a header section in which From and Message-ID are found for the log; large providers put 10 KB first.
+pub const LOGGED_NAMES_HEADER_BYTES_MAX: usize = 32 * 1024;
+/// A From address or Message-ID in the log: the length of a path (RFC 5321 section 4.5.3.1.3).
+pub const LOGGED_NAME_CHARS_MAX: usize = 256;
 /// How long an admin command tries to get a proposal through.
 pub const ADMIN_PROPOSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Bytes of a vCard file that is imported at once: the largest address book without pictures. The page sends larger ones in parts.

@@ -14,6 +14,7 @@ mod content_filter;
 mod dns_list;
 mod envelope;
 pub mod greylist;
+mod header_names;
 mod outcome;
 mod reverse_dns;
 mod score;

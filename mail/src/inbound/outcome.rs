@@ -30,9 +30,10 @@ impl<F> InboundSession<F> {
         let (session, peer, account) = (self.id, self.peer, user.map(|user| &user.address));
         let to = listed(recipients.iter());
         let (recipients, bytes) = (message.map(|_| recipients.len()), message.and(self.message_bytes));
+        let (header_from, message_id) = message.map(|_| self.logged_names()).unwrap_or_default();
         tracing::info!(
             target: REFUSED,
-            %id, %session, service, %peer, helo, account, from, to, recipients, bytes, %reply,
+            %id, %session, service, %peer, helo, account, from, to, recipients, bytes, header_from, message_id, %reply,
             "{what} refused"
         );
     }
@@ -54,7 +55,12 @@ impl<F> InboundSession<F> {
         let (id, session, peer, envelope) = (spool.id(), self.id, self.peer, spool.envelope());
         let (helo, from) = (&envelope.helo, sender(&envelope.mail));
         let to = listed(envelope.recipients.iter().map(|to| to.address.to_string()));
-        tracing::info!(target: REFUSED, %id, %session, %peer, helo, from, to, reason, "{event}");
+        let (header_from, message_id) = self.logged_names();
+        tracing::info!(
+            target: REFUSED,
+            %id, %session, %peer, helo, from, to, header_from, message_id, reason,
+            "{event}"
+        );
     }
 
     /// `results` has one entry for all recipients, or one for each.
@@ -63,10 +69,19 @@ impl<F> InboundSession<F> {
         let taken = message.recipients.iter().zip(results.iter().cycle()).filter(|(_, result)| result.is_ok());
         let (recipients, bytes) = (taken.clone().count(), self.message_bytes);
         let to = listed(taken.map(|(to, _)| to.recipient.address.to_string()));
-        tracing::info!(target: ACCEPTED, %id, %session, from, to, recipients, bytes, %peer, helo, "message accepted");
+        let (header_from, message_id) = self.logged_names();
+        tracing::info!(
+            target: ACCEPTED,
+            %id, %session, from, to, recipients, bytes, %peer, helo, header_from, message_id,
+            "message accepted"
+        );
         if let Some(reason) = &message.quarantine {
             tracing::debug!(target: TRACE, %id, reason, "held in quarantine");
         }
+    }
+
+    fn logged_names(&self) -> (Option<&str>, Option<&str>) {
+        (self.names.from.as_deref(), self.names.message_id.as_deref())
     }
 }
 

@@ -1,6 +1,7 @@
 //! The policy side of one SMTP, submission or LMTP session: the state of its transaction, and the way of a message from
 //! DATA to delivery. The driver owns the connection and the protocol machine, and calls this for the machine's events.
 
+use super::header_names::HeaderNames;
 use super::screening::Host;
 use super::spool::Spool;
 use super::tarpit::Tarpit;
@@ -42,6 +43,7 @@ pub struct InboundSession<F> {
     /// For the log: the transaction's message from DATA on, and its size once it is complete.
     pub(super) message: Option<MessageId>,
     pub(super) message_bytes: Option<u64>,
+    pub(super) names: HeaderNames,
     pub(super) is_refusal_logged: bool,
     /// Why the message under way is not taken although it is still coming.
     failure: Option<Reply>,
@@ -67,6 +69,7 @@ impl<F: ContentFilter> InboundSession<F> {
             spool: None,
             message: None,
             message_bytes: None,
+            names: HeaderNames::default(),
             is_refusal_logged: false,
             failure: None,
             accepted: 0,
@@ -103,6 +106,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let recipients = std::mem::take(&mut self.recipients);
         let (peer, id) = ((self.peer, self.service), ids::operation(now));
         (self.message, self.message_bytes, self.is_refusal_logged) = (Some(id), None, false);
+        self.names = HeaderNames::default();
         tracing::debug!(target: RECEIVING, %id, "receiving a message");
         self.filter.begin(id.to_string()).await?;
         let begun = Spool::begin(&self.services, id, envelope, recipients, peer, !self.filter.is_empty(), now).await;
@@ -112,12 +116,14 @@ impl<F: ContentFilter> InboundSession<F> {
 
     /// The next bytes of the message. A failure is reported by [`Self::end_message`].
     pub async fn push(&mut self, bytes: &[u8]) {
+        self.names.push(bytes);
         self.store(bytes).await;
         self.filter.take(bytes).await;
     }
 
     /// The header section has ended. `user` is the account that has logged in.
     pub async fn end_header(&mut self, user: Option<&Account>, facts: &HeaderFacts) {
+        self.names.end_header();
         self.complete_header(user, facts).await;
         let header = self.spool.as_ref().map(Spool::kept_header).unwrap_or_default();
         self.filter.end_header(header, facts.ended_by_empty_line).await;

@@ -8,11 +8,13 @@ type Clause = (&'static str, &'static str, &'static str);
 
 const ENVELOPE: &[Clause] = &[
     (" from ", "from", ""),
+    (" (From: ", "header_from", ")"),
     (" to ", "to", ""),
     (", ", "bytes", " bytes"),
     (", sent by ", "peer", ""),
     (" (", "helo", ")"),
     (", logged in as ", "account", ""),
+    (", Message-ID <", "message_id", ">"),
     (", held for ", "waits_seconds", " seconds"),
     (": ", "reason", ""),
     (": ", "reply", ""),
@@ -38,6 +40,7 @@ const INTERNAL: [&str; 3] = ["session", "shard", "other"];
 pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
     let say = |start: &str, clauses: &[Clause]| {
         clauses.iter().fold(start.to_owned(), |text, (before, field, after)| match details.get(*field) {
+            value if *field == "header_from" && value == details.get("from") => text,
             Some(value) if (*field, value.as_str()) != ("waits_seconds", "0") => text + before + value + after,
             _ => text,
         })
@@ -58,6 +61,7 @@ pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
         "message scored" => say(event, SCORED),
         "delivery attempt" => say(&(say(event, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),
         "classified as junk" | "rejected by a Sieve script" | "changed by an operator" => say(event, REMARK),
+        "Sieve script failed, keeping the message" => say(event, &[(": ", "error", "")]),
         "held in quarantine" => say(event, &[(" until an operator releases it: ", "reason", "")]),
         "a script sends a message" => say(event, &[(" to ", "to", ""), (", with the ID ", "sent", "")]),
         _ => {

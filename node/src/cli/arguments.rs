@@ -215,7 +215,7 @@ pub enum Command {
         The ID appears in the Received header, the SMTP reply and the log. History is kept for two weeks."
     )]
     Trace {
-        /// Message ID, or an address, domain, IP address or EHLO name to show its recent mail
+        /// ID or Message-ID header, or an address, domain, IP address or EHLO name to show its recent mail
         #[arg(value_name = "ID_OR_ADDRESS")]
         about: String,
         /// How it is shown

@@ -10,6 +10,7 @@ use crate::terminal::printable::{printable, printable_json};
 use crate::terminal::table;
 use mail::trace::sentence;
 use serde::Serialize;
+use std::collections::HashMap;
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
 
@@ -114,7 +115,9 @@ pub fn trace(report: &TraceReport, how: Listing) -> Result<Exit, Failure> {
     let mut id = "";
     // Each message's events stay together; ids begin with the time.
     let mut events = Vec::from_iter(&report.events);
-    events.sort_by_key(|item| item.id.get(..31));
+    // The parts of a queued message differ in the last digit, and follow in the order of their first events.
+    let firsts: HashMap<_, _> = events.iter().enumerate().rev().map(|(place, &item)| (&item.id, place)).collect();
+    events.sort_by_key(|item| (item.id.get(..31), firsts.get(&item.id)));
     for item in events {
         if item.id != id {
             id = &item.id;

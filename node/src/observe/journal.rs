@@ -3,6 +3,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -40,7 +41,7 @@ impl Journal {
     /// As the system says; the next line tries a new segment.
     pub fn write(&mut self, line: &str) -> io::Result<()> {
         let (mut file, size) = match self.segment.take() {
-            Some(segment) if segment.1 < self.bounds.segment_bytes => segment,
+            Some(segment) if segment.1 < self.bounds.segment_bytes && !is_deleted(&segment.0) => segment,
             _ => (self.begin()?, 0),
         };
         file.write_all(line.as_bytes())?;
@@ -58,6 +59,7 @@ impl Journal {
     }
 
     fn begin(&self) -> io::Result<BufWriter<File>> {
+        fs::create_dir_all(&self.folder)?;
         prune(&self.folder, self.bounds.bytes - self.bounds.segment_bytes, self.bounds.lifetime)?;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
         let path = self.folder.join(format!("{now:013}.jsonl"));
@@ -65,13 +67,21 @@ impl Journal {
     }
 }
 
-/// The segments, the oldest first.
+/// Operators may delete segments at any time. Asks the system only for the first line after a flush.
+fn is_deleted(segment: &BufWriter<File>) -> bool {
+    segment.buffer().is_empty() && segment.get_ref().metadata().is_ok_and(|file| file.nlink() == 0)
+}
+
+/// The segments, the oldest first; none when the folder was deleted.
 ///
 /// # Errors
 /// As the system says.
 fn segments(folder: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut paths: Vec<PathBuf> =
-        fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path())).collect::<io::Result<_>>()?;
+    let entries = match fs::read_dir(folder) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+        entries => entries?,
+    };
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.map(|entry| entry.path())).collect::<io::Result<_>>()?;
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "jsonl"));
     paths.sort_unstable();
     Ok(paths)

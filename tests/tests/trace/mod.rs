@@ -1,5 +1,6 @@
 //! `mailnode trace` says why mail did not arrive, or where it was filed, and the log has one line per refusal.
 
+mod finding;
 mod upgraded;
 
 use clients::smtp::Smtp;

@@ -1,4 +1,4 @@
-//! Matches events with what an operator asks about: an address, a domain, a host name or an IP address.
+//! Matches events with what an operator asks about: an address, a Message-ID, a domain, a host name or an IP address.
 
 use protocols::address::split_sub_address;
 use serde_json::{Map, Value};
@@ -15,11 +15,16 @@ impl Subject {
     pub fn new(text: &str) -> Subject {
         let text = text.to_lowercase();
         let (local_part, name) = text.rsplit_once('@').unwrap_or(("", &text));
-        let mut names = match name.parse::<IpAddr>() {
-            Ok(address) => vec![address.to_canonical().to_string()],
+        // As pasted from a zone file or a Received header.
+        let literal = name.trim_matches(['[', ']']).trim_start_matches("ipv6:");
+        let absolute = name.strip_suffix('.');
+        let mut names = match literal.parse::<IpAddr>() {
+            Ok(address) => vec![name.to_owned(), address.to_canonical().to_string()],
             Err(_) => vec![name.to_owned(), idna::domain_to_unicode(name).0],
         };
         names.extend(idna::domain_to_ascii(name));
+        names.extend(absolute.map(str::to_owned));
+        names.retain(|name| !name.is_empty());
         names.dedup();
         Subject { local_part: (!local_part.is_empty()).then(|| local_part.to_owned()), names }
     }
