@@ -3,7 +3,7 @@
 
 use super::definition::excerpt;
 use super::stored::{OVERRIDES_PREFIX, to_json};
-use super::{Definition, Settings, find, parse};
+use super::{Definition, Settings, find, relay};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::settings::PUBLISH_RETRY_WAIT;
@@ -50,8 +50,7 @@ impl Overrides {
         let mut texts = cluster.clone();
         texts.extend(self.0.iter().map(|(name, (_, items))| ((*name).to_owned(), items.clone())));
         // The password for the cluster's relay must not go to another host.
-        let relay = |texts: &SettingTexts| parse::host_port(texts.get("relay")?.first()?).ok();
-        if relay(&texts) != relay(cluster) && !self.0.contains_key("relay-login") {
+        if relay::named_in(&texts) != relay::named_in(cluster) && !self.0.contains_key("relay-login") {
             texts.remove("relay-login");
         }
         texts

@@ -1,6 +1,7 @@
 //! Next hops that an operator names: for all mail (`--relay`) or for some domains (`--route`). It connects to nothing.
 
 use super::parse::HostPort;
+use mail_api::admin::SettingTexts;
 use protocols::sasl::Password;
 use std::fmt;
 use std::str::FromStr;
@@ -62,6 +63,11 @@ pub fn find<'a>(routes: &'a [Route], domain: &str) -> Option<&'a Relay> {
     fitting.max_by_key(|route| (!route.domains.starts_with('*'), route.domains.len())).map(|route| &route.relay)
 }
 
+/// The value of the setting `relay`.
+pub(crate) fn named_in(texts: &SettingTexts) -> Option<HostPort> {
+    host(texts.get("relay")?.first()?).ok()
+}
+
 /// Normalises a relay in the form of `--route` to its name in the queue.
 pub(crate) fn relay_name(text: &str) -> Result<String, String> {
     format!("x={text}").parse::<Route>().map(|route| route.relay.to_string())
@@ -86,7 +92,7 @@ impl FromStr for Route {
 
 /// Brackets around a name are those of Postfix's transport maps, where they say what is always true here: that its MX records
 /// are not asked for.
-fn host(text: &str) -> Result<HostPort, String> {
+pub(super) fn host(text: &str) -> Result<HostPort, String> {
     let name = text.strip_prefix('[').and_then(|rest| rest.split_once("]:")).filter(|(name, _)| !name.contains(':'));
     name.map_or_else(|| text.parse(), |(name, port)| format!("{name}:{port}").parse())
 }

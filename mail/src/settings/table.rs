@@ -2,7 +2,7 @@
 //! Names and the syntax of values are stored, so a parser must keep accepting what it has accepted.
 
 use super::section::{ALERTS, CLUSTER, INBOUND, OUTBOUND, REPORTS, STORAGE, TLS};
-use super::{Definition, Kind, parse};
+use super::{Definition, Kind, parse, relay};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -155,7 +155,7 @@ pub static TABLE: &[Definition] = &[
         value_name: "HOST:PORT",
         default: None,
         help: "Send all outgoing mail through this host instead of looking up MX records",
-        read: |all, text| parse::host_port(text).map(|value| all.relay = Some(value)),
+        read: |all, text| relay::host(text).map(|value| all.relay = Some(value)),
     },
     Definition {
         name: "relay-login",

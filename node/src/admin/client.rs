@@ -100,6 +100,10 @@ impl Client {
             Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
                 Err(ClientError::Silent { asked, seconds: patience.as_secs(), cause: self.why_silent() })
             }
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+                let cause = "it has stopped, or still runs an earlier release that lacks this command";
+                Err(ClientError::Broken(io::Error::new(error.kind(), cause)))
+            }
             Err(error) => Err(ClientError::Broken(error)),
         }
     }

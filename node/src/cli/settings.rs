@@ -5,14 +5,16 @@ use super::exit::{Exit, Failure};
 use super::listing::{json, print, print_raw, show};
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client};
-use crate::config::{read_logins, read_shared, shared_setting};
+use crate::config::{login_item, read_logins, read_shared, shared_setting};
+use crate::limits::SMALL_FILE_BYTES_MAX;
 use crate::terminal::table;
-use crate::text_file;
+use crate::text_file::{self, Text};
+use mail::settings::Kind;
 use mail_api::admin::{
     self, SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
     SettingsReply,
 };
-use std::io;
+use std::io::{self, IsTerminal};
 use std::path::Path;
 
 pub fn run(data: &Path, command: SettingsCommand) -> Result<Exit, Failure> {
@@ -39,7 +41,25 @@ pub fn run(data: &Path, command: SettingsCommand) -> Result<Exit, Failure> {
 fn typed(name: String, mut items: Vec<String>) -> io::Result<SettingTexts> {
     let setting = shared_setting(&name).map_err(io::Error::other)?;
     if items == ["-"] {
-        items = vec![text_file::first_line(io::stdin().lock())?.unwrap_or_default().trim().to_owned()];
+        if setting.kind == Kind::Login {
+            let wrong = |reason| io::Error::other(format!("standard input: {reason}"));
+            return Ok([(name, vec![login_item(&whole_input()?).map_err(wrong)?])].into());
+        }
+        items = if setting.is_list() {
+            whole_input()?
+                .as_str()
+                .lines()
+                .map(str::trim)
+                .filter(|line| !line.is_empty() && !line.starts_with('#'))
+                .map(str::to_owned)
+                .collect()
+        } else {
+            Vec::from_iter(text_file::first_line(io::stdin().lock())?.map(|line| line.trim().to_owned()))
+        };
+        // No items would unset the setting.
+        if items.is_empty() {
+            return Err(io::Error::other("standard input has no value"));
+        }
     }
     if setting.is_list() {
         // Also as `settings list` prints them: `a, b`.
@@ -50,6 +70,13 @@ fn typed(name: String, mut items: Vec<String>) -> io::Result<SettingTexts> {
         read_logins(&name, &mut items, Path::new("")).map_err(io::Error::other)?;
     }
     Ok([(name, items)].into())
+}
+
+fn whole_input() -> io::Result<Text> {
+    if io::stdin().is_terminal() {
+        eprintln!("Type the lines, then press Ctrl-D.");
+    }
+    Text::decode(&text_file::bytes(io::stdin().lock(), SMALL_FILE_BYTES_MAX)?)
 }
 
 fn in_file(path: &Path) -> io::Result<SettingTexts> {

@@ -22,6 +22,7 @@ pub use listeners::{Service, services};
 pub use mail::settings::filter::{FilterAddress, OnFailure, Place};
 pub use mail::settings::relay;
 pub use parse::{BlockList, HostPort, LogFormat, Token};
+pub use secrets::login_item;
 pub use settings::Settings;
 pub use setup_file::SetupFile;
 pub use shared::{read_logins, shared_setting};

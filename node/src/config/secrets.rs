@@ -2,7 +2,6 @@
 
 use super::{ConfigError, Token, parse};
 use crate::text_file::{self, Text};
-use protocols::sasl::Password;
 use std::io;
 use std::path::PathBuf;
 
@@ -21,18 +20,19 @@ pub fn token_in(path: PathBuf) -> Result<Token, ConfigError> {
     })
 }
 
-/// Two lines: user name and password.
-pub fn login_in(path: PathBuf) -> Result<(String, Password), ConfigError> {
-    read(path, |text| {
-        let lines = text.secret_lines().collect::<io::Result<Vec<_>>>().map_err(|error| error.to_string())?;
-        match lines.as_slice() {
-            // Comments come first, because a password may begin with their sign.
-            [comments @ .., user, password] if comments.iter().all(|line| line.starts_with('#')) => {
-                Ok((user.trim().to_owned(), Password::new(password.trim_end().to_owned())))
-            }
-            _ => Err(format!("expected two lines, user name and password, but found {}", lines.len())),
+/// Two lines, user name and password, as a setting stores them.
+///
+/// # Errors
+/// What was expected, without the text.
+pub fn login_item(text: &Text) -> Result<String, String> {
+    let lines = text.secret_lines().collect::<io::Result<Vec<_>>>().map_err(|error| error.to_string())?;
+    match lines.as_slice() {
+        // Comments come first, because a password may begin with their sign.
+        [comments @ .., user, password] if comments.iter().all(|line| line.starts_with('#')) => {
+            Ok(format!("{}\n{}", user.trim(), password.trim_end()))
         }
-    })
+        _ => Err(format!("expected two lines, user name and password, but found {}", lines.len())),
+    }
 }
 
 pub(super) fn read<T>(path: PathBuf, parse: impl FnOnce(&Text) -> Result<T, String>) -> Result<T, ConfigError> {
@@ -48,10 +48,10 @@ mod tests {
     #[test]
     fn a_login_is_the_same_however_it_was_saved() {
         for bytes in ["ann\n#sé cret\n", "# relay\nann \n\n#sé cret\n"].into_iter().flat_map(saved) {
-            let (user, password) = login_in(file(bytes).to_path_buf()).unwrap();
-            assert_eq!((user.as_str(), password.as_bytes()), ("ann", "#sé cret".as_bytes()));
+            let login = read(file(bytes).to_path_buf(), login_item).unwrap();
+            assert_eq!(login, "ann\n#sé cret");
         }
-        let error = |bytes: &[u8]| login_in(file(bytes).to_path_buf()).unwrap_err().to_string();
+        let error = |bytes: &[u8]| read(file(bytes).to_path_buf(), login_item).unwrap_err().to_string();
         assert!(error(b"ann\ns\xe9cret").contains("line 2 is not UTF-8"));
         assert!(error(b"host\nann\nsecret").contains("found 3"));
     }

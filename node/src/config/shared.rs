@@ -1,6 +1,6 @@
 //! The cluster's settings as flags and variables, made from their table, and the files with logins that they name.
 
-use super::secrets::login_in;
+use super::secrets::{self, login_item};
 use super::suggest::did_you_mean;
 use super::{ConfigError, file, parse};
 use clap::parser::ValueSource;
@@ -23,7 +23,14 @@ pub struct SharedFlags(pub Overrides);
 impl SharedFlags {
     /// These, and those of `base` for the other settings.
     pub(super) fn over(self, mut base: SharedFlags) -> SharedFlags {
-        base.0.0.extend(self.0.0);
+        for (name, (source, items)) in self.0.0 {
+            // As in earlier releases, a variable does not turn off a switch: an upgrade must not drop DANE, say.
+            let is_switch = find(name).is_some_and(|setting| setting.kind == Kind::Switch);
+            let yields = is_switch && source == SettingSource::Environment && items == ["false"];
+            if !(yields && base.0.0.contains_key(name)) {
+                base.0.0.insert(name, (source, items));
+            }
+        }
         base
     }
 
@@ -103,7 +110,7 @@ pub fn shared_setting(name: &str) -> Result<&'static Definition, String> {
 /// # Errors
 /// Names the file, never its content.
 pub fn read_logins(name: &str, items: &mut [String], folder: &Path) -> Result<(), ConfigError> {
-    let lines = |file: &Path| login_in(folder.join(file)).map(|(user, secret)| format!("{user}\n{}", secret.as_str()));
+    let lines = |file: &Path| secrets::read(folder.join(file), login_item);
     let kind = find(name).map(|setting| setting.kind);
     for item in items.iter_mut().filter(|item| !item.ends_with(SECRET_MASK)) {
         if kind == Some(Kind::Login) {

@@ -43,6 +43,7 @@ fn wrong_values_and_combinations_store_nothing() {
         ("set alert-to none a@example.org", "either addresses or none"),
         ("set public-hostname 192.0.2.1", "expected a host name"),
         ("set undelete-retention 1d", "--yes"),
+        ("set reject-score never", "settings unset reject-score"),
         ("unset junk-score", "require junk-score"),
     ] {
         assert_has(&refused(&node, &format!("settings {line}")), reason);
@@ -128,4 +129,48 @@ fn older_commands_share_the_rows_and_the_bounded_history() {
         history[0]["changes"],
         json!([{ "name": "undelete-retention", "removed": ["119d"], "added": ["200d"] }])
     );
+}
+
+#[test]
+fn a_stored_login_goes_to_another_relay_only_when_confirmed() {
+    let (folder, node) = start();
+    run(&node, "settings set relay 127.0.0.1:1");
+    run(&node, &format!("settings set relay-login {}", write(&folder, "login", "ann\nsesame\n")));
+    // The same host, as Postfix writes it.
+    run(&node, "settings set relay [127.0.0.1]:9");
+    let apply = |login| {
+        format!("settings apply {}", write(&folder, "new", &format!("relay = '127.0.0.2:9'\nrelay-login = '{login}'")))
+    };
+    for line in ["settings set relay 127.0.0.2:9", &apply("(secret)")] {
+        assert_has(&refused(&node, line), "would be sent to 127.0.0.2");
+    }
+    run(&node, &apply("login"));
+    run(&node, "settings set relay 127.0.0.3:9 --yes");
+}
+
+#[test]
+fn lists_and_logins_are_read_whole_from_standard_input() {
+    let (folder, node) = start();
+    let piped = |name, input| node.cli_with_input(&["settings", "set", name, "-"], input).status.success();
+    assert!(piped("dnsbl", "a.test\r\n\r\n# ours\r\nb.test, c.test\r\na.test\r\n"));
+    assert!(!piped("dnsbl", "\n"));
+    assert_eq!(listed(&node, "dnsbl")["value"], json!(["a.test", "b.test", "c.test"]));
+    run(&node, "settings set relay 127.0.0.1:9");
+    assert!(piped("relay-login", "ann\nsesame\n"));
+    let login = write(&folder, "login", "ann\nsesame\n");
+    assert_eq!(run(&node, &format!("settings set relay-login {login}")), "no changes\n");
+}
+
+#[test]
+fn a_variable_does_not_turn_off_a_switch_of_the_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = write(&folder, "node.toml", "dane = true\ntls-reports = true");
+    let flags = ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mail.example.org", "--config", &file];
+    let off = ["MAILNODE_DANE", "MAILNODE_GREYLIST", "MAILNODE_TLS_REPORTS"].map(|name| (name, "false"));
+    let mut node = Node::spawn_in(&folder.path().join("data"), &flags, &off).unwrap();
+    node.ready().unwrap();
+    run(&node, "settings set greylist true");
+    for (name, value) in [("dane", "true"), ("greylist", "false"), ("tls-reports", "false")] {
+        assert_eq!(listed(&node, name)["value"], json!([value]), "{name}");
+    }
 }

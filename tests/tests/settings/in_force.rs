@@ -3,7 +3,7 @@
 use super::{assert_has, json, run};
 use clients::smtp::{Reply, Smtp};
 use rustix::net;
-use std::io::Write;
+use std::io::{BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
 use tests::name_server::NameServer;
@@ -30,7 +30,16 @@ fn changes_take_effect_on_all_nodes_without_a_restart() {
     limits(&cluster);
     queued_mail(&cluster);
     overrides(&mut cluster);
+    quarantine(&cluster);
     cluster.finish();
+}
+
+fn quarantine(cluster: &Cluster) {
+    change(cluster, "set junk-score 1");
+    change(cluster, "set quarantine-score 2");
+    assert!(!run(cluster.node(0), "queue list").contains("on hold"));
+    assert_eq!(send(&mut connect(cluster, 1, "smtp"), "bob@sender.test", ANN, 1).code, 250);
+    cluster.wait_until("it is held", PATIENCE, || run(cluster.node(0), "queue list").contains("on hold"));
 }
 
 fn incoming(cluster: &Cluster, dns: &NameServer) {
@@ -60,6 +69,11 @@ fn incoming(cluster: &Cluster, dns: &NameServer) {
     }
     expect("unset junk-score reject-score milter", "bob@strict.test", 550, "DMARC");
     expect("set dmarc-observe-only true", "bob@strict.test", 250, "");
+    change(cluster, "set greeting-delay 30");
+    let mut early = through_balancer(cluster.address(1, "smtp"));
+    early.write_all(b"EHLO host.sender.test\r\n").unwrap();
+    assert_has(&BufReader::new(early).lines().next().unwrap().unwrap(), "554 5.5.1");
+    change(cluster, "unset greeting-delay");
     change(cluster, "set report-address ann@example.org");
     assert_has(&run(cluster.node(2), "dns example.org"), "mailto:ann@example.org");
 }

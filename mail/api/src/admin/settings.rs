@@ -32,7 +32,7 @@ pub struct SettingsEdit {
     pub replace: bool,
     /// Only checks, and reports what would change.
     pub dry_run: bool,
-    /// Allows a shorter retention, and a replacement by nothing.
+    /// Allows a shorter retention, a replacement by nothing, and another relay for the stored login.
     pub confirmed: bool,
 }
 

@@ -1,7 +1,7 @@
 //! From the stored values and an edit to checked new values, and the difference between the two. Pure.
 
 use crate::settings::stored::normalised;
-use crate::settings::{Definition, TABLE, Values, find, parse};
+use crate::settings::{Definition, TABLE, Values, find, parse, relay};
 use mail_api::admin::{SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
 use model::directory::undelete::RETENTION_SETTING;
 use std::collections::BTreeSet;
@@ -13,8 +13,14 @@ pub(super) fn edited(old: &SettingTexts, edit: &SettingsEdit) -> Result<SettingT
     new.retain(|name, _| !edit.replace || find(name).is_none());
     for (name, given) in &edit.values {
         let setting = find(name).ok_or_else(|| format!("unknown setting {name:?}; see: mailnode settings list"))?;
-        let given = unmasked(setting, given, items(old, name))?;
-        setting.check(&given)?;
+        let mut given = unmasked(setting, given, items(old, name))?;
+        setting.check(&given).map_err(|reason| match given.concat().as_str() {
+            "" | "never" | "none" => format!("{reason}; for the default, run: mailnode settings unset {name}"),
+            _ => reason,
+        })?;
+        // A DNS list that is named twice would count twice.
+        let mut seen = BTreeSet::new();
+        given.retain(|item| seen.insert(item.clone()));
         new.insert(name.clone(), given.into_iter().map(|item| normalised(name, item)).collect());
     }
     new.retain(|_, items| !items.is_empty());
@@ -26,8 +32,21 @@ pub(super) fn edited(old: &SettingTexts, edit: &SettingsEdit) -> Result<SettingT
         if retention_seconds(&new) < retention_seconds(old) {
             return Err("a shorter undelete-retention erases older deleted mail; confirm with --yes".to_owned());
         }
+        if let Some(host) = heir_of_login(old, &new, edit) {
+            return Err(format!(
+                "the stored relay-login would be sent to {host}; unset it first, change both with `settings apply`, \
+                 or confirm with --yes"
+            ));
+        }
     }
     Ok(new)
+}
+
+/// The new relay, if it would get the password that was given for another host.
+fn heir_of_login(old: &SettingTexts, new: &SettingTexts, edit: &SettingsEdit) -> Option<String> {
+    let is_kept = new.get("relay-login")? != items(&edit.values, "relay-login");
+    let host = relay::named_in(new)?.host;
+    (is_kept && host != relay::named_in(old)?.host).then_some(host)
 }
 
 /// In the order of the table, without secrets.

@@ -25,7 +25,7 @@ pub enum SettingsCommand {
     Set {
         /// Setting name
         name: String,
-        /// The value, or the items of a list; "-" reads a line from standard input
+        /// The value, or the items of a list; "-" reads them, or a login, from standard input
         #[arg(required = true)]
         values: Vec<String>,
         /// Confirmation and output format
@@ -66,7 +66,7 @@ pub enum SettingsCommand {
 /// Options of the commands that change settings.
 #[derive(Debug, Args)]
 pub struct ChangeOptions {
-    /// Confirm a shorter undelete-retention, or a file without settings
+    /// Confirm a shorter undelete-retention, an empty file, or keeping the login for another relay
     #[arg(long)]
     pub yes: bool,
     /// Output format
