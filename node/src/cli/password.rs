@@ -4,6 +4,9 @@ use crate::text_file;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::io::{self, BufRead, IsTerminal, Write};
 
+/// The error when the second entry differs from the first.
+pub const MISMATCH: &str = "passwords do not match";
+
 /// The first line of standard input that is not blank.
 pub fn from_standard_input() -> io::Result<String> {
     let line = text_file::first_line(io::stdin().lock());
@@ -21,7 +24,7 @@ pub fn from_terminal(address: &str) -> io::Result<Option<String>> {
         return Ok(None);
     }
     if ask("Again: ")? != first {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "passwords do not match"));
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, MISMATCH));
     }
     Ok(Some(first))
 }

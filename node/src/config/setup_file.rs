@@ -67,6 +67,12 @@ impl SetupFile {
         name.ok_or_else(|| "expected a full host name such as mail.example.org".to_owned())
     }
 
+    /// Where the file is in a data directory.
+    #[must_use]
+    pub fn path(data: &Path) -> PathBuf {
+        data.join(FILE)
+    }
+
     /// The default when there is no file.
     ///
     /// # Errors

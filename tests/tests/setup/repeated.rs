@@ -25,6 +25,21 @@ fn an_interrupted_setup_keeps_its_answers_and_goes_on_beside_the_node() {
 }
 
 #[test]
+fn a_failed_join_and_a_mistyped_domain_can_be_corrected() {
+    let Some(knot) = Knot::start() else { return };
+    let machine = Machine::new(&knot);
+    machine.run("mailnode setup --hostname mail.example.org --join 127.0.0.1:9 --token wrong", 5);
+    assert_has(&machine.run("mailnode setup", 5), &["resuming the join", "data/setup.toml"]);
+    fs::remove_file(machine.path("data/setup.toml")).unwrap();
+    let setup = |domain: &str| {
+        let line = format!("mailnode setup --hostname mail.{domain} --account ann@{domain} --no-acme --no-wait");
+        machine.start(&line).until("The node runs until")
+    };
+    assert_has(&setup("typo.example"), &["administrator ann@typo.example"]);
+    assert_has(&setup("example.org"), &["administrator ann@example.org", "MX 10 mail.example.org."]);
+}
+
+#[test]
 fn wrong_input_and_a_used_port_change_nothing() {
     let Some(knot) = Knot::start() else { return };
     let machine = Machine::new(&knot);

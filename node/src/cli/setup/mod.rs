@@ -50,6 +50,10 @@ pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failur
     if running.is_none() || plan.needs_restart {
         systemd::enable_and_restart()?;
         if !wait_for_node(&data, systemd::is_running) {
+            if plan.config.certificate.is_some() {
+                eprintln!("mailnode: the service's user must be able to read the certificate and its key,");
+                eprintln!("and the service cannot see /root, /home or /tmp");
+            }
             return Ok(super::exit::tell(&"the service did not start; see: journalctl -u mailnode", Exit::NotStarted));
         }
     }

@@ -2,7 +2,8 @@
 
 use super::questions::{ask, confirm};
 use crate::admin::StatusReport;
-use crate::cli::arguments::SetupArguments;
+use crate::cli::arguments::{PasswordSource, SetupArguments};
+use crate::cli::password::MISMATCH;
 use crate::cli::run::given;
 use crate::config::{Config, Settings, SetupFile, default_domain, default_hostname};
 use crate::doctor::local_addresses;
@@ -43,6 +44,14 @@ impl Plan {
         let stored = SetupFile::read(data).map_err(io::Error::other)?;
         let mut file = flags.file.clone().merge(stored.clone(), &operator).map_err(io::Error::other)?;
         let is_new = !data.join(storage::IDENTITY_FILE).exists();
+        if flags.file.domain.is_none() && operator.domain.is_none() {
+            // The remembered domain may be the typo that this run corrects.
+            file.domain = domain_of_account(&flags.file).or(file.domain);
+        }
+        if let Some(join) = stored.join.as_ref().filter(|_| flags.file.join.is_none() && operator.join.is_none()) {
+            let path = SetupFile::path(data);
+            eprintln!("mailnode: resuming the join to {join}; to give it up, delete {}", path.display());
+        }
         let hostname = match flags.file.hostname.or(running.and_then(full_name)).or(file.hostname.take()) {
             Some(name) => SetupFile::parse_hostname(&name).map_err(|why| io::Error::other(format!("{name}: {why}")))?,
             None => ask("Host name of this server", "--hostname", &default_hostname(), SetupFile::parse_hostname)?,
@@ -62,7 +71,7 @@ impl Plan {
             if operator.acme { operator.acme_flags.clone() } else { std::mem::take(&mut operator.acme_flags) };
         let config_file = operator.config.clone();
         let config = file.clone().under(operator).and_then(Config::from_merged).map_err(io::Error::other)?;
-        let password = file.account.as_ref().map(|account| given(account, &flags.password)).transpose()?.flatten();
+        let password = file.account.as_ref().map(|account| password(account, &flags.password)).transpose()?.flatten();
         let account = file.account.clone();
         file.account.take_if(|_| !is_new && account != stored.account);
         let is_first = file.join.is_none() && (is_new || stored == SetupFile::default());
@@ -101,9 +110,7 @@ fn start_options(file: &SetupFile) -> impl PartialEq {
 fn ask_for_names(file: &mut SetupFile, hostname: &str) -> io::Result<()> {
     let parse =
         |text: &str| local_domain(text).map_err(|error| format!("{error}; expected a domain such as example.org"));
-    let of_account =
-        file.account.as_deref().filter(|name| name.contains('@')).and_then(|name| parse(domain_of(name)).ok());
-    let domain = match file.domain.take().or(of_account) {
+    let domain = match file.domain.take().or(domain_of_account(file)) {
         Some(domain) => domain,
         None => ask("Mail domain", "--domain", &default_domain(hostname), parse)?,
     };
@@ -118,6 +125,22 @@ fn ask_for_names(file: &mut SetupFile, hostname: &str) -> io::Result<()> {
     });
     file.domain = Some(domain);
     Ok(())
+}
+
+fn domain_of_account(file: &SetupFile) -> Option<String> {
+    file.account.as_deref().filter(|name| name.contains('@')).and_then(|name| local_domain(domain_of(name)).ok())
+}
+
+/// Asks again after a mismatch, which would otherwise cost all answers so far.
+fn password(account: &str, source: &PasswordSource) -> io::Result<Option<String>> {
+    loop {
+        match given(account, source) {
+            Err(error) if error.to_string() == MISMATCH => {
+                eprintln!("{error}");
+            }
+            result => return result,
+        }
+    }
 }
 
 /// A bare name is one in `domain`.
