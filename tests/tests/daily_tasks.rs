@@ -110,7 +110,11 @@ fn a_renamed_account_keeps_its_mail_its_lists_and_its_signature() {
         return;
     }
     let office = Office::start(&[]);
-    office.run("alias add all@ ann@ bob@");
+    office.run("domain alias example.com example.org");
+    office.run("alias add all@ ann@example.com bob@");
+    office.has("ann@", "INBOX", 0).ok("SETACL Archive anyone lr").unwrap();
+    let mut bob = office.has("bob@", "INBOX", 0);
+    bob.ok("SUBSCRIBE \"Other Users/ann@example.org/Archive\"").unwrap();
     office.receive("eve@example.net", "ann@");
     office.jmap("ann@", "Identity/set", json!({ "update": { "own": { "name": "Lee", "textSignature": "Bye" } } }));
     assert!(office.exits(1, "account rename ann@ all@").contains("already exists"));
@@ -125,6 +129,9 @@ fn a_renamed_account_keeps_its_mail_its_lists_and_its_signature() {
     assert_eq!(office.run("alias remove ann@"), "");
     office.receive("eve@example.net", "all@");
     office.has("berg@", "INBOX", 2);
+    let subscribed = bob.ok("LSUB \"\" *").unwrap().text();
+    assert!(subscribed.contains("/berg@example.org/Archive") && !subscribed.contains("/ann@"), "{subscribed}");
+    assert!(office.run("account rename berg@ bob@example.com").contains("no longer goes to bob@example.org"));
 }
 
 #[test]
@@ -147,6 +154,7 @@ fn forwarding_and_the_vacation_reply() {
     assert!(
         office.run("account vacation ann@ --text Sailing --subject Away --until 2099-01-01").contains("without a copy")
     );
+    assert!(office.run("account vacation ann@ --until 2099-02-02T00:00:00Z").contains("2099-02-02"));
     office.run("account forward ann@ --off");
     office.has("bob@", "INBOX", 1);
     office.submit("bob@", "bob@", "ann@");
@@ -155,6 +163,18 @@ fn forwarding_and_the_vacation_reply() {
     office.run("account vacation ann@ --off");
     let shown: Value = serde_json::from_str(&office.run("account vacation ann@ --json")).unwrap();
     assert_eq!((&shown["enabled"], &shown["text"]), (&json!(false), &json!("Sailing")));
+}
+
+#[test]
+fn odd_targets_are_refused_named_or_delivered() {
+    let office = Office::start(&[]);
+    for targets in ["a@example.net,b@example.net", "mailto:a@example.net"] {
+        assert!(office.exits(1, &format!("account forward ann@ {targets}")).contains("one plain address"));
+    }
+    office.run("catch-all example.org bob@");
+    assert!(office.run("alias add odd@ a..b@example.net tpyo@").contains("the catch-all gets its mail"));
+    office.receive("eve@example.net", "odd@");
+    office.relayed("a..b", 1);
 }
 
 #[test]

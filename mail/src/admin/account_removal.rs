@@ -102,9 +102,12 @@ mod tests {
     fn aliases_that_lead_to_the_account_alone_are_told_from_the_others() {
         let mut rows = MemoryTxn::new();
         let mut run = |command| {
-            assert_eq!(apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap(), Reply::Done);
+            assert!(!matches!(apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap(), Reply::Refused(_)));
         };
         run(DirectoryCommand::AddDomain { name: "example.org".into() });
+        let (address, credentials) =
+            ("ann@example.org".into(), model::directory::row::Credentials::foreign(String::new()));
+        run(DirectoryCommand::AddAccount { address, shard: GroupId(1), credentials, admin: false });
         for (alias, targets) in [
             ("all", &["ann@example.org", "bob@example.org"][..]),
             ("sales", &["ann@example.org"]),

@@ -1,6 +1,6 @@
 //! Aliases and lists: their members, and who may write to them.
 
-use super::arguments::{address, new_address, target_addresses};
+use super::arguments::{address, new_address, target_address, target_addresses};
 use super::errors::{NOT_LOCAL, explained, too_many_targets, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grant;
@@ -41,14 +41,15 @@ pub(super) async fn redirected(
 
 pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AdminReply, AdminError> {
     let address = address(admin, alias)?;
-    let reply = admin.try_to_change_directory(DirectoryCommand::RemoveAlias { address: address.clone() }).await?;
+    let command = DirectoryCommand::RemoveAlias { address: address.clone() };
+    let left = admin.read_directory(move |rows| references::to(rows, &address)).await?;
+    let reply = admin.try_to_change_directory(command).await?;
     let name = removed_with_account(alias);
     if admin.services.directory.setting(&name).map_err(unreadable)?.is_some() {
         admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
     } else {
         explained(reply, alias, &[(Refusal::NotFound, NO_ALIAS)])?;
     }
-    let left = admin.read_directory(move |rows| references::to(rows, &address)).await?;
     let warnings = fitting(left.iter().map(|by| format!("{alias} is still referenced by {}", by.name)));
     Ok(AdminReply::Changed(AddressChange { warnings, ..AddressChange::default() }))
 }
@@ -83,7 +84,8 @@ pub(super) async fn change_members(
     let (address, refused) = (address(admin, alias)?, |reason: &str| AdminError::Refused(format!("{alias}: {reason}")));
     let present = members(admin, &address)?.ok_or_else(|| refused(NO_ALIAS))?;
     let (mut add, mut remove) = (Vec::new(), Vec::new());
-    for member in target_addresses(admin, typed)? {
+    for typed in typed {
+        let member = if present.contains(typed) { typed.clone() } else { target_address(admin, typed)? };
         // Remote addresses are stored as they were typed, but nobody remembers their case.
         let same = present.iter().filter(|other| other.eq_ignore_ascii_case(&member));
         match (is_adding, same.clone().next()) {

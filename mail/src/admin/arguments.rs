@@ -31,10 +31,22 @@ pub(super) fn target_address(admin: &Admin, text: &str) -> Result<String, AdminE
     if let Some(stored) = directory.stored_address(text).map_err(unreadable)? {
         return Ok(stored);
     }
+    check_single(text)?;
     let plain = unquoted(text).map_err(|error| wrong(text, error))?;
     let domain = plain.rsplit_once('@').map_or("", |(_, domain)| domain);
     let is_local = directory.is_local_domain(domain).map_err(unreadable)?;
     normalise_target(&plain, is_local).map_err(|error| wrong(text, error))
+}
+
+/// Several addresses, or one with a name or `mailto:`, would pass for one with an odd local part.
+pub(super) fn check_single(text: &str) -> Result<(), AdminError> {
+    let local = text.trim().rsplit_once('@').map_or("", |(local, _)| local);
+    if !local.starts_with('"') && local.contains(['@', ',', ';', ':', '<', '>', ' ']) {
+        return Err(AdminError::Refused(format!(
+            "{text:?}: expected one plain address; give each as its own argument"
+        )));
+    }
+    Ok(())
 }
 
 /// [`target_address`] of each.

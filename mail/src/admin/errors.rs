@@ -46,6 +46,11 @@ pub fn unreadable(error: ReadError) -> AdminError {
     AdminError::Unavailable(error.to_string())
 }
 
+/// A shard has failed in the middle of a command that can be repeated.
+pub(super) fn interrupted(error: protocols::StoreError) -> AdminError {
+    AdminError::Unavailable(format!("not completed ({error}); repeat the command"))
+}
+
 pub(super) fn unavailable(error: &ProposeError) -> AdminError {
     AdminError::Unavailable(match error {
         ProposeError::Unknown => "the outcome is unknown: check the result and repeat the command if needed".to_owned(),

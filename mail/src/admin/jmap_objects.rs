@@ -1,6 +1,7 @@
 //! Reads and edits JMAP objects that the account's owner may be editing too: identities and the vacation reply.
 
 use super::Admin;
+use super::errors::interrupted;
 use crate::accounts::Account;
 use mail_api::admin::AdminError;
 use model::mailbox::journal::Kind;
@@ -28,7 +29,7 @@ impl Object<'_> {
     /// Always writes, so that clients see a new state.
     pub async fn edit(&self, edit: impl Fn(&mut Properties)) -> Result<Properties, AdminError> {
         let mailboxes = &self.admin.services.mailboxes;
-        mailboxes.know(&self.owner).await.map_err(failed)?;
+        mailboxes.know(&self.owner).await.map_err(interrupted)?;
         for _ in 0..TRIES_MAX {
             let row = self.row().await?;
             let mut edited = properties(row.as_ref());
@@ -39,24 +40,20 @@ impl Object<'_> {
                 None => ObjectAction::Create(value),
             };
             let changes = vec![ObjectChange { id: self.id.into(), action }];
-            if mailboxes.change_objects(&self.owner, self.kind, changes).await.map_err(failed)? {
+            if mailboxes.change_objects(&self.owner, self.kind, changes).await.map_err(interrupted)? {
                 return Ok(edited);
             }
         }
-        Err(failed(StoreError::Stale))
+        Err(interrupted(StoreError::Stale))
     }
 
     async fn row(&self) -> Result<Option<ObjectRow>, AdminError> {
         let (account, kind, id) = (self.owner.id, self.kind, self.id.as_bytes());
         let mailboxes = &self.admin.services.mailboxes;
-        mailboxes.read(self.owner.shard, move |rows| object::object(rows, account, kind, id)).await.map_err(failed)
+        mailboxes.read(self.owner.shard, move |rows| object::object(rows, account, kind, id)).await.map_err(interrupted)
     }
 }
 
 fn properties(row: Option<&ObjectRow>) -> Properties {
     row.and_then(|row| serde_json::from_slice(&row.value).ok()).unwrap_or_default()
-}
-
-fn failed(error: StoreError) -> AdminError {
-    AdminError::Unavailable(format!("the account's settings cannot be reached ({error}); repeat the command"))
 }

@@ -31,6 +31,7 @@ mod sending_limits;
 mod service;
 mod settings;
 mod sieve;
+mod subscriptions;
 mod undelete;
 mod vacation;
 

@@ -48,11 +48,14 @@ pub(super) fn to(rows: &dyn Read, address: &str) -> Result<Vec<Reference>, ReadE
     Ok(found)
 }
 
-/// The targets that no mail reaches, each with the reason.
+/// The targets that reach no one, or only a catch-all, each with the reason.
 pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(String, &'static str)>, ReadError> {
     let mut dead = Vec::new();
     for target in targets {
         let reason = match view::resolve(rows, target)? {
+            Ok(_) if view::named_by(rows, target)?.is_none() => {
+                "there is no such account or alias, so the catch-all gets its mail"
+            }
             Ok(_) | Err(NoTarget::NotLocal) => continue,
             Err(NoTarget::Loop) => "its aliases form a loop or are nested too deeply",
             Err(NoTarget::Unknown) if view::alias(rows, target)?.is_some() => "none of its targets exists",

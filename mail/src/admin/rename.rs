@@ -2,26 +2,28 @@
 //! up, and is done again when the command is repeated.
 
 use super::accounts::{existing, owner};
-use super::arguments::{address, new_address};
-use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, unreadable};
+use super::arguments::{address, check_single, new_address};
+use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, interrupted, unreadable};
 use super::jmap_objects::Object;
 use super::paging::fitting;
-use super::{Admin, references};
+use super::{Admin, references, subscriptions};
 use crate::accounts::Account;
 use mail_api::admin::{AddressChange, AdminError, AdminReply};
 use model::directory::quota::Quota;
 use model::directory::{DirectoryCommand, rename, view};
 use model::limits::ACCOUNT_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
-use model::{Feature, Read, Refusal};
+use model::{Feature, Read, ReadError, Refusal};
 
 pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str) -> Result<AdminReply, AdminError> {
     admin.needs_format(Feature::Rename, "renaming accounts").await?;
+    check_single(typed_new)?;
     let (old, new) = (address(admin, typed_old)?, new_address(admin, typed_new)?);
+    let directory = &admin.services.directory;
+    let mut warnings = Vec::from_iter(directory.with_rows(|rows| shadowed(rows, &old, &new)).map_err(unreadable)?);
     let command = DirectoryCommand::RenameAccount { old: old.clone(), new: new.clone() };
     let reply = admin.try_to_change_directory(command).await?;
     admin.catch_up().await?;
-    let directory = &admin.services.directory;
     let owners = |rows: &dyn Read| Ok((rename::former_owner(rows, &old)?, view::account_id(rows, &new)?));
     let (former, current) = directory.with_rows(owners).map_err(unreadable)?;
     if former.is_none() || former != current {
@@ -36,12 +38,19 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     let account = owner(admin, &new)?;
     let quota = |address| directory.with_rows(|rows| Quota::of(rows, account.id, address)).map_err(unreadable);
     let warning = format!("the quota of the new domain applies from now on; see: mailnode quota show {new}");
-    let warnings = Vec::from_iter((quota(&old)? != quota(&new)?).then_some(warning));
+    warnings.extend((quota(&old)? != quota(&new)?).then_some(warning));
+    subscriptions::follow_rename(admin, &account, &old).await.map_err(interrupted)?;
     // An address that the owner has chosen stays.
     own_identity(admin, account)
         .edit(|identity| identity.retain(|name, value| name != "email" || *value != old))
         .await?;
     Ok(AdminReply::Changed(AddressChange { updated, warnings, ..AddressChange::default() }))
+}
+
+/// A warning if the new address has so far led to someone else, as a sub-address or by a domain alias.
+fn shadowed(rows: &dyn Read, old: &str, new: &str) -> Result<Option<String>, ReadError> {
+    let other = view::named_by(rows, new)?.map(|(name, _)| name).filter(|name| name != old && name != new);
+    Ok(other.map(|other| format!("mail to {new} no longer goes to {other}")))
 }
 
 /// Afterwards the old address can be removed or given to someone else.

@@ -12,21 +12,32 @@ use model::{Feature, UnixMillis};
 use serde_json::{Value, json};
 
 pub(super) async fn show(admin: &Admin, address: &str) -> Result<AdminReply, AdminError> {
-    Ok(reply(&object(admin, address)?.get().await?))
+    Ok(AdminReply::Vacation(shown(&object(admin, address)?.get().await?)))
 }
 
 pub(super) async fn set(admin: &Admin, address: &str, new: Option<Vacation>) -> Result<AdminReply, AdminError> {
     admin.needs_format(Feature::Filing, "setting vacation replies").await?;
+    let (object, now) = (object(admin, address)?, admin.services.clock.now());
     let changes = match new {
-        Some(new) => checked(&new, admin.services.clock.now()).map_err(AdminError::Refused)?,
+        Some(new) => checked(&merged(new, shown(&object.get().await?), now), now).map_err(AdminError::Refused)?,
         None => json!({ "isEnabled": false }),
     };
     let edit = |stored: &mut Properties| stored.extend(changes.as_object().cloned().unwrap_or_default());
-    Ok(reply(&object(admin, address)?.edit(edit).await?))
+    Ok(AdminReply::Vacation(shown(&object.edit(edit).await?)))
 }
 
 fn object<'a>(admin: &'a Admin, address: &str) -> Result<Object<'a>, AdminError> {
     Ok(Object { admin, owner: owner(admin, address)?, kind: Kind::VACATION, id: "singleton" })
+}
+
+/// A correction keeps the rest of a vacation. Of one that is over, only the text is used again.
+fn merged(new: Vacation, old: Vacation, now: UnixMillis) -> Vacation {
+    let text = new.text.or(old.text);
+    if !old.enabled || old.until.as_deref().is_some_and(|until| millis(until).is_ok_and(|until| until <= now)) {
+        return Vacation { text, ..new };
+    }
+    let (from, until, subject) = (new.from.or(old.from), new.until.or(old.until), new.subject.or(old.subject));
+    Vacation { enabled: new.enabled, from, until, subject, text }
 }
 
 fn checked(new: &Vacation, now: UnixMillis) -> Result<Value, String> {
@@ -39,7 +50,7 @@ fn checked(new: &Vacation, now: UnixMillis) -> Result<Value, String> {
         return Err(format!("the subject must be one line of at most {VACATION_SUBJECT_BYTES_MAX} bytes"));
     }
     if text.len() > VACATION_TEXT_BYTES_MAX || text.trim().is_empty() {
-        return Err(format!("the text must have between 1 and {VACATION_TEXT_BYTES_MAX} bytes"));
+        return Err(format!("the reply needs a text, of at most {VACATION_TEXT_BYTES_MAX} bytes"));
     }
     Ok(json!({
         "isEnabled": new.enabled, "fromDate": from.map(rfc3339), "toDate": until.map(rfc3339),
@@ -52,13 +63,13 @@ fn millis(time: &str) -> Result<UnixMillis, String> {
     millis.ok_or_else(|| format!("{time:?}: expected a time as in RFC 3339"))
 }
 
-fn reply(stored: &Properties) -> AdminReply {
+fn shown(stored: &Properties) -> Vacation {
     let text = |name| stored.get(name).and_then(Value::as_str).map(str::to_owned);
-    AdminReply::Vacation(Vacation {
+    Vacation {
         enabled: stored.get("isEnabled") == Some(&Value::Bool(true)),
         from: text("fromDate"),
         until: text("toDate"),
         subject: text("subject"),
-        text: text("textBody").or_else(|| text("htmlBody")),
-    })
+        text: text("textBody"),
+    }
 }

@@ -160,7 +160,10 @@ pub fn envelope_recipient(kept: &QueueRecipient) -> Option<Recipient> {
     let Notify { success, failure, delay } = kept.notify;
     // The default is not said: hosts may have another one for delays.
     let notify = (kept.notify != Notify::default()).then_some(smtp::Notify { success, failure, delay });
-    Some(Recipient { address: Address::parse(&kept.address).ok()?, notify, original })
+    // The directory keeps local parts without quotes.
+    let (local, domain) = kept.address.rsplit_once('@')?;
+    let address = Address::parse(&kept.address).or_else(|_| Address::from_parts(local, domain)).ok()?;
+    Some(Recipient { address, notify, original })
 }
 
 /// What the content of a queue message is.

@@ -1,7 +1,6 @@
 //! New names for an account: its address and its display name. Mail, credentials and rights go by the account's id.
 
 use super::row::{AliasRow, key};
-use super::view::split_subaddress;
 use super::{aliases, domain_of, forward, is_address, is_within_bounds, put, refused, view};
 use crate::ids::AccountId;
 use crate::limits::ACCOUNT_NAME_BYTES_MAX;
@@ -26,12 +25,11 @@ pub fn former_owner(from: &dyn Read, address: &str) -> Result<Option<AccountId>,
     view::read(from, &key::former_address(address))
 }
 
-/// Whether `target` is `address` or one of its sub-addresses. A name with `+` may be an account or alias itself.
+/// Whether `target` names the account or alias `address`, as [`view::named_by`] finds it.
 pub fn refers_to(from: &dyn Read, target: &str, address: &str) -> Result<bool, ReadError> {
-    Ok(target == address
-        || split_subaddress(target).0 == address
-            && view::account_id(from, target)?.is_none()
-            && view::alias(from, target)?.is_none())
+    // Callers go through all aliases: most targets need no read.
+    let user = address.rsplit_once('@').map_or(address, |(user, _)| user);
+    Ok(target.starts_with(user) && view::named_by(from, target)?.is_some_and(|(name, _)| name == address))
 }
 
 pub(super) fn set_address(txn: &mut dyn Txn, old: &str, new: &str) -> Result<Reply, ReadError> {
@@ -98,9 +96,11 @@ fn replace(
 ) -> Result<Vec<String>, ReadError> {
     let mut replaced = Vec::new();
     for mut address in addresses {
-        if refers_to(from, &address, old)? {
-            let folder = split_subaddress(&address).1.filter(|_| address != old);
-            address = view::with_subaddress(new, folder).unwrap_or(address);
+        if let Some((_, folder)) = view::named_by(from, &address)?.filter(|(name, _)| name == old)
+            && let Some(updated) = view::with_subaddress(new, folder)
+            && refers_to(from, &updated, new)?
+        {
+            address = updated;
         }
         if !replaced.contains(&address) {
             replaced.push(address);

@@ -1,5 +1,6 @@
 //! Follows an address through aliases, domain aliases, catch-all addresses and forwarding.
 
+use super::row::key;
 use super::{aliases, domain_aliases, domain_of, forward, is_within_bounds, rename, view};
 use crate::ids::AccountId;
 use crate::limits::ALIAS_DEPTH_MAX;
@@ -43,9 +44,8 @@ pub struct Expansion {
     pub restricted: BTreeSet<String>,
 }
 
-/// Whom a normalised address stands for: the exact account or alias, then the one without `+folder`, then the same in
-/// the domain of which this one is an alias, then the catch-all. Targets are unique and sorted. Forwarding is ignored:
-/// it gives nobody a claim to the address.
+/// Whom a normalised address stands for: what it names ([`named_by`]), or else the catch-all. Targets are unique and
+/// sorted. Forwarding is ignored: it gives nobody a claim to the address.
 pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
     Ok(Walk::run(from, address, false)?.map(|expansion| expansion.targets))
 }
@@ -53,6 +53,25 @@ pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoT
 /// As [`resolve`], for a message that is being accepted: with forwarding and restrictions.
 pub fn expand(from: &dyn Read, address: &str) -> Result<Result<Expansion, NoTarget>, ReadError> {
     Walk::run(from, address, true)
+}
+
+/// The account or alias that a normalised address names, and the folder of its sub-address. The exact address counts
+/// first, then the one without `+folder`, then the same in the domain of which this one is an alias.
+pub fn named_by<'a>(from: &dyn Read, address: &'a str) -> Result<Option<(String, Option<&'a str>)>, ReadError> {
+    let ((plain, folder), own) = (split_subaddress(address), domain_of(address));
+    let within = |domain: &str| {
+        for (form, folder) in [(address, None), (plain.as_str(), folder)] {
+            let name = format!("{}{domain}", form.strip_suffix(own).unwrap_or(form));
+            if from.get(&key::address(&name))?.is_some() || from.get(&key::alias(&name))?.is_some() {
+                return Ok(Some((name, folder)));
+            }
+        }
+        Ok(None)
+    };
+    match within(own)? {
+        None => domain_aliases::target(from, own)?.map_or(Ok(None), |main| within(&main)),
+        found => Ok(found),
+    }
 }
 
 type Reached = Result<(), NoTarget>;
@@ -95,48 +114,25 @@ impl Walk<'_> {
             self.targets.insert(Target::Outside(address.to_owned()));
             return Ok(Ok(()));
         };
-        if let Some(reached) = self.visit_named(address, step)? {
-            return Ok(reached);
+        let Some((address, folder)) = named_by(self.from, address)? else {
+            let main =
+                domain_aliases::target(self.from, name)?.map(|main| view::domain(self.from, &main)).transpose()?;
+            return match domain.catch_all.or(main.flatten().and_then(|main| main.catch_all)) {
+                Some(target) if target != address => self.follow(vec![target], step),
+                _ => Ok(Err(NoTarget::Unknown)),
+            };
+        };
+        let Some(account) = view::account_id(self.from, &address)? else {
+            return self.visit_alias(&address, folder, step);
+        };
+        if !self.forward(account, step)? {
+            self.targets.insert(Target::Account { account, address, folder: folder.map(str::to_owned) });
         }
-        let mut catch_all = domain.catch_all;
-        if let Some(main) = domain_aliases::target(self.from, name)? {
-            let there = format!("{}{main}", address.strip_suffix(name).unwrap_or(address));
-            if let Some(reached) = self.visit_named(&there, step)? {
-                return Ok(reached);
-            }
-            catch_all = catch_all.or(view::domain(self.from, &main)?.and_then(|main| main.catch_all));
-        }
-        match catch_all {
-            Some(target) if target != address => self.follow(vec![target], step),
-            _ => Ok(Err(NoTarget::Unknown)),
-        }
+        Ok(Ok(()))
     }
 
-    /// `None` when the address is neither an account nor an alias.
-    fn visit_named(&mut self, address: &str, step: Step) -> Result<Option<Reached>, ReadError> {
-        let (plain, folder) = split_subaddress(address);
-        for (address, folder) in [(address, None), (plain.as_str(), folder)] {
-            if let Some(account) = view::account_id(self.from, address)? {
-                if !self.forward(account, step)? {
-                    let (address, folder) = (address.to_owned(), folder.map(str::to_owned));
-                    self.targets.insert(Target::Account { account, address, folder });
-                }
-                return Ok(Some(Ok(())));
-            }
-            if let Some(alias) = view::alias(self.from, address)? {
-                return self.visit_alias(address, folder, alias.targets, step).map(Some);
-            }
-        }
-        Ok(None)
-    }
-
-    fn visit_alias(
-        &mut self,
-        address: &str,
-        folder: Option<&str>,
-        mut targets: Vec<String>,
-        mut step: Step,
-    ) -> Result<Reached, ReadError> {
+    fn visit_alias(&mut self, address: &str, folder: Option<&str>, mut step: Step) -> Result<Reached, ReadError> {
+        let mut targets = view::alias(self.from, address)?.map(|alias| alias.targets).unwrap_or_default();
         if !step.is_admitted && aliases::senders(self.from, address)?.is_some() {
             self.restricted.insert(address.to_owned());
             step.is_admitted = true;

@@ -1,6 +1,8 @@
 //! Reading the directory: who lives where, and where an address leads.
 
-pub use super::resolution::{Expansion, NoTarget, Target, expand, resolve, split_subaddress, with_subaddress};
+pub use super::resolution::{
+    Expansion, NoTarget, Target, expand, named_by, resolve, split_subaddress, with_subaddress,
+};
 
 use super::recovery::FORMAT_COUNTER;
 use super::row::{AccountRow, AliasRow, DomainRow, GroupRow, NodeRow, RecoveryRow, TokenId, TokenRow, key};

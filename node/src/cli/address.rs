@@ -75,7 +75,8 @@ fn vacation(client: &mut Client, arguments: VacationArguments) -> Result<Exit, F
     let VacationArguments { address, text, file, subject, from, until, off, listing: how } = arguments;
     let (text, from, until) = (file.map(read).transpose()?.or(text), from.map(rfc3339), until.map(rfc3339));
     let account = AdminCommand::AccountShow { address: address.clone() };
-    let command = match text.is_some().then_some(Vacation { enabled: true, from, until, subject, text }) {
+    let is_change = [&text, &from, &until, &subject].iter().any(|option| option.is_some());
+    let command = match is_change.then_some(Vacation { enabled: true, from, until, subject, text }) {
         None if !off => AddressCommand::VacationShow { address },
         vacation => AddressCommand::VacationSet { address, vacation },
     };

@@ -7,6 +7,7 @@ use super::{consent, listing};
 use crate::admin::{
     AdminCommand, AdminError, AdminReply, Client, ClientError, QueueChange, QueueFilter, QueueItem, SendingLimitChange,
 };
+use cluster::{Clock, SystemClock};
 
 /// Runs one of them.
 pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> {
@@ -34,7 +35,7 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
             _ => Err(unexpected()),
         },
         QueueCommand::Remove { meant, consent } => {
-            let ids = find(client, meant, None)?;
+            let ids = find(client, meant, None, &QueueChange::Remove)?;
             let what = if let [id] = &ids[..] { id.clone() } else { format!("{} messages", ids.len()) };
             consent::ask(consent, &format!("{what} will be deleted without notifying the senders."))?;
             change(client, ids, &QueueChange::Remove)
@@ -49,17 +50,20 @@ fn list(client: &mut Client, filter: &QueueFilter) -> Result<Vec<QueueItem>, Fai
 }
 
 /// The ids of the messages that are meant.
-fn find(client: &mut Client, meant: Meant, held: Option<bool>) -> Result<Vec<String>, Failure> {
+fn find(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange) -> Result<Vec<String>, Failure> {
     let Meant { ids, from, to, all: _ } = meant;
     if !ids.is_empty() {
         return Ok(ids);
     }
     let found = list(client, &QueueFilter { from, to, held })?;
-    Ok(found.into_iter().map(|item| item.id).collect())
+    // What a user has scheduled is sent early only by its id.
+    let now = mail::time::rfc3339(SystemClock.now());
+    let is_left = |item: &QueueItem| *how == QueueChange::Retry && item.attempts == 0 && item.next_attempt > now;
+    Ok(found.into_iter().filter(|item| !is_left(item)).map(|item| item.id).collect())
 }
 
 fn change_all(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange) -> Result<Exit, Failure> {
-    let ids = find(client, meant, held)?;
+    let ids = find(client, meant, held, how)?;
     change(client, ids, how)
 }
 

@@ -72,7 +72,9 @@ fn a_truncated_body_stays_in_the_queue() {
         json!({ "s": { "emailId": emails(&world, &account)["held"], "identityId": "own", "envelope": envelope } });
     ask(&world, "--http2", json!([["EmailSubmission/set", { "accountId": account, "create": create }, "s"]]));
     truncate(&world, "queue", 1);
-    world.cli(&["queue", "retry", "--all"]);
+    assert_eq!(world.cli(&["queue", "retry", "--all"]), "0 of 0 messages\n", "scheduled mail keeps its time");
+    let queued = super::jmap::parse(&world.cli(&["queue", "list", "--json"]));
+    world.cli(&["queue", "retry", queued[0]["id"].as_str().unwrap()]);
     wait_until("the attempt", PATIENCE, || world.log().contains("delivery attempt"));
     assert_eq!(sink.counts().begun, 0);
     assert!(world.cli(&["queue", "list"]).contains("bob@example.net"));

@@ -33,7 +33,7 @@ pub enum AddressCommand {
         /// The account.
         address: String,
     },
-    /// Replaces the vacation reply of an account.
+    /// Sets the vacation reply of an account. While one is on, its fields that are not given stay.
     VacationSet {
         /// The account.
         address: String,

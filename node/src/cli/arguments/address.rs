@@ -28,6 +28,7 @@ Example:
 
 const VACATION_HELP: &str = "\
 The user sees and can change the same reply in the webmail.
+While a reply is on, options that you leave out keep their values.
 
 Examples:
   mailnode account vacation ann@example.org --text 'Back on Monday.' --until 2027-01-31
@@ -136,13 +137,13 @@ pub struct VacationArguments {
     #[arg(long, group = "reply")]
     pub file: Option<PathBuf>,
     /// Subject [default: that of the incoming message]
-    #[arg(long, requires = "reply")]
+    #[arg(long)]
     pub subject: Option<String>,
     /// First day, or a local time such as "2027-01-15 12:00" [default: now]
-    #[arg(long, value_name = "DATE", requires = "reply", value_parser = parse_start)]
+    #[arg(long, value_name = "DATE", value_parser = parse_start)]
     pub from: Option<UnixMillis>,
     /// Last day, or a local time [default: no end]
-    #[arg(long, value_name = "DATE", requires = "reply", value_parser = parse_end)]
+    #[arg(long, value_name = "DATE", value_parser = parse_end)]
     pub until: Option<UnixMillis>,
     /// Turn the reply off and keep its text
     #[arg(long, conflicts_with_all = ["reply", "subject", "from", "until"])]

@@ -45,7 +45,8 @@ impl Refused {
     fn to_error(&self) -> SetError {
         match self {
             Refused::Recipients(invalid) => {
-                SetError::new("invalidRecipients", "unknown recipients").with("invalidRecipients", json!(invalid))
+                SetError::new("invalidRecipients", "unknown recipients, or restricted lists")
+                    .with("invalidRecipients", json!(invalid))
             }
             // RFC 8620 section 5.3.
             Refused::TooMany => SetError::new("rateLimit", "too many recipients within an hour, try again later"),
