@@ -229,6 +229,9 @@ fn a_domain_alias_has_the_addresses_of_its_domain_and_abuse_reaches_the_administ
     office.run("account forward admin@ ann@");
     assert_eq!(office.receive("eve@example.net", "Abuse@example.com"), 250);
     office.has("ann@", "INBOX", 2);
+    office.run("settings set alert-to postmaster@");
+    office.run("alert test");
+    office.has("ann@", "INBOX", 3);
     office.run("alias add postmaster@ bob@");
     office.receive("eve@example.net", "abuse@");
     office.has("bob@", "INBOX", 1);

@@ -6,6 +6,7 @@ use super::state::Notification;
 use crate::delivery::OwnMail;
 use crate::ids;
 use crate::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, TICK, WEBHOOK_TIMEOUT};
+use crate::recipients::Policy;
 use cluster::runtime::{blocking, sleep, timeout};
 use faults::Fault;
 use futures::future::join_all;
@@ -112,9 +113,9 @@ impl Alerts {
         let id = OperationId::new(notification.at(), std::array::from_fn(|index| hash.as_bytes()[index]));
         let id = if faults::planted(Fault::AlertIdRandom) { ids::operation(notification.at()) } else { id };
         let to = Address::parse(to)?;
-        let is_local = self.directory.is_local_domain(to.domain())?;
+        let policy = Policy { directory: &self.directory, hostname: &self.hostname, now: notification.at() };
         let text = notification.mail(id, &to, &self.sender_domain().await?, &self.hostname);
-        Ok(self.delivery.queue_own(OwnMail { id, to, is_local, text, lifetime_ms: NOTIFICATION_LIFETIME_MS }).await?)
+        Ok(self.delivery.queue_own(policy, OwnMail { id, to, text, lifetime_ms: NOTIFICATION_LIFETIME_MS }).await?)
     }
 
     /// A local domain, so that the mail is signed.

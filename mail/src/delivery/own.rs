@@ -1,9 +1,11 @@
 //! Mail that the cluster itself writes to other hosts, such as reports: from the null sender, to one address, queued once.
 
-use super::{Delivery, shard_for};
+use super::{Delivery, address_to, shard_for};
 use crate::limits::ACCEPT_PATIENCE;
+use crate::recipients::Policy;
 use crate::replication::propose::propose_until;
 use cluster::runtime::blocking;
+use model::directory::view::Target;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
 use model::{BodyRef, Command, MessageId, Reply, UnixMillis};
@@ -18,8 +20,6 @@ pub struct OwnMail {
     pub id: MessageId,
     /// Where it goes.
     pub to: Address,
-    /// Whether that is a mailbox of this cluster.
-    pub is_local: bool,
     /// Its text in 7 bits.
     pub text: String,
     /// How long it is tried.
@@ -31,8 +31,10 @@ impl Delivery {
     ///
     /// # Errors
     /// When it cannot be staged, or perhaps is not queued: then it may be queued again.
-    pub async fn queue_own(&self, mail: OwnMail) -> io::Result<()> {
-        let OwnMail { id, to, is_local, text, lifetime_ms } = mail;
+    pub async fn queue_own(&self, policy: Policy<'_>, mail: OwnMail) -> io::Result<()> {
+        let OwnMail { id, to, text, lifetime_ms } = mail;
+        let targets = policy.targets_of_own_mail(&to).map_err(|reply| io::Error::other(reply.to_string()))?;
+        let is_local = targets.iter().any(|target| matches!(target, Target::Account { .. }));
         let bodies = self.cluster.bodies();
         let stage = blocking(move || {
             let mut staged = bodies.stage();
@@ -45,7 +47,8 @@ impl Delivery {
         });
         let body = stage.await??;
         let content = Content { smtp_utf8: !to.is_ascii(), ..Content::default() };
-        let row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
+        let mut row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
+        address_to(&mut row, &targets);
         let command = Command::Queue(QueueCommand::Enqueue(vec![NewQueued { message: id, body, row }]));
         // The same shard wherever it is proposed: each remembers its own operations.
         let shard = shard_for(self.cluster.shards(), id, |_| false);

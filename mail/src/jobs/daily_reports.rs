@@ -9,6 +9,7 @@ use crate::dns::Resolver;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::reports::{REPORT_LIFETIME, REPORTS_AT_ONCE_MAX, REPORTS_PATIENCE, REPORTS_SLICES};
+use crate::recipients;
 use crate::replication::propose::propose_until;
 use crate::reports::{Counts, Day, Messages, Question, destinations, schedule};
 use bytes::Bytes;
@@ -224,9 +225,9 @@ impl Reporter {
         if bytes_max.is_some_and(|max| text.len() as u64 > max) {
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, "the report exceeds the recipient's size limit"));
         }
-        let is_local = self.directory.is_local_domain(to.domain()).map_err(io::Error::other)?;
+        let policy = recipients::Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() };
         let lifetime_ms = REPORT_LIFETIME.as_millis() as UnixMillis;
-        self.delivery.queue_own(OwnMail { id, to: to.clone(), is_local, text, lifetime_ms }).await
+        self.delivery.queue_own(policy, OwnMail { id, to: to.clone(), text, lifetime_ms }).await
     }
 
     /// Returns how many reports were accepted.

@@ -48,7 +48,8 @@ async fn mined_node(sink: &Sink) -> Node {
 async fn deliver_with_panic(node: &Node) {
     let ann = protocols::smtp::Recipient::new(protocols::address::Address::parse(ANN.0).unwrap());
     let policy = mail::recipients::Policy { directory: &node.world.directory, hostname: "one", now: 0 };
-    let to = vec![policy.check_recipient(false, &ann).await.unwrap()];
+    let sender = mail::recipients::Sender { account: None, address: None };
+    let to = vec![policy.check_recipient(sender, &ann).await.unwrap()];
     let message = b"From: boom@example.org\r\nTo: ann@example.org\r\nSubject: kept\r\n\r\nhello\r\n";
     node.world.accept(Some("boom@example.org"), to, message).await.unwrap();
 }
