@@ -367,6 +367,31 @@ def use_format_13(node: Node, work: Path) -> None:
     assert "kept for 9 d" in node.run("backup", "set", str(work / "backup"))
 
 
+def fill_format_14(node: Node) -> None:
+    node.run("account", "add", "lee@example.org", "--password-stdin", text=PASSWORD)
+    for command in [
+        "account rename lee@example.org berg@example.org",
+        "account name berg@example.org Berg",
+        f"account forward berg@example.org {BEN}",
+        "account password-link berg@example.org",
+        f"alias add closed@example.org {BEN}",
+        "alias senders closed@example.org members @example.net",
+        "domain alias example.com example.org",
+        "settings set message-size 25M",
+        "settings set alert-to none",
+        "certificate on --acme-directory https://127.0.0.1:9/directory",
+    ]:
+        node.run(*command.split())
+
+
+def use_format_14(node: Node) -> None:
+    node.deliver("lee+Archive@example.com", message("renamed"))
+    for user, folder in ("berg@example.org", "Archive"), (BEN, "INBOX"):
+        wait_until(f"{user} has new mail", partial(has_mail, node, user, folder, "renamed"))
+    assert "25M" in node.run("settings", "export")
+    assert "127.0.0.1:9/directory" in node.run("certificate", "list")
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -406,6 +431,8 @@ def observe(node: Node, format: int) -> dict[str, Any]:
         seen["Email"] = node.jmap("Email/get", ids=sorted(emails), properties=["threadId", "mailboxIds"])["list"]
     if format >= 12:
         commands += [f"account send-as list {ANN}"]
+    if format >= 14:
+        commands += ["account show berg@example.org", "settings history"]
     return seen | {command: node.listing(*command.split()) for command in commands}
 
 
@@ -486,6 +513,8 @@ def make(binary: str, format: int, work: Path) -> None:
             fill_format_12(node)
         if format >= 13:
             fill_format_13(node)
+        if format >= 14:
+            fill_format_14(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -508,6 +537,8 @@ def check(binary: str, format: int, work: Path) -> None:
             node.submit(ANN, message("granted", 1, "scanner@example.org"))
         if format >= 13:
             use_format_13(node, work)
+        if format >= 14:
+            use_format_14(node)
 
 
 if __name__ == "__main__":

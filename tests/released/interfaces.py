@@ -44,6 +44,8 @@ ROUTES = """
 /jmap/session /jmap/api /jmap/upload/X /jmap/download/X/X/X /jmap/events /jmap/ws
 /account /account/password /account/preferences /account/app-passwords /account/app-passwords/X /account/sessions/X
 /account/deleted /account/second-factor /account/passkeys /account/passkeys/offer /account/passkeys/X
+/password-link/check /password-link/redeem /mail/servers.json /mail/profile.mobileconfig
+/autodiscover/autodiscover.xml /.well-known/acme-challenge/X
 /import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
 """
 
@@ -112,6 +114,19 @@ STEPS = [
     f"restore target --account {ANN} --json",
     "status --json",
     "backup off",
+    "settings set message-size 25M",
+    "settings list --json",
+    "settings history --json",
+    "settings diff settings.toml --json",
+    "settings apply settings.toml",
+    "certificate list --json",
+    "alert list --json",
+    "alert test --json",
+    f"account forward {ANN} eve@example.net",
+    f"account show {ANN} --json",
+    f"account vacation {ANN} --text Away --json",
+    f"account password-link {ANN} --json",
+    "alias senders sales@example.org members accounts",
     "account add dave@example.org --password-stdin < secret",
     "account add bob@example.org --generate --admin",
     "account password bob@example.org --password-stdin < secret",
@@ -332,6 +347,7 @@ def running_node(binary: Binary) -> Iterator[str]:
 def node(binary: Binary) -> Iterator[str]:
     files = {
         "script.sieve": "keep;\n",
+        "settings.toml": "greylist = true\n",
         "accounts.csv": f"address,password\ncarol@example.org,{PASSWORD}\nwrong,{PASSWORD}\n",
         "contacts.vcf": "BEGIN:VCARD\nVERSION:3.0\nFN:Bob\nEND:VCARD\n",
         "identities.json": json.dumps({"email": ANN, "signature": "Ann"}),

@@ -120,3 +120,8 @@ fn the_release_of_format_12_opens_whole() {
 fn the_release_of_format_13_opens_whole() {
     check_release(13);
 }
+
+#[test]
+fn the_release_of_format_14_opens_whole() {
+    check_release(14);
+}
