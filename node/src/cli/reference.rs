@@ -23,7 +23,7 @@ A flag overrides the environment, which overrides the TOML file given with `--co
 An unknown key in the file is an error; an unknown `MAILNODE_` variable logs a warning.
 
 A setting that may be repeated takes a comma-separated list in the environment and an array in the file. A flag without
-a value is `true` or `false` in both.
+a value is `true` or `false` in both, and is on if either says `true`.
 
 This file, and those with certificates, keys, tokens and passwords, may be UTF-8 or UTF-16, with a byte order mark,
 empty lines and any line ends. Certificates and an unencrypted key are PEM, in any order, and may share a file.
