@@ -80,6 +80,8 @@ fn an_absent_target_stops_no_mail_and_loses_no_moment() {
     let (node, mut imap) = shell.start_live();
     shell.run("live", "backup set target --key-file key").ok();
     shell.save();
+    let progress = shell.path("live").join("backup-progress");
+    tests::cluster::wait_until("the progress is stored", tests::cluster::PATIENCE, || progress.exists());
     fs::rename(shell.path("target"), shell.path("unmounted")).unwrap();
     append(&mut imap, "INBOX", "", &letter("first", 100));
     let moment = chrono::Utc::now().to_rfc3339();
