@@ -2,10 +2,10 @@
 
 use super::Alerts;
 use super::state::{Alert, Kind, Notification, Problem};
-use crate::directory::Resolution;
+use crate::recipients::Policy;
 use crate::time::rfc3339;
 use mail_api::admin::{AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
-use model::directory::view::NoTarget;
+use protocols::address::Address;
 
 impl Alerts {
     /// Executes a command.
@@ -34,9 +34,10 @@ impl Alerts {
         let problem = Problem::new(Kind::Test, &self.hostname, "This is a test. Nothing is wrong.");
         let notification = Notification::new(Alert::new(problem, self.clock.now()), None);
         let mut items = Vec::new();
+        let policy = Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() };
         for destination in recipients {
-            let error = match self.directory.resolve(&destination) {
-                Ok(Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop)) => Some("no such local address".to_owned()),
+            let error = match Address::parse(&destination).map(|to| policy.targets_of_own_mail(&to)) {
+                Ok(Ok(targets)) if targets.is_empty() => Some("no such local address".to_owned()),
                 _ => self.mail(&notification, &destination).await.err().map(|error| error.to_string()),
             };
             items.push(AlertTestItem { destination, error });

@@ -121,9 +121,9 @@ fn queue_recipient(asked: &Recipient, address: String) -> QueueRecipient {
 }
 
 /// Addresses a message of the cluster's own to where its one recipient leads. The queue itself follows neither
-/// forwarding nor aliases that lead outside.
+/// forwarding nor aliases that lead outside. Without targets it stays as it is, and the queue logs its failure.
 pub fn address_to(row: &mut QueueRow, targets: &[Target]) {
-    let Some(asked) = row.recipients.pop() else { return };
+    let Some(asked) = row.recipients.pop_if(|_| !targets.is_empty()) else { return };
     let member = |address: String| {
         let original =
             (address != asked.address && asked.address.is_ascii()).then(|| format!("rfc822;{}", asked.address));

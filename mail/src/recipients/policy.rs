@@ -179,17 +179,16 @@ impl Policy<'_> {
         Ok(self.expand(address.local_part(), address.domain())?.is_ok_and(|found| !found.restricted.is_empty()))
     }
 
-    /// Where mail that the cluster itself writes to an address goes. No list refuses it.
+    /// Where mail that the cluster itself writes to an address goes; empty for nowhere. No list refuses it.
     ///
     /// # Errors
     /// As [`Self::owns`].
     pub fn targets_of_own_mail(&self, to: &Address) -> Result<Vec<Target>, Reply> {
-        // The queue reports an address that leads nowhere.
-        let unchanged = vec![Target::Outside(to.to_string())];
         Ok(match self.expand(to.local_part(), to.domain())? {
             Ok(expansion) => as_written(to, &expansion.targets),
-            Err(reason) if self.is_role(to, reason) => self.postmasters(to.domain()).unwrap_or(unchanged),
-            Err(_) => unchanged,
+            Err(reason) if self.is_role(to, reason) => self.postmasters(to.domain()).unwrap_or_default(),
+            Err(NoTarget::NotLocal) => vec![Target::Outside(to.to_string())],
+            Err(NoTarget::Unknown | NoTarget::Loop) => Vec::new(),
         })
     }
 

@@ -36,7 +36,7 @@ async fn certificate(node: &NodeAdmin, warnings: &[String]) -> Finding {
         return Finding::ok(check, format!("{hostname} has a trusted certificate"));
     }
     let text = format!("{hostname} has no certificate that this system trusts");
-    Severity::Warning.finding(check, text, "order one: mailnode certificate on; then see: mailnode certificate list")
+    Severity::Warning.finding(check, text, "see: mailnode certificate list; if ACME is off: mailnode certificate on")
 }
 
 async fn records(node: &NodeAdmin, admin: &Admin) -> Result<Vec<Finding>, AdminError> {
