@@ -92,4 +92,15 @@ inside systemctl enable --now mailnode
 wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
 [ "$(mail read implicit 993)" = "$inbox" ] || fail "other mail than before the purge"
 
+step "setup on a blank machine: it enables and starts the service"
+inside systemctl disable --now mailnode
+inside find /var/lib/mailnode /var/lib/mailnode-cluster -mindepth 1 -delete
+printf '%s\n' "$MAIL_PASSWORD" |
+  inside mailnode setup --hostname mx.example.net --account "$user" --password-stdin --no-acme --no-wait
+inside systemctl is-enabled mailnode
+inside systemctl restart mailnode
+wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
+[[ $(inside mailnode status) = *mx.example.net* ]] || fail "the host name of the setup is lost"
+mail send starttls 587 second 1000
+
 step "passed: the Debian package"
