@@ -73,10 +73,12 @@ pub enum Fault {
     AlertIdRandom = 30,
     /// The old address of a renamed account leads nowhere.
     RenameDropsAddress = 31,
+    /// A node answers an ACME challenge from its own replica without catching up (I10).
+    ChallengeReadsStale = 32,
 }
 
 /// All of them.
-pub const ALL: [Fault; 31] = [
+pub const ALL: [Fault; 32] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -108,6 +110,7 @@ pub const ALL: [Fault; 31] = [
     Fault::SwapUnconditional,
     Fault::AlertIdRandom,
     Fault::RenameDropsAddress,
+    Fault::ChallengeReadsStale,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -164,6 +167,7 @@ impl Fault {
             Fault::SwapUnconditional => "swap-unconditional",
             Fault::AlertIdRandom => "alert-id-random",
             Fault::RenameDropsAddress => "rename-drops-address",
+            Fault::ChallengeReadsStale => "challenge-reads-stale",
         }
     }
 

@@ -64,6 +64,8 @@ impl Acme {
 
     /// The CA may be faster than replication. Without a quorum, the local rows are still the best answer.
     async fn catch_up_with_challenges(&self) {
-        self.directory.catch_up().await;
+        if !faults::planted(faults::Fault::ChallengeReadsStale) {
+            self.directory.catch_up().await;
+        }
     }
 }
