@@ -4,7 +4,7 @@ use super::rows::{Backoff, Registration, StoreError};
 use super::snapshot::{Common, Role, Snapshot};
 use super::timing::{Work, attempt_interval_ms};
 use super::{Acme, CaError};
-use crate::limits::acme::{ATTEMPTS_MAX, SCHEDULE_INTERVAL};
+use crate::limits::acme::{ATTEMPTS_MAX, NEW_HOST_DELAY_MS, SCHEDULE_INTERVAL};
 use crate::replication::leadership::run_task;
 use cluster::runtime::{sleep, timeout};
 use model::{GroupId, UnixMillis};
@@ -18,6 +18,8 @@ struct Schedule {
     revision: u64,
     running: BTreeMap<String, DropGuard>,
     paces: BTreeMap<String, Pace>,
+    /// When each host name was first seen; 0 for those that this leader began with.
+    hosts: BTreeMap<String, UnixMillis>,
 }
 
 /// Spaces out the attempts of a name while its work and the operator's requests stay the same.
@@ -45,6 +47,7 @@ impl Acme {
         let (mut seen, mut snapshot) = (version(), self.snapshot().await?);
         let (mut schedule, (done, mut finished)) = (Schedule::default(), mpsc::channel(ATTEMPTS_MAX));
         schedule.revision = snapshot.common.configuration.revision;
+        schedule.hosts.extend(snapshot.hosts().into_iter().map(|host| (host, 0)));
         while self.cluster.leads(GroupId::DIRECTORY) && schedule.revision == snapshot.common.configuration.revision {
             if snapshot.common.may_call_ca(self.clock.now()) && !snapshot.common.is_registered() {
                 self.register().await?;
@@ -110,6 +113,9 @@ impl Schedule {
                 self.paces.remove(name);
                 continue;
             };
+            if *role == Role::Host && now.abs_diff(*self.hosts.entry(name.clone()).or_insert(now)) < NEW_HOST_DELAY_MS {
+                continue;
+            }
             let cause = (work, progress.requests);
             let (since, last_attempt) = match self.paces.get(name) {
                 Some(pace) if pace.cause == cause => (pace.since, pace.last_attempt),

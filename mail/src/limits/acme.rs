@@ -61,3 +61,6 @@ pub const PAGE_NAMES_MAX: usize = 250;
 pub const WARNINGS_MAX: usize = 5;
 /// Tries of a command whose rows the leader changes at the same time.
 pub const COMMAND_TRIES_MAX: usize = 8;
+
+/// Before the first order for a new host name: a joining node is a member before it listens for the challenge.
+pub const NEW_HOST_DELAY_MS: u64 = 5_000;

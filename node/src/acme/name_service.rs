@@ -1,6 +1,6 @@
 //! The node's DNS clients as [`NameService`].
 
-use crate::dns::{Authoritative, DnsError, Updater};
+use crate::dns::{Authoritative, Updater};
 use futures::future::BoxFuture;
 use mail::acme::NameService;
 use mail_api::admin::AcmeOptions;
@@ -27,12 +27,7 @@ impl NameService for Names {
     }
 
     fn tlsa<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Option<Vec<Tlsa>>> {
-        Box::pin(async move {
-            match self.0.resolver.unvalidated_tlsa(name).await {
-                Err(DnsError::NoSuchName | DnsError::NoRecord) => Some(Vec::new()),
-                found => found.ok(),
-            }
-        })
+        Box::pin(async move { self.0.tlsa(name).await.ok() })
     }
 
     fn publish<'a>(

@@ -6,6 +6,7 @@ use crate::limits::acme::{ALIASES_MAX, DIRECT_QUERY_TIMEOUT, DIRECT_QUERY_TRIES_
 use futures::future::join_all;
 use hickory_resolver::proto::op::{Message, Query, ResponseCode};
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
+use protocols::tlsa::Tlsa;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use tokio::net::UdpSocket;
@@ -43,6 +44,17 @@ impl Authoritative {
     /// When the lookup fails.
     pub async fn caa(&self, domain: &str) -> Result<Vec<Option<String>>, DnsError> {
         Ok(self.records(domain, RecordType::CAA).await?.iter().map(super::issuer).collect())
+    }
+
+    /// Cached records count first, because senders may still have them too. A cached absence does not.
+    ///
+    /// # Errors
+    /// When the lookup fails.
+    pub async fn tlsa(&self, at: &str) -> Result<Vec<Tlsa>, DnsError> {
+        match self.resolver.unvalidated_tlsa(at).await {
+            Ok(cached) if !cached.is_empty() => Ok(cached),
+            _ => Ok(self.records(at, RecordType::TLSA).await?.iter().filter_map(super::dnssec::tlsa).collect()),
+        }
     }
 
     async fn records(&self, at: &str, kind: RecordType) -> Result<Vec<RData>, DnsError> {

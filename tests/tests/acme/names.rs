@@ -107,4 +107,7 @@ fn a_new_record_is_seen_while_the_resolver_still_denies_it() {
     wait_for_state(&node, "mta-sts.example.org", "waiting", "no A or AAAA record");
     zone.add("mail A 127.0.0.1\nmta-sts CNAME mail");
     wait_for_state(&node, "mta-sts.example.org", "valid", "");
+    zone.add(&format!("_25._tcp.mail TLSA 3 1 1 {}", "ab".repeat(32)));
+    run(&node, &["certificate", "renew", HOST, "--new-key"]);
+    wait_for_state(&node, HOST, "waiting", "TLSA records do not name the new key");
 }
