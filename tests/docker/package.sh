@@ -103,4 +103,10 @@ wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
 [[ $(inside mailnode status) = *mx.example.net* ]] || fail "the host name of the setup is lost"
 mail send starttls 587 second 1000
 
+step "setup with a certificate that the service cannot read: it runs on as before"
+inside sh -c 'cat /var/lib/mailnode/tls/self-signed* > /root/own.pem'
+inside mailnode setup --certificate /root/own.pem --private-key /root/own.pem --no-wait </dev/null &&
+  fail "setup has succeeded"
+wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
+
 step "passed: the Debian package"

@@ -16,7 +16,7 @@ use super::run::unexpected;
 use super::{doctor, systemd};
 use crate::admin::{AdminCommand, AdminReply, Client, ClientError, StatusReport};
 use crate::boot::{self, privileges};
-use crate::config::{self, Config, Settings};
+use crate::config::{self, Config, Settings, SetupFile};
 use crate::limits::CLI_WAIT_INTERVAL;
 use plan::Plan;
 use std::io;
@@ -43,21 +43,32 @@ pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failur
         return Ok(become_node(plan));
     }
     privileges::keep_files_private();
+    let previous = SetupFile::read(&data).map_err(io::Error::other)?;
     plan.file.write(&data)?;
     if running.is_some() && plan.needs_restart && !(is_service && systemd::is_running()) {
         return Err(io::Error::other("the running node has other settings; stop it, then run setup again").into());
     }
-    if running.is_none() || plan.needs_restart {
-        systemd::enable_and_restart()?;
-        if !wait_for_node(&data, systemd::is_running) {
-            if plan.config.certificate.is_some() {
-                eprintln!("mailnode: the service's user must be able to read the certificate and its key,");
-                eprintln!("and the service cannot see /root, /home or /tmp");
-            }
-            return Ok(super::exit::tell(&"the service did not start; see: journalctl -u mailnode", Exit::NotStarted));
+    if (running.is_none() || plan.needs_restart) && !start_service(&data)? {
+        if plan.config.certificate.is_some() {
+            eprintln!("mailnode: the service's user must be able to read the certificate and its key,");
+            eprintln!("and the service cannot see /root, /home or /tmp");
         }
+        if running.is_some() {
+            previous.write(&data)?;
+            if start_service(&data)? {
+                eprintln!("mailnode: the previous settings are in force again");
+            }
+        }
+        let text = "the service did not start with these settings; see: journalctl -u mailnode";
+        return Ok(super::exit::tell(&text, Exit::NotStarted));
     }
     finish(plan)
+}
+
+/// Whether its node answers.
+fn start_service(data: &Path) -> io::Result<bool> {
+    systemd::enable_and_restart()?;
+    Ok(wait_for_node(data, systemd::is_running))
 }
 
 /// A flag before the command would be lost at the next start.
