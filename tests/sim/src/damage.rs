@@ -29,6 +29,11 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
         sleep(Duration::from_millis(random.range(50, 700))).await;
         let Some(store) = world.life(machine).map(|life| life.store) else { continue };
         let Some(hash) = any_body(&store, &mut random) else { continue };
+        // Two removals can leave this machine with the only copy.
+        let mut others = world.staying().into_iter().filter(|other| *other != machine);
+        if !others.any(|other| world.life(other).is_none_or(|life| life.store.bodies().open_here(&hash).is_ok())) {
+            continue;
+        }
         let Ok(name) = damage(&store, &hash, random.below(3), &mut random) else { continue };
         world.happened(name);
         if random.chance(50) {
