@@ -83,7 +83,8 @@ export const compose = {
 
   "compose.refused.noAddress": "Einer der Empfänger ist keine E-Mail-Adresse.",
   "compose.refused.noRecipients": "Geben Sie mindestens einen Empfänger an.",
-  "compose.refused.invalidRecipients": "Nicht gesendet: Einen der Empfänger gibt es nicht, oder er ist ein geschlossener Verteiler.",
+  "compose.refused.invalidRecipients":
+    "Nicht gesendet: Einen der Empfänger gibt es nicht, oder er ist ein geschlossener Verteiler.",
   "compose.refused.tooManyRecipients": "Nicht gesendet: Es sind zu viele Empfänger.",
   "compose.refused.forbiddenFrom": "Nicht gesendet: Sie dürfen von dieser Adresse nicht senden.",
   "compose.refused.forbiddenMailFrom": "Nicht gesendet: Sie dürfen von dieser Adresse nicht senden.",

@@ -83,7 +83,8 @@ export const compose = {
 
   "compose.refused.noAddress": "One of the recipients is not an email address.",
   "compose.refused.noRecipients": "Add at least one recipient.",
-  "compose.refused.invalidRecipients": "Not sent: one of the recipients does not exist, or is a list that you may not write to.",
+  "compose.refused.invalidRecipients":
+    "Not sent: one of the recipients does not exist, or is a list that you may not write to.",
   "compose.refused.tooManyRecipients": "Not sent: there are too many recipients.",
   "compose.refused.forbiddenFrom": "Not sent: you may not send from this address.",
   "compose.refused.forbiddenMailFrom": "Not sent: you may not send from this address.",
