@@ -58,7 +58,7 @@ pub trait PasswordLinks: Send + Sync + 'static {
     /// The address of the link's account. Changes nothing.
     fn check_link<'a>(&'a self, peer: IpAddr, token: &'a str) -> BoxFuture<'a, Result<String, LinkError>>;
 
-    /// Sets the password, which ends the link and the account's sessions. It logs nobody in.
+    /// Sets the password, which ends the link and the account's sessions. It starts no session.
     fn redeem_link<'a>(
         &'a self,
         peer: IpAddr,

@@ -86,7 +86,7 @@ pub(super) async fn change_members(
     let (mut add, mut remove) = (Vec::new(), Vec::new());
     for typed in typed {
         let member = if present.contains(typed) { typed.clone() } else { target_address(admin, typed)? };
-        // Remote addresses are stored as they were typed, but nobody remembers their case.
+        // Remote addresses are stored as typed, but compared case-insensitively.
         let same = present.iter().filter(|other| other.eq_ignore_ascii_case(&member));
         match (is_adding, same.clone().next()) {
             (true, known) => add.push(known.unwrap_or(&member).clone()),

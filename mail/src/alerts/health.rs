@@ -137,7 +137,7 @@ fn membership(ClusterOverview { nodes, shards, .. }: &ClusterOverview) -> Vec<Pr
     let down = nodes.iter().filter(|node| !node.reachable).map(|node| {
         let (name, hostname) = (&node.name, &node.hostname);
         let detail = format!(
-            "{name} ({hostname}) is unreachable; start it, or if it is lost for good: mailnode node remove {name}"
+            "{name} ({hostname}) is unreachable; start it, or if it is permanently lost: mailnode node remove {name}"
         );
         Problem::new(Kind::NodeDown, name, &detail)
     });

@@ -52,7 +52,7 @@ pub enum SettingsReply {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SettingSource {
-    /// Nobody has set it.
+    /// It is not set anywhere.
     Default,
     /// The replicated settings.
     Cluster,

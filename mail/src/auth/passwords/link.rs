@@ -53,7 +53,7 @@ impl Passwords {
             attempt.failed(Reason::InvalidLink).await;
             return Err(LinkError::Invalid);
         };
-        // Nobody has logged in, so the network does not become a known one.
+        // This is not a login, so the network does not become a known one.
         attempt.not_checked();
         Ok((found.map_err(|_| LinkError::Unavailable)?, token.hash()))
     }
