@@ -62,7 +62,10 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     let keys = key_manager(&admin.services).ensure(domain).await.map_err(AdminError::Unavailable)?;
     let ascii =
         idna::domain_to_ascii(domain).map_err(|_| AdminError::Refused(format!("{domain}: not a domain name")))?;
-    let dns = Dns::without_hosts_file(admin.services.config.dns)
+    let server = admin.services.config.dns;
+    let dns = tokio::task::spawn_blocking(move || Dns::without_hosts_file(server))
+        .await
+        .map_err(|error| AdminError::Unavailable(error.to_string()))?
         .map_err(|error| AdminError::Unavailable(error.to_string()))?;
     let services = &admin.services;
     let (public, hosts, sources, certificates) = futures::join!(
