@@ -75,10 +75,16 @@ pub enum Fault {
     RenameDropsAddress = 31,
     /// A node answers an ACME challenge from its own replica without catching up (I10).
     ChallengeReadsStale = 32,
+    /// The audit record follows its change in an entry of its own.
+    AuditAfterChange = 33,
+    /// A repeated admin request is executed again (I8).
+    IdempotencyKeyForgotten = 34,
+    /// A node accepts an API token by its own replica without catching up (I10).
+    TokenReadsStale = 35,
 }
 
 /// All of them.
-pub const ALL: [Fault; 32] = [
+pub const ALL: [Fault; 35] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -111,6 +117,9 @@ pub const ALL: [Fault; 32] = [
     Fault::AlertIdRandom,
     Fault::RenameDropsAddress,
     Fault::ChallengeReadsStale,
+    Fault::AuditAfterChange,
+    Fault::IdempotencyKeyForgotten,
+    Fault::TokenReadsStale,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -168,6 +177,9 @@ impl Fault {
             Fault::AlertIdRandom => "alert-id-random",
             Fault::RenameDropsAddress => "rename-drops-address",
             Fault::ChallengeReadsStale => "challenge-reads-stale",
+            Fault::AuditAfterChange => "audit-after-change",
+            Fault::IdempotencyKeyForgotten => "idempotency-key-forgotten",
+            Fault::TokenReadsStale => "token-reads-stale",
         }
     }
 

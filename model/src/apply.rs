@@ -6,7 +6,7 @@ use crate::mailbox::Rules;
 use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
-use crate::{dedupe, directory, mailbox, queue};
+use crate::{audit, dedupe, directory, mailbox, queue};
 use faults::Fault;
 
 /// Carries out one entry. `index` is its place in the group's log.
@@ -18,12 +18,16 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         outcome.reply = reply;
         return Ok(outcome);
     }
-    let (rules, keys) = match &entry.command {
+    let record = if let Command::Audited(record, _) = &entry.command { Some(record) } else { None };
+    let is_duplicate = record.map_or(Ok(false), |record| audit::is_duplicate(txn, record))?;
+    let (rules, keys) = match entry.command.unaudited() {
         Command::MailboxBy(rules, _) => (*rules, [].as_slice()),
         Command::Threaded(rules, keys, _) => (*rules, keys.as_slice()),
         _ => (Rules::First, [].as_slice()),
     };
-    outcome.reply = match &entry.command {
+    outcome.reply = match entry.command.unaudited() {
+        _ if is_duplicate => Reply::Refused(Refusal::Used),
+        Command::Audited(_, None) => Reply::Done,
         Command::Directory(command) if group.is_directory() => {
             directory::apply(txn, entry.proposed_at, command, &mut outcome)?
         }
@@ -40,6 +44,9 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         Command::Checksum => return Ok(Outcome { reply: Reply::Done, ..outcome }),
         _ => Reply::Refused(Refusal::WrongGroup),
     };
+    if let Some(record) = record.filter(|_| !matches!(outcome.reply, Reply::Refused(_))) {
+        audit::write(txn, entry.proposed_at, record)?;
+    }
     dedupe::remember(txn, entry, &outcome.reply)?;
     Ok(outcome)
 }

@@ -39,6 +39,9 @@ pub fn body_of(rows: &dyn Read, touch: &Touch) -> Result<Option<(BodyHash, u64)>
 /// Returns every body that the command names, and removes the bytes of new messages from it. Apply reads only their
 /// hashes and sizes, so the command keeps its effect on the rows.
 pub fn detach_bodies(command: &mut Command) -> Vec<BodyRef> {
+    if let Command::Audited(_, Some(command)) = command {
+        return detach_bodies(command);
+    }
     let bodies = command.bodies().into_iter().cloned().collect();
     if let Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) = command {
         inline_messages(command).into_iter().for_each(|inline| *inline = None);

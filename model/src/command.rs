@@ -2,6 +2,7 @@
 //!
 //! Variants are only ever added at the end of an enum: their position is their code in logs already written.
 
+use crate::audit;
 use crate::body::{BodyHash, BodyRef};
 use crate::directory::DirectoryCommand;
 use crate::format::Feature;
@@ -39,6 +40,9 @@ pub enum Command {
     Threaded(Rules, Vec<ThreadKeys>, MailboxCommand),
     /// For any group. Changes no row: it marks the index at which the replicas compare their rows (format 13).
     Checksum,
+    /// For any group: a command with its audit record, which is stored unless the command is refused. Without a command
+    /// it records a change that is not replicated (format 15).
+    Audited(Box<audit::Record>, Option<Box<Command>>),
 }
 
 impl Command {
@@ -53,6 +57,11 @@ impl Command {
         }
     }
 
+    /// The command without its audit record.
+    pub fn unaudited(&self) -> &Command {
+        if let Command::Audited(_, Some(command)) = self { command } else { self }
+    }
+
     /// The feature that introduced the command inside; `None` for the commands of format 1.
     pub fn feature(&self) -> Option<Feature> {
         match self {
@@ -62,13 +71,14 @@ impl Command {
             }
             Command::Queue(command) => command.feature(),
             Command::Checksum => Some(Feature::Scrub),
+            Command::Audited(..) => Some(Feature::Audit),
         }
     }
 
     /// The bodies this command names: each must be durable here before the entry counts as stored (I1).
     pub fn bodies(&self) -> Vec<&BodyRef> {
-        match self {
-            Command::Directory(_) | Command::Checksum => Vec::new(),
+        match self.unaudited() {
+            Command::Directory(_) | Command::Checksum | Command::Audited(..) => Vec::new(),
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
                 command.bodies()
             }
@@ -83,7 +93,7 @@ impl Command {
                 use MailboxCommand::{AppendByName, Deliver, DeliverUnfiltered};
                 matches!(command, Deliver { .. } | DeliverUnfiltered { .. } | AppendByName { .. })
             }
-            Command::Directory(_) | Command::Queue(_) | Command::Checksum => false,
+            Command::Directory(_) | Command::Queue(_) | Command::Checksum | Command::Audited(..) => false,
         }
     }
 
@@ -95,11 +105,12 @@ impl Command {
 
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kind = match self.command {
+        let kind = match self.command.unaudited() {
             Command::Directory(_) => "directory",
             Command::Mailbox(_) | Command::MailboxBy(..) | Command::Threaded(..) => "mailbox",
             Command::Queue(_) => "queue",
             Command::Checksum => "checksum",
+            Command::Audited(..) => "audit",
         };
         write!(out, "{kind} {}", self.operation)
     }

@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 14;
+pub const FORMAT: u32 = 15;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,6 +80,10 @@ pub enum Feature {
     Lists,
     /// Domains that have the addresses of another.
     DomainAliases,
+    /// Entries carry audit records.
+    Audit,
+    /// Roles of accounts, API tokens, and what the console asks of other nodes.
+    Console,
 }
 
 impl Feature {
@@ -100,6 +104,7 @@ impl Feature {
             SendAs | FoundingFormat => 12,
             Scrub | Undelete | Resync | Backup => 13,
             SettingSwaps | PasswordLinks | Rename | Forwarding | Lists | DomainAliases => 14,
+            Audit | Console => 15,
         }
     }
 

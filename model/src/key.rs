@@ -34,7 +34,10 @@
 //! | `j` | retained id | whose |
 //! | `b` | | log index of the latest urgent erasure |
 //! | `v` | | the shard's latest recovery |
-//! | the other lower-case letters | see [`crate::directory::row`] | directory rows |
+//! | `#` | inverted id | [`crate::audit`] record, in any group (rows `#` to `&`: format 15) |
+//! | `$` | idempotency key | key of its audit record |
+//! | `&` | account, inverted id | key of an audit record that opened the account's mail |
+//! | `%` and the other lower-case letters | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
 use crate::mailbox_ids::{EmailId, Kind, Location, ThreadId, ThreadKey};

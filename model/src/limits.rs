@@ -158,3 +158,9 @@ pub const GROUP_NAME_BYTES_MAX: usize = 64;
 pub const SETTINGS_PER_ENTRY_MAX: usize = 256;
 /// The value of a swapped setting in bytes: a certificate chain fits, or some thousand routes.
 pub const SETTING_BYTES_MAX: usize = 256 * 1024;
+/// How long audit records are kept: a year, and time to review it.
+pub const AUDIT_RETENTION_MS: u64 = 400 * 24 * 3600 * 1000;
+/// Expired audit records removed with each new one, so that no entry pays for many.
+pub const AUDIT_RECORDS_EXPIRED_PER_ENTRY: usize = 8;
+/// Domains of one role: they are read for each of its requests.
+pub const ROLE_DOMAINS_MAX: usize = 500;

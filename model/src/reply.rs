@@ -151,7 +151,7 @@ pub enum Refusal {
     UidsExhausted,
     /// The token's time is over.
     Expired,
-    /// The token was used by another node.
+    /// The token was used by another node, or the idempotency key by another attempt.
     Used,
     /// The rows have changed since the proposer read them: it decides again.
     Stale,

@@ -10,16 +10,31 @@ pub mod password_link;
 pub mod servers;
 pub mod undelete;
 
-use admin::{AdminCommand, AdminError, AdminReply};
+use admin::{AdminCommand, AdminError, AdminReply, AuditItem, Caller, Credential};
 use futures::future::BoxFuture;
 
 /// Carries out what an administrator asks for. The command line and pages call the same one.
 pub trait AdminService: Send + Sync + 'static {
-    /// One command.
+    /// One command, if the caller's role allows it. A change enters the audit log.
     ///
     /// # Errors
     /// Why it was not carried out.
-    fn handle(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>>;
+    fn handle(&self, caller: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>>;
+}
+
+/// What the HTTP port needs besides [`AdminService`]. Both also answer without a quorum.
+pub trait AdminAccess: AdminService {
+    /// The caller, without peer and idempotency key; `None` for an invalid token, or an account without a role.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn identify<'a>(&'a self, credential: Credential<'a>) -> BoxFuture<'a, Result<Option<Caller>, AdminError>>;
+
+    /// For the owner of an account: when administrators got access to its mail, newest first.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn openings<'a>(&'a self, address: &'a str) -> BoxFuture<'a, Result<Vec<AuditItem>, AdminError>>;
 }
 
 /// How a node stands.

@@ -12,6 +12,7 @@ pub mod quota;
 pub mod recovery;
 pub mod rename;
 mod resolution;
+pub mod roles;
 pub mod row;
 pub mod send_as;
 pub mod sending;
@@ -244,6 +245,13 @@ pub enum DirectoryCommand {
         /// The domain whose addresses it gets.
         target: Option<String>,
     },
+    /// Says what an account may administer.
+    SetRole {
+        /// Whose.
+        account: AccountId,
+        /// `None` for a plain user.
+        role: Option<roles::Role>,
+    },
 }
 
 impl DirectoryCommand {
@@ -267,6 +275,7 @@ impl DirectoryCommand {
             SetForward { .. } => Some(Feature::Forwarding),
             ChangeMembers { .. } | RestrictAlias { .. } => Some(Feature::Lists),
             SetDomainAlias { .. } => Some(Feature::DomainAliases),
+            SetRole { .. } => Some(Feature::Console),
         }
     }
 }
@@ -317,6 +326,7 @@ pub fn apply(
         ChangeMembers { address, add, remove } => aliases::change_members(txn, address, add, remove)?,
         RestrictAlias { address, senders } => aliases::restrict(txn, address, senders.as_ref())?,
         SetDomainAlias { domain, target } => domain_aliases::set(txn, domain, target.as_deref())?,
+        SetRole { account, role } => roles::set(txn, *account, role.as_ref())?,
     };
     if !matches!(reply, Reply::Refused(_)) {
         outcome.changes.push(Change::Directory);
@@ -462,6 +472,7 @@ fn remove_account(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadError> 
     txn.delete(&row::key::account(account));
     txn.delete(&row::key::send_as(account));
     txn.delete(&row::key::forward(account));
+    txn.delete(&row::key::role(account));
     txn.delete(&row::key::password_link(account));
     access::remove_all(txn, account)?;
     Ok(Reply::Account(account))

@@ -324,6 +324,11 @@ pub mod key {
         Key::table(b'i').number(account.0).done()
     }
 
+    /// `%`: an account's role.
+    pub fn role(account: AccountId) -> Vec<u8> {
+        Key::table(b'%').number(account.0).done()
+    }
+
     /// `k`: a session or app password.
     pub fn access(account: AccountId, access: AccessId) -> Vec<u8> {
         Key::table(b'k').number(account.0).number(access.0).done()

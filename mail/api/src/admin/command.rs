@@ -115,6 +115,17 @@ pub enum AdminCommand {
         /// Whether it does.
         shared: bool,
     },
+    /// Says what an account may administer.
+    AccountRole {
+        /// Whose.
+        address: String,
+        /// `None` for a plain user.
+        role: Option<super::Role>,
+    },
+    /// About tokens for the HTTP API.
+    ApiToken(super::ApiTokenCommand),
+    /// A page of the audit log.
+    Audit(super::AuditQuery),
     /// One account with its send-as grants.
     AccountShow {
         /// The account's address.
@@ -389,6 +400,8 @@ impl AdminCommand {
                 | UndeleteOwners { .. }
                 | UndeleteRetention { seconds: None }
                 | GroupList
+                | ApiToken(super::ApiTokenCommand::List)
+                | Audit(_)
                 | AccountShow { .. }
                 | FromCheck { enforce: None }
                 | SieveList

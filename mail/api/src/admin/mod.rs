@@ -3,7 +3,10 @@
 mod access;
 mod address;
 mod alert;
+mod api_token;
+mod audit;
 mod backup;
+mod caller;
 mod certificate;
 mod command;
 mod display;
@@ -26,10 +29,13 @@ mod verify;
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
 pub use address::{AddressChange, AddressCommand, Forwarding, Vacation};
 pub use alert::{AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
+pub use api_token::{ApiTokenCommand, ApiTokenItem};
+pub use audit::{AuditItem, AuditPage, AuditQuery};
 pub use backup::{
     AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
     BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
 };
+pub use caller::{Caller, Credential, Interface, Role, RoleName};
 pub use certificate::{
     AcmeOptions, AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply, CertificateState,
     ChallengeKind, HmacKey, LocalCertificate,

@@ -26,6 +26,13 @@ use std::collections::BTreeMap;
 pub enum AdminReply {
     /// Done.
     Done,
+    /// An earlier request with the caller's idempotency key has made the change. Its reply is not kept: it may have had a
+    /// secret.
+    Replayed,
+    /// API tokens.
+    ApiTokens(Vec<super::ApiTokenItem>),
+    /// A page of the audit log.
+    Audit(super::AuditPage),
     /// Done, under this password that the node made.
     Password(String),
     /// About certificates and ACME.
@@ -124,6 +131,15 @@ pub enum AdminError {
     /// It cannot be done; asking again will not help.
     #[error("{0}")]
     Refused(String),
+    /// What it names does not exist.
+    #[error("{0}")]
+    NotFound(String),
+    /// What it would create exists.
+    #[error("{0}")]
+    Exists(String),
+    /// The caller's role does not allow it.
+    #[error("{0}")]
+    Forbidden(String),
     /// It cannot be done now.
     #[error("{0}")]
     Unavailable(String),

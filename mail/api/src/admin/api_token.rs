@@ -1,0 +1,45 @@
+//! Tokens for the HTTP API.
+
+use super::caller::Role;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// About API tokens.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ApiTokenCommand {
+    /// Creates one. The reply has it alone, with its secret.
+    Create {
+        /// Unique: up to 64 ASCII letters, digits, `.`, `_` and `-`, the first a letter or digit.
+        name: String,
+        /// Its rights.
+        role: Role,
+        /// How long it is valid: up to ten years.
+        valid_seconds: u64,
+    },
+    /// All of them, by name.
+    List,
+    /// Removes one.
+    Revoke {
+        /// Its name.
+        name: String,
+    },
+}
+
+/// An API token.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct ApiTokenItem {
+    /// The name under which the audit log has its changes.
+    pub name: String,
+    /// Its rights.
+    pub role: Role,
+    /// Who created it.
+    pub created_by: String,
+    /// When (RFC 3339).
+    pub created: String,
+    /// From then on it is refused (RFC 3339).
+    pub expires: String,
+    /// For `Authorization: Bearer`. Shown only when it is created.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret: Option<String>,
+}
