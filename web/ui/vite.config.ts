@@ -44,6 +44,7 @@ export default defineConfig({
   build: {
     target: "es2023",
     assetsDir: "a",
+    license: { fileName: "licenses.txt" },
     // Inlined assets would have to be allowed by the Content-Security-Policy one by one.
     assetsInlineLimit: 0,
     // The polyfill is an inline script.

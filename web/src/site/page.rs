@@ -5,7 +5,7 @@ use crate::handler::{Mail, accepts};
 use axum::Router;
 use axum::extract::Path;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::response::{Html, IntoResponse, Response};
+use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
 use std::sync::Once;
 
@@ -49,12 +49,18 @@ pub fn warn_if_missing() {
     }
 }
 
-/// `/` and the files of the page.
+/// `/`, the console at `/admin`, and their files.
 pub fn routes() -> Router<Mail> {
     Router::new()
         .route("/", get(|headers: HeaderMap| async move { index(built::FILES, &headers) }))
+        .route("/admin", get(console))
+        .route("/admin/", get(|| async { Redirect::permanent("/admin") }))
         .route("/a/{*file}", get(|Path(file): Path<String>, headers| asset(format!("a/{file}"), headers)))
         .route("/{file}", get(|Path(file): Path<String>, headers| asset(file, headers)))
+}
+
+async fn console(headers: HeaderMap) -> Response {
+    if HAS_PAGE { respond(built::FILES, "admin.html", &headers) } else { missing() }
 }
 
 async fn asset(path: String, headers: HeaderMap) -> Response {

@@ -2,6 +2,7 @@
 import type { ProxyOptions } from "vite";
 
 const PATHS = [
+  "/api/",
   "/jmap",
   "/login",
   "/logout",

@@ -30,27 +30,29 @@ const post = (body: object) => ({
   body: JSON.stringify(body),
 });
 
+/** Lets the user choose a passkey, which signs a challenge of the node. */
+export async function signChallenge() {
+  const { challenge } = await (await fetch("/login/passkey")).json();
+  const publicKey = {
+    challenge: decode(challenge),
+    userVerification: "required",
+    timeout: TIMEOUT_MS,
+  } as const;
+  const found = (await navigator.credentials.get({ publicKey })) as PublicKeyCredential;
+  const response = found.response as AuthenticatorAssertionResponse;
+  return {
+    id: encode(found.rawId),
+    userHandle: encode(response.userHandle ?? new ArrayBuffer(0)),
+    clientDataJSON: encode(response.clientDataJSON),
+    authenticatorData: encode(response.authenticatorData),
+    signature: encode(response.signature),
+  };
+}
+
 /** Logs in with a passkey that the user chooses; returns the reason when that fails. */
 export async function logInByPasskey(): Promise<string | null> {
   try {
-    const { challenge } = await (await fetch("/login/passkey")).json();
-    const publicKey = {
-      challenge: decode(challenge),
-      userVerification: "required",
-      timeout: TIMEOUT_MS,
-    } as const;
-    const found = (await navigator.credentials.get({ publicKey })) as PublicKeyCredential;
-    const response = found.response as AuthenticatorAssertionResponse;
-    const answer = await fetch(
-      "/login/passkey",
-      post({
-        id: encode(found.rawId),
-        userHandle: encode(response.userHandle ?? new ArrayBuffer(0)),
-        clientDataJSON: encode(response.clientDataJSON),
-        authenticatorData: encode(response.authenticatorData),
-        signature: encode(response.signature),
-      }),
-    );
+    const answer = await fetch("/login/passkey", post(await signChallenge()));
     if (answer.ok) return null;
     const { error } = await answer.json();
     return error === "wrong" ? "passkey" : error;

@@ -1,0 +1,61 @@
+import { texts } from "../kit/text";
+
+export const t = texts({
+  console: ["Administration", "Verwaltung"],
+  overview: ["Overview", "Übersicht"],
+  cluster: ["Cluster", "Cluster"],
+  accounts: ["Accounts", "Konten"],
+  aliases: ["Aliases and groups", "Aliasse und Gruppen"],
+  domains: ["Domains", "Domains"],
+  trace: ["Trace", "Nachverfolgung"],
+  queue: ["Queue", "Warteschlange"],
+  reports: ["Reports", "Berichte"],
+  settings: ["Settings", "Einstellungen"],
+  certificates: ["Certificates", "Zertifikate"],
+  backup: ["Backup", "Sicherung"],
+  tokens: ["API tokens", "API-Tokens"],
+  audit: ["Audit log", "Audit-Protokoll"],
+  admin: ["Administrator", "Administrator"],
+  "domain-admin": ["Domain administrator", "Domain-Administrator"],
+  "help-desk": ["Help desk", "Helpdesk"],
+  "read-only": ["Read-only", "Nur lesen"],
+  menu: ["Menu", "Menü"],
+  account: ["Your account", "Ihr Konto"],
+  webmail: ["Webmail", "Webmail"],
+  dark: ["Dark theme", "Dunkles Design"],
+  logOut: ["Log out", "Abmelden"],
+  logOutFailed: [
+    "No node could end the session. You are still logged in.",
+    "Kein Knoten konnte die Sitzung beenden. Sie sind noch angemeldet.",
+  ],
+  noRole: [
+    "This account has no administrative role. An administrator can grant one, in the console or on a node:",
+    "Dieses Konto hat keine Verwaltungsrolle. Ein Administrator kann sie vergeben, in der Verwaltung oder auf einem Knoten:",
+  ],
+  notFound: ["No such page", "Seite nicht gefunden"],
+  notFoundHint: [
+    "This page does not exist, or your role does not include it.",
+    "Diese Seite gibt es nicht, oder Ihre Rolle umfasst sie nicht.",
+  ],
+  notLoaded: ["This page could not be shown", "Diese Seite konnte nicht angezeigt werden"],
+  notLoadedHint: [
+    "The node may have been stopped or upgraded.",
+    "Vielleicht wurde der Knoten angehalten oder aktualisiert.",
+  ],
+  emergency: [
+    "You logged in without a quorum, so this session is read-only. It ends when the quorum is back.",
+    "Sie haben sich ohne Quorum angemeldet und können nur lesen. Die Sitzung endet, sobald das Quorum zurück ist.",
+  ],
+  confirmTitle: ["Confirm your identity", "Identität bestätigen"],
+  confirmHint: [
+    "This action needs a confirmation, which is then valid for five minutes.",
+    "Diese Aktion erfordert eine Bestätigung, die dann fünf Minuten gilt.",
+  ],
+  confirm: ["Confirm", "Bestätigen"],
+  codeHint: [
+    "A new code from your authenticator app, or a recovery code",
+    "Ein neuer Code aus Ihrer Authenticator-App oder ein Wiederherstellungscode",
+  ],
+  usePasskey: ["Use a passkey", "Passkey verwenden"],
+  typeName: ["Type {name} to confirm", "Zur Bestätigung {name} eingeben"],
+});

@@ -1,0 +1,77 @@
+// The console's texts. Each screen has a table of its own, which is loaded with it.
+import { language, type Text, type Values } from "../../text";
+import { number } from "./format";
+
+/** Returns the function that looks up a text of the table and replaces each `{name}` by its value. */
+export function texts<Key extends string>(table: Record<Key, readonly [en: Text, de: Text]>) {
+  function lookUp(key: Key, values: Values = {}): string {
+    // A node of a later release may name a state that this page does not know.
+    const text = table[key]?.[language() === "de" ? 1 : 0] ?? key;
+    const form = typeof text === "string" ? text : (values.count === 1 && text.one) || text.other || "";
+    return form.replace(/\{(\w+)\}/g, (whole, name) => {
+      const value = values[name] ?? whole;
+      return typeof value === "number" ? number(value) : value;
+    });
+  }
+  return Object.assign(lookUp, { table });
+}
+
+export const common = texts({
+  save: ["Save", "Speichern"],
+  cancel: ["Cancel", "Abbrechen"],
+  close: ["Close", "Schließen"],
+  add: ["Add", "Hinzufügen"],
+  remove: ["Remove", "Entfernen"],
+  edit: ["Edit", "Bearbeiten"],
+  search: ["Search", "Suchen"],
+  actions: ["Actions", "Aktionen"],
+  done: ["Done", "Fertig"],
+  yes: ["Yes", "Ja"],
+  no: ["No", "Nein"],
+  none: ["None", "Keine"],
+  never: ["Never", "Nie"],
+  copy: ["Copy", "Kopieren"],
+  back: ["Back", "Zurück"],
+  retry: ["Try again", "Erneut versuchen"],
+  loading: ["Loading…", "Wird geladen …"],
+  missingNodes: ["The data of some nodes is missing: {nodes}", "Die Daten einiger Knoten fehlen: {nodes}"],
+});
+
+export const t = texts({
+  copied: ["Copied", "Kopiert"],
+  previous: ["Previous", "Zurück"],
+  next: ["Next", "Weiter"],
+  stale: ["This may be out of date.", "Die Anzeige ist möglicherweise veraltet."],
+  unreachable: ["No node is responding.", "Kein Knoten antwortet."],
+  unknownOutcome: [
+    "The change may or may not have been made.",
+    "Ob die Änderung ausgeführt wurde, ist unbekannt.",
+  ],
+  unconfirmed: ["Not confirmed. Nothing was changed.", "Nicht bestätigt. Es wurde nichts geändert."],
+  status: ["The node answered with status {status}.", "Der Knoten hat mit Status {status} geantwortet."],
+  secretOnce: ["Copy it now. It is shown only once.", "Bitte jetzt kopieren. Es wird nur einmal angezeigt."],
+  secretLost: [
+    "The change was made, but the response with the secret was lost. Create a new one.",
+    "Die Änderung wurde ausgeführt, aber die Antwort mit den Zugangsdaten ging verloren. Erzeugen Sie neue.",
+  ],
+  copyName: ["Copy the name {name}", "Den Namen {name} kopieren"],
+  copyValue: ["Copy the {kind} value of {name}", "Den {kind}-Wert von {name} kopieren"],
+  ok: ["OK", "In Ordnung"],
+  missing: ["Missing", "Fehlt"],
+  wrong: ["Wrong", "Falsch"],
+  optional: ["Optional", "Optional"],
+  unknown: ["No answer", "Keine Antwort"],
+  skipped: ["Skipped", "Ausgelassen"],
+  warning: ["Warning", "Warnung"],
+  problem: ["Problem", "Problem"],
+  message: ["Message", "Nachricht"],
+  joinCreate: ["Create the join command", "Beitrittsbefehl erzeugen"],
+  joinRun: [
+    "Install the same release on the new machine and run:",
+    "Installieren Sie dieselbe Version auf dem neuen Rechner und starten Sie dort:",
+  ],
+  joinValid: [
+    "The token admits one node and is valid for {time}. The new node must reach {address} by UDP.",
+    "Das Token lässt einen Knoten zu und gilt {time}. Der neue Knoten muss {address} per UDP erreichen.",
+  ],
+});
