@@ -1,7 +1,7 @@
 //! A node in memory, for the tests of who calls one: domains, accounts and aliases are kept, and its health is what it is told.
 
 use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, OwnAccount, PasskeyOffer};
-use crate::admin::{AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, DomainItem, Page};
+use crate::admin::{AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, Caller, DomainItem, Page};
 use crate::mail::{
     Answer, Blob, ByteRange, Content, Discovery, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn,
     RemoteContent, SocketMessage, StateChange, TokenIn,
@@ -57,7 +57,7 @@ impl Health for FakeNode {
 }
 
 impl AdminService for FakeNode {
-    fn handle(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
+    fn handle(&self, _: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
         let result = self.rows.lock().unwrap_or_else(PoisonError::into_inner).carry_out(command);
         async { result }.boxed()
     }
@@ -338,8 +338,17 @@ impl Rows {
                 let id = self.accounts.len() as u64 + 1;
                 let (created, name) = ("2026-01-01T00:00:00Z".to_owned(), String::new());
                 let (enabled, shared) = (true, false);
-                let item =
-                    AccountItem { address: address.clone(), id, shard: 1, admin, enabled, created, name, shared };
+                let item = AccountItem {
+                    address: address.clone(),
+                    id,
+                    shard: 1,
+                    admin,
+                    enabled,
+                    created,
+                    name,
+                    shared,
+                    role: None,
+                };
                 if self.accounts.contains_key(&address) {
                     return refused("already exists");
                 }
@@ -382,7 +391,7 @@ mod tests {
     use super::*;
 
     fn ask(node: &FakeNode, command: AdminCommand) -> Result<AdminReply, AdminError> {
-        node.handle(command).now_or_never().unwrap()
+        node.handle(Caller::local("root"), command).now_or_never().unwrap()
     }
 
     #[test]

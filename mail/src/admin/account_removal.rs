@@ -19,10 +19,10 @@ use std::sync::Arc;
 pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
     let address = address(admin, name)?;
     let found = admin.services.directory.account(&address).map_err(unreadable)?;
-    let Some((account, found)) = found else { return Err(AdminError::Refused(format!("{name}: no such account"))) };
+    let Some((account, found)) = found else { return Err(AdminError::NotFound(format!("{name}: no such account"))) };
     // `ann@` and `"ann"@` can be two accounts: a repeated removal of the first must not remove the second.
     if found.address.starts_with('"') && !name.trim_start().starts_with('"') {
-        return Err(AdminError::Refused(format!("{name}: no such account; did you mean '{}'?", found.address)));
+        return Err(AdminError::NotFound(format!("{name}: no such account; did you mean '{}'?", found.address)));
     }
     let (address, shard) = (found.address, found.shard);
     let account_address = address.clone();

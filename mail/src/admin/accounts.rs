@@ -94,23 +94,21 @@ pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Resul
 pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError> {
     let look = |rows: &dyn Read| {
         let accounts = view::accounts_by_address(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
-        accounts.map(|(id, row)| Ok((id, row, shared::is_shared(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
+        accounts.map(|(id, row)| item(rows, id, row)).collect()
     };
-    let rows = admin.services.directory.with_rows(look).map_err(unreadable)?;
-    let items = rows.into_iter().map(|(id, row, shared)| item(id, row, shared));
-    Ok(AdminReply::Accounts(items.collect()))
+    admin.services.directory.with_rows(look).map(AdminReply::Accounts).map_err(unreadable)
 }
 
 pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
     let (id, row) = existing(admin, name)?;
-    let read = |rows: &dyn Read| Ok((shared::is_shared(rows, id)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
-    let (shared, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+    let read = |rows: &dyn Read| Ok((item(rows, id, row)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
+    let (item, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
     let forward = forward.map(|row| Forwarding { targets: row.targets, keeps_copy: row.keeps_copy });
-    Ok(AdminReply::Account(AccountDetails { item: item(id, row, shared), send_as: Vec::from_iter(grants), forward }))
+    Ok(AdminReply::Account(AccountDetails { item, send_as: Vec::from_iter(grants), forward }))
 }
 
-fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
-    AccountItem {
+pub(super) fn item(rows: &dyn Read, id: AccountId, row: AccountRow) -> Result<AccountItem, ReadError> {
+    Ok(AccountItem {
         address: row.address,
         id: id.0,
         shard: row.shard.0,
@@ -118,14 +116,15 @@ fn item(id: AccountId, row: AccountRow, shared: bool) -> AccountItem {
         enabled: row.enabled,
         created: rfc3339(row.created_at),
         name: row.name,
-        shared,
-    }
+        shared: shared::is_shared(rows, id)?,
+        role: super::roles::of(rows, id)?,
+    })
 }
 
 /// An account by its address as typed.
 pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
     let known = admin.services.directory.account(name).map_err(unreadable)?;
-    known.ok_or_else(|| AdminError::Refused(format!("{name}: {NO_ACCOUNT}")))
+    known.ok_or_else(|| AdminError::NotFound(format!("{name}: {NO_ACCOUNT}")))
 }
 
 /// As [`existing`], for work in its shard.

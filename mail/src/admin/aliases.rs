@@ -82,7 +82,7 @@ pub(super) async fn change_members(
 ) -> Result<AdminReply, AdminError> {
     admin.needs_format(Feature::Lists, "changing single members of an alias").await?;
     let (address, refused) = (address(admin, alias)?, |reason: &str| AdminError::Refused(format!("{alias}: {reason}")));
-    let present = members(admin, &address)?.ok_or_else(|| refused(NO_ALIAS))?;
+    let present = members(admin, &address)?.ok_or_else(|| AdminError::NotFound(format!("{alias}: {NO_ALIAS}")))?;
     let (mut add, mut remove) = (Vec::new(), Vec::new());
     for typed in typed {
         let member = if present.contains(typed) { typed.clone() } else { target_address(admin, typed)? };

@@ -6,6 +6,8 @@ use crate::directory::{
     AddressError, local_domain, normalise_address, normalise_domain, normalise_new_address, normalise_target, unquoted,
 };
 use mail_api::admin::AdminError;
+use model::AccountId;
+use model::directory::row::AccountRow;
 use model::directory::view;
 
 /// An address as the directory keeps it.
@@ -76,6 +78,15 @@ pub(super) fn existing_domain(admin: &Admin, text: &str) -> Result<String, Admin
     let lower = text.to_lowercase();
     let stored = admin.services.directory.with_rows(|rows| view::domain(rows, &lower)).map_err(unreadable)?;
     if stored.is_some() { Ok(lower) } else { domain(text) }
+}
+
+/// The account that a command acts on, whether it looks the text up as typed or by [`address`].
+pub(super) fn account(admin: &Admin, text: &str) -> Result<Option<(AccountId, AccountRow)>, AdminError> {
+    let find = |name: &str| admin.services.directory.account(name).map_err(unreadable);
+    match (find(text)?, address(admin, text)) {
+        (None, Ok(normalised)) => find(&normalised),
+        (found, _) => Ok(found),
+    }
 }
 
 fn wrong(text: &str, error: AddressError) -> AdminError {

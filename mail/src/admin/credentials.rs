@@ -65,7 +65,7 @@ async fn passkeys(admin: &Admin, owner: &Account, change: AccessChange) -> Resul
     if let AccessChange::RemovePasskey { id } = change {
         return match passkeys.remove(owner, id, None).await.map_err(unavailable)? {
             true => Ok(AdminReply::Done),
-            false => Err(AdminError::Refused(format!("{}: no such passkey", owner.address))),
+            false => Err(AdminError::NotFound(format!("{}: no such passkey", owner.address))),
         };
     }
     let all = passkeys.list(owner).await.map_err(unavailable)?;

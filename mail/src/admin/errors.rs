@@ -20,7 +20,7 @@ pub(super) fn too_many_targets(what: &str) -> String {
 /// A refusal is an error.
 pub(super) fn accepted(reply: Reply) -> Result<Reply, AdminError> {
     match reply {
-        Reply::Refused(refusal) => Err(AdminError::Refused(refusal_words(refusal).to_owned())),
+        Reply::Refused(refusal) => Err(refused(refusal, refusal_words(refusal).to_owned())),
         reply => Ok(reply),
     }
 }
@@ -28,7 +28,9 @@ pub(super) fn accepted(reply: Reply) -> Result<Reply, AdminError> {
 /// As [`accepted`], for a command about `name`. `wording` explains the refusals that the command expects.
 pub(super) fn explained(reply: Reply, name: &str, wording: &[(Refusal, &str)]) -> Result<Reply, AdminError> {
     match wording.iter().find(|(refusal, _)| reply == Reply::Refused(*refusal)) {
-        Some((_, words)) => Err(AdminError::Refused(format!("{name}: {words}"))),
+        // What is missing there is not the subject of the command.
+        Some((_, words)) if words.ends_with(NOT_LOCAL) => Err(AdminError::Refused(format!("{name}: {words}"))),
+        Some((refusal, words)) => Err(refused(*refusal, format!("{name}: {words}"))),
         None => accepted(reply).map_err(about(name)),
     }
 }
@@ -37,7 +39,17 @@ pub(super) fn explained(reply: Reply, name: &str, wording: &[(Refusal, &str)]) -
 pub(super) fn about(name: &str) -> impl Fn(AdminError) -> AdminError {
     move |error| match error {
         AdminError::Refused(reason) => AdminError::Refused(format!("{name}: {reason}")),
+        AdminError::NotFound(reason) => AdminError::NotFound(format!("{name}: {reason}")),
+        AdminError::Exists(reason) => AdminError::Exists(format!("{name}: {reason}")),
         other => other,
+    }
+}
+
+fn refused(refusal: Refusal, reason: String) -> AdminError {
+    match refusal {
+        Refusal::NotFound | Refusal::NoAccount => AdminError::NotFound(reason),
+        Refusal::Exists => AdminError::Exists(reason),
+        _ => AdminError::Refused(reason),
     }
 }
 

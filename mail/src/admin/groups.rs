@@ -17,7 +17,7 @@ pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: b
     let known = known.into_iter().filter(|(other, _)| *other == group).map(|(_, account)| account);
     let known: Vec<AccountId> = known.collect();
     if !add && known.is_empty() {
-        return Err(refused(name, "no such group, see: mailnode group list"));
+        return Err(AdminError::NotFound(format!("{name}: no such group, see: mailnode group list")));
     }
     let mut accounts = Vec::with_capacity(members.len());
     for member in members {

@@ -85,7 +85,9 @@ pub(super) async fn revoke_token(admin: &Admin, text: &str) -> Result<AdminReply
     admin.needs_format(Feature::TokenRevocation, "revoking tokens").await?;
     let refused = |reason: &str| AdminError::Refused(format!("{id}: {reason}"));
     match admin.try_to_change_directory(DirectoryCommand::Members(MemberCommand::Revoke { token })).await? {
-        Reply::Refused(Refusal::NotFound) => Err(refused("no such token, see: mailnode token list")),
+        Reply::Refused(Refusal::NotFound) => {
+            Err(AdminError::NotFound(format!("{id}: no such token, see: mailnode token list")))
+        }
         Reply::Refused(Refusal::Used) => {
             Err(refused("already used by a node; to remove that node from the cluster: mailnode node remove"))
         }
@@ -204,5 +206,5 @@ async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Resul
 fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let found = nodes.into_iter().find(|(_, row)| row.is_member() && row.facts.name == name);
-    found.ok_or_else(|| AdminError::Refused(format!("{name}: no such node, see: mailnode node list")))
+    found.ok_or_else(|| AdminError::NotFound(format!("{name}: no such node, see: mailnode node list")))
 }

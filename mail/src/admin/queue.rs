@@ -194,7 +194,7 @@ async fn find(admin: &Admin, message: MessageId) -> Result<(GroupId, QueueRow), 
         }
         Ok(None)
     });
-    found.await?.ok_or_else(|| AdminError::Refused(format!("{message}: no such message in the queue")))
+    found.await?.ok_or_else(|| AdminError::NotFound(format!("{message}: no such message in the queue")))
 }
 
 type Opened = Result<(GroupId, ReadView), AdminError>;

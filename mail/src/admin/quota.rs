@@ -24,7 +24,7 @@ enum Subject {
 impl Subject {
     fn find(admin: &Admin, name: &str) -> Result<Subject, AdminError> {
         let directory = &admin.services.directory;
-        let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
+        let missing = |reason: &str| AdminError::NotFound(format!("{name}: {reason}"));
         if name == DEFAULT {
             return Ok(Subject::Default);
         }
@@ -33,10 +33,10 @@ impl Subject {
             let is_local = directory.is_local_domain(&domain).map_err(unreadable)?;
             return is_local
                 .then_some(Subject::Domain(domain))
-                .ok_or_else(|| refused("no such domain, see: mailnode domain list"));
+                .ok_or_else(|| missing("no such domain, see: mailnode domain list"));
         }
         let known = directory.account(name).map_err(unreadable)?;
-        let (id, row) = known.ok_or_else(|| refused("no such account, see: mailnode account list"))?;
+        let (id, row) = known.ok_or_else(|| missing("no such account, see: mailnode account list"))?;
         Ok(Subject::Account { id, shard: row.shard, address: row.address })
     }
 

@@ -1,12 +1,11 @@
-//! The entry point of administration: dispatches each command, logs its outcome, and holds what the commands share.
+//! Dispatches each admin command, and holds what the commands share.
 
 use super::account_import::{self, ShardCounts};
-use super::errors::{NO_LEADER, accepted, unavailable, unreadable};
-use super::quorum::lost_quorum;
+use super::errors::{accepted, unavailable, unreadable};
 use super::{LocalCommand, LocalNode};
 use super::{
-    account_removal, accounts, aliases, credentials, dkim, domains, forwarding, groups, membership, queue, quota,
-    rename, send_as, sending_limits, settings, sieve, undelete, vacation,
+    account_removal, accounts, aliases, api_tokens, audit, credentials, dkim, domains, forwarding, groups, membership,
+    queue, quota, rename, roles, send_as, sending_limits, settings, sieve, undelete, vacation,
 };
 use crate::accounts::Account;
 use crate::acme::Acme;
@@ -21,10 +20,9 @@ use crate::mailbox::Mailboxes;
 use crate::replication::propose::propose_until;
 use crate::settings::Settings;
 use cluster::{Clock, Cluster};
-use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail_api::admin::{AccessChange, AddressCommand, AdminCommand, AdminError, AdminReply};
+use mail_api::admin::{AddressCommand, AdminCommand, AdminError, AdminReply, Caller};
 use model::directory::DirectoryCommand;
 use model::directory::row::NodeState;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
@@ -63,7 +61,7 @@ pub struct Services {
     pub local_node: Arc<dyn LocalNode>,
 }
 
-/// Executes admin commands through [`mail_api::AdminService::handle`]. It does not check who the caller is.
+/// Executes admin commands through [`mail_api::AdminService::handle`].
 pub struct Admin {
     pub(super) services: Services,
     pub(super) shard_counts: ShardCounts,
@@ -129,20 +127,17 @@ impl Admin {
         proposed.await.map_err(|error| unavailable(&error))
     }
 
-    /// What cannot be done without a quorum names the group, the missing nodes and the next command.
-    fn with_lost_quorum(&self, error: AdminError) -> AdminError {
-        match (error, lost_quorum(&self.services.cluster, &self.services.directory)) {
-            (AdminError::Unavailable(reason), Some(loss)) if reason == NO_LEADER => AdminError::Unavailable(loss),
-            (AdminError::Unavailable(reason), Some(loss)) => AdminError::Unavailable(format!("{reason}: {loss}")),
-            (error, _) => error,
-        }
+    /// Executes a command whose rights have been checked.
+    pub(super) fn run<'a>(
+        &'a self,
+        caller: &'a Caller,
+        command: AdminCommand,
+    ) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
+        self.dispatch(caller, command).boxed()
     }
 
-    async fn run(&self, command: AdminCommand) -> Result<AdminReply, AdminError> {
+    async fn dispatch(&self, caller: &Caller, command: AdminCommand) -> Result<AdminReply, AdminError> {
         use AdminCommand::*;
-        if changes_directory(&command) && !faults::planted(Fault::AdminReadsStale) {
-            self.catch_up().await?;
-        }
         let local = |command| self.services.local_node.execute(self, command);
         match command {
             Status => local(LocalCommand::Status).await,
@@ -168,6 +163,9 @@ impl Admin {
             AccountEnable { address, enabled } => accounts::set_enabled(self, &address, enabled).await,
             AccountShare { address, shared } => accounts::set_shared(self, &address, shared).await,
             Group { name, members, add } => groups::change(self, &name, &members, add).await,
+            AccountRole { address, role } => roles::set(self, &address, role).await,
+            ApiToken(command) => api_tokens::execute(self, caller, command).await,
+            Audit(query) => audit::list(self, caller, query).await.map(AdminReply::Audit),
             AccountShow { address } => accounts::show(self, &address),
             AccountSendAs { address, senders, add } => send_as::change(self, &address, &senders, add).await,
             FromCheck { enforce } => send_as::from_check(self, enforce).await,
@@ -191,8 +189,8 @@ impl Admin {
             AccountCheck { accounts } => account_import::check(self, &accounts).await,
             AccountImport { accounts } => account_import::import(self, &accounts).await,
             AccountExport { after } => account_import::export(self, after),
-            // The admin socket itself takes it over.
-            Transfer { .. } => Err(AdminError::Refused("mail import and export require the admin socket".to_owned())),
+            // The admin socket then takes the connection over.
+            Transfer { address } => accounts::existing(self, &address).map(|_| AdminReply::Done),
             AliasExport { after } => account_import::export_aliases(self, after.as_deref()),
             AliasAdd { address, targets } => aliases::add(self, &address, &targets).await,
             AliasRemove { address } => aliases::remove(self, &address).await,
@@ -239,40 +237,5 @@ impl Admin {
             Senders { address, senders } => aliases::set_senders(self, &address, &senders).await,
             DomainAlias { domain, target } => domains::set_alias(self, &domain, target.as_deref()).await,
         }
-    }
-}
-
-/// Whether a command changes the directory. It must see every acknowledged change first, or it would refuse an account that
-/// another node has just created, or miss its alias. The other commands also work while the directory has no quorum.
-fn changes_directory(command: &AdminCommand) -> bool {
-    use AdminCommand::*;
-    let leaves_directory_alone = matches!(
-        command,
-        AccountAccess { .. }
-            | Access { change: AccessChange::RemovePasskey { .. }, .. }
-            | Transfer { .. }
-            | QueueChange { .. }
-            | NodeAddress { .. }
-            | Alert(_)
-            | Verify { .. }
-            | ShardRepair { .. }
-            | ShardRebalance { .. }
-    );
-    command.changes() && !leaves_directory_alone
-}
-
-impl mail_api::AdminService for Admin {
-    fn handle(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
-        async move {
-            let (said, changes) = (command.to_string(), command.changes());
-            let result = self.run(command).await.map_err(|error| self.with_lost_quorum(error));
-            match &result {
-                Ok(_) if changes => tracing::info!(command = said, "admin"),
-                Ok(_) => tracing::debug!(command = said, "admin"),
-                Err(error) => tracing::info!(command = said, %error, "admin command failed"),
-            }
-            result
-        }
-        .boxed()
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
 /// The latest failure of each script of an account.
 pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
     let known = admin.services.directory.account(name).map_err(unreadable)?;
-    let unknown = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
+    let unknown = || AdminError::NotFound(format!("{name}: no such account, see: mailnode account list"));
     let (account, row) = known.ok_or_else(unknown)?;
     let rows =
         admin.services.cluster.read(row.shard).await.map_err(|error| AdminError::Unavailable(error.to_string()))?;
@@ -50,7 +50,7 @@ pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Resu
         }
         None => {
             if !admin.services.directory.with_rows(all).map_err(unreadable)?.contains_key(name) {
-                return refused("no such script, see: mailnode sieve global list");
+                return Err(AdminError::NotFound(format!("{name}: no such script, see: mailnode sieve global list")));
             }
         }
     }

@@ -86,7 +86,7 @@ fn existing(admin: &Admin, name: &str) -> Result<Account, AdminError> {
 async fn retired(admin: &Admin, name: &str, id: u64) -> Result<Retired, AdminError> {
     let address = address(admin, name)?;
     let all = admin.read_directory(move |rows| undelete::retired(rows, &address)).await?;
-    let unknown = || AdminError::Refused(format!("{name}: no removed account with the ID {id} is retained"));
+    let unknown = || AdminError::NotFound(format!("{name}: no removed account with the ID {id} is retained"));
     all.into_iter().find(|old| old.account.0 == id).ok_or_else(unknown)
 }
 

@@ -12,7 +12,7 @@ use bytes::Bytes;
 use cluster::runtime::blocking_with;
 use futures::future::BoxFuture;
 use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminError, AdminReply, ShardItem};
+use mail_api::admin::{AdminCommand, AdminError, AdminReply, Caller, ShardItem};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
@@ -89,7 +89,9 @@ impl HealthSensor {
     }
 
     async fn damage(&self) -> Result<Vec<(String, Checked)>, AdminError> {
-        let AdminReply::Verify(items) = self.admin.handle(AdminCommand::Verify { start: false }).await? else {
+        let AdminReply::Verify(items) =
+            self.admin.handle(Caller::local("alerts"), AdminCommand::Verify { start: false }).await?
+        else {
             return Ok(Vec::new());
         };
         let checked = items.into_iter().map(|mut item| {

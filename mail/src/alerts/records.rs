@@ -9,7 +9,7 @@ use crate::doctor::{addresses_of, block_lists, is_open, result};
 use crate::limits::alerts::{DELAYS_PER_DNS_ROUND, DOMAINS_PER_ROUND};
 use futures::future::BoxFuture;
 use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminReply, DnsRecordItem, Severity};
+use mail_api::admin::{AdminCommand, AdminReply, Caller, DnsRecordItem, Severity};
 use model::directory::settings::{Swap, with_prefix};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -35,7 +35,9 @@ impl RecordSensor {
 
     async fn check(&self, alerts: &Alerts, domain: &str, stored: Option<String>) -> Checked {
         let command = AdminCommand::DnsRecords { domain: domain.to_owned(), check: true };
-        let Ok(AdminReply::DnsRecords(mut records)) = self.admin.handle(command).await else { return None };
+        let Ok(AdminReply::DnsRecords(mut records)) = self.admin.handle(Caller::local("alerts"), command).await else {
+            return None;
+        };
         // Without the hosts' addresses the other records cannot be judged.
         if records.iter().any(|record| record.kind == "A" && result(record) == "unknown") {
             return None;

@@ -11,6 +11,7 @@ use crate::limits::backup::{FLUSH_TIMEOUT, POLL_WAIT};
 use crate::mailbox::Mailboxes;
 use cluster::runtime::{blocking_with, timeout};
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail_api::admin::{BackupAccess, BackupCommand, BackupReply};
 use model::{GroupId, UnixMillis};
 use std::sync::atomic::Ordering::Relaxed;
@@ -21,10 +22,20 @@ impl Backup {
     /// # Errors
     /// Why the command failed.
     pub async fn execute(&self, command: BackupCommand, mailboxes: &Mailboxes) -> Result<BackupReply> {
+        self.execute_within(command, mailboxes, |task| task).await
+    }
+
+    /// As [`Self::execute`]; `wrap` encloses the whole task, not only its first poll.
+    pub(crate) async fn execute_within(
+        &self,
+        command: BackupCommand,
+        mailboxes: &Mailboxes,
+        wrap: impl FnOnce(BoxFuture<'static, Result<BackupReply>>) -> BoxFuture<'static, Result<BackupReply>>,
+    ) -> Result<BackupReply> {
         let (backup, mailboxes, work) = (self.clone(), mailboxes.clone(), self.work());
         let task = match command {
             BackupCommand::Poll { task } => task,
-            command => self.tasks.start(work.clone(), backup.run_command(command, mailboxes, work).boxed())?,
+            command => self.tasks.start(work.clone(), wrap(backup.run_command(command, mailboxes, work).boxed()))?,
         };
         self.tasks.poll(task).await
     }

@@ -24,3 +24,19 @@ pub const SHARD_COUNT_LIFETIME: Duration = Duration::from_secs(60);
 pub const LEFT_COUNTED_MAX: usize = 1_000_000;
 /// Bytes of JSON after which a page of a listing ends. The item that crosses the bound is included.
 pub const ADMIN_PAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Characters of a command in its audit record: a page of them fits a reply.
+pub const AUDIT_ACTION_CHARACTERS_MAX: usize = 500;
+/// Audit records that one page of a search looks at.
+pub const AUDIT_SEARCHED_MAX: usize = 20_000;
+/// How long a command waits for an audit record that needs an entry of its own. Some commands must work without a quorum.
+pub const AUDIT_WAIT: Duration = Duration::from_secs(3);
+/// How long that entry is then proposed in the background.
+pub const AUDIT_RETRY_PERIOD: Duration = Duration::from_secs(24 * 3600);
+/// Accesses of administrators that an account's owner is shown.
+pub const OPENINGS_LISTED_MAX: usize = 100;
+/// API tokens of a cluster: they are listed in one reply.
+pub const API_TOKENS_MAX: usize = 1_000;
+/// The name is part of the token.
+pub const API_TOKEN_NAME_BYTES_MAX: usize = 64;
+/// Ten years: anything longer is a typing error.
+pub const API_TOKEN_VALID_DAYS_MAX: u64 = 3653;

@@ -1,5 +1,6 @@
 //! How services use the replicated groups: proposing and reading with retries, following changes and leadership.
 
+pub mod audit;
 pub mod following;
 pub mod leadership;
 pub mod object_news;

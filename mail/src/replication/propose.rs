@@ -1,6 +1,7 @@
 //! Proposing until the outcome is known (I8): the same operation id again and again, within a bound.
 //! Knows nothing of what is proposed.
 
+use super::audit::AuditScope;
 use crate::limits::{BODY_PATIENCE_MAX, PROPOSE_AGAIN_WAIT};
 use cluster::runtime::{Instant, sleep, timeout_at};
 use cluster::{Cluster, ProposeError};
@@ -20,12 +21,16 @@ pub async fn propose_until(
     command: Command,
     patience: Duration,
 ) -> Result<Reply, ProposeError> {
+    let (command, audit) = AuditScope::attach(command);
     let began = Instant::now();
     let (mut deadline, mut perhaps_applied) = (began + patience, false);
     loop {
         let left = deadline.saturating_duration_since(Instant::now());
         let error = match cluster.propose_within(group, operation, command.clone(), left).await {
-            Ok(reply) => return Ok(reply),
+            Ok(reply) => {
+                audit.inspect(|audit| audit.note(&reply));
+                return Ok(reply);
+            }
             Err(error) => error,
         };
         perhaps_applied |= error == ProposeError::Unknown;

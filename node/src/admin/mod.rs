@@ -7,6 +7,7 @@ mod dns;
 mod dns_check;
 mod doctor;
 mod frame;
+mod operator;
 mod protocol;
 mod readiness;
 mod repair;

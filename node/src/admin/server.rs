@@ -54,24 +54,30 @@ async fn connection(
     transfers: Option<Transfers>,
     stop: &CancellationToken,
 ) -> io::Result<()> {
+    let caller = super::operator::identify(&stream).await?;
     loop {
         let request = tokio::select! {
             () = stop.cancelled() => return Ok(()),
             request = tokio::time::timeout(ADMIN_IDLE_TIMEOUT, frame::read::<Request>(&mut stream)) => request??,
         };
         let Some(request) = request else { return Ok(()) };
-        if let (VERSION, AdminCommand::Transfer { address }, Some(transfers)) =
-            (request.version, &request.command, &transfers)
-        {
-            return transfers.serve(address, stream, stop).await;
-        }
+        let transfer =
+            if let AdminCommand::Transfer { address } = &request.command { Some(address.clone()) } else { None };
         let result = if request.version == VERSION {
-            handler.handle(request.command).await
+            handler.handle(caller.clone(), request.command).await.map_err(plain)
         } else {
             Err(AdminError::Version(VERSION))
         };
+        if let (Ok(_), Some(address), Some(transfers)) = (&result, transfer, &transfers) {
+            return transfers.serve(&address, stream, stop).await;
+        }
         stream.write_all(&frame::encode(&Response { version: VERSION, result })?).await?;
     }
+}
+
+/// The socket's protocol has one kind of refusal.
+fn plain(error: AdminError) -> AdminError {
+    if error.is_refusal() { AdminError::Refused(error.to_string()) } else { error }
 }
 
 #[cfg(test)]
@@ -85,7 +91,11 @@ mod tests {
     struct Names;
 
     impl AdminService for Names {
-        fn handle(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
+        fn handle(
+            &self,
+            _: mail_api::admin::Caller,
+            command: AdminCommand,
+        ) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
             let result = match command {
                 AdminCommand::AccountPassword { .. } => Ok(AdminReply::Password("generated".to_owned())),
                 AdminCommand::AliasList(Page { after: Some(_) }) => Ok(AdminReply::Aliases(Vec::new())),

@@ -11,6 +11,7 @@ mod password_link;
 mod personal;
 mod queue;
 mod quota;
+mod roles;
 mod send_as;
 mod settings;
 mod setup;
@@ -28,6 +29,7 @@ pub use password_link::PasswordLinkArguments;
 pub use personal::{ImportKind, PersonalImport};
 pub use queue::{Meant, QueueCommand};
 pub use quota::QuotaCommand;
+pub use roles::{ApiTokenCommand, AuditArguments, RoleArguments};
 pub use send_as::{FromCheckMode, SendAsCommand};
 pub use settings::{ChangeOptions, SettingsCommand};
 pub use setup::{AlertCommand, DoctorArguments, SetupArguments};
@@ -199,6 +201,11 @@ pub enum Command {
     /// List or test alerts
     #[command(subcommand)]
     Alert(AlertCommand),
+    /// Manage tokens for the HTTP API
+    #[command(subcommand)]
+    ApiToken(ApiTokenCommand),
+    /// Show who changed what, newest first
+    Audit(AuditArguments),
     /// Manage join tokens for new nodes
     #[command(subcommand)]
     Token(TokenCommand),
@@ -329,7 +336,7 @@ pub enum AccountCommand {
         /// How its password is given
         #[command(flatten)]
         password: PasswordSource,
-        /// Mark the account as an administrator, who may set their own quota by IMAP
+        /// Make the account an administrator, with all rights in the admin console
         #[arg(long)]
         admin: bool,
     },
@@ -344,6 +351,8 @@ pub enum AccountCommand {
         #[command(flatten)]
         password: PasswordSource,
     },
+    /// Set what an account may do in the admin console
+    Role(RoleArguments),
     /// Print a link that lets the user choose a new password, once
     PasswordLink(PasswordLinkArguments),
     /// Print a temporary password for IMAP access to an account on this node, for migration

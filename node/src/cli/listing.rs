@@ -30,8 +30,9 @@ pub fn domains(items: &[DomainItem], how: Listing) -> Result<Exit, Failure> {
 /// Accounts.
 pub fn accounts(items: &[AccountItem], how: Listing) -> Result<Exit, Failure> {
     let row = |item: &AccountItem| {
-        let roles = [(item.admin, "admin"), (item.shared, "shared")].into_iter().filter(|(has_it, _)| *has_it);
-        let role = roles.map(|(_, role)| role).collect::<Vec<_>>().join(" ");
+        // Nodes of earlier releases send only `admin`.
+        let role = item.role.as_ref().map(ToString::to_string).or(item.admin.then(|| "admin".to_owned()));
+        let role = Vec::from_iter(role.into_iter().chain(item.shared.then(|| "shared".to_owned()))).join(" ");
         let login = if item.enabled { "" } else { "disabled" }.to_owned();
         vec![item.address.clone(), item.shard.to_string(), item.created.clone(), role, login]
     };

@@ -30,6 +30,7 @@ mod recover;
 #[cfg(test)]
 mod reference;
 mod restore;
+mod roles;
 mod run;
 mod send_as;
 mod settings;

@@ -58,6 +58,8 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Verify(how) => super::verify::run(&mut client, how),
         Command::Certificate(command) => super::certificate::run(&mut client, command),
         Command::Alert(command) => super::alert::run(&mut client, command),
+        Command::ApiToken(command) => super::roles::api_token(&mut client, command),
+        Command::Audit(arguments) => super::roles::audit(&mut client, &arguments),
         Command::Token(command) => members::token(&mut client, command),
         Command::Node(command) => members::node(&mut client, command),
         Command::Shard(command) => members::shard(&mut client, command),
@@ -154,6 +156,7 @@ fn account(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
             let weakness = weakness(&address, password.as_deref());
             with_password(client, AdminCommand::AccountPassword { address, password }, weakness)
         }
+        AccountCommand::Role(arguments) => super::roles::set(client, arguments),
         AccountCommand::PasswordLink(arguments) => super::password_link::run(client, arguments),
         AccountCommand::Access { address, valid } => {
             let AdminReply::Password(password) =

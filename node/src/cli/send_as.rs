@@ -48,6 +48,7 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
         ("shard", item.shard.to_string()),
         ("created", item.created),
         ("admin", yes_no(item.admin)),
+        ("role", item.role.map(|role| role.to_string()).unwrap_or_default()),
         ("enabled", yes_no(item.enabled)),
         ("shared", yes_no(item.shared)),
         ("send-as", send_as.join(" ")),

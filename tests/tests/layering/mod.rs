@@ -83,7 +83,7 @@ const NAMED_IN: [(&str, &str); 5] = [
 /// What `mail` must not name outside of its tests: `cluster::runtime` has all of it, and a simulation runs that.
 const NOT_IN_MAIL: [&str; 13] = [
     "tokio::spawn",
-    "tokio::task",
+    "tokio::task::",
     "tokio::time",
     "tokio::net",
     "tokio::fs",

@@ -32,6 +32,14 @@ impl Display for AdminCommand {
             AccountEnable { address, enabled: true } => write!(out, "account enable {address}"),
             AccountEnable { address, enabled: false } => write!(out, "account disable {address}"),
             AccountShare { address, shared } => write!(out, "account share {address}{}", flag("off", !shared)),
+            AccountRole { address, role: Some(role) } => write!(out, "account role {address} {role}"),
+            AccountRole { address, role: None } => write!(out, "account role {address} --remove"),
+            ApiToken(super::ApiTokenCommand::Create { name, role, .. }) => {
+                write!(out, "api-token create {name} --role {role}")
+            }
+            ApiToken(super::ApiTokenCommand::List) => write!(out, "api-token list"),
+            ApiToken(super::ApiTokenCommand::Revoke { name }) => write!(out, "api-token revoke {name}"),
+            Audit(_) => write!(out, "audit"),
             AccountShow { address } => write!(out, "account show {address}"),
             AccountSendAs { address, senders, add } => edit_list(out, "account send-as", *add, address, senders),
             FromCheck { enforce: None } => write!(out, "account from-check"),
@@ -82,7 +90,8 @@ impl Display for AdminCommand {
             ReportList { domain } => write!(out, "reports list{}", option("domain", domain.as_ref())),
             TokenCreate { valid_seconds } => write!(out, "token create --valid {}m", valid_seconds / 60),
             TokenList => write!(out, "token list"),
-            TokenRevoke { id } => write!(out, "token revoke {id}"),
+            // It may be the whole token.
+            TokenRevoke { id } => write!(out, "token revoke {}", id.split('.').nth(2).unwrap_or(id)),
             NodeList => write!(out, "node list"),
             NodeAddress { name, address } => write!(out, "node address {name} {address}"),
             NodeDrain { name } => write!(out, "node drain {name}"),

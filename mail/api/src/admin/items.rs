@@ -39,6 +39,9 @@ pub struct AccountItem {
     /// Whether it belongs to no person.
     #[serde(default)]
     pub shared: bool,
+    /// What it may administer.
+    #[serde(default)]
+    pub role: Option<super::Role>,
 }
 
 /// An account, with what listings leave out.

@@ -9,6 +9,7 @@ mod backup;
 mod caller;
 mod certificate;
 mod command;
+mod danger;
 mod display;
 mod doctor;
 mod group;

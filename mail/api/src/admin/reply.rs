@@ -148,6 +148,13 @@ pub enum AdminError {
     Version(u32),
 }
 
+impl AdminError {
+    /// Whether asking again will not help.
+    pub fn is_refusal(&self) -> bool {
+        !matches!(self, AdminError::Unavailable(_) | AdminError::Version(_))
+    }
+}
+
 /// How the node stands.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct StatusReport {

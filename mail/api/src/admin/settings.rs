@@ -129,6 +129,9 @@ pub struct SettingsRevision {
     pub time: String,
     /// The node that took the command.
     pub node: String,
+    /// Who made it, as in the audit log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub actor: Option<String>,
     /// Long lists are abridged.
     pub changes: Vec<SettingChange>,
 }

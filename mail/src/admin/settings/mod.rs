@@ -8,6 +8,7 @@ use super::Admin;
 use super::errors::{explained, refusal_words, unavailable};
 use super::paging::fitting;
 use crate::limits::settings::CHANGE_ATTEMPTS_MAX;
+use crate::replication::audit::AuditScope;
 use crate::settings::TABLE;
 use crate::settings::stored::{self, Stored};
 use crate::time::rfc3339;
@@ -99,6 +100,7 @@ async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, Ad
 async fn prepare(admin: &Admin, edit: SettingsEdit) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
     let nodes = Nodes::read(admin).await?;
     let (time, node) = (rfc3339(admin.services.clock.now()), admin.services.cluster.status().node_name);
+    let actor = AuditScope::current().map(|scope| scope.record.actor.clone());
     let prepared = admin.read_directory(move |rows| {
         let old = Stored::read_all(rows)?;
         let values = match plan::edited(&old.values, &edit) {
@@ -111,7 +113,8 @@ async fn prepare(admin: &Admin, edit: SettingsEdit) -> Result<(SettingsOutcome, 
         let (mut revision, mut swaps) = (old.revision, Vec::new());
         if !edit.dry_run && !changes.is_empty() {
             revision += 1;
-            swaps = old.swaps(rows, values, SettingsRevision { revision, time, node, changes: changes.clone() })?;
+            swaps =
+                old.swaps(rows, values, SettingsRevision { revision, time, node, actor, changes: changes.clone() })?;
         }
         Ok(Ok((SettingsOutcome { revision, changes, overrides }, swaps)))
     });

@@ -24,7 +24,7 @@ use futures::future::BoxFuture;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
 use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminError, AdminReply};
+use mail_api::admin::{AdminCommand, AdminReply, Caller};
 use model::directory::DirectoryCommand;
 use model::{Command, GroupId, Reply};
 use std::sync::Arc;
@@ -87,12 +87,16 @@ pub async fn execute(world: &World, command: AdminCommand) -> Answer {
         let machine = world.any_machine();
         if node_of(world, machine).is_some() {
             let command = command.clone();
-            match on(world, machine, move |node| async move { node.admin.handle(command).await }).await {
+            match on(world, machine, move |node| async move { node.admin.handle(Caller::local("root"), command).await })
+                .await
+            {
                 Some(Ok(reply)) => {
                     world.book.lock().commands += 1;
                     return Answer { result: Ok(reply), was_retried, machine };
                 }
-                Some(Err(AdminError::Refused(reason))) => return Answer { result: Err(reason), was_retried, machine },
+                Some(Err(error)) if error.is_refusal() => {
+                    return Answer { result: Err(error.to_string()), was_retried, machine };
+                }
                 _ => was_retried = true,
             }
         }
