@@ -61,8 +61,8 @@ impl SpaceWatch {
         }
     }
 
-    /// Ends [`Self::run`].
-    pub(crate) fn stop(&self) {
+    /// Ends the watch.
+    pub fn stop(&self) {
         *self.shared.stopping.lock() = true;
         self.shared.wake.notify_all();
     }

@@ -54,6 +54,13 @@ pub struct Node {
     data: tempfile::TempDir,
 }
 
+/// The watch would create the ballast again while the directory is being removed, and leave 64 MiB behind.
+impl Drop for Node {
+    fn drop(&mut self) {
+        self.store.space_watch().stop();
+    }
+}
+
 struct Rows(MemoryTxn);
 
 impl DirectorySource for Rows {

@@ -63,6 +63,13 @@ pub struct World {
     _data: tempfile::TempDir,
 }
 
+/// The watch would create the ballast again while the directory is being removed, and leave 64 MiB behind.
+impl Drop for World {
+    fn drop(&mut self) {
+        self.cluster.store().space_watch().stop();
+    }
+}
+
 /// What a world is made of.
 #[derive(Clone)]
 pub struct Plan {
