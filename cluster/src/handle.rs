@@ -317,6 +317,15 @@ impl Cluster {
         self.call_members(Service::Question, question, QUESTION_TIMEOUT).await
     }
 
+    /// Asks one other node.
+    ///
+    /// # Errors
+    /// Why there is no answer within `timeout`.
+    pub async fn ask(&self, node: NodeId, question: Bytes, timeout: Duration) -> Result<Bytes, String> {
+        let answer = self.context.transport.call(node, Service::Question, question, Instant::now() + timeout).await;
+        answer.map_err(|error| error.to_string())
+    }
+
     async fn call_members(
         &self,
         service: Service,

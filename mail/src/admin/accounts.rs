@@ -10,7 +10,7 @@ use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Forwarding, Page};
 use model::directory::row::{AccountRow, Credentials};
-use model::directory::{DirectoryCommand, forward, send_as, shared, undelete, view};
+use model::directory::{DirectoryCommand, access, forward, send_as, shared, undelete, view};
 use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
@@ -104,7 +104,9 @@ pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> 
     let read = |rows: &dyn Read| Ok((item(rows, id, row)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
     let (item, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
     let forward = forward.map(|row| Forwarding { targets: row.targets, keeps_copy: row.keeps_copy });
-    Ok(AdminReply::Account(AccountDetails { item, send_as: Vec::from_iter(grants), forward }))
+    let factor = admin.services.directory.with_rows(|rows| access::second_factor(rows, id)).map_err(unreadable)?;
+    let (send_as, second_factor) = (Vec::from_iter(grants), factor.is_some());
+    Ok(AdminReply::Account(AccountDetails { item, send_as, forward, second_factor }))
 }
 
 pub(super) fn item(rows: &dyn Read, id: AccountId, row: AccountRow) -> Result<AccountItem, ReadError> {

@@ -39,7 +39,7 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
     if how.json {
         return listing::json(&account);
     }
-    let AccountDetails { item, send_as, forward } = account;
+    let AccountDetails { item, send_as, forward, .. } = account;
     let forward = forward.map(|to| to.targets.join(" ") + if to.keeps_copy { " (keeps a copy)" } else { " (no copy)" });
     let yes_no = |is_so| if is_so { "yes" } else { "no" }.to_owned();
     let rows = [

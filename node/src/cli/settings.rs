@@ -156,9 +156,17 @@ fn history(data: &Path, how: Listing) -> Result<Exit, Failure> {
     if how.json {
         return json(&all);
     }
-    let mut rows = vec![["REVISION", "TIME", "NODE", "CHANGE"].map(str::to_owned).to_vec()];
+    let mut rows = vec![["REVISION", "TIME", "NODE", "ACTOR", "CHANGE"].map(str::to_owned).to_vec()];
     for entry in &all {
-        let row = |line| vec![entry.revision.to_string(), entry.time.clone(), entry.node.clone(), line];
+        let row = |line| {
+            vec![
+                entry.revision.to_string(),
+                entry.time.clone(),
+                entry.node.clone(),
+                entry.actor.clone().unwrap_or_default(),
+                line,
+            ]
+        };
         rows.extend(entry.changes.iter().flat_map(lines).map(row));
     }
     print(&table(&rows))

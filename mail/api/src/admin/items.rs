@@ -55,6 +55,9 @@ pub struct AccountDetails {
     /// Where its mail is forwarded.
     #[serde(default)]
     pub forward: Option<Forwarding>,
+    /// Whether it has an authenticator app.
+    #[serde(default)]
+    pub second_factor: bool,
 }
 
 /// An account that comes from another server, as a line of a file gives it.

@@ -41,7 +41,7 @@ impl Shape {
 /// Changes, and the export of password hashes.
 pub fn is_audited(command: &AdminCommand) -> bool {
     match command {
-        AdminCommand::AccountExport { after } => *after == 0,
+        AdminCommand::AccountExport { .. } => true,
         AdminCommand::Backup(BackupCommand::Prune { dry_run, .. }) => !dry_run,
         AdminCommand::Backup(BackupCommand::RestoreAccount { request, .. }) => !request.dry_run,
         command => command.changes(),
