@@ -333,6 +333,12 @@ fn so_have_the_directory_commands_of_format_14() {
     assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "6cc48fce4c9c2db7");
 }
 
+#[test]
+fn so_have_roles_and_audit_records_of_format_15() {
+    let log = [crate::audit::add_domain("y", crate::audit::record(1))].into_iter().chain(directory_log(15));
+    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "GOLD");
+}
+
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {
     let members = frozen::up_to(format, frozen::member_commands()).map(DirectoryCommand::Members);
     let access = frozen::up_to(format, frozen::access_commands());

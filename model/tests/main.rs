@@ -3,6 +3,7 @@
 mod access;
 mod account;
 mod addresses;
+mod audit;
 mod common;
 mod copy_part;
 mod corpus;

@@ -392,6 +392,20 @@ def use_format_14(node: Node) -> None:
     assert "127.0.0.1:9/directory" in node.run("certificate", "list")
 
 
+def fill_format_15(node: Node) -> dict[str, str]:
+    node.run("account", "role", BEN, "domain-admin", "--domain", "example.org")
+    node.run("account", "access", ANN)
+    token = node.listing("api-token", "create", "kept", "--role", "read-only", "--valid", "3650d")
+    return {"token": token["secret"], "token_expires": token["expires"]}
+
+
+def use_format_15(node: Node, secrets: dict[str, str]) -> None:
+    client = http.client.HTTPSConnection("127.0.0.1", node.ports["https"], context=TLS, timeout=TIMEOUT_SECONDS)
+    client.request("GET", "/api/v1/accounts", headers={"Authorization": f"Bearer {secrets['token']}"})
+    is_valid = datetime.now(UTC) < datetime.fromisoformat(secrets["token_expires"])
+    assert client.getresponse().status == (200 if is_valid else 401)
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -433,6 +447,8 @@ def observe(node: Node, format: int) -> dict[str, Any]:
         commands += [f"account send-as list {ANN}"]
     if format >= 14:
         commands += ["account show berg@example.org", "settings history"]
+    if format >= 15:
+        commands += ["api-token list", "audit"]
     return seen | {command: node.listing(*command.split()) for command in commands}
 
 
@@ -515,6 +531,8 @@ def make(binary: str, format: int, work: Path) -> None:
             fill_format_13(node)
         if format >= 14:
             fill_format_14(node)
+        if format >= 15:
+            secrets |= fill_format_15(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -539,6 +557,8 @@ def check(binary: str, format: int, work: Path) -> None:
             use_format_13(node, work)
         if format >= 14:
             use_format_14(node)
+        if format >= 15:
+            use_format_15(node, expected["secrets"])
 
 
 if __name__ == "__main__":

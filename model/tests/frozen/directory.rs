@@ -10,6 +10,7 @@ use model::directory::members::MemberCommand;
 use model::directory::password_link::PasswordLink;
 use model::directory::recovery::Recovery;
 use model::directory::rename::Referrer;
+use model::directory::roles::Role;
 use model::directory::row::{Credentials, NodeFacts, NodeNames, NodeState, ScramKeys, SettingValue};
 use model::directory::settings::Swap;
 use model::{AccountId, GroupId, NodeId};
@@ -20,6 +21,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(access_commands());
     encoded.add(samples!(NodeState: 2 Active, 2 Draining, 2 Leaving, 2 Removed));
     encoded.add(samples!(AccessKind: 6 Session, 6 AppPassword));
+    encoded.add(samples!(Role: 15 Admin, 15 DomainAdmin(vec!["x".into()]), 15 HelpDesk, 15 ReadOnly));
     encoded.add(samples!(Referrer: 14 Alias("a@x".into()), 14 CatchAll("x".into()), 14 Forward(AccountId(3))));
 }
 
@@ -80,6 +82,7 @@ pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
             senders: Some(Senders { members: true, accounts: false, listed: ["@y".to_owned()].into() }),
         },
         14 SetDomainAlias { domain: "y".into(), target: Some("x".into()) },
+        15 SetRole { account: AccountId(1), role: Some(Role::DomainAdmin(vec!["x".into()])) },
         1 RemoveAlias { address: "sales@x".into() },
         1 RemoveAccount { address: "ben@x".into() },
         1 RemoveDomain { name: "y".into() },

@@ -16,12 +16,13 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-const FILES: [(u32, &str); 5] = [
+const FILES: [(u32, &str); 6] = [
     (2, include_str!("format-2.txt")),
     (11, include_str!("format-11.txt")),
     (12, include_str!("format-12.txt")),
     (13, include_str!("format-13.txt")),
     (14, include_str!("format-14.txt")),
+    (15, include_str!("format-15.txt")),
 ];
 
 /// One variant. Neighbouring fields have different values, so that swapping two changes the bytes.

@@ -29,6 +29,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
         4 MailboxBy(Rules::Format4, reap()),
         5 Threaded(Rules::Format5, vec![keys(9)], reap()),
         13 Checksum,
+        15 Audited(crate::audit::record(1).into(), Some(Command::Mailbox(reap()).into())),
     ));
     encoded.add(mailbox_commands());
     encoded.add(queue_commands());

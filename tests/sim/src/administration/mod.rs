@@ -7,6 +7,7 @@
 //! ```
 
 pub mod accounts;
+mod audit;
 pub mod certificates;
 pub mod dkim;
 mod lists;
@@ -66,7 +67,12 @@ pub fn clients(
     let domains = dkim::OLD_DOMAINS.into_iter().skip(1).chain(dkim::NEW_DOMAINS);
     let certificates = certificates::run(world.clone(), administration.ca.clone()).boxed();
     let settings = settings::run(world.clone(), administration.clone(), length).boxed();
-    (0..ACCOUNTS).map(account).chain(lists).chain(domains.map(domain)).chain([certificates, settings]).collect()
+    (0..ACCOUNTS)
+        .map(account)
+        .chain(lists)
+        .chain(domains.map(domain))
+        .chain([certificates, settings, audit::run(world.clone()).boxed()])
+        .collect()
 }
 
 /// The final answer to a command.
@@ -82,14 +88,16 @@ pub struct Answer {
 
 /// Repeats a command on random machines until one executes or refuses it.
 pub async fn execute(world: &World, command: AdminCommand) -> Answer {
+    execute_as(world, &Caller::local("root"), command).await
+}
+
+async fn execute_as(world: &World, caller: &Caller, command: AdminCommand) -> Answer {
     let mut was_retried = false;
     loop {
         let machine = world.any_machine();
         if node_of(world, machine).is_some() {
-            let command = command.clone();
-            match on(world, machine, move |node| async move { node.admin.handle(Caller::local("root"), command).await })
-                .await
-            {
+            let (caller, command) = (caller.clone(), command.clone());
+            match on(world, machine, move |node| async move { node.admin.handle(caller, command).await }).await {
                 Some(Ok(reply)) => {
                     world.book.lock().commands += 1;
                     return Answer { result: Ok(reply), was_retried, machine };
