@@ -4,6 +4,7 @@ use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::net::IpAddr;
+use utoipa::ToSchema;
 
 /// What an administrator can do.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -24,7 +25,7 @@ pub enum LinkCommand {
 }
 
 /// A new link. It cannot be shown again.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LinkItem {
     /// The account.
     pub address: String,

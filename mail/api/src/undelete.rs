@@ -1,6 +1,7 @@
 //! Deleted mail that can still be restored. Plain data; a field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// Which deleted items of an account are meant. The default is all of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,7 +41,7 @@ pub struct DeletedPage {
 }
 
 /// A deleted message.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct DeletedMessage {
     /// Its id while it is retained.
     pub id: String,
@@ -66,7 +67,7 @@ pub struct AddressOwners {
 }
 
 /// A removed account that can still be restored.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct RetainedAccount {
     /// The address that it had.
     pub address: String,

@@ -2,6 +2,7 @@
 //! ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// What is done with them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -56,7 +57,7 @@ pub struct AccessItem {
 }
 
 /// A new second factor. The node shows it only once.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SecondFactorItem {
     /// For authenticator programs, which read it as a picture too.
     pub uri: String,

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::fmt::{Display, Formatter, Result};
+use utoipa::ToSchema;
 
 /// Each is answered with [`AddressChange`], and those about vacation with [`Vacation`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -66,7 +67,7 @@ pub enum AddressCommand {
 }
 
 /// Where an account's mail goes.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Forwarding {
     /// Addresses, local or not.
     pub targets: Vec<String>,
@@ -75,7 +76,7 @@ pub struct Forwarding {
 }
 
 /// The vacation reply that the account's owner sees in the webmail (RFC 8621 section 8).
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Vacation {
     /// Whether it is sent between its times.
     pub enabled: bool,
@@ -90,7 +91,7 @@ pub struct Vacation {
 }
 
 /// What a change did besides the obvious.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AddressChange {
     /// The targets or senders that were there before, if they were others.
     pub replaced: Vec<String>,

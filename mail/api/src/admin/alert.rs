@@ -1,6 +1,7 @@
 //! Alerts: lasting problems that are reported by mail and webhook. A field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// `alert …`
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,7 +24,7 @@ pub enum AlertReply {
 }
 
 /// The state of alerting.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AlertList {
     /// Oldest first.
     pub alerts: Vec<AlertItem>,
@@ -36,7 +37,7 @@ pub struct AlertList {
 }
 
 /// An alert that has begun.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AlertItem {
     /// Such as `node-down`.
     pub kind: String,
@@ -49,7 +50,7 @@ pub struct AlertItem {
 }
 
 /// The outcome of a test notification.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AlertTestItem {
     /// An address, or `webhook`.
     pub destination: String,

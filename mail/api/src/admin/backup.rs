@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use utoipa::ToSchema;
 
 /// Where a backup is. Also stored in the directory, so a new field needs a default.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -160,7 +161,7 @@ pub enum BackupReply {
 }
 
 /// A generation: an unbroken history of the cluster.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BackupItem {
     /// Its directory in the target.
     pub generation: u64,
@@ -176,7 +177,7 @@ pub struct BackupItem {
 }
 
 /// A time for which the backup lacks the log of some shard.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BackupGap {
     /// The last upload before it.
     pub from: String,
@@ -185,7 +186,7 @@ pub struct BackupGap {
 }
 
 /// Objects in a target.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BackupSize {
     /// Their number.
     pub objects: u64,
@@ -201,7 +202,7 @@ impl BackupSize {
 }
 
 /// The result of a verification.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BackupVerified {
     /// Bodies that were checked.
     pub bodies: u64,
@@ -216,7 +217,7 @@ pub struct BackupVerified {
 }
 
 /// What a restore did.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct RestoreReport {
     /// Everything acknowledged before is restored; `None` when there are problems.
     pub until: Option<String>,
@@ -237,7 +238,7 @@ pub struct RestoreReport {
 }
 
 /// The backup in `status`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BackupStatus {
     /// Its URL.
     pub target: String,

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
+use utoipa::ToSchema;
 
 /// A command about certificates.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -65,7 +66,7 @@ pub struct HmacKey {
 }
 
 /// How control of a name is proven.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub enum ChallengeKind {
     /// On port 80.
     #[serde(rename = "http-01")]
@@ -91,7 +92,7 @@ pub enum CertificateReply {
 }
 
 /// The configuration without its secrets, and the state of the account.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AcmeStatus {
     /// The URL of the CA's directory.
     pub directory: String,
@@ -126,7 +127,7 @@ pub struct CertificateList {
 }
 
 /// The certificate of `--certificate`, or the one that the node has generated.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LocalCertificate {
     /// Whether the node has generated it.
     pub self_signed: bool,
@@ -137,7 +138,7 @@ pub struct LocalCertificate {
 }
 
 /// A name and its certificate.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct CertificateItem {
     /// With A-labels.
     pub name: String,
@@ -152,7 +153,7 @@ pub struct CertificateItem {
 }
 
 /// In every state, the last certificate of the name is still served.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum CertificateState {
     /// Issued, and not due for renewal.

@@ -1,6 +1,7 @@
 //! The findings of `doctor`. A field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// What `doctor` checks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -11,7 +12,7 @@ pub struct DoctorRequest {
 }
 
 /// How much a finding matters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
     /// Nothing to do.
@@ -25,7 +26,7 @@ pub enum Severity {
 }
 
 /// One result of a check.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Finding {
     /// Such as `reverse-dns`.
     pub check: String,

@@ -1,9 +1,10 @@
 //! Groups of accounts. Plain data; a field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// A group.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct GroupItem {
     /// Its name.
     pub name: String,

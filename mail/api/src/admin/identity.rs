@@ -1,6 +1,7 @@
 //! What proves that mail is from a domain: its DKIM keys and DNS records. Plain data; a field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// What is done with the DKIM keys of a domain.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -16,7 +17,7 @@ pub enum DkimChange {
 }
 
 /// A DKIM key; its secret is not known.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct DkimKeyItem {
     /// Its name below `_domainkey`.
     pub selector: String,
@@ -31,7 +32,7 @@ pub struct DkimKeyItem {
 }
 
 /// A DNS record that a domain needs.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct DnsRecordItem {
     /// Its name, with the final dot.
     pub name: String,
@@ -48,7 +49,7 @@ pub struct DnsRecordItem {
 }
 
 /// How a record compares with what the DNS has.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct DnsCheckItem {
     /// `ok`, `missing`, `wrong`, `optional` (absent and not needed), or `unknown` (the DNS gave no answer that can be compared).
     pub result: String,

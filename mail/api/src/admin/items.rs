@@ -3,9 +3,10 @@
 
 use super::address::Forwarding;
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// A local domain.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct DomainItem {
     /// Its name.
     pub name: String,
@@ -19,7 +20,7 @@ pub struct DomainItem {
 }
 
 /// An account.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AccountItem {
     /// Its address.
     pub address: String,
@@ -45,7 +46,7 @@ pub struct AccountItem {
 }
 
 /// An account, with what listings leave out.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AccountDetails {
     /// As in listings.
     #[serde(flatten)]
@@ -61,7 +62,7 @@ pub struct AccountDetails {
 }
 
 /// An account that comes from another server, as a line of a file gives it.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ImportItem {
     /// Its address.
     pub address: String,
@@ -105,7 +106,7 @@ impl std::fmt::Debug for ImportItem {
 }
 
 /// What became of an account of an import, or would.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ImportOutcome {
     /// It was made.
@@ -117,7 +118,7 @@ pub enum ImportOutcome {
 }
 
 /// An alias.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AliasItem {
     /// Its address.
     pub address: String,

@@ -1,9 +1,10 @@
 //! The mail queue as operators see it, and what they may do with a message.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// A queued message.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct QueueItem {
     /// Its id.
     pub id: String,
@@ -28,7 +29,7 @@ pub struct QueueItem {
 }
 
 /// A recipient of a queued message.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct RecipientItem {
     /// Its address.
     pub address: String,
@@ -88,7 +89,7 @@ pub enum SendingLimitChange {
 }
 
 /// A limit on mail to a destination, for all nodes together.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct SendingLimitItem {
     /// A domain, a relay, or `default`.
     pub of: String,

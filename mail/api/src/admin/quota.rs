@@ -1,6 +1,7 @@
 //! Quotas: the most that accounts may store. Plain data; a field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// What is done with a quota.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -20,7 +21,7 @@ pub enum QuotaChange {
 }
 
 /// A quota.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct QuotaItem {
     /// An account, a domain, or `default`.
     pub of: String,

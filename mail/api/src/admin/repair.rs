@@ -2,9 +2,10 @@
 
 use super::roster::group_name;
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// What `shard repair` found and did.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RepairReport {
     /// The group.
     pub shard: u32,

@@ -19,6 +19,7 @@ use crate::password_link::LinkItem;
 use crate::undelete::{AddressOwners, DeletedPage};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use utoipa::ToSchema;
 
 /// What came of a command.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -156,7 +157,7 @@ impl AdminError {
 }
 
 /// How the node stands.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct StatusReport {
     /// The node's name.
     pub name: String,
@@ -227,7 +228,7 @@ pub struct StatusReport {
 }
 
 /// Where a service listens.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ListenerItem {
     /// The service.
     pub name: String,
@@ -238,7 +239,7 @@ pub struct ListenerItem {
 }
 
 /// An optional listener that the node runs without.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct UnavailableListener {
     /// The service.
     pub name: String,

@@ -1,9 +1,10 @@
 //! What other hosts report on the domains here.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// Reports of other hosts.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ReceivedReports {
     /// The latest first.
     pub reports: Vec<ReportItem>,
@@ -15,7 +16,7 @@ pub struct ReceivedReports {
 }
 
 /// A report that cannot be read. Its mail was delivered.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct UnreadableReport {
     /// When it arrived, RFC 3339.
     pub received: String,
@@ -30,7 +31,7 @@ pub struct UnreadableReport {
 }
 
 /// A report.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ReportItem {
     /// When it arrived, RFC 3339.
     pub received: String,
@@ -55,7 +56,7 @@ pub struct ReportItem {
 }
 
 /// What came from one address.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ReportSourceItem {
     /// The address; empty for all that are not listed one by one.
     pub address: String,

@@ -2,6 +2,7 @@
 //! default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// An invitation for one node.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +23,7 @@ impl std::fmt::Debug for TokenItem {
 }
 
 /// An invitation as the directory remembers it; the secret is not known there.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct InvitationItem {
     /// Its id, the third part of the token.
     pub id: String,
@@ -35,7 +36,7 @@ pub struct InvitationItem {
 }
 
 /// An account that was removed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RemovedAccount {
     /// Its id.
     pub id: u64,
@@ -48,7 +49,7 @@ pub struct RemovedAccount {
 }
 
 /// What the cluster does with a node.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum NodeStanding {
     /// It serves, leads and is given replicas.
@@ -72,7 +73,7 @@ impl NodeStanding {
 }
 
 /// A node that belongs to the cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct NodeItem {
     /// Its number; never used again.
     pub id: u64,
@@ -104,7 +105,7 @@ pub struct NodeItem {
 }
 
 /// A group and its replicas.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ShardItem {
     /// Its number; 0 is the directory.
     pub shard: u32,
@@ -118,7 +119,7 @@ pub struct ShardItem {
 }
 
 /// A replica of a group.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ReplicaItem {
     /// The node's name.
     pub node: String,
@@ -134,7 +135,7 @@ pub struct ReplicaItem {
 }
 
 /// A replica that goes from one node to another.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct MoveItem {
     /// The shard.
     pub shard: u32,

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
+use utoipa::ToSchema;
 
 /// Replaces a secret in replies. In a command, an item that contains it means the stored item that is shown so.
 pub const SECRET_MASK: &str = "(secret)";
@@ -49,7 +50,7 @@ pub enum SettingsReply {
 }
 
 /// Where a value comes from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum SettingSource {
     /// It is not set anywhere.
@@ -65,7 +66,7 @@ pub enum SettingSource {
 }
 
 /// One setting.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SettingItem {
     /// The name of its flag.
     pub name: String,
@@ -86,7 +87,7 @@ pub struct SettingItem {
 }
 
 /// A value that a node was last started with.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SettingOverride {
     /// The setting.
     pub name: String,
@@ -99,7 +100,7 @@ pub struct SettingOverride {
 }
 
 /// The difference in one setting. Stored in the history.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SettingChange {
     /// The setting.
     pub name: String,
@@ -110,7 +111,7 @@ pub struct SettingChange {
 }
 
 /// The result of a change.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SettingsOutcome {
     /// The revision that is now in force.
     pub revision: u64,
@@ -121,7 +122,7 @@ pub struct SettingsOutcome {
 }
 
 /// An entry of the history. Stored as JSON, so a field is only ever added with a default.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SettingsRevision {
     /// Counts the changes from 1.
     pub revision: u64,

@@ -1,9 +1,10 @@
 //! Sieve scripts of accounts. Plain data; a field is only ever added with a default.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// Why a script did not decide about a message, which was kept in the inbox.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SieveFailureItem {
     /// The script's name.
     pub script: String,

@@ -2,9 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use utoipa::ToSchema;
 
 /// The ways of one or more messages through all nodes.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct TraceReport {
     /// What happened, the earliest first.
     pub events: Vec<TraceItem>,
@@ -13,7 +14,7 @@ pub struct TraceReport {
 }
 
 /// Something that happened to a message.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct TraceItem {
     /// RFC 3339.
     pub at: String,

@@ -1,9 +1,10 @@
 //! The progress and findings of `verify`.
 
 use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
 
 /// The running or last scrub of one node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(default)]
 pub struct VerifyItem {
     /// The node's name.
@@ -33,7 +34,7 @@ pub struct VerifyItem {
 }
 
 /// A message whose body has no sound copy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct DamagedMessage {
     /// Which it is, in words.
     pub description: String,
