@@ -2,6 +2,7 @@
 //! cluster, storage or consensus.
 #![forbid(unsafe_code)]
 
+mod api;
 mod auth;
 mod handler;
 mod health;
@@ -12,6 +13,7 @@ mod router;
 mod server;
 mod site;
 
+pub use api::ApiServices;
 pub use health::{Endpoints, router};
 pub use router::MailServices;
 pub use server::challenges::{Challenges, Handshake};

@@ -1,5 +1,6 @@
 //! Bounds of the HTTP side (I9), each with its reason.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 /// Bounds of a port.
@@ -118,3 +119,24 @@ pub const PREFERENCES_BYTES_MAX: usize = 16 * 1024;
 
 /// The token of an ACME challenge may become a file name. CAs use 43 characters.
 pub const ACME_TOKEN_BYTES_MAX: usize = 255;
+
+/// A JSON body of the API: room for a global Sieve script, all settings, or a batch of accounts.
+pub const API_REQUEST_BYTES_MAX: usize = 512 * 1024;
+/// API requests that run at a time. They outlive their connections, so the limits on those do not bound them.
+pub const API_REQUESTS_MAX: usize = 128;
+/// Room for a UUID or a hash with a prefix.
+pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 128;
+/// Backup jobs whose results a node remembers; far more than can run at a time.
+pub const API_JOBS_KEPT_MAX: usize = 100;
+/// The default size of a page: about a screen.
+pub const API_PAGE_ITEMS: u64 = 50;
+/// The largest page that administration returns.
+pub const API_PAGE_ITEMS_MAX: u64 = 1_000;
+/// Queued messages that one request changes. Each takes a log entry, and the response must come before a proxy gives up.
+pub const API_QUEUE_CHANGES_MAX: usize = 200;
+/// The lifetimes of links, temporary passwords and join tokens, as on the command line.
+pub const API_VALID_SECONDS: RangeInclusive<u64> = 60..=30 * 86_400;
+/// The interval and retention of backups, as on the command line.
+pub const API_BACKUP_SECONDS_MAX: u64 = 100 * 366 * 86_400;
+/// How long a browser keeps a confirmation or an emergency session. The node enforces the expiry that is in the value.
+pub const TICKET_COOKIE_SECONDS: u64 = 3600;

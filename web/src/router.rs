@@ -1,6 +1,7 @@
 //! The router of the HTTPS port: joins the endpoints and adds the headers and limits that hold for all of them.
 
-use crate::auth::{account, login, password_link};
+use crate::api::{self, ApiServices};
+use crate::auth::{account, login, openings, password_link};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::request_drain::read_rest;
 use crate::site::{discovery, page};
@@ -25,20 +26,25 @@ pub struct MailServices {
     pub remote: Arc<dyn RemoteContent>,
     /// Links that set a password.
     pub links: Arc<dyn PasswordLinks>,
+    /// Administration.
+    pub api: ApiServices,
 }
 
 /// The routes of the port.
 pub fn router(services: MailServices) -> Router {
-    let MailServices { mail, discovery, remote, links } = services;
+    let MailServices { mail, discovery, remote, links, api } = services;
     Router::new()
         .route("/healthz", get(|| async { "ok\n" }))
         .merge(jmap::routes())
         .merge(login::routes())
         .merge(account::routes())
+        .merge(openings::routes(api.gate.clone()))
+        .merge(api::routes(api.clone()))
         .merge(password_link::routes(links))
         .merge(message::routes(remote))
         .merge(discovery::routes(discovery))
         .merge(page::routes())
+        .layer(middleware::from_fn_with_state(api.gate, api::restrict))
         .layer(DefaultBodyLimit::max(REQUEST_BYTES_MAX))
         .layer(middleware::map_response(harden))
         .layer(middleware::from_fn(read_rest))
@@ -91,7 +97,8 @@ pub mod tests {
     /// These accounts, on a fake node.
     pub fn services(mail: Mail) -> MailServices {
         let fake = Arc::new(FakeNode::default());
-        MailServices { mail, discovery: fake.clone(), remote: fake.clone(), links: fake }
+        let api = ApiServices { admin: fake.clone(), gate: fake.clone() };
+        MailServices { mail, discovery: fake.clone(), remote: fake.clone(), links: fake, api }
     }
 
     async fn ask(

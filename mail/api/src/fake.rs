@@ -1,5 +1,7 @@
 //! A node in memory, for the tests of who calls one: domains, accounts and aliases are kept, and its health is what it is told.
 
+mod gate;
+
 use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, OwnAccount, PasskeyOffer};
 use crate::admin::{AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, Caller, DomainItem, Page};
 use crate::mail::{

@@ -5,6 +5,7 @@
 pub mod account;
 pub mod admin;
 pub mod fake;
+pub mod gate;
 pub mod mail;
 pub mod password_link;
 pub mod servers;

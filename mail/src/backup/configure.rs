@@ -12,6 +12,7 @@ use crate::replication::reading::read_until;
 use cluster::runtime::{blocking, blocking_with};
 use mail_api::admin::{BackupAccess, BackupReply, BackupTarget};
 use model::{Command, Feature, GroupId};
+use std::path::Path;
 
 /// The target that `access` names. What it leaves out comes from the settings, if they have the same URL.
 pub fn target_of(access: &BackupAccess, settings: Option<&Settings>) -> BackupTarget {
@@ -30,6 +31,18 @@ pub fn target_of(access: &BackupAccess, settings: Option<&Settings>) -> BackupTa
 pub fn key_of(access: &BackupAccess, settings: Option<&Settings>) -> Result<Option<Key>> {
     let given = access.key.as_deref().map(Key::parse).transpose().map_err(BackupError::Refused)?;
     Ok(given.or_else(|| settings.map(|settings| settings.key.clone())))
+}
+
+/// Checks that a target is not in the data directory. Blocks.
+///
+/// # Errors
+/// Says that it is.
+pub fn check_outside(url: &str, data: &Path) -> std::result::Result<(), String> {
+    let existing = Path::new(url).ancestors().find_map(|path| path.canonicalize().ok());
+    if existing.zip(data.canonicalize().ok()).is_some_and(|(target, data)| target.starts_with(data)) {
+        return Err(format!("{url} is inside the data directory, and would be lost with it"));
+    }
+    Ok(())
 }
 
 impl Backup {
@@ -91,6 +104,9 @@ impl Backup {
         other_keys: &[String],
         work: Work,
     ) -> Result<Settings> {
+        if let Some(data) = work.scratch.as_deref().and_then(Path::parent) {
+            check_outside(&settings.target.url, data).map_err(BackupError::Refused)?;
+        }
         let repository = self.connect(&settings.target, settings.key.clone(), work)?.or_with_keys(other_keys);
         settings.key = repository.key.clone();
         let newest = repository.generations()?.pop();

@@ -23,6 +23,7 @@ mod settings;
 mod target;
 mod tasks;
 
+pub use configure::check_outside;
 pub use error::BackupError;
 pub use format::{HEADER, Key, Repository, Work};
 pub use inspect::{list, verify};

@@ -7,6 +7,7 @@
 //! overrides (flags of this node)   ─┘
 //! ```
 
+mod admin_from;
 mod definition;
 pub mod filter;
 pub(crate) mod overrides;
@@ -16,6 +17,7 @@ pub(crate) mod stored;
 mod table;
 mod values;
 
+pub use admin_from::AdminFrom;
 pub use definition::{Definition, Kind, section};
 pub use overrides::Overrides;
 pub use table::{TABLE, find};

@@ -5,6 +5,7 @@ use crate::directory::normalise_new_address;
 use crate::limits::MESSAGE_BYTES_MAX;
 use crate::limits::settings::{GREETING_DELAY_SECONDS_MAX, MESSAGE_BYTES_MIN};
 use crate::limits::undelete::RETENTION_SECONDS_MAX;
+use ipnet::IpNet;
 use protocols::sasl::Password;
 use std::fmt;
 use std::net::{IpAddr, Ipv6Addr};
@@ -190,6 +191,24 @@ pub(super) fn alert_to(all: &mut AlertTo, text: &str) -> Result<(), String> {
         _ => return Err("expected either addresses or none".to_owned()),
     }
     Ok(())
+}
+
+/// An IP address, with or without brackets.
+///
+/// # Errors
+/// What is expected.
+pub fn address(text: &str) -> Result<IpAddr, String> {
+    let bare = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or(text);
+    bare.parse().map_err(|_| "expected an IP address such as 192.0.2.1 or ::".to_owned())
+}
+
+/// A network, or a single address.
+///
+/// # Errors
+/// What is expected.
+pub fn network(text: &str) -> Result<IpNet, String> {
+    let network = text.parse().or_else(|_| address(text).map(IpNet::from));
+    network.map_err(|_| "expected a network or address such as 10.0.0.0/8 or 192.0.2.1".to_owned())
 }
 
 pub(super) fn webhook(text: &str) -> Result<String, String> {

@@ -19,6 +19,16 @@ pub static TABLE: &[Definition] = &[
         read: |all, text| parse::public_hostname(text).map(|value| all.public_hostname = Some(value)),
     },
     Definition {
+        name: mail_api::gate::NETWORKS_SETTING,
+        section: TLS,
+        kind: Kind::List,
+        value_name: "NETWORK",
+        default: None,
+        help: "Network from which the admin console and the HTTP API can be used, or \"none\" to turn them off; may \
+            be repeated [default: anywhere]",
+        read: |all, text| all.admin_from.add(text),
+    },
+    Definition {
         name: "channel-binding",
         section: TLS,
         kind: Kind::Switch,

@@ -4,7 +4,7 @@ use super::filter::FilterAddress;
 use super::parse::{BlockList, HostPort, Login};
 use super::relay::{Relay, Route};
 use super::stored::Stored;
-use super::{Overrides, TABLE};
+use super::{AdminFrom, Overrides, TABLE};
 use crate::retry::{Expiry, Retry};
 use mail_api::admin::SettingTexts;
 use std::collections::BTreeSet;
@@ -18,6 +18,7 @@ use std::time::Duration;
 pub struct Values {
     /// In A-labels.
     pub public_hostname: Option<String>,
+    pub admin_from: AdminFrom,
     pub alert_to: AlertTo,
     /// An `http` or `https` URL. Secret.
     pub alert_webhook: Option<String>,

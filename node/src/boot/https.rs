@@ -8,11 +8,14 @@ use crate::outbound::push::PushKey;
 use crate::tls::Tls;
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use mail::auth::Gate;
+use mail::auth::passkeys::Passkeys;
 use mail::jmap::{HostKeys, JmapOptions, JmapService, Outbox};
 use mail::mailbox::Mailboxes;
+use mail_api::AdminAccess;
 use mail_api::mail::{Content, RemoteContent};
 use std::sync::Arc;
-use web::MailServices;
+use web::{ApiServices, MailServices};
 
 /// Also starts Web Push, whose key the JMAP session announces.
 pub fn start(
@@ -20,12 +23,22 @@ pub fn start(
     mailboxes: Mailboxes,
     outbox: Outbox,
     documents: Documents,
+    admin: Arc<dyn AdminAccess>,
 ) -> Result<MailServices, BootError> {
+    let gate = Arc::new(Gate {
+        admin: admin.clone(),
+        passwords: services.passwords.clone(),
+        passkeys: Passkeys::new(services.passwords.clone(), mailboxes.clone()),
+        settings: services.settings.clone(),
+        directory: services.directory.clone(),
+        cluster: services.cluster.clone(),
+    });
+    let api = ApiServices { admin, gate };
     let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
     let jmap = JmapService::new(JmapOptions { passwords: services.passwords.clone(), mailboxes, outbox, keys });
     let remote = Remote(push::foreign(services)?);
     let links = Arc::new(services.passwords.clone());
-    Ok(MailServices { mail: Arc::new(jmap), discovery: Arc::new(documents), remote: Arc::new(remote), links })
+    Ok(MailServices { mail: Arc::new(jmap), discovery: Arc::new(documents), remote: Arc::new(remote), links, api })
 }
 
 struct NodeKeys {

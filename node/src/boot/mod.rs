@@ -359,10 +359,10 @@ async fn serve(
         Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
     let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
     crate::alerts::start(alerts, services, Arc::clone(&commands)).map_err(protocols::not_started)?;
-    tokio::spawn(admin::serve(admin, commands, Some(transfers), last.clone()));
+    tokio::spawn(admin::serve(admin, commands.clone(), Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
-    let mail = https::start(services, mailboxes, outbox, documents)?;
+    let mail = https::start(services, mailboxes, outbox, documents, commands)?;
     let challenges = Arc::new(Responder { acme: services.acme.clone(), webroot: services.config.acme_webroot.clone() });
     let handshake = web::Handshake { acceptor: services.tls.speaking(&web::SPOKEN).acceptor(), challenges };
     for (service, listener) in web {

@@ -48,9 +48,8 @@ fn set(
     keep_seconds: Option<u64>,
 ) -> Result<Exit, Failure> {
     let url = printable(&access.target.url).into_owned();
-    let existing = Path::new(&access.target.url).ancestors().find_map(|path| path.canonicalize().ok());
-    if existing.zip(data.canonicalize().ok()).is_some_and(|(target, data)| target.starts_with(data)) {
-        return Ok(tell(&format!("{url} is inside the data directory, and would be lost with it"), Exit::Usage));
+    if let Err(reason) = mail::backup::check_outside(&access.target.url, data) {
+        return Ok(tell(&printable(&reason), Exit::Usage));
     }
     let reply = on_node(data, BackupCommand::Set { access, every_seconds, keep_seconds })?;
     let BackupReply::Set { new_key, every_seconds, keep_seconds } = reply else { return Err(unexpected()) };

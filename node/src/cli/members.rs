@@ -6,8 +6,7 @@ use super::listing::{json, print, show};
 use super::run::{done, unexpected};
 use super::{consent, waiting};
 use crate::admin::{
-    AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, TokenItem,
-    group_name, ranges,
+    AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges,
 };
 use crate::terminal::table;
 use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
@@ -33,10 +32,9 @@ fn create_token(client: &mut Client, valid: u64, listing: Listing) -> Result<Exi
     let AdminReply::Token(token) = client.call(AdminCommand::TokenCreate { valid_seconds: valid })? else {
         return Err(unexpected());
     };
-    let join = join_command(&token);
+    let join = token.join_command();
     if listing.json {
-        // A token is MN1.authority.id.secret.
-        let id = token.token.split('.').nth(2);
+        let id = token.id();
         return json(&serde_json::json!({ "id": id, "token": token.token, "address": token.address, "join": join }));
     }
     let minutes = token.valid_seconds / 60;
@@ -44,10 +42,6 @@ fn create_token(client: &mut Client, valid: u64, listing: Listing) -> Result<Exi
         "Run this on the new machine within {minutes} minutes (the token works once):\n\n  {join}\n\n\
          For its DNS records and checks too, give the same options to: mailnode setup\n"
     ))
-}
-
-fn join_command(token: &TokenItem) -> String {
-    format!("mailnode --join {} --token {}", token.address, token.token)
 }
 
 pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Failure> {
@@ -198,6 +192,7 @@ fn replica(replica: &ReplicaItem) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use mail_api::admin::TokenItem;
 
     fn held(shard: u32, leader: &str, nodes: &[&str]) -> ShardItem {
         let replica = |node: &&str| ReplicaItem {
@@ -249,6 +244,6 @@ directory  a       a, b
     #[test]
     fn the_join_command_can_be_pasted() {
         let token = TokenItem { token: "MN1.a.b.c".into(), address: "192.0.2.1:7025".into(), valid_seconds: 60 };
-        assert_eq!(join_command(&token), "mailnode --join 192.0.2.1:7025 --token MN1.a.b.c");
+        assert_eq!(token.join_command(), "mailnode --join 192.0.2.1:7025 --token MN1.a.b.c");
     }
 }

@@ -306,6 +306,7 @@ mod tests {
             message-size = "25M"
             public-hostname = "mail.example.org"
             alert-to = "none"
+            admin-from = "10.0.0.0/8"
             alert-webhook = "https://hooks.example.org/a"
             arc-seal = true
             channel-binding = true

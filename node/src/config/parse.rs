@@ -1,12 +1,11 @@
 //! Parsers of single values, the same for flags, environment and file. Errors say what is expected.
 
-pub use mail::settings::parse::{BlockList, HostPort, boolean, host_port, hostname, mail_address};
+pub use mail::settings::parse::{BlockList, HostPort, address, boolean, host_port, hostname, mail_address, network};
 
 use super::suggest;
-use ipnet::IpNet;
 use mail::directory::{local_domain, normalise_domain};
 use std::fmt;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -48,19 +47,8 @@ pub(super) fn new_domain(text: &str) -> Result<String, String> {
     local_domain(text).map_err(|error| format!("{error}; expected a domain such as example.org"))
 }
 
-pub(super) fn address(text: &str) -> Result<IpAddr, String> {
-    let bare = text.strip_prefix('[').and_then(|text| text.strip_suffix(']')).unwrap_or(text);
-    bare.parse().map_err(|_| "expected an IP address such as 192.0.2.1 or ::".to_owned())
-}
-
 pub(super) fn socket_address(text: &str) -> Result<SocketAddr, String> {
     text.parse().map_err(|_| "expected an address and port such as 192.0.2.1:1234 or [2001:db8::1]:1234".to_owned())
-}
-
-/// A network, or one address as the network of itself.
-pub(super) fn network(text: &str) -> Result<IpNet, String> {
-    let network = text.parse().or_else(|_| address(text).map(IpNet::from));
-    network.map_err(|_| "expected a network or address such as 10.0.0.0/8 or 192.0.2.1".to_owned())
 }
 
 /// A host, and the file with the login for it.

@@ -2,13 +2,14 @@
 //! once and have a cookie, which any node honours.
 
 use super::passkey;
+use crate::api::EMERGENCY_COOKIE;
 use crate::handler::{Mail, server};
 use crate::limits::{CREDENTIALS_BYTES_MAX, LOGIN_BYTES_MAX, SESSION_SECONDS};
 use crate::server::listener::Peer;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::{AppendHeaders, IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use axum::{Json, Router};
 use base64::Engine as _;
@@ -18,7 +19,7 @@ use serde_json::json;
 use std::sync::Arc;
 
 /// The prefix binds it to this host and to TLS (RFC 6265bis section 4.1.3.2).
-const COOKIE: &str = "__Host-session";
+pub const SESSION_COOKIE: &str = "__Host-session";
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 /// `/login` and `/logout`.
@@ -77,7 +78,9 @@ impl FromRequestParts<Mail> for User {
 
 impl Credentials {
     fn of(headers: &HeaderMap) -> Option<Credentials> {
-        let Some(value) = headers.get(header::AUTHORIZATION) else { return cookie(headers).map(Credentials::Cookie) };
+        let Some(value) = headers.get(header::AUTHORIZATION) else {
+            return cookie(headers, SESSION_COOKIE).map(Credentials::Cookie);
+        };
         let value = value.to_str().ok().filter(|value| value.len() <= CREDENTIALS_BYTES_MAX)?;
         let (scheme, rest) = value.split_once(' ')?;
         if scheme.eq_ignore_ascii_case("Bearer") {
@@ -90,10 +93,10 @@ impl Credentials {
     }
 }
 
-fn cookie(headers: &HeaderMap) -> Option<String> {
+pub fn cookie(headers: &HeaderMap, wanted: &str) -> Option<String> {
     let all = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = all.flat_map(|value| value.split(';')).filter_map(|pair| pair.trim().split_once('='));
-    pairs.find(|(name, _)| *name == COOKIE).map(|(_, value)| value.to_owned())
+    pairs.find(|(name, _)| *name == wanted).map(|(_, value)| value.to_owned())
 }
 
 /// Whether a page of this server asks. Browsers say who does; the cookie's `SameSite` protects those that do not.
@@ -125,24 +128,30 @@ async fn log_in(
 }
 
 async fn log_out(State(mail): State<Mail>, parts: Parts) -> Response {
+    let emergency = cookie(&parts.headers, EMERGENCY_COOKIE).filter(|_| is_own_page(&parts));
+    let cleared = emergency.map(|_| (header::SET_COOKIE, set_cookie(EMERGENCY_COOKIE, "", 0)));
+    (AppendHeaders(cleared), end_session(mail, parts).await).into_response()
+}
+
+async fn end_session(mail: Mail, parts: Parts) -> Response {
     let token = match Credentials::of(&parts.headers) {
         Some(Credentials::Cookie(_)) if !is_own_page(&parts) => return foreign_page(),
         Some(Credentials::Token(token) | Credentials::Cookie(token)) => token,
         _ => return StatusCode::NO_CONTENT.into_response(),
     };
     match mail.close(&token).await {
-        Ok(()) => (StatusCode::NO_CONTENT, [(header::SET_COOKIE, set_cookie("", 0))]).into_response(),
+        Ok(()) => (StatusCode::NO_CONTENT, [(header::SET_COOKIE, set_cookie(SESSION_COOKIE, "", 0))]).into_response(),
         Err(error) => not_logged_in(error),
     }
 }
 
 /// The header field that lets a browser keep the token of a session.
 pub fn session_cookie(token: &str) -> String {
-    set_cookie(token, SESSION_SECONDS)
+    set_cookie(SESSION_COOKIE, token, SESSION_SECONDS)
 }
 
-fn set_cookie(token: &str, seconds: u64) -> String {
-    format!("{COOKIE}={token}; Path=/; Max-Age={seconds}; Secure; HttpOnly; SameSite=Strict")
+pub fn set_cookie(name: &str, token: &str, seconds: u64) -> String {
+    format!("{name}={token}; Path=/; Max-Age={seconds}; Secure; HttpOnly; SameSite=Strict")
 }
 
 pub fn foreign_page() -> Response {

@@ -2,5 +2,6 @@
 
 pub mod account;
 pub mod login;
-mod passkey;
+pub mod openings;
+pub mod passkey;
 pub mod password_link;

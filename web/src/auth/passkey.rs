@@ -16,6 +16,7 @@ use mail_api::account::{AccountCommand, NewPasskey, PasskeyOffer};
 use mail_api::mail::PasskeyLogIn;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
+use utoipa::ToSchema;
 
 pub fn login_route() -> MethodRouter<Mail> {
     get(challenge).post(log_in)
@@ -30,6 +31,8 @@ pub fn account_routes() -> Router<Mail> {
 }
 
 /// Bytes in base64url.
+#[derive(ToSchema)]
+#[schema(as = Base64Url, value_type = String)]
 struct Bytes(Vec<u8>);
 
 impl<'de> Deserialize<'de> for Bytes {
@@ -40,15 +43,27 @@ impl<'de> Deserialize<'de> for Bytes {
 }
 
 /// An `AuthenticatorAssertionResponse` with the credential's id.
-#[derive(Deserialize)]
+#[derive(Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-struct Assertion {
+pub struct Assertion {
     id: Bytes,
     user_handle: Bytes,
     #[serde(rename = "clientDataJSON")]
     client_data: Bytes,
     authenticator_data: Bytes,
     signature: Bytes,
+}
+
+impl std::convert::From<Assertion> for PasskeyLogIn {
+    fn from(form: Assertion) -> PasskeyLogIn {
+        PasskeyLogIn {
+            credential: form.id.0,
+            user: form.user_handle.0,
+            client_data: form.client_data.0,
+            authenticator_data: form.authenticator_data.0,
+            signature: form.signature.0,
+        }
+    }
 }
 
 /// What an `AuthenticatorAttestationResponse` has, without its attestation.
@@ -75,15 +90,8 @@ async fn log_in(
     Json(form): Json<Assertion>,
 ) -> Response {
     let Some(server) = server(&parts).filter(|_| is_own_page(&parts)) else { return foreign_page() };
-    let login = PasskeyLogIn {
-        credential: form.id.0,
-        user: form.user_handle.0,
-        client_data: form.client_data.0,
-        authenticator_data: form.authenticator_data.0,
-        signature: form.signature.0,
-    };
     let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    match mail.open_by_passkey(peer, &server, login, agent).await {
+    match mail.open_by_passkey(peer, &server, form.into(), agent).await {
         Ok(token) => (StatusCode::NO_CONTENT, [(header::SET_COOKIE, session_cookie(&token))]).into_response(),
         Err(error) => not_logged_in(error),
     }

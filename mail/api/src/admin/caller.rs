@@ -21,6 +21,7 @@ pub enum RoleName {
 
 /// What an account or a token may do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub struct Role {
     /// Which role.
     pub name: RoleName,

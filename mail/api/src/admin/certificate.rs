@@ -1,5 +1,7 @@
 //! Commands and replies about the certificates that the cluster orders by ACME (RFC 8555). Times are RFC 3339.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD_NO_PAD;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
@@ -187,6 +189,25 @@ impl fmt::Display for CertificateCommand {
                 names.iter().map(String::as_str).chain(flags).try_for_each(|word| write!(out, " {word}"))
             }
         }
+    }
+}
+
+impl HmacKey {
+    /// The first is the default.
+    pub const ALGORITHMS: [&str; 3] = ["hmac-sha256", "hmac-sha384", "hmac-sha512"];
+
+    /// Takes the secret in either alphabet of Base64.
+    ///
+    /// # Errors
+    /// What is wrong, without the secret.
+    pub fn parse(name: &str, algorithm: &str, secret: &str) -> Result<HmacKey, String> {
+        let algorithm = algorithm.trim_end_matches('.').to_ascii_lowercase();
+        if !Self::ALGORITHMS.contains(&algorithm.as_str()) {
+            return Err(format!("the algorithm must be one of {}", Self::ALGORITHMS.join(", ")));
+        }
+        let secret = STANDARD_NO_PAD.decode(secret.trim_end_matches('=').replace('-', "+").replace('_', "/"));
+        let secret = secret.ok().filter(|secret| !secret.is_empty()).ok_or("the secret is not valid Base64")?;
+        Ok(HmacKey { name: name.to_owned(), algorithm, secret })
     }
 }
 

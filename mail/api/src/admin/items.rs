@@ -63,6 +63,7 @@ pub struct AccountDetails {
 
 /// An account that comes from another server, as a line of a file gives it.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub struct ImportItem {
     /// Its address.
     pub address: String,

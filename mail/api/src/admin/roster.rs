@@ -15,6 +15,18 @@ pub struct TokenItem {
     pub valid_seconds: u64,
 }
 
+impl TokenItem {
+    /// The id in `MN1.authority.id.secret`.
+    pub fn id(&self) -> &str {
+        self.token.split('.').nth(2).unwrap_or_default()
+    }
+
+    /// What to run on the new machine.
+    pub fn join_command(&self) -> String {
+        format!("mailnode --join {} --token {}", self.address, self.token)
+    }
+}
+
 /// Keeps the secret out of logs.
 impl std::fmt::Debug for TokenItem {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

@@ -113,6 +113,9 @@ pub enum Reason {
     /// A password link is wrong, used, revoked or expired.
     #[error("invalid password link")]
     InvalidLink,
+    /// An API token is wrong, revoked or expired.
+    #[error("invalid token")]
+    InvalidToken,
     /// A passkey was refused.
     #[error("passkey: {0}")]
     Passkey(protocols::passkey::Refusal),

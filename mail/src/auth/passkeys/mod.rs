@@ -90,6 +90,18 @@ impl Passkeys {
         assertion: &Assertion,
         name: &str,
     ) -> Result<String, AuthError> {
+        let (account, id) = self.prove(client, site, assertion).await?;
+        tracing::info!(account = account.address, address = %client.peer, "login with a passkey");
+        self.open_session(&account, id, name).await
+    }
+
+    /// Checks an assertion as a login attempt. Returns the account and the number of the passkey.
+    pub(super) async fn prove(
+        &self,
+        client: &Client,
+        site: &Site,
+        assertion: &Assertion,
+    ) -> Result<(Account, u64), AuthError> {
         // Failures are counted per passkey, not per account: guessing passwords does not lock out the owner's passkeys.
         let id = Passkey::number(&assertion.credential);
         let tried = format!("passkey {id}");
@@ -98,8 +110,7 @@ impl Passkeys {
         match self.check(site, assertion, id).await {
             Ok(account) => {
                 attempt.succeeded(&tried);
-                tracing::info!(account = account.address, address = %client.peer, "login with a passkey");
-                self.open_session(&account, id, name).await
+                Ok((account, id))
             }
             Err(Failure::Refused(refusal)) => {
                 attempt.failed(Reason::Passkey(refusal)).await;

@@ -16,6 +16,7 @@ mod link;
 mod owner;
 #[cfg(test)]
 mod owner_tests;
+mod presence;
 mod replacement;
 mod second_factor;
 mod sha1;
@@ -85,6 +86,8 @@ struct Shared {
     replacements: replacement::Replacements,
     /// Accesses whose use is being noted.
     noted: Mutex<HashSet<AccessId>>,
+    /// The time step of each account's last one-time password that was used without a quorum.
+    local_steps: Mutex<HashMap<AccountId, u64>>,
     temporary: temporary::Temporary,
     watches: watch::Watches,
 }
@@ -173,6 +176,7 @@ impl Passwords {
             writer,
             replacements: replacement::Replacements::default(),
             noted: Mutex::default(),
+            local_steps: Mutex::default(),
             temporary: temporary::Temporary::new(),
             watches: watch::Watches::default(),
         };

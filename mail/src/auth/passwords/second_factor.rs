@@ -3,7 +3,7 @@
 
 use super::generated::{self, typed};
 use super::{AuthError, Grant, Origin, Passwords, unreadable};
-use crate::auth::logins::{Client, Reason};
+use crate::auth::logins::{Attempt, Client, Reason};
 use crate::ids;
 use hmac::{Hmac, Mac};
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
@@ -66,12 +66,7 @@ impl Passwords {
             (Ok(Some(_)), None) => Err(LogInError::CodeNeeded),
             (Ok(Some(factor)), Some(code)) => self.use_up(account.id, factor, code).await,
         };
-        match checked {
-            Ok(()) => attempt.succeeded(username),
-            Err(LogInError::WrongCode) => attempt.failed(Reason::WrongCode).await,
-            Err(_) => attempt.not_checked(),
-        }
-        checked?;
+        conclude(attempt, username, checked).await?;
         let token = self.open_session(account.id, name, origin).await?;
         // A new password or second factor ends the sessions that exist; this one may have been added just after that.
         if let Err(error) = self.check_unchanged(&grant, factor?).await {
@@ -118,12 +113,12 @@ impl Passwords {
     }
 
     /// The second factor of an account, if it has one.
-    pub(super) fn second_factor(&self, account: AccountId) -> Result<Option<SecondFactor>, AuthError> {
+    pub(crate) fn second_factor(&self, account: AccountId) -> Result<Option<SecondFactor>, AuthError> {
         self.shared.directory.with_rows(|rows| access::second_factor(rows, account)).map_err(unreadable)
     }
 
     /// The directory decides: no code is good twice, whichever nodes it is sent to.
-    async fn use_up(&self, account: AccountId, factor: &SecondFactor, code: &str) -> Result<(), LogInError> {
+    pub(super) async fn use_up(&self, account: AccountId, factor: &SecondFactor, code: &str) -> Result<(), LogInError> {
         let command = match step_of(&factor.secret, code, self.shared.logins.unix_millis()) {
             Some(step) => AccessCommand::UseStep(step),
             None => AccessCommand::UseRecovery(typed(code, RECOVERY_LETTERS).map(hash).ok_or(LogInError::WrongCode)?),
@@ -133,6 +128,20 @@ impl Passwords {
             _ => Err(LogInError::WrongCode),
         }
     }
+}
+
+/// Ends an attempt with the result of checking its code.
+pub(super) async fn conclude(
+    attempt: Attempt,
+    username: &str,
+    checked: Result<(), LogInError>,
+) -> Result<(), LogInError> {
+    match checked {
+        Ok(()) => attempt.succeeded(username),
+        Err(LogInError::WrongCode) => attempt.failed(Reason::WrongCode).await,
+        Err(_) => attempt.not_checked(),
+    }
+    checked
 }
 
 /// A new second factor, and the codes for an owner who has lost the device.

@@ -1,6 +1,6 @@
 //! Runs the commands with which users manage their own account: password, sessions, second factor and preferences.
 
-use super::{UserMail, login_error};
+use super::UserMail;
 use crate::auth::logins::Client;
 use crate::auth::passwords::{self, Owner, OwnerError, PAGE, otpauth};
 use crate::time::rfc3339;
@@ -111,7 +111,7 @@ pub(super) fn read(present: &str) -> Result<Password, AccountError> {
 
 pub(super) fn refused(error: OwnerError) -> AccountError {
     match error {
-        OwnerError::Auth(error) => AccountError::Login(login_error(error)),
+        OwnerError::Auth(error) => AccountError::Login(error.into()),
         OwnerError::WrongCode => AccountError::Login(LoginError::WrongCode),
         OwnerError::Weak(weak) => AccountError::Weak(weak.to_string()),
         OwnerError::Unusable(error) => AccountError::Weak(error.to_string()),

@@ -15,7 +15,7 @@ use super::Outbox;
 use crate::accounts::Account;
 use crate::auth::logins::Client;
 use crate::auth::passkeys::Passkeys;
-use crate::auth::passwords::{AuthError, Grant, LogInError, Origin, PAGE, Passwords};
+use crate::auth::passwords::{AuthError, Grant, Origin, PAGE, Passwords};
 use crate::ids::SessionId;
 use crate::mailbox::Mailboxes;
 use futures::FutureExt;
@@ -99,11 +99,7 @@ impl MailService for JmapService {
             let client = self.client(PAGE, peer);
             let code = code.as_deref().filter(|code| !code.is_empty());
             let opened = self.backend.passwords.log_in(&client, &name, &password, code, agent, origin).await;
-            opened.map_err(|error| match error {
-                LogInError::Auth(error) => login_error(error),
-                LogInError::CodeNeeded => LoginError::CodeNeeded,
-                LogInError::WrongCode => LoginError::WrongCode,
-            })
+            Ok(opened?)
         }
         .boxed()
     }
@@ -124,7 +120,7 @@ impl MailService for JmapService {
 
     fn resume<'a>(&'a self, token: &'a str, place: TokenIn) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>> {
         async move {
-            let (owner, grant) = self.backend.passwords.resume(token).await.map_err(login_error)?;
+            let (owner, grant) = self.backend.passwords.resume(token).await?;
             if place == TokenIn::Cookie && grant.is_bearer() {
                 return Err(LoginError::Wrong);
             }
@@ -138,7 +134,7 @@ impl MailService for JmapService {
             match self.backend.passwords.resume(token).await {
                 Ok((owner, grant)) => {
                     let session = grant.session().ok_or(LoginError::Wrong)?;
-                    self.backend.passwords.end_session(owner.id, session).await.map_err(login_error)
+                    self.backend.passwords.end_session(owner.id, session).await.map_err(LoginError::from)
                 }
                 Err(AuthError::Unavailable) => Err(LoginError::Unavailable),
                 Err(_) => Ok(()),
@@ -156,8 +152,7 @@ impl MailService for JmapService {
         async move {
             let password = prepare_password(password).map_err(|_| LoginError::Wrong)?;
             let client = self.client("jmap", peer);
-            let (owner, grant) =
-                self.backend.passwords.identify(&client, name, &password).await.map_err(login_error)?;
+            let (owner, grant) = self.backend.passwords.identify(&client, name, &password).await?;
             Ok(self.mail_of(owner, grant))
         }
         .boxed()
@@ -169,14 +164,5 @@ impl MailService for JmapService {
 
     fn blob<'a>(&'a self, holder: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>> {
         self.signed_blob(holder, blob).boxed()
-    }
-}
-
-fn login_error(error: AuthError) -> LoginError {
-    match error {
-        AuthError::BadCredentials => LoginError::Wrong,
-        AuthError::Disabled => LoginError::Disabled,
-        AuthError::AppPassword => LoginError::AppPassword,
-        AuthError::Unavailable => LoginError::Unavailable,
     }
 }

@@ -1,7 +1,7 @@
 //! Passkey login and management, translated between `mail-api` and [`crate::auth::passkeys`].
 
 use super::account_settings::{not_stored, read, refused};
-use super::{JmapService, UserMail, login_error};
+use super::{JmapService, UserMail};
 use crate::auth::logins::Client;
 use crate::auth::passkeys::{Assertion, Created};
 use crate::auth::passwords::{Owner, PAGE};
@@ -25,7 +25,7 @@ impl JmapService {
         let PasskeyLogIn { credential, client_data, authenticator_data, signature, .. } = login;
         let assertion = Assertion { account, credential, client_data, authenticator_data, signature };
         let client = self.client(PAGE, peer);
-        self.backend.passkeys.log_in(&client, &site, &assertion, agent).await.map_err(login_error)
+        self.backend.passkeys.log_in(&client, &site, &assertion, agent).await.map_err(LoginError::from)
     }
 }
 

@@ -1,0 +1,92 @@
+//! One request as its handler sees it, and the only way from a handler to the admin service.
+
+use super::ApiServices;
+use super::jobs::Jobs;
+use super::problem::{Kind, Problem};
+use axum::body::Bytes;
+use axum::http::request::Parts;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail_api::admin::{AddressChange, AdminCommand, AdminReply, Caller};
+use mail_api::gate::{Assurance, GateError, Identity};
+use std::net::IpAddr;
+use std::str::FromStr;
+use std::sync::{Arc, mpsc};
+
+pub struct Call {
+    pub services: ApiServices,
+    pub jobs: Arc<Jobs>,
+    pub parts: Parts,
+    /// The client, also behind a trusted proxy.
+    pub peer: IpAddr,
+    pub body: Bytes,
+    /// `None` on a public route.
+    pub identity: Option<Identity>,
+    /// Of the path, decoded.
+    pub parameters: Vec<(String, String)>,
+    pub cookies: mpsc::Sender<String>,
+}
+
+impl Call {
+    /// A parameter of the route's path.
+    pub fn path(&self, name: &str) -> String {
+        self.parameters.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone()).unwrap_or_default()
+    }
+
+    pub fn number<T: FromStr>(&self, name: &str) -> Result<T, Problem> {
+        self.path(name).parse().map_err(|_| Kind::NotFound.because(format!("{name}: expected a number")))
+    }
+
+    pub fn identity(&self) -> Result<&Identity, Problem> {
+        self.identity.as_ref().ok_or_else(|| GateError::Unauthenticated.into())
+    }
+
+    pub fn caller(&self) -> Result<Caller, Problem> {
+        Ok(self.identity()?.caller.clone())
+    }
+
+    /// Adds a `Set-Cookie` field to a successful response.
+    pub fn set_cookie(&self, value: String) {
+        // The client may have hung up.
+        let _ = self.cookies.send(value);
+    }
+
+    /// Ends the request if the command is a replay. A handler with several changes uses [`Self::step`].
+    pub fn run(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, Problem>> {
+        async move {
+            match self.execute(self.caller()?, command).await? {
+                AdminReply::Replayed => Err(Problem::Replayed),
+                reply => Ok(reply),
+            }
+        }
+        .boxed()
+    }
+
+    /// Runs a command under an idempotency key of its own.
+    pub async fn step(&self, name: &str, command: AdminCommand) -> Result<AdminReply, Problem> {
+        let mut caller = self.caller()?;
+        caller.idempotency_key = caller.idempotency_key.map(|key| format!("{key} {name}"));
+        self.execute(caller, command).await
+    }
+
+    pub async fn done(&self, command: AdminCommand) -> Result<(), Problem> {
+        self.run(command).await.map(drop)
+    }
+
+    /// For commands that change where mail goes.
+    pub async fn changed(&self, command: AdminCommand) -> Result<AddressChange, Problem> {
+        match self.run(command).await? {
+            AdminReply::Changed(change) => Ok(change),
+            _ => Ok(AddressChange::default()),
+        }
+    }
+
+    async fn execute(&self, mut caller: Caller, command: AdminCommand) -> Result<AdminReply, Problem> {
+        if command.is_dangerous() && self.identity()?.assurance != Assurance::Confirmed {
+            let detail = "confirm with your second factor or password, then repeat the request";
+            return Err(Kind::ConfirmationRequired.because(detail));
+        }
+        caller.idempotency_key.take_if(|_| !command.changes());
+        Ok(self.services.admin.handle(caller, command).await?)
+    }
+}

@@ -1,0 +1,28 @@
+//! What every file of routes uses.
+
+pub use super::call::Call;
+pub use super::problem::{Kind, Problem};
+pub use super::route::{Items, Nothing, Route, delete, get, patch, post, put, upload};
+pub use mail_api::admin::{AdminCommand, AdminReply};
+pub use serde::{Deserialize, Serialize};
+pub use utoipa::ToSchema;
+
+/// Runs a command and takes the expected reply apart.
+macro_rules! ask {
+    ($call:expr, $command:expr, $($reply:pat => $output:expr),+ $(,)?) => {
+        match $call.run($command).await {
+            $(Ok($reply) => Ok($output),)+
+            Ok(_) => Err(Problem::unexpected_reply()),
+            Err(problem) => Err(problem),
+        }
+    };
+}
+
+/// Declares bodies and queries. They refuse unknown fields: a misspelt `dry_run` must not be ignored.
+macro_rules! inputs {
+    ($($input:item)*) => {
+        $(#[derive(Deserialize, ToSchema)] #[serde(deny_unknown_fields)] $input)*
+    };
+}
+
+pub(crate) use {ask, inputs};

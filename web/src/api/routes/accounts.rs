@@ -1,0 +1,107 @@
+//! Accounts: their names, forwarding, vacation replies and send-as grants.
+
+use super::shared::{not_empty, with_password};
+use crate::api::prelude::*;
+use mail_api::admin::{AddressChange, AddressCommand, Forwarding, Vacation};
+
+inputs! {
+    struct NewAccount {
+        address: String,
+        /// Generated if left out.
+        password: Option<String>,
+    }
+    struct Enabled { enabled: bool }
+    struct Shared { shared: bool }
+    struct DisplayName { name: String }
+    struct NewAddress { address: String }
+    struct NewForwarding { targets: Vec<String>, keeps_copy: bool }
+    /// Times are in RFC 3339. While a reply is on, fields that are left out stay.
+    struct NewVacation { from: Option<String>, until: Option<String>, subject: Option<String>, text: Option<String> }
+    struct SendAs {
+        /// Addresses and `@domain`s.
+        senders: Vec<String>,
+    }
+}
+
+pub fn routes() -> Vec<Route> {
+    accounts().into_iter().chain(mail_handling()).collect()
+}
+
+fn accounts() -> Vec<Route> {
+    vec![
+        post("/accounts", "addAccount", "Add an account", async |call, NewAccount { address, password }| {
+            with_password(&call, AdminCommand::AccountAdd { address, password, admin: false }).await
+        }),
+        get("/accounts/{address}", "showAccount", "Show an account", async |call, _: Nothing| {
+            let command = AdminCommand::AccountShow { address: call.path("address") };
+            ask!(call, command, AdminReply::Account(account) => account)
+        }),
+        delete("/accounts/{address}", "removeAccount", "Remove an account and its mail", async |call, _: Nothing| {
+            let command = AdminCommand::AccountRemove { address: call.path("address") };
+            ask!(call, command, AdminReply::Removed(removed) => removed)
+        }),
+        put(
+            "/accounts/{address}/enabled",
+            "setEnabled",
+            "Allow or refuse logins",
+            async |call, Enabled { enabled }| {
+                call.done(AdminCommand::AccountEnable { address: call.path("address"), enabled }).await
+            },
+        ),
+        put("/accounts/{address}/shared", "setShared", "Mark a shared mailbox", async |call, Shared { shared }| {
+            call.done(AdminCommand::AccountShare { address: call.path("address"), shared }).await
+        }),
+        put("/accounts/{address}/name", "setName", "Set the display name", async |call, DisplayName { name }| {
+            call.changed(AdminCommand::Address(AddressCommand::Name { address: call.path("address"), name })).await
+        }),
+        post("/accounts/{address}/rename", "renameAccount", "Change the address", async |call, new: NewAddress| {
+            let command = AddressCommand::Rename { old: call.path("address"), new: new.address };
+            call.changed(AdminCommand::Address(command)).await
+        }),
+    ]
+}
+
+fn mail_handling() -> Vec<Route> {
+    vec![
+        put("/accounts/{address}/forward", "setForwarding", "Forward mail", async |call, new: NewForwarding| {
+            let targets = not_empty("targets", new.targets)?;
+            forward(call, Some(Forwarding { targets, keeps_copy: new.keeps_copy })).await
+        }),
+        delete("/accounts/{address}/forward", "stopForwarding", "Stop forwarding", |call, _: Nothing| {
+            forward(call, None)
+        }),
+        get("/accounts/{address}/vacation", "showVacation", "Show the vacation reply", async |call, _: Nothing| {
+            vacation(&call, AddressCommand::VacationShow { address: call.path("address") }).await
+        }),
+        put("/accounts/{address}/vacation", "setVacation", "Set the vacation reply", async |call, new: NewVacation| {
+            let NewVacation { from, until, subject, text } = new;
+            let new = Some(Vacation { enabled: true, from, until, subject, text });
+            vacation(&call, AddressCommand::VacationSet { address: call.path("address"), vacation: new }).await
+        }),
+        delete("/accounts/{address}/vacation", "endVacation", "End the vacation reply", async |call, _: Nothing| {
+            vacation(&call, AddressCommand::VacationSet { address: call.path("address"), vacation: None }).await
+        }),
+        post("/accounts/{address}/send-as", "addSendAs", "Allow other senders", async |call, SendAs { senders }| {
+            send_as(&call, not_empty("senders", senders)?, true).await
+        }),
+        delete("/accounts/{address}/send-as/{sender}", "removeSendAs", "Revoke a sender", async |call, _: Nothing| {
+            send_as(&call, vec![call.path("sender")], false).await
+        }),
+        get("/accounts/{address}/sieve-errors", "listSieveErrors", "List Sieve errors", async |call, _: Nothing| {
+            let command = AdminCommand::SieveFailures { address: call.path("address") };
+            ask!(call, command, AdminReply::SieveFailures(items) => Items::all(items))
+        }),
+    ]
+}
+
+async fn forward(call: Call, forward: Option<Forwarding>) -> Result<AddressChange, Problem> {
+    call.changed(AdminCommand::Address(AddressCommand::Forward { address: call.path("address"), forward })).await
+}
+
+async fn vacation(call: &Call, command: AddressCommand) -> Result<Vacation, Problem> {
+    ask!(call, AdminCommand::Address(command), AdminReply::Vacation(vacation) => vacation)
+}
+
+async fn send_as(call: &Call, senders: Vec<String>, add: bool) -> Result<(), Problem> {
+    call.done(AdminCommand::AccountSendAs { address: call.path("address"), senders, add }).await
+}

@@ -1,0 +1,56 @@
+//! Aliases and lists, which distribute mail, and groups, which share folders.
+
+use super::shared::not_empty;
+use crate::api::prelude::*;
+use mail_api::admin::{AddressChange, AddressCommand};
+
+inputs! {
+    struct Targets { targets: Vec<String> }
+    struct Members { members: Vec<String> }
+    struct Senders {
+        /// `anyone` alone, or any of `members`, `accounts`, addresses and `@domain`s.
+        senders: Vec<String>,
+    }
+}
+
+pub fn routes() -> Vec<Route> {
+    vec![
+        put("/aliases/{address}", "setAlias", "Add or replace an alias", async |call, Targets { targets }| {
+            let targets = not_empty("targets", targets)?;
+            call.changed(AdminCommand::AliasAdd { address: call.path("address"), targets }).await
+        }),
+        delete("/aliases/{address}", "removeAlias", "Remove an alias", async |call, _: Nothing| {
+            call.changed(AdminCommand::AliasRemove { address: call.path("address") }).await
+        }),
+        post("/aliases/{address}/members", "addMembers", "Add members", async |call, Members { members }| {
+            change_alias(&call, not_empty("members", members)?, true).await
+        }),
+        delete("/aliases/{address}/members/{member}", "removeMember", "Remove a member", async |call, _: Nothing| {
+            change_alias(&call, vec![call.path("member")], false).await
+        }),
+        put("/aliases/{address}/senders", "setSenders", "Restrict the senders", async |call, Senders { senders }| {
+            let (address, senders) = (call.path("address"), not_empty("senders", senders)?);
+            call.changed(AdminCommand::Address(AddressCommand::Senders { address, senders })).await
+        }),
+        get("/groups", "listGroups", "List groups", async |call, _: Nothing| {
+            ask!(call, AdminCommand::GroupList, AdminReply::Groups(items) => items).map(Items::all)
+        }),
+        delete("/groups/{name}", "removeGroup", "Remove a group", async |call, _: Nothing| {
+            change_group(&call, Vec::new(), false).await
+        }),
+        post("/groups/{name}/members", "addGroupMembers", "Create or extend a group", async |call, new: Members| {
+            change_group(&call, not_empty("members", new.members)?, true).await
+        }),
+        delete("/groups/{name}/members/{member}", "removeGroupMember", "Remove a member", async |call, _: Nothing| {
+            change_group(&call, vec![call.path("member")], false).await
+        }),
+    ]
+}
+
+async fn change_alias(call: &Call, members: Vec<String>, add: bool) -> Result<AddressChange, Problem> {
+    call.changed(AdminCommand::Address(AddressCommand::Members { address: call.path("address"), members, add })).await
+}
+
+async fn change_group(call: &Call, members: Vec<String>, add: bool) -> Result<(), Problem> {
+    call.done(AdminCommand::Group { name: call.path("name"), members, add }).await
+}

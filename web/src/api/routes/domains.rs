@@ -1,0 +1,72 @@
+//! Domains, their DNS records and their DKIM keys.
+
+use super::shared::{DAY_SECONDS, within};
+use crate::api::prelude::*;
+use crate::limits::API_VALID_SECONDS;
+use mail_api::admin::{AddressChange, AddressCommand, DkimChange, DkimKeyItem};
+
+inputs! {
+    struct NewDomain { name: String }
+    struct Target { target: String }
+    struct DnsQuery {
+        /// Compares each record with what the DNS has.
+        #[serde(default)]
+        check: bool,
+    }
+    struct Rotation {
+        /// Until the new keys sign: from a minute to 30 days, by default two days.
+        overlap_seconds: Option<u64>,
+    }
+}
+
+pub fn routes() -> Vec<Route> {
+    vec![
+        post("/domains", "addDomain", "Add a domain", async |call, NewDomain { name }| {
+            call.done(AdminCommand::DomainAdd { name }).await
+        }),
+        delete("/domains/{domain}", "removeDomain", "Remove an empty domain", async |call, _: Nothing| {
+            call.done(AdminCommand::DomainRemove { name: call.path("domain") }).await
+        }),
+        put("/domains/{domain}/catch-all", "setCatchAll", "Set the catch-all address", |call, Target { target }| {
+            catch_all(call, Some(target))
+        }),
+        delete("/domains/{domain}/catch-all", "removeCatchAll", "Reject unknown addresses", |call, _: Nothing| {
+            catch_all(call, None)
+        }),
+        put("/domains/{domain}/alias-of", "setDomainAlias", "Mirror another domain", |call, Target { target }| {
+            alias(call, Some(target))
+        }),
+        delete("/domains/{domain}/alias-of", "removeDomainAlias", "Stop mirroring a domain", |call, _: Nothing| {
+            alias(call, None)
+        }),
+        get(
+            "/domains/{domain}/dns",
+            "listDnsRecords",
+            "List the records to publish",
+            async |call, DnsQuery { check }| {
+                let command = AdminCommand::DnsRecords { domain: call.path("domain"), check };
+                ask!(call, command, AdminReply::DnsRecords(items) => Items::all(items))
+            },
+        ),
+        get("/domains/{domain}/dkim", "listDkimKeys", "List DKIM keys", |call, _: Nothing| {
+            dkim(call, DkimChange::List)
+        }),
+        post("/domains/{domain}/dkim", "rotateDkimKeys", "Rotate DKIM keys", async |call, given: Rotation| {
+            let overlap = within("overlap_seconds", given.overlap_seconds, API_VALID_SECONDS)?;
+            dkim(call, DkimChange::Rotate { overlap_seconds: overlap.unwrap_or(2 * DAY_SECONDS) }).await
+        }),
+    ]
+}
+
+async fn catch_all(call: Call, target: Option<String>) -> Result<AddressChange, Problem> {
+    call.changed(AdminCommand::CatchAll { domain: call.path("domain"), target }).await
+}
+
+async fn alias(call: Call, target: Option<String>) -> Result<AddressChange, Problem> {
+    call.changed(AdminCommand::Address(AddressCommand::DomainAlias { domain: call.path("domain"), target })).await
+}
+
+async fn dkim(call: Call, change: DkimChange) -> Result<Items<DkimKeyItem>, Problem> {
+    let command = AdminCommand::Dkim { domain: call.path("domain"), change };
+    ask!(call, command, AdminReply::DkimKeys(items) => Items::all(items))
+}

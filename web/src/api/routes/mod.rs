@@ -1,0 +1,41 @@
+//! The routes of the API, by resource.
+
+mod accounts;
+mod administrators;
+mod aliases;
+mod backup;
+mod certificates;
+mod cluster;
+mod credentials;
+mod diagnostics;
+mod domains;
+mod migration;
+mod queue;
+mod quotas;
+mod session;
+mod settings;
+mod shared;
+mod undelete;
+
+use super::route::Route;
+
+pub fn all() -> Vec<Route> {
+    let resources = [
+        accounts::routes(),
+        administrators::routes(),
+        aliases::routes(),
+        backup::routes(),
+        certificates::routes(),
+        cluster::routes(),
+        credentials::routes(),
+        diagnostics::routes(),
+        domains::routes(),
+        migration::routes(),
+        queue::routes(),
+        quotas::routes(),
+        session::routes(),
+        settings::routes(),
+        undelete::routes(),
+    ];
+    resources.into_iter().flatten().collect()
+}

@@ -1,0 +1,54 @@
+//! Inputs and outputs that several resources have.
+
+use crate::api::prelude::*;
+use crate::limits::API_VALID_SECONDS;
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+pub const HOUR_SECONDS: u64 = 3600;
+pub const DAY_SECONDS: u64 = 24 * HOUR_SECONDS;
+
+inputs! {
+    pub struct Validity {
+        /// From a minute to 30 days.
+        valid_seconds: Option<u64>,
+    }
+    pub struct Cursor {
+        /// The `next` of the page before.
+        pub cursor: Option<String>,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub struct Password {
+    /// Set if the node has generated it. It is not shown again.
+    password: Option<String>,
+}
+
+impl Validity {
+    pub fn or(&self, default_seconds: u64) -> Result<u64, Problem> {
+        Ok(within("valid_seconds", self.valid_seconds, API_VALID_SECONDS)?.unwrap_or(default_seconds))
+    }
+}
+
+impl Cursor {
+    pub fn number<T: FromStr>(&self) -> Result<T, Problem> {
+        self.cursor.as_deref().unwrap_or("0").parse().map_err(|_| Kind::InvalidRequest.because("not a valid cursor"))
+    }
+}
+
+pub async fn with_password(call: &Call, command: AdminCommand) -> Result<Password, Problem> {
+    let password = ask!(call, command, AdminReply::Password(password) => Some(password), AdminReply::Done => None)?;
+    Ok(Password { password })
+}
+
+pub fn within(field: &str, value: Option<u64>, range: RangeInclusive<u64>) -> Result<Option<u64>, Problem> {
+    match value.is_none_or(|value| range.contains(&value)) {
+        true => Ok(value),
+        false => Err(Kind::Refused.because(format!("{field}: expected {} to {}", range.start(), range.end()))),
+    }
+}
+
+pub fn not_empty(field: &str, items: Vec<String>) -> Result<Vec<String>, Problem> {
+    if items.is_empty() { Err(Kind::Refused.because(format!("{field}: expected at least one"))) } else { Ok(items) }
+}

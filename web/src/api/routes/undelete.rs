@@ -1,0 +1,114 @@
+//! Deleted mail and removed accounts.
+
+use super::shared::{Password, with_password};
+use crate::api::prelude::*;
+use mail_api::undelete::{DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
+
+inputs! {
+    struct DeletedQuery {
+        /// The id of a removed account that had the address.
+        removed: Option<u64>,
+        folder: Option<String>,
+        /// The earliest deletion, in milliseconds since 1970.
+        since: Option<u64>,
+        cursor: Option<String>,
+    }
+    /// Without `folder`, `since` and `ids`, all deleted mail.
+    struct DeletedSelection {
+        /// The id of a removed account that had the address.
+        removed: Option<u64>,
+        /// Restores the mail of a removed account into this one.
+        into: Option<String>,
+        folder: Option<String>,
+        /// The earliest deletion, in milliseconds since 1970.
+        since: Option<u64>,
+        ids: Option<Vec<String>>,
+        cursor: Option<String>,
+    }
+    struct Recreation {
+        /// The id of the removed account.
+        removed: u64,
+        /// By default the old address.
+        address: Option<String>,
+    }
+    struct InShard { shard: u32 }
+}
+
+#[derive(Serialize, ToSchema)]
+struct Progress {
+    /// Messages restored or erased by this request.
+    count: u64,
+    /// Repeat the request with this `cursor` until it is null.
+    next: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct Owners {
+    /// Whether an account has the address now.
+    exists: bool,
+    /// Oldest first.
+    removed: Vec<RetainedAccount>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct Remaining {
+    /// Null when the removal is complete.
+    messages: Option<u64>,
+}
+
+pub fn routes() -> Vec<Route> {
+    vec![
+        get("/accounts/{address}/deleted", "listDeleted", "List deleted mail", list),
+        post("/accounts/{address}/deleted/restore", "restoreDeleted", "Restore a page of deleted mail", restore),
+        post("/accounts/{address}/deleted/purge", "purgeDeleted", "Erase a page of deleted mail", purge),
+        get("/accounts/{address}/owners", "listOwners", "List the accounts that have or had an address", owners),
+        post("/accounts/{address}/recreate", "recreateAccount", "Add an account for a removed one's mail", recreate),
+        get("/removed-accounts", "listRemovedAccounts", "List restorable accounts", async |call, _: Nothing| {
+            ask!(call, AdminCommand::UndeleteRemoved, AdminReply::RetainedAccounts(items) => items).map(Items::all)
+        }),
+        get("/removed-accounts/{id}/remaining", "showRemoval", "Follow a removal", async |call, InShard { shard }| {
+            let command = AdminCommand::AccountLeft { account: call.number("id")?, shard };
+            ask!(call, command, AdminReply::Left(messages) => Remaining { messages })
+        }),
+    ]
+}
+
+async fn list(call: Call, query: DeletedQuery) -> Result<Items<DeletedMessage>, Problem> {
+    let DeletedQuery { removed, folder, since, cursor } = query;
+    let given = DeletedSelection { removed, folder, since, cursor, into: None, ids: None };
+    page(call, given, UndeleteAction::List).await.map(|page| Items { items: page.messages, next: page.next })
+}
+
+async fn restore(call: Call, given: DeletedSelection) -> Result<Progress, Problem> {
+    let into = given.into.clone().unwrap_or_else(|| call.path("address"));
+    page(call, given, UndeleteAction::Restore(into)).await.map(progress)
+}
+
+async fn purge(call: Call, given: DeletedSelection) -> Result<Progress, Problem> {
+    if given.into.is_some() {
+        return Err(Kind::Refused.because("into: only for restoring"));
+    }
+    page(call, given, UndeleteAction::Purge).await.map(progress)
+}
+
+fn progress(DeletedPage { count, next, .. }: DeletedPage) -> Progress {
+    Progress { count, next }
+}
+
+async fn page(call: Call, given: DeletedSelection, action: UndeleteAction) -> Result<DeletedPage, Problem> {
+    let DeletedSelection { removed, folder, since, ids, cursor, .. } = given;
+    let (address, selection) = (call.path("address"), Selection { folder, since, ids, cursor });
+    ask!(call, AdminCommand::Undelete { address, removed, selection, action }, AdminReply::Deleted(page) => page)
+}
+
+async fn owners(call: Call, _: Nothing) -> Result<Owners, Problem> {
+    let command = AdminCommand::UndeleteOwners { address: call.path("address") };
+    let owners = ask!(call, command, AdminReply::Owners(owners) => owners)?;
+    let item = |(id, removed)| RetainedAccount { address: call.path("address"), id, removed };
+    Ok(Owners { exists: owners.exists, removed: owners.removed.into_iter().map(item).collect() })
+}
+
+async fn recreate(call: Call, Recreation { removed, address }: Recreation) -> Result<Password, Problem> {
+    let new_address = address.unwrap_or_else(|| call.path("address"));
+    with_password(&call, AdminCommand::UndeleteAccount { address: call.path("address"), removed, new_address }).await
+}
