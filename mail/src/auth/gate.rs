@@ -129,7 +129,9 @@ impl AdminGate for Gate {
                 Some(ticket) if self.tickets(CONFIRMATION).is_valid(ticket, session.as_bytes()) => Assurance::Confirmed,
                 _ => Assurance::Session,
             };
-            self.identity(&self.owner(session).await?, assurance).await
+            let identity = self.identity(&self.owner(session).await?, assurance).await?;
+            // That has brought the replica up to date, which may show that the session has ended.
+            self.owner(session).await.map(|_| identity)
         }
         .boxed()
     }
