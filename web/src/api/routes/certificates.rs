@@ -11,19 +11,20 @@ use mail_api::admin::{
 
 inputs! {
     /// What is left out keeps its stored value.
-    #[derive(Default)]
-    #[serde(default)]
     struct NewAcme {
         /// The CA's directory URL; by default Let's Encrypt.
         directory: Option<String>,
         contact: Option<String>,
         /// Root certificates of a private CA, each DER in Base64.
+        #[serde(default)]
         roots: Vec<String>,
+        #[serde(default)]
         challenges: Vec<ChallengeKind>,
         external_account: Option<SharedKey>,
         dns_server: Option<NameServer>,
         dns_key: Option<SharedKey>,
         /// What is left out gets its default instead.
+        #[serde(default)]
         reset: bool,
     }
     /// Accepts dynamic updates (RFC 2136).
