@@ -20,7 +20,11 @@ const NAMES = [
 ];
 
 /** Starts a node on free ports; its data stays in `directory`. */
-export async function startNode(binary, directory) {
+export async function startNode(
+  binary,
+  directory,
+  { dns = "127.0.0.1:9", relay = "127.0.0.1:9" } = {},
+) {
   const data = join(directory, "node");
   const args = [
     "--data",
@@ -31,9 +35,9 @@ export async function startNode(binary, directory) {
     "--domain",
     "bench.test",
     "--dns",
-    "127.0.0.1:9",
+    dns,
     "--relay",
-    "127.0.0.1:9",
+    relay,
   ];
   const node = spawn(binary, args, { stdio: "ignore" });
   const run = (...command) =>
@@ -61,12 +65,15 @@ export async function startNode(binary, directory) {
     url: `https://${address("https")}`,
     imap: address("imap"),
     smtp: address("smtp"),
+    submission: address("submission"),
+    pid: node.pid,
+    run,
     stop,
   };
 }
 
 /** A connection of lines: `send` writes and waits for the line that `isLast` accepts. */
-async function lines(address, isLast) {
+export async function lines(address, isLast) {
   const [host, port] = address.split(":");
   const socket = connect(Number(port), host).setNoDelay();
   const reader = createInterface({ input: socket, crlfDelay: Infinity })[

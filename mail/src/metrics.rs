@@ -96,6 +96,10 @@ pub struct Metrics {
     pub messages_accepted: Counter,
     /// Messages refused after their data.
     pub messages_refused: Counter,
+    /// Accepted messages that were marked as junk or quarantined.
+    pub messages_junk: Counter,
+    /// Connections, senders, recipients and messages refused over SMTP, for any reason.
+    pub smtp_refusals: Counter,
     /// What was refused by policy, by [`Refusal`].
     refusals: [Counter; Refusal::ALL.len()],
     /// From the end of a message's data to the decision on its reply.

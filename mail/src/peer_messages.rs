@@ -26,6 +26,8 @@ pub enum Query {
     Trace = 1,
     /// Counts for outgoing reports, or received reports.
     Reports = 2,
+    /// A node's part of an overview, a history or a search of the queue.
+    Console = b'C',
     /// Problems of the node's disk and certificates. Has no payload.
     Health = b'H',
     /// The TLSA record of the node's certificate. Has no payload.
@@ -50,7 +52,7 @@ impl Broadcast {
 impl Query {
     /// The kind of a message; `None` when it is empty or from a later release.
     pub fn of(message: &[u8]) -> Option<Query> {
-        let all = [Self::Trace, Self::Reports, Self::Health, Self::Tlsa, Self::SourceAddresses];
+        let all = [Self::Trace, Self::Reports, Self::Console, Self::Health, Self::Tlsa, Self::SourceAddresses];
         all.into_iter().find(|kind| message.first() == Some(&kind.tag()))
     }
 
@@ -71,12 +73,15 @@ mod tests {
     #[test]
     fn released_tags_keep_their_meaning() {
         use Broadcast::{Backup, Greylist, Logins, MtaStsPolicies, SendingRate};
-        use Query::{Health, Reports, SourceAddresses, Tlsa, Trace};
+        use Query::{Console, Health, Reports, SourceAddresses, Tlsa, Trace};
         assert_eq!(
             known(Broadcast::of),
             [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate), (5, Backup)]
         );
-        assert_eq!(known(Query::of), [(1, Trace), (2, Reports), (b'H', Health), (b'K', Tlsa), (b'S', SourceAddresses)]);
+        assert_eq!(
+            known(Query::of),
+            [(1, Trace), (2, Reports), (b'C', Console), (b'H', Health), (b'K', Tlsa), (b'S', SourceAddresses)]
+        );
         assert_eq!((Broadcast::of(&[]), Query::of(&[])), (None, None));
     }
 }

@@ -58,7 +58,8 @@ pub async fn answer(space: SpaceStatus, tls: Tls) -> Result<Bytes, String> {
     serde_json::to_vec(&health(space, tls).await?).map(Bytes::from).map_err(|error| error.to_string())
 }
 
-async fn health(space: SpaceStatus, tls: Tls) -> Result<NodeHealth, String> {
+/// The problems of this node's disk and certificates.
+pub async fn health(space: SpaceStatus, tls: Tls) -> Result<NodeHealth, String> {
     let disk = space.space.map(mail::doctor::disk);
     let disk = disk.filter(|finding| finding.severity != Severity::Ok);
     Ok(NodeHealth {

@@ -4,6 +4,7 @@
 #![recursion_limit = "256"]
 #![forbid(unsafe_code)]
 
+mod accounts_file;
 mod acme;
 mod actors;
 pub mod admin;

@@ -290,8 +290,6 @@ pub const IMPORT_JOBS_MAX: i64 = ADMIN_CONNECTIONS_MAX as i64 - 4;
 pub const IMPORT_FAILED_LOGINS_MAX: usize = 10;
 /// The first pause after a failure to connect or a temporary failure of the server; it doubles.
 pub const IMPORT_RECONNECT_WAIT: Duration = Duration::from_secs(2);
-/// Passwords in one request of an import that the node hashes, 40 ms each: the progress bar moves.
-pub const IMPORT_BATCH_PASSWORDS_MAX: usize = 32;
 /// A file to import, in bytes: over a million accounts. It is read whole, because it is checked whole.
 pub const IMPORT_FILE_BYTES_MAX: u64 = 512 * 1024 * 1024;
 /// A line of a file to import, in bytes: the longest address as often as an account may have aliases.

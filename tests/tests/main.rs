@@ -7,6 +7,7 @@ mod alerts;
 mod backup;
 mod clients;
 mod company_day;
+mod console;
 mod daily_tasks;
 mod damage;
 mod diagnostics;

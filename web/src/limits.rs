@@ -3,6 +3,8 @@
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+/// A file of accounts for the API: some 30,000 of them with hashes. It is checked whole, and so held in memory.
+pub const ACCOUNT_TABLE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Bounds of a port.
 #[derive(Clone, Copy, Debug)]
 pub struct Bounds {

@@ -11,7 +11,7 @@ use mail_api::admin::{AddressChange, AdminError, AdminReply, AliasItem, Page};
 use model::directory::aliases::{self, Senders};
 use model::directory::{DirectoryCommand, view};
 use model::limits::SEND_AS_PER_ACCOUNT_MAX;
-use model::{Feature, Read, Refusal};
+use model::{Feature, Read, ReadError, Refusal};
 
 const NO_ALIAS: &str = "no such alias, see: mailnode alias list";
 const ANYONE: &str = "anyone";
@@ -65,13 +65,17 @@ pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminE
         let page = view::aliases_after(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
         let mut items = Vec::new();
         for (address, targets) in fitting(page.map(|(address, row)| (address, row.targets))) {
-            let senders = words(aliases::senders(rows, &address)?);
-            let dead_ends = references::dead_ends(rows, &targets)?.into_iter().map(|(target, _)| target).collect();
-            items.push(AliasItem { address, targets, senders, dead_ends });
+            items.push(item(rows, address, targets)?);
         }
         Ok(fitting(items))
     };
     admin.read_directory(look).await.map(AdminReply::Aliases)
+}
+
+pub(super) fn item(rows: &dyn Read, address: String, targets: Vec<String>) -> Result<AliasItem, ReadError> {
+    let senders = words(aliases::senders(rows, &address)?);
+    let dead_ends = references::dead_ends(rows, &targets)?.into_iter().map(|(target, _)| target).collect();
+    Ok(AliasItem { address, targets, senders, dead_ends })
 }
 
 pub(super) async fn change_members(

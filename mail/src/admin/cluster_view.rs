@@ -2,7 +2,7 @@
 //! says what is. Pure.
 
 use cluster::{GroupStatus, NodeReport, Role};
-use mail_api::admin::{NodeItem, NodeStanding, ReplicaItem, ShardItem};
+use mail_api::admin::{MoveItem, NodeItem, NodeStanding, ReplicaItem, ShardItem};
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::{GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,6 +33,21 @@ impl ClusterView<'_> {
         let told = self.reports.values().flat_map(|report| report.status.groups.iter().map(|group| group.group));
         let all: BTreeSet<GroupId> = self.groups.keys().copied().chain(told).collect();
         all.into_iter().map(|group| self.shard(group)).collect()
+    }
+
+    /// Where the members of a group differ from its placement. The directory keeps learners for good.
+    pub fn moves(&self) -> Vec<MoveItem> {
+        let mut moves = Vec::new();
+        for (group, row) in self.groups {
+            let Some((_, GroupStatus { replicas, .. })) = self.newest(*group) else { continue };
+            let has_arrived = |node| replicas.iter().any(|at| at.node == node && (at.voter || group.is_directory()));
+            let mut coming = row.nodes().filter(|node| !has_arrived(*node)).map(|node| self.name(node));
+            for going in replicas.iter().filter(|at| row.replica_on(at.node).is_none()) {
+                moves.push(MoveItem { shard: group.0, from: Some(self.name(going.node)), to: coming.next() });
+            }
+            moves.extend(coming.map(|to| MoveItem { shard: group.0, from: None, to: Some(to) }));
+        }
+        moves
     }
 
     /// Replicas on other nodes that have stopped.
@@ -190,6 +205,15 @@ mod tests {
         let (nodes, groups) = rows();
         let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports };
         (picture.nodes(), picture.shards())
+    }
+
+    #[test]
+    fn a_replica_moves_until_the_members_match_the_placement() {
+        let (nodes, mut groups) = rows();
+        groups.values_mut().for_each(|row| row.replicas.retain(|place| place.node != NodeId(2)));
+        let reports = BTreeMap::from([report(1, Role::Leader, 5, Some(1), 9)]);
+        let moves = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports }.moves();
+        assert_eq!(moves, [MoveItem { shard: 7, from: Some("b".into()), to: Some("a".into()) }]);
     }
 
     #[test]

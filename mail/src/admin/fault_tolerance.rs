@@ -1,8 +1,11 @@
-//! What the cluster can lose right now, in plain words. Pure: looks at nodes and shards, says sentences.
+//! What the cluster can lose right now, in sentences and as data. Pure: looks at nodes and shards.
 
 use super::quorum::remedy;
 use crate::limits::admin::CLOCK_OFFSET_WARNED_MS;
-use mail_api::admin::{NodeItem, NodeStanding, ReplicaItem, ShardItem};
+use mail_api::admin::AttentionLevel::{Notice, Warning};
+use mail_api::admin::{
+    Attention, AttentionKind as Kind, Health, HealthState, NodeItem, NodeStanding, ReplicaItem, ShardItem,
+};
 use std::collections::BTreeSet;
 
 /// Names that are said one by one.
@@ -10,6 +13,46 @@ const NAMED_MAX: usize = 20;
 
 /// The sentences, the most important first; at least one.
 pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
+    let mut said = quorum_loss(shards);
+    let has_quorum = said.is_empty();
+    let leaderless: Vec<u32> =
+        shards.iter().filter(|shard| margin(shard).is_some() && shard.leader.is_none()).map(|s| s.shard).collect();
+    if !leaderless.is_empty() {
+        said.push(format!("no leader on {}: writes are blocked until one is elected", groups(leaderless.into_iter())));
+    }
+    if has_quorum {
+        said.push(what_can_be_lost(nodes, shards));
+    }
+    said.extend(warnings(nodes, shards).into_iter().map(|item| item.detail));
+    said
+}
+
+/// What the first sentence of [`outlook`] says.
+pub(super) fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
+    let least = shards.iter().map(margin).min().flatten();
+    let unreachable = Vec::from_iter(nodes.iter().filter(|node| !node.reachable).map(|node| node.name.clone()));
+    let blocked = shards.iter().filter(|shard| margin(shard).is_none() || shard.leader.is_none());
+    let blocked_shards = Vec::from_iter(blocked.map(|shard| shard.shard));
+    let has_stopped = shards.iter().flat_map(|shard| &shard.replicas).any(|replica| replica.stopped);
+    Health {
+        state: match least {
+            None => HealthState::NoQuorum,
+            _ if !blocked_shards.is_empty() => HealthState::Electing,
+            _ if has_stopped || !unreachable.is_empty() => HealthState::Degraded,
+            Some(0) => HealthState::NoRedundancy,
+            Some(_) => HealthState::Healthy,
+        },
+        can_lose: least.unwrap_or(0) as u32,
+        nodes: nodes.len() as u32,
+        unreachable,
+        critical: critical(nodes, shards).into_iter().map(str::to_owned).collect(),
+        blocked_shards,
+        text: outlook(nodes, shards).remove(0),
+    }
+}
+
+/// Which groups have no quorum, and what to do; empty when all have one.
+pub(super) fn quorum_loss(shards: &[ShardItem]) -> Vec<String> {
     let mut said = Vec::new();
     let lost: Vec<&ShardItem> = shards.iter().filter(|shard| margin(shard).is_none()).collect();
     if !lost.is_empty() {
@@ -23,16 +66,26 @@ pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
             said.push(remedy(&one_of(&away, "and")));
         }
     }
-    let leaderless: Vec<u32> =
-        shards.iter().filter(|shard| margin(shard).is_some() && shard.leader.is_none()).map(|s| s.shard).collect();
-    if !leaderless.is_empty() {
-        said.push(format!("no leader on {}: writes are blocked until one is elected", groups(leaderless.into_iter())));
-    }
-    if lost.is_empty() {
-        said.push(what_can_be_lost(nodes, shards));
-    }
-    said.extend(warnings(nodes, shards));
     said
+}
+
+/// The nodes whose loss would cost a group its quorum.
+fn critical<'a>(nodes: &'a [NodeItem], shards: &[ShardItem]) -> Vec<&'a str> {
+    let tight = shards.iter().filter(|shard| margin(shard) == Some(0)).flat_map(|shard| &shard.replicas);
+    let needed = BTreeSet::from_iter(tight.filter(|at| at.voter && is_alive(at)).map(|at| at.node.as_str()));
+    nodes.iter().map(|node| node.name.as_str()).filter(|name| needed.contains(name)).collect()
+}
+
+/// How many groups have a replica on the node.
+pub(super) fn member_of(node: &NodeItem, shards: &[ShardItem]) -> usize {
+    shards.iter().filter(|shard| shard.replicas.iter().any(|at| at.node == node.name)).count()
+}
+
+/// Whether another node has a higher format or release.
+pub(super) fn is_outdated(node: &NodeItem, nodes: &[NodeItem]) -> bool {
+    let rank =
+        |node: &NodeItem| (node.format, Vec::from_iter(node.version.split('.').map(|part| part.parse::<u64>().ok())));
+    nodes.iter().any(|other| rank(other) > rank(node))
 }
 
 /// The first of some names, and how many more there are.
@@ -74,18 +127,12 @@ fn what_can_be_lost(nodes: &[NodeItem], shards: &[ShardItem]) -> String {
         }
     }
     let tight: Vec<&ShardItem> = shards.iter().filter(|shard| margin(shard) == Some(0)).collect();
-    let critical = |name: &&str| {
-        let counts = |replica: &ReplicaItem| replica.node == **name && replica.voter && is_alive(replica);
-        tight.iter().any(|shard| shard.replicas.iter().any(counts))
-    };
-    let up = nodes.iter().filter(|node| node.reachable).map(|node| node.name.as_str());
-    let critical: Vec<&str> = up.filter(critical).collect();
     let of = if tight.len() == shards.len() {
         String::new()
     } else {
         format!(" on {}", groups(tight.iter().map(|shard| shard.shard)))
     };
-    format!("cannot lose {} now: that would stop writes{of}", one_of(&critical, "or"))
+    format!("cannot lose {} now: that would stop writes{of}", one_of(&critical(nodes, shards), "or"))
 }
 
 /// Whose return brings the quorum back.
@@ -105,29 +152,29 @@ fn away<'a>(lost: &[&'a ShardItem]) -> Vec<&'a str> {
     away.collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
+/// What is unusual about nodes and replicas, apart from quorums.
+pub(super) fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Attention> {
     let mut said = Vec::new();
-    for node in nodes.iter().filter(|node| !node.reachable) {
-        said.push(format!("{} is unreachable", node.name));
+    for NodeItem { name, .. } in nodes.iter().filter(|node| !node.reachable) {
+        said.push(Kind::NodeDown.at(Warning, name, format!("{name} is unreachable")));
     }
-    for node in nodes {
+    for node @ NodeItem { name, .. } in nodes {
         match node.standing {
             NodeStanding::Active => {}
             NodeStanding::Draining => {
-                said.push(format!("{} is draining: its leaderships move to other nodes", node.name))
+                let detail = format!("{name} is draining: its leaderships move to other nodes");
+                said.push(Kind::Draining.at(Notice, name, detail));
             }
             NodeStanding::Leaving => {
-                let left = shards.iter().filter(|shard| shard.replicas.iter().any(|at| at.node == node.name)).count();
-                said.push(format!("{} is leaving: {left} groups to move", node.name));
+                let left = member_of(node, shards) as u64;
+                let detail = format!("{name} is leaving: {left} groups to move");
+                said.push(Kind::Leaving.at(Notice, name, detail).counting(left));
             }
         }
         if let Some(offset) = node.clock_offset_ms.filter(|offset| offset.unsigned_abs() > CLOCK_OFFSET_WARNED_MS) {
-            let way = if offset > 0 { "ahead" } else { "behind" };
-            said.push(format!(
-                "the clock of {} is {} s {way}: synchronize the nodes with NTP",
-                node.name,
-                offset.unsigned_abs() / 1_000
-            ));
+            let (seconds, way) = (offset.unsigned_abs() / 1_000, if offset > 0 { "ahead" } else { "behind" });
+            let detail = format!("the clock of {name} is {seconds} s {way}: synchronize the nodes with NTP");
+            said.push(Kind::Clock.at(Warning, name, detail).counting(seconds));
         }
     }
     let catching_up: Vec<u32> = shards
@@ -136,20 +183,23 @@ fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
         .map(|shard| shard.shard)
         .collect();
     if !catching_up.is_empty() {
-        said.push(format!("replicas are catching up on {}", groups(catching_up.into_iter())));
+        let detail = format!("replicas are catching up on {}", groups(catching_up.into_iter()));
+        said.push(Kind::Other.at(Notice, "", detail));
     }
     let releases: BTreeSet<&str> =
         nodes.iter().filter(|node| !node.version.is_empty()).map(|node| node.version.as_str()).collect();
     let newest = nodes.iter().map(|node| node.format).max().unwrap_or(0);
     let old: Vec<&str> = nodes.iter().filter(|node| node.format < newest).map(|node| node.name.as_str()).collect();
+    let outdated = nodes.iter().filter(|node| is_outdated(node, nodes)).count() as u64;
+    let mut upgrade = |detail: String| said.push(Kind::Upgrade.at(Notice, "", detail).counting(outdated));
     if !old.is_empty() {
-        said.push(format!(
+        upgrade(format!(
             "not yet upgraded: {}; new features stay off until all nodes are upgraded",
             one_of(&old, "and")
         ));
     } else if releases.len() > 1 {
         let releases: Vec<&str> = releases.into_iter().collect();
-        said.push(format!("mixed releases: {}", one_of(&releases, "and")));
+        upgrade(format!("mixed releases: {}", one_of(&releases, "and")));
     }
     said
 }

@@ -1,8 +1,9 @@
 //! What administration needs from the machine that it runs on: its configuration, listeners, files and DNS.
 
 use super::Admin;
+use super::account_lines::Accounts;
 use futures::future::BoxFuture;
-use mail_api::admin::{AdminError, AdminReply, LocalCertificate};
+use mail_api::admin::{AdminError, AdminReply, Attention, LocalCertificate};
 
 /// The variants of [`mail_api::admin::AdminCommand`] that are about this machine. Their fields are described there.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +23,18 @@ pub enum LocalCommand {
 pub trait LocalNode: Send + Sync {
     /// Executes a command; `admin` provides the cluster's part of the reply.
     fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
+
+    /// The problems of its disk, certificates and listeners.
+    fn attention(&self) -> BoxFuture<'_, Vec<Attention>>;
+
+    /// The open alerts whose checks are too costly to repeat for each overview.
+    fn open_alerts(&self) -> Vec<Attention>;
+
+    /// Parses a file of accounts in any format. Blocks.
+    ///
+    /// # Errors
+    /// When no line can be read.
+    fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String>;
 
     /// The certificate on this node's disk.
     fn certificate(&self) -> Option<LocalCertificate>;

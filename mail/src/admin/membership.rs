@@ -22,6 +22,8 @@ pub struct ClusterOverview {
     pub shards: Vec<ShardItem>,
     /// What is wrong with replicas on other nodes, with the command to type there.
     pub elsewhere: Vec<String>,
+    /// Replicas that are being added, moved or removed.
+    pub moves: Vec<MoveItem>,
 }
 
 /// Asks every node for its status.
@@ -35,7 +37,7 @@ pub async fn cluster_overview(admin: &Admin) -> Result<ClusterOverview, AdminErr
     let reports = services.cluster.overview().await;
     let cluster = ClusterView { here: services.cluster.node(), nodes: &nodes, groups: &groups, reports: &reports };
     let elsewhere = cluster.stopped_elsewhere().into_iter().chain(cluster.names_elsewhere()).collect();
-    Ok(ClusterOverview { nodes: cluster.nodes(), shards: cluster.shards(), elsewhere })
+    Ok(ClusterOverview { nodes: cluster.nodes(), shards: cluster.shards(), elsewhere, moves: cluster.moves() })
 }
 
 /// A token as a joining node takes it: what names the cluster, what names the token, and its secret.

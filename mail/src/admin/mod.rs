@@ -4,6 +4,7 @@
 //! machine on to its [`LocalNode`]. The other exports serve those commands and the command line.
 
 mod account_import;
+pub mod account_lines;
 mod account_removal;
 mod accounts;
 mod aliases;
@@ -11,6 +12,7 @@ mod api_tokens;
 mod arguments;
 mod audit;
 mod cluster_view;
+mod console;
 mod credentials;
 pub mod dkim;
 mod domains;
@@ -43,6 +45,7 @@ mod vacation;
 pub use account_import::{Checked, check_alone};
 pub use arguments::domain;
 pub use cluster_view::failure_of;
+pub use console::ConsoleState;
 pub use errors::unreadable;
 pub use local_node::{LocalCommand, LocalNode};
 pub use membership::{ClusterOverview, cluster_overview};

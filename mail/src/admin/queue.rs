@@ -78,10 +78,14 @@ pub(super) async fn show(admin: &Admin, text: &str) -> Result<AdminReply, AdminE
     let message = id(text)?;
     let (_, row) = find(admin, message).await?;
     let mut item = item(message, row, &admin.services.settings.current().expiry);
+    add_relays(admin, &mut item);
+    Ok(AdminReply::Queue(vec![item]))
+}
+
+pub(super) fn add_relays(admin: &Admin, item: &mut QueueItem) {
     for recipient in &mut item.recipients {
         recipient.relay = relay_of(admin, &recipient.address);
     }
-    Ok(AdminReply::Queue(vec![item]))
 }
 
 /// Where this node's configuration sends mail for an address elsewhere, if it names a host.
@@ -184,7 +188,7 @@ impl QueueSummary {
     }
 }
 
-async fn find(admin: &Admin, message: MessageId) -> Result<(GroupId, QueueRow), AdminError> {
+pub(super) async fn find(admin: &Admin, message: MessageId) -> Result<(GroupId, QueueRow), AdminError> {
     let views = shards(admin).await?;
     let found = blocking(move || {
         for (shard, rows) in &views {
@@ -215,19 +219,19 @@ async fn open_all(admin: &Admin) -> Vec<Opened> {
     join_all(cluster.shards().map(open)).await
 }
 
-async fn blocking<T: Send + 'static>(
+pub(super) async fn blocking<T: Send + 'static>(
     read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
 ) -> Result<T, AdminError> {
     let read = cluster::runtime::blocking(read).await;
     read.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)
 }
 
-fn id(text: &str) -> Result<MessageId, AdminError> {
+pub(super) fn id(text: &str) -> Result<MessageId, AdminError> {
     OperationId::from_hex(text)
         .ok_or_else(|| AdminError::Refused(format!("{text:?} is not a message ID: expected 32 hexadecimal digits")))
 }
 
-fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueItem {
+pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueItem {
     let recipient = |recipient: model::queue::row::QueueRecipient| RecipientItem {
         address: recipient.address,
         state: match recipient.progress {

@@ -1,6 +1,7 @@
 //! Dispatches each admin command, and holds what the commands share.
 
 use super::account_import::{self, ShardCounts};
+use super::console::{self, ConsoleState};
 use super::errors::{accepted, unavailable, unreadable};
 use super::{LocalCommand, LocalNode};
 use super::{
@@ -65,12 +66,14 @@ pub struct Services {
 pub struct Admin {
     pub(super) services: Services,
     pub(super) shard_counts: ShardCounts,
+    /// Indexes and history.
+    pub console: Arc<ConsoleState>,
 }
 
 impl Admin {
     /// One per node: it caches the number of accounts in each shard.
     pub fn new(services: Services) -> Admin {
-        Admin { services, shard_counts: ShardCounts::default() }
+        Admin { services, shard_counts: ShardCounts::default(), console: Arc::default() }
     }
 
     /// Proposes to the directory and forgets remembered answers, so that the change holds here at once.
@@ -144,6 +147,7 @@ impl Admin {
             Backup(command) => {
                 Ok(AdminReply::Backup(self.services.backup.execute(command, &self.services.mailboxes).await?))
             }
+            Console(command) => console::execute(self, caller, command).boxed().await.map(AdminReply::Console),
             DomainAdd { name } => domains::add(self, &name).await,
             DomainRemove { name } => domains::remove(self, &name).await,
             DomainList(page) => domains::list(self, page).await,

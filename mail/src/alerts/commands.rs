@@ -1,10 +1,12 @@
-//! `alert list` and `alert test`.
+//! `alert list`, `alert test`, and alerts in the overview.
 
 use super::Alerts;
 use super::state::{Alert, Kind, Notification, Problem};
 use crate::recipients::Policy;
 use crate::time::rfc3339;
-use mail_api::admin::{AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
+use mail_api::admin::{
+    AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem, Attention, AttentionKind, AttentionLevel,
+};
 use protocols::address::Address;
 
 impl Alerts {
@@ -28,6 +30,22 @@ impl Alerts {
             )),
             AlertCommand::Test => Ok(AlertReply::Tested(self.test(recipients, webhook).await)),
         }
+    }
+
+    /// The open alerts of the kinds that an overview does not check itself.
+    pub fn for_overview(&self) -> Vec<Attention> {
+        let kinds = [
+            (Kind::Queue, AttentionKind::Queue),
+            (Kind::Damage, AttentionKind::Damage),
+            (Kind::Dns, AttentionKind::Dns),
+            (Kind::BlockList, AttentionKind::BlockList),
+        ];
+        let item = |Alert { problem, .. }| {
+            let (_, kind) = kinds.into_iter().find(|(kind, _)| kind.name() == problem.kind)?;
+            let subject = if kind == AttentionKind::Queue { "" } else { &problem.subject };
+            Some(kind.at(AttentionLevel::Warning, subject, problem.detail))
+        };
+        self.state().unwrap_or_default().open.into_iter().filter_map(item).collect()
     }
 
     async fn test(&self, recipients: Vec<String>, webhook: bool) -> Vec<AlertTestItem> {

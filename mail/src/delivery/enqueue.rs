@@ -56,7 +56,7 @@ fn part(
     let mail = &message.mail;
     // Said of one recipient: thousands of copies would not fit into an entry.
     if let (Some(reason), Some(first)) = (&message.quarantine, recipients.first_mut()) {
-        first.last_text = bounded(Reply::plain(250, format!("quarantined: {reason}"))).text().to_owned();
+        first.last_text = bounded(Reply::plain(250, format!("{} {reason}", super::QUARANTINED))).text().to_owned();
     }
     let returned_at = mail.deliver_by.and_then(|by| by.returned_at());
     let row = QueueRow {

@@ -36,6 +36,9 @@ use model::{BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied, Uni
 use protocols::smtp::{EnhancedCode, Mail, Reply};
 use std::sync::Arc;
 
+/// In the queue, the text of a quarantined message's first recipient: this, then the reason.
+pub(crate) const QUARANTINED: &str = "quarantined:";
+
 /// A message that is complete and staged.
 pub struct Message {
     /// Its id from here on, in logs, trace fields, queue and deliveries.

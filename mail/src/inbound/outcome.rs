@@ -13,6 +13,7 @@ impl<F> InboundSession<F> {
     /// Logs a refusal that the protocol machine reports. Before DATA there is no message, so it gets an id of its own.
     pub fn log_refusal(&mut self, helo: Option<&str>, user: Option<&Account>, refusal: &Refusal) {
         let Refusal { stage, sender: from, recipients, reply } = refusal;
+        self.services.metrics.smtp_refusals.increment();
         let message = self.message.filter(|_| *stage == Stage::Message);
         self.is_refusal_logged |= message.is_some();
         let id = message.unwrap_or_else(|| ids::operation(self.services.clock.now()));

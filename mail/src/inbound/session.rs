@@ -160,6 +160,7 @@ impl<F: ContentFilter> InboundSession<F> {
                 return vec![Verdict::Refuse(reply)];
             }
         };
+        let is_junk = spool.is_junk || findings.quarantine.is_some();
         let reporter = self.services.reports.reporter(spool.envelope(), spool.results());
         let message = match spool.finish(&self.services.hostname, findings, self.services.clock.now()).await {
             Ok(message) => message,
@@ -171,6 +172,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let results = self.services.delivery.accept(&message, answers).await;
         let is_taken = results.iter().any(Result::is_ok);
         if is_taken {
+            self.services.metrics.messages_junk.add(is_junk.into());
             self.log_accepted(&message, &helo, &results);
         }
         if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {

@@ -44,6 +44,8 @@ pub struct Spool {
     results: Option<Results>,
     /// A field that says why the message is junk or not.
     score: String,
+    /// Whether it goes to Junk.
+    pub(super) is_junk: bool,
 }
 
 impl Spool {
@@ -87,6 +89,7 @@ impl Spool {
             arriving,
             results: None,
             score: String::new(),
+            is_junk: false,
         };
         if let (Top::Nothing, Some(local)) = (&spool.top, &mut spool.local) {
             let top = delivery_fields(&spool.envelope, &spool.recipients);
@@ -159,6 +162,7 @@ impl Spool {
     /// `reason` follows "because" in the trace.
     pub fn deliver_to_junk(&mut self, reason: &str) {
         tracing::debug!(target: TRACE, id = %self.id, reason, "classified as junk");
+        self.is_junk = true;
         for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
             if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
                 tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to external recipients");

@@ -18,6 +18,8 @@ pub const VACATION_SUBJECT_BYTES_MAX: usize = 900;
 pub const IMPORT_BATCH_ACCOUNTS_MAX: usize = model::limits::IMPORTED_PER_ENTRY_MAX;
 /// Bytes of accounts in one request of an import, and so in one log entry (at most 2 MiB): leaves room for SCRAM keys.
 pub const IMPORT_BATCH_BYTES_MAX: usize = 512 * 1024;
+/// Passwords in one request of an import that the node hashes, 40 ms each: the progress bar moves.
+pub const IMPORT_BATCH_PASSWORDS_MAX: usize = 32;
 /// How long the count of accounts per shard is used for placing imported ones before it is made again.
 pub const SHARD_COUNT_LIFETIME: Duration = Duration::from_secs(60);
 /// Messages of a removed account that are counted for the progress of `--wait`.

@@ -32,20 +32,26 @@ async fn compare(dns: &Dns, addresses: &[IpAddr], record: &DnsRecordItem) -> Dns
         "TLSA" => optional(dns.unvalidated_tlsa(&name).await, |found| certificate(found, &record.value)),
         "CAA" => optional(dns.issuers(&name).await, issuers),
         "CNAME" => match dns.addresses(&name).await {
-            Ok(found) if found.iter().any(|address| addresses.contains(address)) => item("ok", ""),
+            Ok(found) if found.iter().any(|address| addresses.contains(address)) => with_found(item("ok", ""), found),
+            Ok(found) => with_found(item("missing", ""), found),
             Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
             _ => item("missing", ""),
         },
         "TXT" => match dns.answer(&Question::Texts(name.clone())).await {
-            Answer::Texts(found) => text(dns, &name, &joined(&record.value), &found).await,
+            Answer::Texts(found) => {
+                let result = text(dns, &name, &joined(&record.value), &found).await;
+                with_found(result, found.iter().map(|text| String::from_utf8_lossy(text)))
+            }
             Answer::Trouble => unknown(),
             _ => item("missing", ""),
         },
         _ => match dns.addresses(&name).await {
-            Ok(found) if found.iter().any(|address| address.to_string() == record.value) => item("ok", ""),
+            Ok(found) if found.iter().any(|address| address.to_string() == record.value) => {
+                with_found(item("ok", ""), found)
+            }
             Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
             _ if record.value.is_empty() => item("missing", "the host has no address"),
-            _ => item("missing", ""),
+            found => with_found(item("missing", ""), found.unwrap_or_default()),
         },
     }
 }
@@ -53,32 +59,34 @@ async fn compare(dns: &Dns, addresses: &[IpAddr], record: &DnsRecordItem) -> Dns
 /// A host that is to be among the names of an answer.
 fn named(answer: Answer, record: &DnsRecordItem, what: &str) -> DnsCheckItem {
     let host = record.value.rsplit(' ').next().unwrap_or_default().trim_end_matches('.');
-    match answer {
+    let result = match &answer {
         Answer::Names(names) if names.iter().any(|name| name.eq_ignore_ascii_case(host)) => item("ok", ""),
         // More hosts may take mail; of an address that has another name the record is to be changed.
         Answer::Names(names) if record.kind == "MX" => item("missing", &format!("{what} {}", names.join(", "))),
         Answer::Names(names) => item("wrong", &format!("{what} {}", names.join(", "))),
         Answer::Trouble => unknown(),
         _ => item("missing", ""),
-    }
+    };
+    if let Answer::Names(names) = answer { with_found(result, names) } else { result }
 }
 
 fn service(found: Result<Vec<(String, u16)>, DnsError>, expected: &str) -> DnsCheckItem {
     let mut words = expected.split(' ').skip(2);
     let (port, host) = (words.next().unwrap_or_default(), words.next().unwrap_or_default().trim_end_matches('.'));
-    match found {
+    let result = match &found {
         Ok(found) if found.iter().any(|(name, at)| name.eq_ignore_ascii_case(host) && at.to_string() == port) => {
             item("ok", "")
         }
         Ok(_) | Err(DnsError::NoSuchName | DnsError::NoRecord | DnsError::BadName) => item("missing", ""),
         Err(_) => unknown(),
-    }
+    };
+    with_found(result, found.iter().flatten().map(|(name, port)| format!("{port} {name}")))
 }
 
 /// Records without which mail works, but which do harm when they are wrong.
-fn optional<T>(found: Result<Vec<T>, DnsError>, judge: impl FnOnce(&[T]) -> DnsCheckItem) -> DnsCheckItem {
+fn optional<T: ToString>(found: Result<Vec<T>, DnsError>, judge: impl FnOnce(&[T]) -> DnsCheckItem) -> DnsCheckItem {
     match found {
-        Ok(found) if !found.is_empty() => judge(&found),
+        Ok(found) if !found.is_empty() => with_found(judge(&found), found),
         Err(DnsError::Bogus | DnsError::Trouble(_)) => unknown(),
         _ => item("optional", "not published"),
     }
@@ -190,5 +198,9 @@ fn unknown() -> DnsCheckItem {
 }
 
 fn item(result: &str, remark: &str) -> DnsCheckItem {
-    DnsCheckItem { result: result.to_owned(), remark: remark.to_owned() }
+    DnsCheckItem { result: result.to_owned(), remark: remark.to_owned(), found: Vec::new() }
+}
+
+fn with_found(item: DnsCheckItem, found: impl IntoIterator<Item = impl ToString>) -> DnsCheckItem {
+    DnsCheckItem { found: found.into_iter().map(|value| value.to_string()).collect(), ..item }
 }

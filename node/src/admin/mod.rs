@@ -2,6 +2,7 @@
 //! owner of the node can open. The protocol and its client know nothing of the node; `mail::admin` executes the
 //! commands, and hands those about this machine back to the files here.
 
+mod attention;
 mod client;
 mod dns;
 mod dns_check;
@@ -22,7 +23,6 @@ mod verify;
 
 pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;
-pub(crate) use mail::admin::check_alone;
 pub use mail::admin::fault_tolerance::{ranges, some_of};
 pub use mail_api::admin::{
     AccessChange, AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimChange,

@@ -7,9 +7,11 @@ use crate::net::Permits;
 use crate::search::SearchIndex;
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use mail::admin::account_lines::Accounts;
 use mail::admin::{Admin, LocalCommand, LocalNode};
 use mail::auth::passkeys::Passkeys;
 use mail::mailbox::Mailboxes;
+use mail_api::admin::Attention;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -75,6 +77,18 @@ impl LocalNode for NodeAdmin {
             }
         }
         .boxed()
+    }
+
+    fn attention(&self) -> BoxFuture<'_, Vec<Attention>> {
+        super::attention::of_machine(self).boxed()
+    }
+
+    fn open_alerts(&self) -> Vec<Attention> {
+        self.facts.alerts.for_overview()
+    }
+
+    fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String> {
+        crate::accounts_file::parse(bytes, None)
     }
 
     fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {

@@ -35,7 +35,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
     let differing = mail::admin::differing_settings(cluster_admin).await?;
     let space = services.cluster.store().space();
     let (overview, damage) = tokio::join!(cluster_overview(cluster_admin), verify::notes(admin));
-    let ClusterOverview { nodes, shards, elsewhere } = overview?;
+    let ClusterOverview { nodes, shards, elsewhere, .. } = overview?;
     let scrub = services.cluster.scrub_progress();
     let backup = cluster::runtime::blocking_with(&services.backup, mail::backup::Backup::status).await?;
     let obstacle = obstacle(services);

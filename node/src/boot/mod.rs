@@ -8,6 +8,7 @@ mod error;
 mod first_start;
 mod founding;
 mod health;
+mod history;
 mod https;
 mod jobs;
 mod listeners;
@@ -325,7 +326,6 @@ async fn serve(
     if let Err(error) = trace::start(&services.config.data) {
         tracing::warn!(%error, "message tracing is unavailable");
     }
-    peer_rpc::answer(services);
     services.tasks.spawn(reports::keep(services.clone()));
     jobs::start(services, mailboxes.clone(), delivery.clone())?;
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
@@ -358,6 +358,8 @@ async fn serve(
     let transfers =
         Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
     let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
+    history::start(services, Arc::clone(&commands)).await;
+    peer_rpc::answer(services, Arc::downgrade(&commands));
     crate::alerts::start(alerts, services, Arc::clone(&commands)).map_err(protocols::not_started)?;
     tokio::spawn(admin::serve(admin, commands.clone(), Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);

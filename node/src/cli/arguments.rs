@@ -36,6 +36,7 @@ pub use setup::{AlertCommand, DoctorArguments, SetupArguments};
 pub use sieve::{GlobalCommand, SieveCommand};
 pub use undelete::UndeleteArguments;
 
+use crate::accounts_file::FileFormat;
 use crate::config::Settings;
 use clap::{Args, Parser, Subcommand};
 use clap_complete::Shell;
@@ -453,15 +454,6 @@ pub enum AccountCommand {
         #[arg(long)]
         force: bool,
     },
-}
-
-/// The form of a file of accounts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum FileFormat {
-    /// RFC 4180, with a header line
-    Csv,
-    /// One JSON object per line
-    Jsonl,
 }
 
 /// Where a password comes from: standard input, a question on the terminal, or the node makes one and it is printed.

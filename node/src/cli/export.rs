@@ -1,10 +1,9 @@
 //! `account export`: writes accounts with their hashes in the form that `account import` reads.
 
-use super::accounts_file;
-use super::arguments::FileFormat;
 use super::exit::{Exit, Failure};
 use super::import::about;
 use super::run::unexpected;
+use crate::accounts_file::{self, FileFormat};
 use crate::admin::{AdminCommand, AdminReply, AliasItem, Client};
 use model::limits::ALIASES_PER_IMPORTED_MAX;
 use std::collections::{HashMap, HashSet};

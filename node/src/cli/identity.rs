@@ -83,7 +83,11 @@ mod tests {
             kind: kind.into(),
             value: "mx.example.org.".into(),
             comment: comment.into(),
-            check: Some(DnsCheckItem { result: result.into(), remark: format!("{kind} is {result}") }),
+            check: Some(DnsCheckItem {
+                result: result.into(),
+                remark: format!("{kind} is {result}"),
+                found: Vec::new(),
+            }),
         }
     }
 

@@ -1,33 +1,22 @@
 //! `account import`: reads and checks a whole file, has the node check it, then has the good lines made, batch by batch.
 //! Reports by line; the same command continues an import that was cut short.
 
-use super::accounts_file::{self, Accounts, Line, Wrong};
-use super::arguments::{FileFormat, Listing};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::json;
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome, check_alone};
-use crate::limits::{IMPORT_BATCH_PASSWORDS_MAX, IMPORT_FILE_BYTES_MAX};
+use crate::accounts_file::{self, FileFormat};
+use crate::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome};
+use crate::limits::IMPORT_FILE_BYTES_MAX;
 use crate::terminal::printable::printable;
 use crate::text_file;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use mail::auth::passwords::strength::Weak;
-use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX};
+use mail::admin::account_lines::{Accounts, Entry, check_lines, next_batch};
 use serde::Serialize;
-use std::collections::HashMap;
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::Path;
 use zeroize::Zeroizing;
-
-/// A line that is right as far as is known.
-struct Entry {
-    line: usize,
-    item: ImportItem,
-    has_password: bool,
-    weakness: Option<Weak>,
-    hash_weakness: Option<&'static str>,
-}
 
 /// What became of the file.
 #[derive(Default, Serialize)]
@@ -59,7 +48,7 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
         writeln!(io::stderr(), "{}", printable(&format!("{}: note: {note}", file.display())))?;
     }
     let mut report = Report { notes, ..Report::default() };
-    let entries = check_here(lines, &mut report);
+    let entries = check_lines(lines, |line, address, reason| report.wrong(line, address, reason));
     let mut client = Client::connect(data)?;
 
     let mut fresh = Vec::new();
@@ -166,39 +155,6 @@ pub(super) fn about(file: &Path, error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("{}: {error}", file.display()))
 }
 
-/// What can be found wrong without the node: the form of each line, and addresses that come twice.
-fn check_here(lines: Vec<Line>, report: &mut Report) -> Vec<Entry> {
-    let mut seen: HashMap<String, usize> = HashMap::new();
-    let mut entries = Vec::new();
-    for Line { number: line, item } in lines {
-        let item = match item {
-            Ok(item) => item,
-            Err(Wrong { address, reason }) => {
-                report.wrong(line, address, reason);
-                continue;
-            }
-        };
-        let checked = match check_alone(&item) {
-            Ok(checked) => checked,
-            Err(reason) => {
-                report.wrong(line, item.address, reason);
-                continue;
-            }
-        };
-        let mut addresses = std::iter::once(checked.address()).chain(checked.aliases().iter().map(String::as_str));
-        let earlier = addresses.find_map(|address| seen.get(address).map(|line| (address.to_owned(), *line)));
-        if let Some((address, earlier)) = earlier {
-            report.wrong(line, item.address, format!("{address} already appears on line {earlier}"));
-            continue;
-        }
-        seen.insert(checked.address().to_owned(), line);
-        seen.extend(checked.aliases().iter().map(|alias| (alias.clone(), line)));
-        let (weakness, hash_weakness) = (checked.weakness(), checked.hash_weakness());
-        entries.push(Entry { line, has_password: checked.has_password(), weakness, hash_weakness, item });
-    }
-    entries
-}
-
 /// Sends accounts batch by batch and hands on what became of each.
 fn in_batches(
     client: &mut Client,
@@ -223,23 +179,6 @@ fn in_batches(
     Ok(())
 }
 
-/// As many accounts as fit into one request, at least one.
-fn next_batch(entries: &mut std::iter::Peekable<impl Iterator<Item = Entry>>) -> Vec<Entry> {
-    let (mut batch, mut bytes, mut passwords) = (Vec::new(), 0, 0);
-    while let Some(next) = entries.peek() {
-        bytes += next.item.bytes();
-        passwords += usize::from(next.has_password);
-        let full = batch.len() == IMPORT_BATCH_ACCOUNTS_MAX
-            || bytes > IMPORT_BATCH_BYTES_MAX
-            || passwords > IMPORT_BATCH_PASSWORDS_MAX;
-        if full && !batch.is_empty() {
-            break;
-        }
-        batch.extend(entries.next());
-    }
-    batch
-}
-
 /// On a terminal only.
 fn progress_bar(of: usize, doing: &'static str) -> ProgressBar {
     let bar = ProgressBar::with_draw_target(Some(of as u64), ProgressDrawTarget::stderr());
@@ -254,7 +193,7 @@ mod tests {
     fn entries(file: &str) -> (Vec<Entry>, Report) {
         let mut report = Report::default();
         let lines = accounts_file::parse(file.as_bytes(), None).unwrap().lines;
-        (check_here(lines, &mut report), report)
+        (check_lines(lines, |line, address, reason| report.wrong(line, address, reason)), report)
     }
 
     #[test]
@@ -271,26 +210,5 @@ mod tests {
         let wrong: Vec<_> = report.wrong.iter().map(|wrong| (wrong.line, wrong.reason.as_str())).collect();
         let (ann, alias) = ("ann@example.org already appears on line 2", "a@example.org already appears on line 2");
         assert_eq!(wrong, [(3, ann), (4, alias), (5, alias)]);
-    }
-
-    #[test]
-    fn batches_are_bounded_by_accounts_bytes_and_passwords() {
-        let sizes = |entries: Vec<Entry>| {
-            let mut entries = entries.into_iter().peekable();
-            let mut sizes = Vec::new();
-            while entries.peek().is_some() {
-                sizes.push(next_batch(&mut entries).len());
-            }
-            sizes
-        };
-        let entry = |bytes: usize, has_password| {
-            let item = ImportItem { address: "a".repeat(bytes), ..ImportItem::default() };
-            Entry { line: 1, item, has_password, weakness: None, hash_weakness: None }
-        };
-        let many = |count, bytes, has_password| (0..count).map(|_| entry(bytes, has_password)).collect::<Vec<_>>();
-        assert_eq!(sizes(many(IMPORT_BATCH_ACCOUNTS_MAX + 1, 1, false)), [IMPORT_BATCH_ACCOUNTS_MAX, 1]);
-        assert_eq!(sizes(many(IMPORT_BATCH_PASSWORDS_MAX + 1, 1, true)), [IMPORT_BATCH_PASSWORDS_MAX, 1]);
-        assert_eq!(sizes(many(3, IMPORT_BATCH_BYTES_MAX / 2, false)), [2, 1]);
-        assert_eq!(sizes(many(2, IMPORT_BATCH_BYTES_MAX * 2, false)), [1, 1]);
     }
 }

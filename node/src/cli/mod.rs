@@ -1,7 +1,6 @@
 //! The command line: parses, then either runs a node or talks to a running one over its admin socket.
 
 mod access;
-mod accounts_file;
 mod address;
 mod alert;
 mod arguments;

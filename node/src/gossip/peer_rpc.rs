@@ -6,11 +6,12 @@ use crate::outbound::queue::sources;
 use crate::tls::tlsa;
 use bytes::Bytes;
 use futures::FutureExt;
+use mail::admin::Admin;
 use mail::peer_messages::Query;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 /// From now on questions are answered.
-pub fn answer(services: &Services) {
+pub fn answer(services: &Services, admin: Weak<Admin>) {
     let (data, reports) = (services.config.data.clone(), services.reports.clone());
     let (hostname, tls) = (services.config.hostname.clone(), services.tls.clone());
     let source_addresses = sources::answer(&hostname, &services.config.source_addresses);
@@ -21,6 +22,10 @@ pub fn answer(services: &Services) {
         Some(Query::Tlsa) => std::future::ready(tlsa::answer(&hostname, &tls)).boxed(),
         Some(Query::SourceAddresses) => std::future::ready(Ok(source_addresses.clone())).boxed(),
         Some(Query::Trace) => trace::answer(data.clone(), question).boxed(),
+        Some(Query::Console) => {
+            let admin = admin.upgrade();
+            async move { admin.ok_or("the node is stopping")?.answer_peer(&question).await }.boxed()
+        }
         None => std::future::ready(Err("unknown kind of query".to_owned())).boxed(),
     }));
 }

@@ -126,6 +126,8 @@ pub enum AdminCommand {
     ApiToken(super::ApiTokenCommand),
     /// A page of the audit log.
     Audit(super::AuditQuery),
+    /// Overview, history, searches and table import. The import changes things only through `AccountImport`.
+    Console(super::ConsoleCommand),
     /// One account with its send-as grants.
     AccountShow {
         /// The account's address.
@@ -402,6 +404,7 @@ impl AdminCommand {
                 | GroupList
                 | ApiToken(super::ApiTokenCommand::List)
                 | Audit(_)
+                | Console(_)
                 | AccountShow { .. }
                 | FromCheck { enforce: None }
                 | SieveList

@@ -11,6 +11,8 @@ impl AdminCommand {
         match self {
             AccountAdd { admin, .. } => *admin,
             AccountImport { accounts } => accounts.iter().any(|item| item.admin),
+            // Before it is parsed, any table may have an administrator.
+            Console(super::ConsoleCommand::Table(table)) => !table.dry_run,
             Settings(command) => command.changes(),
             _ => matches!(
                 self,

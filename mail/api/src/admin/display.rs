@@ -40,6 +40,7 @@ impl Display for AdminCommand {
             ApiToken(super::ApiTokenCommand::List) => write!(out, "api-token list"),
             ApiToken(super::ApiTokenCommand::Revoke { name }) => write!(out, "api-token revoke {name}"),
             Audit(_) => write!(out, "audit"),
+            Console(command) => write!(out, "{command}"),
             AccountShow { address } => write!(out, "account show {address}"),
             AccountSendAs { address, senders, add } => edit_list(out, "account send-as", *add, address, senders),
             FromCheck { enforce: None } => write!(out, "account from-check"),

@@ -55,4 +55,7 @@ pub struct DnsCheckItem {
     pub result: String,
     /// What is wrong and what to do; may be empty.
     pub remark: String,
+    /// What the DNS has instead or as well: texts, host names or addresses.
+    #[serde(default)]
+    pub found: Vec<String>,
 }

@@ -1,6 +1,7 @@
 //! Administration: commands, replies and what they are made of.
 
 mod access;
+mod account_table;
 mod address;
 mod alert;
 mod api_token;
@@ -9,18 +10,22 @@ mod backup;
 mod caller;
 mod certificate;
 mod command;
+mod console;
 mod danger;
 mod display;
 mod doctor;
 mod group;
+mod history;
 mod identity;
 mod items;
+mod overview;
 mod queue;
 mod quota;
 mod repair;
 mod reply;
 mod reports;
 mod roster;
+mod search;
 mod settings;
 mod sieve;
 mod trace;
@@ -28,6 +33,7 @@ mod transfer;
 mod verify;
 
 pub use access::{AccessChange, AccessItem, SecondFactorItem};
+pub use account_table::{AccountTable, LineOutcome, TableLine, TableReport};
 pub use address::{AddressChange, AddressCommand, Forwarding, Vacation};
 pub use alert::{AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
 pub use api_token::{ApiTokenCommand, ApiTokenItem};
@@ -42,10 +48,15 @@ pub use certificate::{
     ChallengeKind, HmacKey, LocalCertificate,
 };
 pub use command::{AdminCommand, Page};
+pub use console::{ConsoleCommand, ConsoleReply};
 pub use doctor::{DoctorRequest, Finding, Severity};
 pub use group::GroupItem;
+pub use history::{History, HistorySpan};
 pub use identity::{DkimChange, DkimKeyItem, DnsCheckItem, DnsRecordItem};
 pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
+pub use overview::{
+    Attention, AttentionKind, AttentionLevel, ClusterMap, ClusterNode, DiskSpace, Health, HealthState, Overview,
+};
 pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
 pub use quota::{QuotaChange, QuotaItem};
 pub use repair::RepairReport;
@@ -53,6 +64,10 @@ pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport, UnavailableL
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
 pub use roster::{
     InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ShardItem, TokenItem, group_name,
+};
+pub use search::{
+    AccountPage, AccountSearch, AliasPage, AliasSearch, DomainPage, DomainSearch, QueueCounts, QueueDetails,
+    QueueEntry, QueuePage, QueueSearch, QueueState,
 };
 pub use settings::{
     SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsCommand,

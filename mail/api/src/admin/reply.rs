@@ -34,6 +34,8 @@ pub enum AdminReply {
     ApiTokens(Vec<super::ApiTokenItem>),
     /// A page of the audit log.
     Audit(super::AuditPage),
+    /// To [`super::AdminCommand::Console`].
+    Console(super::ConsoleReply),
     /// Done, under this password that the node made.
     Password(String),
     /// About certificates and ACME.

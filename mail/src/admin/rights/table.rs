@@ -1,7 +1,9 @@
 //! Who besides administrators may run each command.
 
 use mail_api::admin::RoleName::{self, DomainAdmin, HelpDesk, ReadOnly};
-use mail_api::admin::{AccessChange, AddressCommand, AdminCommand, BackupCommand, DkimChange, ImportItem, QuotaChange};
+use mail_api::admin::{
+    AccessChange, AddressCommand, AdminCommand, BackupCommand, ConsoleCommand, DkimChange, ImportItem, QuotaChange,
+};
 use mail_api::password_link::LinkCommand;
 use mail_api::undelete::UndeleteAction;
 
@@ -61,6 +63,7 @@ pub fn rule(command: &AdminCommand) -> Rule<'_> {
         | CatchAll { domain: name, .. }
         | Dkim { domain: name, .. } => allow(&[DomainAdmin], [name]),
         AccountCheck { accounts } | AccountImport { accounts } => import(accounts),
+        Console(command) => allow(console(command), []),
         Address(command) => address(command),
         Undelete { address, removed, action, .. } => match action {
             UndeleteAction::List => allow(ALL, [address]),
@@ -125,6 +128,17 @@ fn address(command: &AddressCommand) -> Rule<'_> {
         }
         Members { address, .. } | Senders { address, .. } => allow(&[DomainAdmin], [address]),
         DomainAlias { .. } => Rule::default(),
+    }
+}
+
+fn console(command: &ConsoleCommand) -> &'static [RoleName] {
+    use ConsoleCommand::*;
+    match command {
+        Overview | Cluster | History(_) => &[ReadOnly],
+        Domains(_) | Accounts(_) | Aliases(_) => ALL,
+        Queue(_) | Queued(_) => &[HelpDesk, ReadOnly],
+        // Each line is then checked as an import.
+        Table(_) => &[DomainAdmin],
     }
 }
 

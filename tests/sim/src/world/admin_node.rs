@@ -8,6 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;
 use mail::acme::Acme;
+use mail::admin::account_lines::Accounts;
 use mail::admin::{Admin, LocalCommand, LocalNode, Services};
 use mail::auth::passkeys::Passkeys;
 use mail::backup::Backup;
@@ -18,7 +19,7 @@ use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
 use mail::mailbox::Mailboxes;
 use mail::reports::Question;
 use mail::settings::{Overrides, Settings};
-use mail_api::admin::{AdminError, AdminReply};
+use mail_api::admin::{AdminError, AdminReply, Attention};
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
 use std::time::Duration;
@@ -146,6 +147,18 @@ struct NoMachine;
 impl LocalNode for NoMachine {
     fn execute<'a>(&'a self, _: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
         Box::pin(std::future::ready(Err(AdminError::Refused(format!("{command:?} needs a real machine")))))
+    }
+
+    fn attention(&self) -> BoxFuture<'_, Vec<Attention>> {
+        Box::pin(std::future::ready(Vec::new()))
+    }
+
+    fn open_alerts(&self) -> Vec<Attention> {
+        Vec::new()
+    }
+
+    fn parse_accounts(&self, _: &[u8]) -> Result<Accounts, String> {
+        Err("files need a real machine".to_owned())
     }
 
     fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {

@@ -6,6 +6,7 @@ mod aliases;
 mod backup;
 mod certificates;
 mod cluster;
+mod console;
 mod credentials;
 mod diagnostics;
 mod domains;
@@ -27,6 +28,7 @@ pub fn all() -> Vec<Route> {
         backup::routes(),
         certificates::routes(),
         cluster::routes(),
+        console::routes(),
         credentials::routes(),
         diagnostics::routes(),
         domains::routes(),

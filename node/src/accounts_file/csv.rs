@@ -2,9 +2,9 @@
 //! which reading removes.
 
 use super::{Accounts, Line, Wrong, fields};
-use crate::admin::ImportItem;
 use crate::table_file::{self, Cells, Row};
 use crate::text_file::Text;
+use mail_api::admin::ImportItem;
 
 /// The header of a file that is written here.
 pub const HEADER: &str = "address,name,hash,aliases,admin,disabled,send_as\n";

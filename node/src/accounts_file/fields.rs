@@ -1,9 +1,9 @@
 //! The fields of an account and their values, for tables and JSON alike.
 
 use super::{Wrong, suspect};
-use crate::admin::ImportItem;
 use crate::table_file::Columns;
 use mail::auth::passwords::foreign;
+use mail_api::admin::ImportItem;
 
 /// `active` is known because skipping it would enable the accounts that PostfixAdmin and mailcow have disabled.
 pub const COLUMNS: Columns = &[

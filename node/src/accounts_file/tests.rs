@@ -157,7 +157,7 @@ fn an_alias_with_a_separator_stays_one_alias() {
     let hash = Some("{CRYPT}bQHLn4P3r3GPc".into());
     let accounts = [ImportItem { address: "a@x.test".into(), hash, aliases: aliases.to_vec(), ..Default::default() }];
     for format in [FileFormat::Csv, FileFormat::Jsonl] {
-        assert_eq!(crate::admin::check_alone(&items(written(&accounts, format))[0]).unwrap().aliases(), aliases);
+        assert_eq!(mail::admin::check_alone(&items(written(&accounts, format))[0]).unwrap().aliases(), aliases);
     }
 }
 

@@ -1,9 +1,10 @@
 //! Accounts as JSON (RFC 8259): objects one after another, or in an array. Errors name fields and never show values.
 
 use super::{Accounts, Line, Wrong, fields};
-use crate::admin::ImportItem;
 use crate::limits::IMPORT_LINE_BYTES_MAX;
 use crate::table_file;
+use mail::limits::console::TABLE_LINES_MAX;
+use mail_api::admin::ImportItem;
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Map, Value, json};
 use std::collections::BTreeSet;
@@ -28,13 +29,18 @@ pub fn parse(text: &str) -> Result<Accounts, String> {
         return Err(syntax(&error, 1));
     }
     let (mut lines, mut skipped) = (Vec::new(), BTreeSet::new());
-    let (mut rest, mut number) = (text, 1);
+    let (mut rest, mut number, mut strays) = (text, 1, 0);
     while let Some(first) = rest.chars().next() {
         let mut length = first.len_utf8();
         if !(first.is_whitespace() || first == ',' || is_array && matches!(first, '[' | ']')) {
             let mut values = Deserializer::from_str(rest).into_iter();
             let Some(value) = values.next() else { break };
             length = if value.is_ok() { values.byte_offset() } else { rest.find('\n').unwrap_or(rest.len()) };
+            // Two bytes make such a value, and its report takes hundreds.
+            strays += usize::from(value.as_ref().is_ok_and(|value: &Value| !value.is_object()));
+            if strays > TABLE_LINES_MAX {
+                return Err(format!("more than {TABLE_LINES_MAX} values are not JSON objects"));
+            }
             let item = match value {
                 _ if length > IMPORT_LINE_BYTES_MAX => Err(Wrong::new("the line is too long")),
                 Ok(Value::Object(object)) => account(&object, &mut skipped),

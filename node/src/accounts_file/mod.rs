@@ -9,42 +9,19 @@ mod suspect;
 #[cfg(test)]
 mod tests;
 
-use super::arguments::FileFormat;
-use crate::admin::ImportItem;
 use crate::table_file::encoding_note;
 use crate::text_file::Text;
+use mail::admin::account_lines::{Accounts, Line, Wrong};
+use mail_api::admin::ImportItem;
 use std::path::Path;
 
-/// What a file holds.
-pub struct Accounts {
-    /// In the order of the file.
-    pub lines: Vec<Line>,
-    /// What was skipped or guessed.
-    pub notes: Vec<String>,
-}
-
-/// A line that holds an account, or should.
-#[derive(Debug, PartialEq)]
-pub struct Line {
-    /// Counted from 1, header and empty lines included.
-    pub number: usize,
-    /// The account, or what is wrong with the line. Says nothing of passwords and hashes.
-    pub item: Result<ImportItem, Wrong>,
-}
-
-/// A line that cannot be read.
-#[derive(Debug, PartialEq)]
-pub struct Wrong {
-    /// The address, if the line gives one.
-    pub address: String,
-    /// Why.
-    pub reason: String,
-}
-
-impl Wrong {
-    fn new(reason: impl Into<String>) -> Wrong {
-        Wrong { address: String::new(), reason: reason.into() }
-    }
+/// The form of a file of accounts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum FileFormat {
+    /// RFC 4180, with a header line
+    Csv,
+    /// One JSON object per line
+    Jsonl,
 }
 
 /// The format to write, by the extension of the file.

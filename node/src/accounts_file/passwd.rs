@@ -1,7 +1,7 @@
 //! Dovecot's passwd-file: `user:password:uid:gid:gecos:home:shell:extra_fields`, where the last six are optional.
 
 use super::{Accounts, Line};
-use crate::admin::ImportItem;
+use mail_api::admin::ImportItem;
 use std::collections::BTreeSet;
 
 /// Whether the first entry is a user and a hash.

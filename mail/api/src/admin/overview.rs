@@ -1,0 +1,187 @@
+//! The state of the cluster as kinds and parameters, so that a client can word it and offer the remedy.
+
+use super::roster::{MoveItem, NodeItem, ShardItem};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// Health, figures, and what needs attention.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Overview {
+    /// The name of the node that answered.
+    pub node: String,
+    /// What the cluster can lose.
+    pub health: Health,
+    /// The most urgent first.
+    pub attention: Vec<Attention>,
+    /// Local domains.
+    pub domains: u64,
+    /// Accounts.
+    pub accounts: u64,
+    /// Aliases.
+    pub aliases: u64,
+    /// Queued messages, held ones included.
+    pub queued: u64,
+    /// Messages in quarantine.
+    pub quarantined: u64,
+}
+
+/// What the cluster can lose right now.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Health {
+    /// In one word.
+    pub state: HealthState,
+    /// How many more nodes can fail, whichever they are, without blocking writes.
+    pub can_lose: u32,
+    /// Members of the cluster.
+    pub nodes: u32,
+    /// The names of the nodes that do not answer.
+    pub unreachable: Vec<String>,
+    /// The names of the nodes whose loss would block writes.
+    pub critical: Vec<String>,
+    /// Groups without a quorum or a leader; 0 is the directory.
+    pub blocked_shards: Vec<u32>,
+    /// In English, as the first line of `mailnode status`.
+    pub text: String,
+}
+
+/// The first of these that applies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum HealthState {
+    /// Some group has lost its majority, and rejects writes.
+    NoQuorum,
+    /// Some group is electing a leader.
+    Electing,
+    /// A node is unreachable or a replica has stopped; mail flows.
+    Degraded,
+    /// Everything runs, but no node can be lost, as with one or two nodes.
+    NoRedundancy,
+    /// Everything runs, and a node can be lost.
+    Healthy,
+}
+
+/// Something that an operator should look at.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Attention {
+    /// What it is about.
+    pub kind: AttentionKind,
+    /// How urgent it is.
+    pub level: AttentionLevel,
+    /// The node or domain concerned, as the kind says; empty for the whole cluster.
+    pub subject: String,
+    /// A figure, as the kind says.
+    pub count: Option<u64>,
+    /// In English: what is wrong, and the command that fixes it.
+    pub detail: String,
+}
+
+/// Ordered by urgency.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum AttentionLevel {
+    /// Mail is rejected or at risk now.
+    Critical,
+    /// It needs a fix soon.
+    Warning,
+    /// It may be intended.
+    Notice,
+}
+
+/// Later releases may add kinds; a client shows the detail of those.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum AttentionKind {
+    /// `count` groups have no quorum.
+    NoQuorum,
+    /// The node `subject` is unreachable.
+    NodeDown,
+    /// `count` replicas have stopped on the node `subject`.
+    ReplicaStopped,
+    /// The node `subject` is drained.
+    Draining,
+    /// The node `subject` is leaving, and still has `count` replicas.
+    Leaving,
+    /// The clock of the node `subject` is off by `count` seconds.
+    Clock,
+    /// `count` nodes run an older release.
+    Upgrade,
+    /// The node `subject` has only `count` bytes free.
+    Disk,
+    /// A certificate of the node `subject`, or one that the cluster orders, is missing, wrong or about to expire.
+    Certificate,
+    /// No backup is set.
+    NoBackup,
+    /// The backup fails, is behind or is paused.
+    Backup,
+    /// Mail has been deferred for long.
+    Queue,
+    /// `count` messages wait because of the relay's settings.
+    Relay,
+    /// `count` messages are in quarantine.
+    Quarantine,
+    /// The node `subject` has found damaged data.
+    Damage,
+    /// DNS records of the domain `subject` are no longer right.
+    Dns,
+    /// `subject` is `HOST on LIST`.
+    BlockList,
+    /// Only the detail says what it is.
+    #[serde(other)]
+    Other,
+}
+
+/// Nodes and shards as they are now.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct ClusterMap {
+    /// What the cluster can lose.
+    pub health: Health,
+    /// What needs attention about quorum, nodes and replicas.
+    pub attention: Vec<Attention>,
+    /// By name.
+    pub nodes: Vec<ClusterNode>,
+    /// The directory first.
+    pub shards: Vec<ShardItem>,
+    /// Replicas that are being added, moved or removed.
+    pub moves: Vec<MoveItem>,
+    /// The format in use. It rises once every node supports a higher one.
+    pub active_format: u32,
+}
+
+/// A node in the [`ClusterMap`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct ClusterNode {
+    /// As in `mailnode node list`.
+    #[serde(flatten)]
+    pub item: NodeItem,
+    /// Groups that count it as a member, even while it is unreachable. Falls to 0 as it leaves.
+    pub member_of: u32,
+    /// Whether another node runs a newer release.
+    pub outdated: bool,
+    /// Unknown when it is unreachable or runs an earlier release.
+    pub disk: Option<DiskSpace>,
+}
+
+/// The file system of a data directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct DiskSpace {
+    /// Available.
+    pub free_bytes: u64,
+    /// Its size.
+    pub total_bytes: u64,
+    /// Whether new mail is rejected for lack of space.
+    pub full: bool,
+}
+
+impl AttentionKind {
+    /// An item of this kind, without a count.
+    pub fn at(self, level: AttentionLevel, subject: &str, detail: impl Into<String>) -> Attention {
+        Attention { kind: self, level, subject: subject.to_owned(), count: None, detail: detail.into() }
+    }
+}
+
+impl Attention {
+    /// The same with a count.
+    pub fn counting(self, count: u64) -> Attention {
+        Attention { count: Some(count), ..self }
+    }
+}

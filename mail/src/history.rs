@@ -1,0 +1,168 @@
+//! One node's figures over time, in three rings of fixed size, and the merging of all nodes' rings into columns.
+
+use crate::metrics::Metrics;
+use mail_api::admin::{DiskSpace, History, HistorySpan};
+use model::UnixMillis;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+const SPANS: [HistorySpan; 3] = [HistorySpan::Hour, HistorySpan::Day, HistorySpan::Month];
+
+/// Steps by their start, in seconds since 1970.
+pub type Ring = BTreeMap<u64, Step>;
+
+/// What a node measured in one step. Stored and sent to peers as JSON, so fields may be added.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Step {
+    received: u64,
+    sent: u64,
+    refused: u64,
+    junk: u64,
+    latency_count: u64,
+    latency_micros: u64,
+    samples: u64,
+    /// The sum over all samples, for the shards that the node led.
+    queued: u64,
+    disk_permille: Option<u64>,
+}
+
+/// The rings of one node.
+#[derive(Default)]
+pub struct Recorder {
+    rings: [Ring; SPANS.len()],
+    /// The counters at the previous sample.
+    counted: Step,
+}
+
+/// Seconds per step, and steps.
+fn shape(span: HistorySpan) -> (u64, u64) {
+    match span {
+        HistorySpan::Hour => (60, 60),
+        HistorySpan::Day => (15 * 60, 96),
+        HistorySpan::Month => (6 * 3600, 120),
+    }
+}
+
+impl Recorder {
+    /// Continues from what [`Self::encode`] returned; `None` when that is damaged.
+    pub fn decode(bytes: &[u8]) -> Option<Recorder> {
+        let (hash, json) = bytes.split_first_chunk::<{ blake3::OUT_LEN }>()?;
+        let rings = serde_json::from_slice(json).ok().filter(|_| blake3::hash(json) == *hash)?;
+        Some(Recorder { rings, counted: Step::default() })
+    }
+
+    /// A checksum, then the rings.
+    pub fn encode(&self) -> Vec<u8> {
+        let json = serde_json::to_vec(&self.rings).unwrap_or_default();
+        [blake3::hash(&json).as_bytes().as_slice(), &json].concat()
+    }
+
+    /// The steps of one span.
+    pub fn ring(&self, span: HistorySpan) -> &Ring {
+        &self.rings[span as usize]
+    }
+
+    /// Adds what has been counted since the previous call.
+    pub fn sample(&mut self, now: UnixMillis, metrics: &Metrics, disk: Option<DiskSpace>) {
+        let (before, current) = (self.counted, Step::measure(metrics, disk));
+        self.counted = current;
+        for (ring, (seconds, steps)) in self.rings.iter_mut().zip(SPANS.map(shape)) {
+            let start = now / 1_000 / seconds * seconds;
+            ring.entry(start).or_default().add(&before, &current);
+            // The farthest goes, not the oldest: a wrong clock may have left steps in the future.
+            if ring.len() as u64 > steps
+                && let Some(farthest) = ring.keys().copied().max_by_key(|other| other.abs_diff(start))
+            {
+                ring.remove(&farthest);
+            }
+        }
+    }
+}
+
+impl Step {
+    fn measure(metrics: &Metrics, disk: Option<DiskSpace>) -> Step {
+        let (accept, queue) = (metrics.accept.view(), &metrics.queue);
+        let free_permille = disk.and_then(|disk| disk.free_bytes.saturating_mul(1_000).checked_div(disk.total_bytes));
+        Step {
+            received: metrics.messages_accepted.get(),
+            sent: metrics.deliveries_outside.get(),
+            refused: metrics.smtp_refusals.get(),
+            junk: metrics.messages_junk.get(),
+            latency_count: accept.counts.iter().sum(),
+            latency_micros: accept.sum.as_micros() as u64,
+            samples: 1,
+            queued: queue.due.get() + queue.active.get() + queue.deferred.get(),
+            disk_permille: free_permille.map(|free| 1_000 - free.min(1_000)),
+        }
+    }
+
+    fn add(&mut self, before: &Step, current: &Step) {
+        self.received += current.received - before.received;
+        self.sent += current.sent - before.sent;
+        self.refused += current.refused - before.refused;
+        self.junk += current.junk - before.junk;
+        self.latency_count += current.latency_count - before.latency_count;
+        self.latency_micros += current.latency_micros.saturating_sub(before.latency_micros);
+        self.samples += current.samples;
+        self.queued += current.queued;
+        self.disk_permille = self.disk_permille.max(current.disk_permille);
+    }
+}
+
+/// The history of the cluster up to `now`, from one ring of each node.
+pub fn merge(span: HistorySpan, now: UnixMillis, rings: &[Ring]) -> History {
+    let (step_seconds, count) = shape(span);
+    let (last, mut history) = (now / 1_000 / step_seconds, History { step_seconds, ..History::default() });
+    for start in (last.saturating_sub(count - 1)..=last).map(|number| number * step_seconds) {
+        let steps = || rings.iter().filter_map(|ring| ring.get(&start));
+        let sum = |field: fn(&Step) -> u64| steps().map(field).reduce(u64::saturating_add);
+        history.times.push(start);
+        history.received.push(sum(|step| step.received));
+        history.sent.push(sum(|step| step.sent));
+        history.refused.push(sum(|step| step.refused));
+        history.junk.push(sum(|step| step.junk));
+        // One divisor for all nodes, so that a shard counts once when its leader stops within the step.
+        let samples = steps().map(|step| step.samples).fold(1, u64::max);
+        history.queued.push(sum(|step| step.queued).map(|queued| queued.div_ceil(samples)));
+        let micros = sum(|step| step.latency_micros).and_then(|all| all.checked_div(sum(|step| step.latency_count)?));
+        history.latency_ms.push(micros.map(|micros| micros as f64 / 1_000.0));
+        history.disk_percent.push(steps().filter_map(|step| step.disk_permille).max().map(|used| used as f64 / 10.0));
+    }
+    history
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MINUTE: u64 = 60_000;
+
+    #[test]
+    fn rings_stay_bounded_and_forget_a_wrong_clock() {
+        let (mut recorder, metrics, end) = (Recorder::default(), Metrics::default(), 31 * 24 * 60);
+        recorder.sample(u64::MAX, &metrics, None);
+        for minute in 0..end {
+            metrics.messages_accepted.increment();
+            recorder.sample(minute * MINUTE, &metrics, None);
+        }
+        for (span, (seconds, steps)) in SPANS.into_iter().zip(SPANS.map(shape)) {
+            assert_eq!(recorder.ring(span).len() as u64, steps);
+            let history = merge(span, end * MINUTE - 1, &[recorder.ring(span).clone()]);
+            assert_eq!(history.received, vec![Some(seconds / 60); steps as usize]);
+        }
+    }
+
+    #[test]
+    fn a_queue_that_changes_its_leader_counts_once() {
+        let ring = |lengths: &[u64]| {
+            let (mut recorder, metrics) = (Recorder::default(), Metrics::default());
+            for length in lengths {
+                metrics.queue.deferred.set(*length);
+                recorder.sample(MINUTE, &metrics, None);
+            }
+            recorder.ring(HistorySpan::Hour).clone()
+        };
+        assert_eq!(merge(HistorySpan::Hour, MINUTE, &[ring(&[8, 8]), ring(&[0, 0, 8, 8])]).queued, [None, Some(8)]);
+    }
+}

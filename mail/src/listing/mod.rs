@@ -1,0 +1,10 @@
+//! In-memory indexes for listing and searching the directory and the queue. Each is built from a local replica when it
+//! is first needed, follows that replica's log, and is dropped when idle. They yield keys; items come from the rows.
+
+pub mod directory;
+mod follower;
+pub mod queue;
+mod text_index;
+
+pub use follower::Follower;
+pub use text_index::{Pattern, TextIndex};
