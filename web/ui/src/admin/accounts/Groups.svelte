@@ -1,0 +1,81 @@
+<!-- Groups, with which folders are shared. -->
+<script lang="ts">
+  import { addressesIn, Excerpt, isAdmin, VERBATIM, without } from "../forms";
+  import {
+    api,
+    Button,
+    Card,
+    common,
+    confirmDanger,
+    FormDialog,
+    Loaded,
+    resource,
+    RowMenu,
+    Table,
+    TextArea,
+    TextField,
+    type Schema,
+  } from "../kit";
+  import { t } from "./text";
+
+  const groups = resource(() => api.get("/groups"));
+  let form = $state<{ name: string; text: string; old?: string[] }>();
+
+  async function save() {
+    const { text, old } = form!;
+    const name = form!.name.trim();
+    if (!old && groups.value?.items.some((group) => group.name === name.toLowerCase()))
+      throw new Error(t("groupExists", { name }));
+    const wanted = addressesIn(text.toLowerCase());
+    const members = without(wanted, old ?? []);
+    if (!old || members.length > 0)
+      await api.post("/groups/{name}/members", { path: { name }, body: { members } });
+    for (const member of without(old ?? [], wanted))
+      await api.delete("/groups/{name}/members/{member}", { path: { name, member } });
+  }
+
+  function menu({ name, members }: Schema["GroupItem"]) {
+    const run = () => api.delete("/groups/{name}", { path: { name } });
+    const removal = {
+      title: t("removeGroup"),
+      text: t("removeGroupText", { name }),
+      submit: t("removeGroup"),
+      run,
+    };
+    return [
+      { label: common("edit"), run: () => (form = { name, text: members.join("\n"), old: members }) },
+      { label: common("remove"), danger: true, run: () => confirmDanger(removal) },
+    ];
+  }
+</script>
+
+<Card title={t("groups")} hint={t("groupsHint")}>
+  {#snippet actions()}
+    {#if isAdmin()}<Button onclick={() => (form = { name: "", text: "" })}>{t("addGroup")}</Button>{/if}
+  {/snippet}
+  <Loaded of={groups}>
+    {#snippet children({ items })}
+      <Table
+        label={t("groups")}
+        columns={[t("name"), t("members"), { label: common("actions"), hidden: true }]}
+        rows={items}
+        key={({ name }) => name}
+        empty={t("noGroups")}
+      >
+        {#snippet row(group)}
+          <td>{group.name}</td>
+          <td><Excerpt items={group.members} /></td>
+          <td
+            >{#if isAdmin()}<RowMenu label="{common('actions')}: {group.name}" items={menu(group)} />{/if}</td
+          >
+        {/snippet}
+      </Table>
+    {/snippet}
+  </Loaded>
+</Card>
+{#if form}
+  <FormDialog title={form.old ? form.name : t("addGroup")} close={() => (form = undefined)} {save}>
+    {#if !form.old}<TextField label={t("name")} bind:value={form.name} required {...VERBATIM} />{/if}
+    <TextArea label={t("memberLines")} bind:value={form.text} rows={6} required {...VERBATIM} />
+  </FormDialog>
+{/if}

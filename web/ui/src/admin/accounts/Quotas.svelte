@@ -1,0 +1,47 @@
+<!-- Every quota that is set. -->
+<script lang="ts">
+  import { isAdmin, QuotaDialog, quotaText } from "../forms";
+  import { api, Button, Card, common, href, Loaded, paged, Pager, Table, type Schema } from "../kit";
+  import { t } from "./text";
+
+  type Quota = Pick<Schema["QuotaItem"], "of" | "bytes" | "messages">;
+  const PAGE_ROWS = 50;
+
+  const list = paged<Quota>(async (cursor = "0") => {
+    const { items } = await api.get("/quotas");
+    if (items.length === 0) return { items: [{ of: "default", bytes: null, messages: null }] };
+    const end = Number(cursor) + PAGE_ROWS;
+    return { items: items.slice(Number(cursor), end), next: end < items.length ? String(end) : null };
+  });
+  let edited = $state.raw<Quota>();
+</script>
+
+<Card title={t("quotas")} hint={t("quotasHint")}>
+  <Loaded of={list}>
+    {#snippet children(rows)}
+      <Table
+        label={t("quotas")}
+        columns={[t("appliesTo"), t("limit"), { label: common("actions"), hidden: true }]}
+        {rows}
+      >
+        {#snippet row(quota)}
+          {@const { of } = quota}
+          <td
+            >{#if of === "default"}{t(of)}{:else}<a
+                href={href(of.includes("@") ? ["accounts", of] : ["domains", of, "options"])}>{of}</a
+              >{/if}</td
+          >
+          <td>{quotaText(quota)}</td>
+          <td
+            >{#if isAdmin()}<Button
+                aria-label="{common('edit')}: {of === 'default' ? t(of) : of}"
+                onclick={() => (edited = quota)}>{common("edit")}</Button
+              >{/if}</td
+          >
+        {/snippet}
+      </Table>
+      <Pager {list} />
+    {/snippet}
+  </Loaded>
+</Card>
+{#if edited}<QuotaDialog quota={edited} close={() => (edited = undefined)} />{/if}

@@ -1,0 +1,48 @@
+// Texts of the import of accounts.
+import { texts } from "../../kit";
+
+export const t = texts({
+  title: ["Import accounts", "Konten importieren"],
+  hint: [
+    "You see what would happen first. Existing accounts are never changed.",
+    "Sie sehen zuerst, was geschehen würde. Bestehende Konten bleiben unverändert.",
+  ],
+  source: ["Table", "Tabelle"],
+  formats: [
+    "CSV, JSON or Dovecot's passwd-file. Each account needs an address and a password or hash; name and aliases are optional.",
+    "CSV, JSON oder Dovecots passwd-Datei. Jedes Konto braucht die Spalten address und password oder hash; name und aliases sind optional.",
+  ],
+  choose: ["Choose a file", "Datei wählen"],
+  paste: [
+    "Or paste rows from a spreadsheet, with their header",
+    "Oder Zeilen samt Kopfzeile aus einer Tabelle einfügen",
+  ],
+  preview: ["Preview", "Vorschau"],
+  result: ["Result", "Ergebnis"],
+  tooLarge: [
+    "The file is larger than 4 MiB. Split it, or use: mailnode account import",
+    "Die Datei ist größer als 4 MiB. Teilen Sie sie auf, oder verwenden Sie: mailnode account import",
+  ],
+  back: ["Change the table", "Tabelle ändern"],
+  run: [
+    { one: "Import 1 account", other: "Import {count} accounts" },
+    { one: "1 Konto importieren", other: "{count} Konten importieren" },
+  ],
+  running: ["Importing. Keep this page open.", "Import läuft. Lassen Sie diese Seite geöffnet."],
+  finished: [
+    { one: "1 account was created.", other: "{count} accounts were created." },
+    { one: "1 Konto wurde erstellt.", other: "{count} Konten wurden erstellt." },
+  ],
+  show: ["Show accounts", "Konten anzeigen"],
+  line: ["Line", "Zeile"],
+  address: ["Address", "Adresse"],
+  aliases: ["Aliases", "Aliasse"],
+  admin: ["Administrator", "Administrator"],
+  disabled: ["Disabled", "Gesperrt"],
+  pending: ["New", "Neu"],
+  created: ["Created", "Erstellt"],
+  exists: ["Exists", "Vorhanden"],
+  invalid: ["Invalid", "Ungültig"],
+  more: ["Show more", "Mehr anzeigen"],
+  empty: ["The table has no accounts.", "Die Tabelle enthält keine Konten."],
+});

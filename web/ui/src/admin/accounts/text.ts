@@ -1,0 +1,60 @@
+// Texts of the lists of accounts, groups and quotas.
+import { texts } from "../kit";
+
+export const t = texts({
+  title: ["Accounts", "Konten"],
+  groups: ["Groups", "Gruppen"],
+  quotas: ["Quotas", "Kontingente"],
+  removed: ["Removed", "Entfernt"],
+  add: ["Add account", "Konto hinzufügen"],
+  import: ["Import", "Importieren"],
+  search: ["Search addresses and names", "Adressen und Namen durchsuchen"],
+  withRole: ["Only with a role", "Nur mit Rolle"],
+  total: [
+    { one: "1 account", other: "{count} accounts" },
+    { one: "1 Konto", other: "{count} Konten" },
+  ],
+  empty: ["No accounts yet.", "Noch keine Konten."],
+  noMatch: ["No account matches.", "Kein Konto passt."],
+  address: ["Address", "Adresse"],
+  name: ["Name", "Name"],
+  role: ["Role", "Rolle"],
+  created: ["Created", "Erstellt"],
+  disabled: ["Disabled", "Gesperrt"],
+  shared: ["Shared", "Gemeinsam"],
+  firstLogin: ["First login", "Erste Anmeldung"],
+  byLink: ["A link with which the owner chooses a password", "Link, über den ein Passwort gewählt wird"],
+  byGenerated: ["A generated password", "Erzeugtes Passwort"],
+  byTyped: ["A password that I type", "Selbst eingegebenes Passwort"],
+  password: ["Password", "Passwort"],
+  passwordOf: ["The password of {address}:", "Das Passwort von {address}:"],
+  linkOf: [
+    "Give this link to the owner of {address}. It works once, until {time}.",
+    "Geben Sie diesen Link der Person, der {address} gehört. Er gilt einmal, bis {time}.",
+  ],
+  halfDone: [
+    "The account was created, but a later step failed: {reason}",
+    "Das Konto wurde erstellt, aber ein weiterer Schritt schlug fehl: {reason}",
+  ],
+  groupsHint: [
+    "Folders can be shared with a group, as $name. To distribute mail, use a list.",
+    "Ordner lassen sich für eine Gruppe freigeben, als $name. Zum Verteilen von E-Mails dienen Listen.",
+  ],
+  addGroup: ["Add group", "Gruppe hinzufügen"],
+  noGroups: ["No groups yet.", "Noch keine Gruppen."],
+  groupExists: ["The group {name} exists already.", "Die Gruppe {name} gibt es bereits."],
+  members: ["Members", "Mitglieder"],
+  memberLines: ["Members, one account on each line", "Mitglieder, ein Konto pro Zeile"],
+  removeGroup: ["Remove group", "Gruppe entfernen"],
+  removeGroupText: [
+    "The members of {name} lose access to the folders that are shared with this group.",
+    "Die Mitglieder von {name} verlieren den Zugriff auf die für diese Gruppe freigegebenen Ordner.",
+  ],
+  quotasHint: [
+    "The most specific quota applies. To add one, open the account or the options of the domain.",
+    "Es gilt das genaueste Kontingent. Weitere legen Sie beim Konto oder in den Optionen der Domain an.",
+  ],
+  appliesTo: ["Applies to", "Gilt für"],
+  limit: ["Limit for each account", "Grenze pro Konto"],
+  default: ["Default", "Standard"],
+});

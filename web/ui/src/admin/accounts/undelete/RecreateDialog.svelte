@@ -1,0 +1,44 @@
+<!-- Restores a removed account. A new owner of the address gets the old mail only after a confirmation. -->
+<script lang="ts">
+  import { untrack } from "svelte";
+  import { SecretForm, VERBATIM } from "../../forms";
+  import { api, Checkbox, TextField, type Schema } from "../../kit";
+  import { restore } from "./pages";
+  import { t } from "./text";
+
+  let { account, close }: { account: Schema["RetainedAccount"]; close: () => void } = $props();
+  const { address, id: removed } = untrack(() => account);
+  let typed = $state(address);
+  let taken = $state<{ address: string; merges: boolean }>();
+  /** A second attempt continues with this account. */
+  let created: { address: string; password?: string | null } | undefined;
+
+  async function create() {
+    const into = typed.trim();
+    if (created?.address !== into && !(taken?.address === into && taken.merges)) {
+      if ((await api.get("/accounts/{address}/owners", { path: { address: into } })).exists) {
+        taken = { address: into, merges: false };
+        throw new Error(t("taken", { address: into }));
+      }
+      const reply = await api.post("/accounts/{address}/recreate", {
+        path: { address },
+        body: { removed, address: into },
+      });
+      created = { address: into, password: reply?.password };
+    }
+    await restore(address, { removed, into });
+    return created?.address === into && created.password;
+  }
+</script>
+
+<SecretForm
+  title={t("restoreAccount", { address })}
+  submit={t("restore")}
+  usage={t("passwordOf", { address: typed })}
+  {create}
+  {close}
+>
+  <p>{t("restoreHint")}</p>
+  <TextField label={t("restoreAs")} bind:value={typed} required {...VERBATIM} />
+  {#if taken?.address === typed.trim()}<Checkbox label={t("merge")} bind:checked={taken.merges} />{/if}
+</SecretForm>

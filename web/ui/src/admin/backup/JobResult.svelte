@@ -1,0 +1,27 @@
+<!-- The progress or the result of a job. -->
+<script lang="ts">
+  import { fileSize, Notice, type Schema } from "../kit";
+  import { t } from "./text";
+
+  let { job, isPreview = false }: { job: Schema["BackupJob"]; isPreview?: boolean } = $props();
+  const { running, saved, verified, pruned, restored } = $derived(job);
+  const problems = $derived((verified ?? restored)?.problems ?? []);
+</script>
+
+<Notice tone={problems.length > 0 || saved?.unreadable ? "bad" : running || isPreview ? "info" : "good"}>
+  {#if running}
+    {t("running", { size: fileSize(job.bytes) })}
+  {:else if saved}
+    {saved.unreadable ? t("unreadable", { count: saved.unreadable }) : t("saved")}
+  {:else if verified && problems.length > 0}
+    {t(verified.newest_is_sound ? "oldDamaged" : "damaged")}
+  {:else if verified}
+    {t("sound", { count: verified.bodies, size: fileSize(verified.bytes) })}
+  {:else if pruned}
+    {t("pruned", { size: fileSize(pruned.bytes) })}
+  {:else if restored}
+    {@const { messages, folders, objects } = restored}
+    {isPreview ? t("wouldRestore", { count: messages }) : t("restored", { messages, folders, objects })}
+  {/if}
+  {#each [...problems, ...(restored?.notes ?? [])] as line, index (index)}<p class="small">{line}</p>{/each}
+</Notice>

@@ -1,0 +1,85 @@
+<!-- Catch-all, domain alias, quota and removal of a domain. -->
+<script lang="ts">
+  import {
+    AccountField,
+    isAdmin,
+    managesDomains,
+    Property,
+    QuotaDialog,
+    quotaText,
+    showWarnings,
+    VERBATIM,
+  } from "../forms";
+  import { api, Card, common, confirmDanger, FormDialog, go, resource, TextField, type Schema } from "../kit";
+  import { t } from "./text";
+
+  let { item }: { item: Schema["DomainItem"] } = $props();
+  const domain = $derived(item.name);
+  const quota = resource(() => api.get("/quotas/{of}", { path: { of: domain } }));
+  let open = $state<"catch-all" | "alias-of" | "quota">();
+  let text = $state("");
+  const close = () => (open = undefined);
+
+  function edit(what: typeof open, value?: string | null) {
+    open = what;
+    text = value ?? "";
+  }
+
+  async function save(what: "catch-all" | "alias-of") {
+    const [url, path, target] = [`/domains/{domain}/${what}` as const, { domain }, text.trim()];
+    showWarnings(await (target ? api.put(url, { path, body: { target } }) : api.delete(url, { path })));
+  }
+
+  async function remove() {
+    const path = { domain };
+    const run = () => api.delete("/domains/{domain}", { path });
+    if (
+      await confirmDanger({
+        title: t("remove"),
+        text: t("removeText", path),
+        submit: t("remove"),
+        typed: domain,
+        run,
+      })
+    )
+      go(["domains"]);
+  }
+</script>
+
+<Card>
+  <Property
+    label={t("catchAll")}
+    hint={t("catchAllHint")}
+    run={managesDomains() && (() => edit("catch-all", item.catch_all))}>{item.catch_all ?? t("off")}</Property
+  >
+  <Property
+    label={t("aliasOf")}
+    hint={t("aliasHint")}
+    run={isAdmin() && (() => edit("alias-of", item.alias_of))}>{item.alias_of ?? t("off")}</Property
+  >
+  <Property label={t("quota")} hint={t("quotaHint")} run={isAdmin() && (() => edit("quota"))}
+    >{quota.value ? quotaText(quota.value) : quota.error?.message}</Property
+  >
+</Card>
+{#if isAdmin()}
+  <Card
+    ><Property
+      label={t("remove")}
+      hint={t("removeHint")}
+      verb={common("remove")}
+      run={item.accounts === 0 && remove}
+      danger
+    /></Card
+  >
+{/if}
+{#if open === "catch-all"}
+  <FormDialog title={t("catchAll")} {close} save={() => save("catch-all")}>
+    <AccountField label={t("deliverTo")} bind:value={text} hint={t("emptyIsOff")} />
+  </FormDialog>
+{:else if open === "alias-of"}
+  <FormDialog title={t("aliasOf")} {close} save={() => save("alias-of")}>
+    <TextField label={t("domain")} bind:value={text} hint={t("emptyIsOff")} {...VERBATIM} />
+  </FormDialog>
+{:else if open === "quota" && quota.value}
+  <QuotaDialog quota={quota.value} {close} />
+{/if}
