@@ -6,6 +6,7 @@
   import Group from "./Group.svelte";
   import Loading from "./Loading.svelte";
   import MailPrograms from "./MailPrograms.svelte";
+  import OpeningList from "./OpeningList.svelte";
   import { loadOwner, owner } from "./owner.svelte";
   import Passkeys from "./Passkeys.svelte";
   import PasswordDialog from "./PasswordDialog.svelte";
@@ -29,6 +30,7 @@
         <SecondFactor isOn={account.secondFactor} />
       </Rows>
     </Group>
+    <OpeningList />
     {#if account.passkeys}<Passkeys passkeys={account.passkeys} />{/if}
     <AppPasswords passwords={account.appPasswords} />
     <MailPrograms name={account.name} hasSecondFactor={account.secondFactor} />

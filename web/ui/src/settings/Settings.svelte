@@ -15,6 +15,7 @@
   import Folders from "./Folders.svelte";
   import General from "./General.svelte";
   import Identities from "./Identities.svelte";
+  import { noticeOpening } from "./openings";
   import Security from "./Security.svelte";
   import Vacation from "./Vacation.svelte";
 
@@ -35,6 +36,7 @@
   const shown = $derived(section in sections ? (section as keyof typeof sections) : "general");
   const Shown = $derived(sections[shown].view);
   let nav: HTMLElement;
+  void noticeOpening();
 
   // On a phone the sections are a row that scrolls.
   $effect(() => {

@@ -15,6 +15,8 @@ export interface Preferences {
   plainText: boolean;
   /** Senders whose remote images are always shown. */
   imagesFrom: string[];
+  /** The id of the latest access by an administrator that the user has seen. */
+  seenOpening?: string;
 }
 
 const DEFAULTS: Preferences = {
