@@ -336,7 +336,7 @@ fn so_have_the_directory_commands_of_format_14() {
 #[test]
 fn so_have_roles_and_audit_records_of_format_15() {
     let log = [crate::audit::add_domain("y", crate::audit::record(1))].into_iter().chain(directory_log(15));
-    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "GOLD");
+    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "c7eab474f2eaf9fb");
 }
 
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {
