@@ -32,6 +32,11 @@ export class Cluster {
     await this.#whole();
   }
 
+  /** Starts a further node with the flags of a join command. */
+  async join(index, ...flags) {
+    await this.#spawn(index, ...flags);
+  }
+
   /** Runs a command for a node; returns what it prints. */
   async run(index, ...command) {
     const { error, stdout } = await this.#command(index, command);
@@ -116,7 +121,7 @@ export class Cluster {
 }
 
 /** Delivers a message by SMTP. */
-export async function deliver(port, { from, to, subject, text }) {
+export async function deliver(port, { from, to, subject, text, headers = "" }) {
   const socket = connect({ port, host: "127.0.0.1" });
   const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
   const answer = async (code) => {
@@ -127,7 +132,7 @@ export async function deliver(port, { from, to, subject, text }) {
     }
   };
   await answer("220");
-  const message = `From: <${from}>\r\nTo: <${to}>\r\nSubject: ${subject}\r\n\r\n${text}\r\n.`;
+  const message = `${headers}From: <${from}>\r\nTo: <${to}>\r\nSubject: ${subject}\r\n\r\n${text}\r\n.`;
   const dialogue = [
     ["EHLO client.example.net", "250"],
     [`MAIL FROM:<${from}>`, "250"],

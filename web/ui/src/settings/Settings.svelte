@@ -11,6 +11,7 @@
   import Filters from "../filters/Filters.svelte";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
+  import ConsoleLink from "./ConsoleLink.svelte";
   import DeletedMail from "./DeletedMail.svelte";
   import Folders from "./Folders.svelte";
   import General from "./General.svelte";
@@ -48,6 +49,7 @@
   <header>
     <IconButton label={t("ui.back")} onclick={close}><ArrowLeft size={18} /></IconButton>
     <h1>{t("settings.title")}</h1>
+    <ConsoleLink />
   </header>
   <nav bind:this={nav} aria-label={t("settings.title")}>
     {#each Object.entries(sections) as [name, { icon: Icon, label }] (name)}

@@ -5,7 +5,7 @@ export const t = texts({
   overview: ["Overview", "Übersicht"],
   cluster: ["Cluster", "Cluster"],
   accounts: ["Accounts", "Konten"],
-  aliases: ["Aliases and groups", "Aliasse und Gruppen"],
+  aliases: ["Aliases and lists", "Aliasse und Listen"],
   domains: ["Domains", "Domains"],
   trace: ["Trace", "Nachverfolgung"],
   queue: ["Queue", "Warteschlange"],

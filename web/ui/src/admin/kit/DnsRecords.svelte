@@ -24,6 +24,11 @@
         {/if}
       </div>
       <Code text={value} label={t("copyValue", { kind, name })} />
+      {#if check && check.result !== "ok"}
+        {#each check.found ?? [] as found, index (index)}
+          <p class="small"><strong>{t("found")}</strong> <span class="mono">{found}</span></p>
+        {/each}
+      {/if}
       {#if check?.remark}<p class="small"><Prose text={check.remark} /></p>{/if}
       {#if comment}<p class="muted small"><Prose text={comment} /></p>{/if}
     </li>

@@ -7,10 +7,8 @@
     label: string;
     value?: string;
     search: (text: string) => void;
-    /** For costly searches. */
-    onlyOnEnter?: boolean;
   }
-  let { label, value = "", search, onlyOnEnter = false }: Props = $props();
+  let { label, value = "", search }: Props = $props();
   const PAUSE_MS = 250;
   let text = $state("");
   let timer: ReturnType<typeof setTimeout>;
@@ -36,7 +34,7 @@
     spellcheck="false"
     enterkeyhint="search"
     bind:value={text}
-    oninput={() => onlyOnEnter || searchIn(PAUSE_MS)}
+    oninput={() => searchIn(PAUSE_MS)}
     onkeydown={(event) => event.key === "Enter" && searchIn(0)}
   />
 </label>

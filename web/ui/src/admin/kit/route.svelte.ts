@@ -31,7 +31,7 @@ export const route = {
 
 export function href(parts: string[], query: Query = {}): string {
   const given = Object.entries(query).filter((entry): entry is [string, string] => Boolean(entry[1]));
-  const search = given.length > 0 ? `?${new URLSearchParams(given)}` : "";
+  const search = given.map((pair, at) => (at ? "&" : "?") + pair.map(encodeURIComponent).join("=")).join("");
   return `#/${parts.map(encodeURIComponent).join("/")}${search}`.replaceAll("%40", "@");
 }
 

@@ -56,6 +56,7 @@ export const t = texts({
   ],
   copyName: ["Copy the name {name}", "Den Namen {name} kopieren"],
   copyValue: ["Copy the {kind} value of {name}", "Den {kind}-Wert von {name} kopieren"],
+  found: ["Found:", "Gefunden:"],
   ok: ["OK", "In Ordnung"],
   missing: ["Missing", "Fehlt"],
   wrong: ["Wrong", "Falsch"],

@@ -7,6 +7,8 @@ const CHANGE_PAUSES_MS = [200, 500, 1000, 2000, 3000, 5000, 5000];
 const READ_PAUSES_MS = [200, 500, 1000, 2000];
 /** A machine that loses power resets no connection. */
 const TIMEOUT_MS = { read: 30_000, change: 120_000 };
+/** The end of an error that points users of the command line to a listing. */
+const COMMAND_HINT = /[,;] see: mailnode .*$/;
 
 export class ApiError extends Error {
   /** `status` is 0 without a response. `kind` is the last part of the problem's type. */
@@ -92,7 +94,7 @@ async function once(url: string, init: RequestInit, timeoutMs: number): Promise<
     return new ApiError(
       status,
       problem?.type?.split(":").at(-1) ?? "",
-      problem?.detail ?? t("status", { status }),
+      problem?.detail?.replace(COMMAND_HINT, "") ?? t("status", { status }),
     );
   } catch {
     init.signal?.throwIfAborted();

@@ -1,0 +1,108 @@
+// How uPlot draws a chart, in the colours of the present theme.
+import uPlot from "uplot";
+import { locale } from "../../text";
+
+export const HEIGHT = 160;
+const DAY_SECONDS = 86_400;
+const WHOLE_STEPS = Array.from({ length: 12 }, (_, power) =>
+  [1, 2, 5].map((step) => step * 10 ** power),
+).flat();
+
+export interface Series {
+  label: string;
+  /** The name of a CSS variable. */
+  color: string;
+  values: (number | null)[];
+  /** Shown in the legend while the pointer is elsewhere. */
+  summary?: number | null;
+}
+
+export interface Look {
+  colors: string[];
+  /** Stacked bars, one for each day in UTC, instead of lines. */
+  daily: boolean;
+  max?: number;
+  unit: string;
+  onPoint: (index: number | null) => void;
+}
+
+export const total = (values: (number | null)[]) =>
+  values.reduce((sum: number, value) => sum + (value ?? 0), 0);
+
+/** Bars are stacked by drawing each in front of the one before: the last series is at the bottom. */
+export function columns(times: number[], series: Series[], daily: boolean): uPlot.AlignedData {
+  const stacked = (from: number) =>
+    times.map((_, at) => total(series.slice(from).map(({ values }) => values[at])));
+  return [times, ...series.map(({ values }, index) => (daily ? stacked(index) : values))];
+}
+
+/** Values between gaps have no line, so they get a point. */
+function isolatedPoints(plot: uPlot, series: number): number[] {
+  const values = Array.from(plot.data[series]);
+  return [...values.keys()].filter(
+    (at) => values[at] != null && values[at - 1] == null && values[at + 1] == null,
+  );
+}
+
+export function options(box: HTMLElement, { colors, daily, max, unit, onPoint }: Look): uPlot.Options {
+  const style = getComputedStyle(box);
+  const token = (name: string) => style.getPropertyValue(name);
+  const language = locale();
+  const axis = { stroke: token("--ink-2"), font: `12px ${token("--font")}`, ticks: { show: false } };
+  const margin = daily ? DAY_SECONDS / 2 : 0;
+  const tick = (time: number, step: number) =>
+    new Date(time * 1000).toLocaleString(
+      language,
+      step < DAY_SECONDS
+        ? { timeStyle: "short" }
+        : { day: "numeric", month: "short", timeZone: daily ? "UTC" : undefined },
+    );
+  return {
+    width: box.clientWidth,
+    height: HEIGHT,
+    padding: [8, 20, 0, 0],
+    ...(daily && { tzDate: (time) => uPlot.tzDate(new Date(time * 1000), "Etc/UTC") }),
+    legend: { show: false },
+    cursor: { y: false, drag: { x: false }, ...(daily && { points: { show: false } }) },
+    hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx ?? null)] },
+    scales: {
+      x: { range: (_, first, last) => [first - margin, last + margin] },
+      y: { range: (_, _least, most) => [0, max ?? Math.max(4, most * 1.15)] },
+    },
+    axes: [
+      {
+        ...axis,
+        size: 24,
+        space: 70,
+        grid: { show: false },
+        values: (_, times, _axis, _space, step) => times.map((time) => tick(time, step)),
+      },
+      {
+        ...axis,
+        size: unit ? 58 : 46,
+        incrs: WHOLE_STEPS,
+        grid: { stroke: token("--line"), width: 1 },
+        values: (_, values) =>
+          values.map((value) => value.toLocaleString(language, { notation: "compact" }) + unit),
+      },
+    ],
+    series: [
+      {},
+      ...colors.map(token).map((color) =>
+        daily
+          ? {
+              fill: color,
+              width: 0,
+              paths: uPlot.paths.bars!({ size: [0.75, 28] }),
+              points: { show: false },
+            }
+          : {
+              stroke: color,
+              fill: `${color}14`,
+              width: 2,
+              points: { show: false, fill: color, filter: isolatedPoints },
+            },
+      ),
+    ],
+  };
+}

@@ -1,0 +1,65 @@
+<!-- Starts a scrub on all nodes, and shows its progress and findings. -->
+<script lang="ts">
+  import {
+    act,
+    api,
+    Badge,
+    Button,
+    Card,
+    fileSize,
+    hasRole,
+    Loaded,
+    number,
+    Progress,
+    Prose,
+    resource,
+    Table,
+  } from "../kit";
+  import { t } from "./text";
+
+  const scrubs = resource(() => api.get("/verification"), { everyMs: 5000 });
+  const isRunning = $derived(scrubs.value?.items.some(({ running }) => running));
+  const figures = $derived([t("messages"), t("read"), t("repaired")].map((label) => ({ label, end: true })));
+</script>
+
+<Card title={t("verifyTitle")} hint={t("verifyHint")}>
+  {#snippet actions()}
+    {#if hasRole("admin")}<Button disabled={isRunning} onclick={() => act(() => api.post("/verification"))}
+        >{t("verify")}</Button
+      >{/if}
+  {/snippet}
+  <Loaded of={scrubs}>
+    {#snippet children({ items })}
+      {#if items.some(({ groups, running }) => groups || running)}
+        <Table label={t("verifyTitle")} columns={[t("node"), t("state"), ...figures]} rows={items}>
+          {#snippet row(item)}
+            {@const scrub = item as Required<typeof item>}
+            {@const damage = [
+              ...scrub.problems,
+              ...scrub.damaged_messages.map(({ description }) => description),
+            ]}
+            <td>{scrub.node}</td>
+            <td>
+              {#if scrub.running}<Progress
+                  label={t("verifying", { name: scrub.node })}
+                  value={scrub.groups_done}
+                  max={scrub.groups}
+                />
+              {:else if damage.length + scrub.damaged_bodies > 0}<Badge tone="bad">{t("damaged")}</Badge>
+              {:else if scrub.unchecked.length > 0 || scrub.groups_done < scrub.groups}<Badge tone="warning"
+                  >{t("incomplete")}</Badge
+                >
+              {:else if scrub.groups > 0}<Badge tone="good">{t("intact")}</Badge>{:else}–{/if}
+              {#each [...damage, ...scrub.unchecked] as text, index (index)}<p class="small">
+                  <Prose {text} />
+                </p>{/each}
+            </td>
+            <td>{number(scrub.messages)}</td>
+            <td>{fileSize(scrub.bytes)}</td>
+            <td>{number(scrub.repaired_bodies + scrub.replaced_replicas.length)}</td>
+          {/snippet}
+        </Table>
+      {/if}
+    {/snippet}
+  </Loaded>
+</Card>

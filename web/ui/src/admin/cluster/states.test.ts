@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { nextUpgradeStep, type Cluster, type Node } from "./states";
+
+function next(changes: Partial<Node>[], critical: string[] = []) {
+  const old = { version: "1.0", format: 1, reachable: true, standing: "active", leads: 11 };
+  const nodes = changes.map((change, index) => ({ ...old, name: `n${index + 1}`, ...change }));
+  const found = nextUpgradeStep({ nodes, shards: [], health: { critical } } as unknown as Cluster, "1.0-1");
+  return found && `${found.step} ${found.node.name}`;
+}
+const drained = { standing: "draining", leads: 0 } as const;
+const upgraded = { version: "1.1" };
+
+test("an upgrade finishes one node before it begins the next", () => {
+  expect(next([{}, {}, {}])).toBe("drain n1");
+  expect(next([{ ...drained, leads: 2 }, {}, {}])).toBe("drain n1");
+  expect(next([drained, {}, {}])).toBe("install n1");
+  expect(next([{ ...drained, ...upgraded }, {}, {}])).toBe("undrain n1");
+  expect(next([upgraded, {}, {}])).toBe("drain n2");
+  expect(next([upgraded, upgraded, upgraded])).toBe(null);
+});
+
+test("an upgrade restarts no node that the cluster needs, unless it always needs it", () => {
+  expect(next([drained, { reachable: false }, {}])).toBe("wait n1");
+  expect(next([drained, {}, {}], ["n1"])).toBe("wait n1");
+  expect(next([drained, {}], ["n1", "n2"])).toBe("install n1");
+  expect(next([{}], ["n1"])).toBe("install n1");
+});

@@ -1,0 +1,69 @@
+// The states in which nodes and replicas are drawn, and the next step of a rolling upgrade.
+import type { Schema } from "../kit";
+
+export type Cluster = Schema["ClusterMap"];
+export type Node = Schema["ClusterNode"];
+type Shard = Schema["ShardItem"];
+
+/** A busy replica is always a few entries behind its leader. */
+const LAG_NORMAL_MAX = 20;
+export const NODE_TONES = {
+  active: "good",
+  down: "bad",
+  draining: "warning",
+  drained: "info",
+  leaving: "warning",
+} as const;
+export const REPLICA_COLORS = {
+  leader: "var(--accent-ink)",
+  follower: "color-mix(in srgb, var(--accent-ink) 30%, var(--surface))",
+  lagging: "var(--warning)",
+  learner: "var(--line-strong)",
+  down: "var(--danger)",
+  stopped: "var(--danger)",
+  absent: "var(--hover)",
+};
+export type ReplicaState = keyof typeof REPLICA_COLORS;
+
+export function nodeState({ reachable, standing, leads }: Node): keyof typeof NODE_TONES {
+  if (!reachable) return "down";
+  return standing === "draining" && leads === 0 ? "drained" : standing;
+}
+
+export function replicaState({ replicas, leader }: Shard, name: string): ReplicaState {
+  const replica = replicas.find(({ node }) => node === name);
+  if (!replica) return "absent";
+  if (!replica.reachable) return "down";
+  if (replica.stopped) return "stopped";
+  if (leader === name) return "leader";
+  if ((replica.lag ?? 0) > LAG_NORMAL_MAX) return "lagging";
+  return replica.voter ? "follower" : "learner";
+}
+
+/** How many more voters the group can lose; negative without a quorum. */
+export function margin({ replicas }: Shard): number {
+  const voters = replicas.filter(({ voter }) => voter);
+  return (
+    voters.filter(({ reachable, stopped }) => reachable && !stopped).length -
+    Math.floor(voters.length / 2) -
+    1
+  );
+}
+
+export const UPGRADE_STEPS = ["wait", "drain", "install", "undrain"] as const;
+export const releaseOf = ({ version, format }: Node) => `${version}-${format}`;
+
+/** `from` is the `releaseOf` the nodes before the upgrade. Returns `null` when it is complete. */
+export function nextUpgradeStep({ nodes, shards, health }: Cluster, from: string) {
+  const isOld = (node: Node) => node.outdated || releaseOf(node) === from;
+  const node = nodes.find(({ standing }) => standing === "draining") ?? nodes.find(isOld);
+  if (!node) return null;
+  const at = (step: (typeof UPGRADE_STEPS)[number]) => ({ node, step });
+  if (!node.reachable || (nodes.length === 1 && isOld(node))) return at("install");
+  if (!isOld(node)) return at("undrain");
+  const isBehind = (other: Node) =>
+    !other.reachable || shards.some((shard) => replicaState(shard, other.name) === "lagging");
+  const isNeeded = nodes.length > 2 && health.critical.includes(node.name);
+  if (isNeeded || health.state === "no-quorum" || nodes.some(isBehind)) return at("wait");
+  return at(nodeState(node) === "drained" ? "install" : "drain");
+}

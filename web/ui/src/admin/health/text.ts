@@ -1,0 +1,99 @@
+import { texts } from "../kit";
+
+export const t = texts({
+  healthy: [
+    {
+      one: "All {nodes} nodes are up, and any one of them can fail.",
+      other: "All {nodes} nodes are up, and any {count} of them can fail.",
+    },
+    {
+      one: "Alle {nodes} Knoten laufen, und ein beliebiger darf ausfallen.",
+      other: "Alle {nodes} Knoten laufen, und {count} beliebige dürfen ausfallen.",
+    },
+  ],
+  single: ["Mail is running on a single node.", "Der Mailbetrieb läuft auf einem einzigen Knoten."],
+  singleHint: [
+    "If its disk is lost, so is all mail since the last backup. With three nodes, any one can fail.",
+    "Mit seiner Festplatte gingen alle E-Mails seit der letzten Sicherung verloren. Von drei Knoten darf einer ausfallen.",
+  ],
+  "no-redundancy": [
+    "All {nodes} nodes are up, but a failure could stop mail.",
+    "Alle {nodes} Knoten laufen, aber ein Ausfall kann den Betrieb anhalten.",
+  ],
+  degraded: ["Mail is running with reduced redundancy.", "Der Mailbetrieb läuft mit verringerter Redundanz."],
+  critical: [
+    "Losing {names} now would block writes.",
+    "Ein Ausfall von {names} würde jetzt das Schreiben blockieren.",
+  ],
+  electing: ["Some shards are electing a leader.", "Einige Shards wählen einen Leader."],
+  electingHint: [
+    "Their writes wait. This normally takes a few seconds.",
+    "Ihre Schreibzugriffe warten. Das dauert meist wenige Sekunden.",
+  ],
+  "no-quorum": [
+    "The quorum is lost, and writes are blocked.",
+    "Das Quorum ist verloren, das Schreiben ist blockiert.",
+  ],
+  noQuorumHint: [
+    "Senders will retry later. Stored mail stays readable by IMAP on the nodes that have it.",
+    "Absender versuchen es später erneut. Gespeicherte E-Mails bleiben per IMAP auf den Knoten lesbar, die sie haben.",
+  ],
+  outdated: [
+    "The present state of the cluster is unknown.",
+    "Der aktuelle Zustand des Clusters ist unbekannt.",
+  ],
+  attention: ["Needs attention", "Zu erledigen"],
+});
+
+export const level = texts({
+  critical: ["Critical", "Kritisch"],
+  warning: ["Warning", "Warnung"],
+  notice: ["Notice", "Hinweis"],
+});
+
+export const problem = texts({
+  "no-quorum": [
+    { one: "One group has no quorum", other: "{count} groups have no quorum" },
+    { one: "Eine Gruppe hat kein Quorum", other: "{count} Gruppen haben kein Quorum" },
+  ],
+  "node-down": ["{subject} is unreachable", "{subject} ist nicht erreichbar"],
+  "replica-stopped": ["Replicas have stopped on {subject}", "Auf {subject} wurden Replikate angehalten"],
+  draining: ["{subject} is drained", "{subject} ist entlastet"],
+  leaving: ["{subject} is leaving the cluster", "{subject} verlässt den Cluster"],
+  clock: [
+    "The clock of {subject} is off by {count} seconds",
+    "Die Uhr von {subject} weicht um {count} Sekunden ab",
+  ],
+  upgrade: [
+    { one: "One node runs an older release", other: "{count} nodes run an older release" },
+    { one: "Ein Knoten hat eine ältere Version", other: "{count} Knoten haben eine ältere Version" },
+  ],
+  disk: ["{subject} has only {size} free", "{subject} hat nur noch {size} frei"],
+  certificate: ["A certificate needs attention", "Ein Zertifikat muss geprüft werden"],
+  "no-backup": ["There is no backup", "Es gibt keine Sicherung"],
+  backup: ["The backup is not up to date", "Die Sicherung ist nicht aktuell"],
+  queue: ["Mail has been deferred for a long time", "E-Mails warten schon lange auf Zustellung"],
+  relay: ["Mail is waiting because of the relay’s settings", "E-Mails warten wegen der Relay-Einstellungen"],
+  quarantine: [
+    { one: "One message is in quarantine", other: "{count} messages are in quarantine" },
+    { one: "Eine Nachricht ist in Quarantäne", other: "{count} Nachrichten sind in Quarantäne" },
+  ],
+  damage: ["{subject} has found damaged data", "{subject} hat beschädigte Daten gefunden"],
+  dns: ["DNS records of {subject} are wrong", "DNS-Einträge von {subject} sind falsch"],
+  "block-list": ["A node is on a block list", "Ein Knoten steht auf einer Sperrliste"],
+  other: ["Reported by the node", "Meldung des Knotens"],
+});
+
+export const remedy = texts({
+  cluster: ["Open the cluster", "Cluster öffnen"],
+  quorum: ["Restore the quorum", "Quorum wiederherstellen"],
+  upgrade: ["Continue the upgrade", "Upgrade fortsetzen"],
+  certificates: ["Open certificates", "Zertifikate öffnen"],
+  newBackup: ["Set up a backup", "Sicherung einrichten"],
+  backup: ["Open the backup", "Sicherung öffnen"],
+  queue: ["Open the queue", "Warteschlange öffnen"],
+  relay: ["Edit the relay", "Relay bearbeiten"],
+  quarantine: ["Review", "Durchsehen"],
+  dns: ["Show the records", "Einträge anzeigen"],
+  undrain: ["Undrain", "Wieder einsetzen"],
+});
