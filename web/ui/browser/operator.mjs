@@ -48,7 +48,10 @@ export async function operator(test, world, name, options = {}) {
     /** As `inspect`, for states that the gate has no time for. */
     look: (name) => IS_FULL && inspect(page, name),
     save: (fields) => submit(fields).then(closed),
-    refusal: () => dialog.getByRole("alert").innerText(),
+    async refusal() {
+      await dialog.getByRole("alert").waitFor();
+      return dialog.getByRole("alert").innerText();
+    },
     async choose(menu, name) {
       await press(menu);
       await page.getByRole("menuitem", { name, exact: true }).click();

@@ -49,7 +49,7 @@ export function nodeProxy(target: string): Record<string, ProxyOptions> {
       proxy.on("proxyReq", (request) => {
         const cookie = request.getHeader("cookie");
         if (typeof cookie === "string") {
-          request.setHeader("cookie", cookie.replace(/\bdev-session=/, "__Host-session="));
+          request.setHeader("cookie", cookie.replace(/(^|; )dev-/g, "$1__Host-"));
         }
       });
       // As a balancer does it: 502 when the node is away, and the end of a stream that the node has ended.
@@ -59,7 +59,7 @@ export function nodeProxy(target: string): Record<string, ProxyOptions> {
       proxy.on("proxyRes", (response, _request, toBrowser) => {
         response.on("error", () => toBrowser.destroy());
         response.headers["set-cookie"] = response.headers["set-cookie"]?.map((cookie) =>
-          cookie.replace("__Host-session=", "dev-session=").replace("; Secure", ""),
+          cookie.replace(/^__Host-/, "dev-").replace("; Secure", ""),
         );
       });
     },

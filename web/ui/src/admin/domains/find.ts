@@ -1,16 +1,17 @@
 // Finds one domain through the search, which also matches longer names.
 import { api, type Schema } from "../kit";
 
-/** With A-labels, like the node's. */
+/** With A-labels, for comparing. */
 const ascii = (name: string) =>
   URL.canParse(`https://${name}`) ? new URL(`https://${name}`).hostname : name;
 
 export async function findDomain(name: string): Promise<{ domain?: Schema["DomainItem"] }> {
-  const q = ascii(name);
+  // The node searches U-labels, to which a browser cannot convert.
+  const q = name.includes("xn--") ? undefined : name.normalize();
   let cursor: string | undefined;
   do {
     const { items, next } = await api.get("/domains", { query: { q, cursor, limit: 1000 } });
-    const domain = items.find((item) => ascii(item.name) === q);
+    const domain = items.find((item) => ascii(item.name) === ascii(name));
     if (domain) return { domain };
     cursor = next ?? undefined;
   } while (cursor);
