@@ -2,6 +2,7 @@
 # three machines, each with a container or the plain binary, and clients find them by DNS or by a balancer like this one.
 #
 #   docker-compose up -d                                          (or: docker compose up -d)
+#   docker-compose exec node1 mailnode setup --link               a link to the setup wizard; or, without a browser:
 #   docker-compose exec node1 cat /var/lib/mailnode/initial-password    the administrator's password
 #   docker-compose exec node1 mailnode account add ann@example.org
 #   docker-compose kill node2; docker-compose exec node3 mailnode status

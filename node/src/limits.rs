@@ -307,6 +307,8 @@ pub const CLI_LOOK_PATIENCE: Duration = Duration::from_secs(20);
 pub const CLI_CHANGE_PATIENCE: Duration = Duration::from_secs(180);
 /// How often `--wait` looks how far it is.
 pub const CLI_WAIT_INTERVAL: Duration = Duration::from_millis(500);
+/// Before the restart for a new host name, so that the request for it gets its response.
+pub const RESTART_DELAY: Duration = Duration::from_millis(500);
 /// The longest pause of `setup` between two checks of the DNS records, about 25 queries each.
 pub const SETUP_POLL_INTERVAL_MAX: Duration = Duration::from_secs(10);
 /// How long a started node may take to reach its peers before a missing quorum is logged: several attempts to connect.

@@ -10,7 +10,7 @@ use tests::programs::{Program, installed};
 
 const ANN: &str = "ann@example.org";
 const NEW: &str = "lanterns by the quay";
-const OWNER: &str = "192.0.2.1";
+pub const OWNER: &str = "192.0.2.1";
 
 /// The error, or else the status. `client` counts only on nodes with `--forwarded-from`.
 fn post(https: SocketAddr, client: &str, path: &str, form: &Value) -> String {
@@ -22,15 +22,15 @@ fn post(https: SocketAddr, client: &str, path: &str, form: &Value) -> String {
     serde_json::from_str::<Value>(body).unwrap_or_default()["error"].as_str().unwrap_or(status).to_owned()
 }
 
-fn check(https: SocketAddr, client: &str, token: &str) -> String {
+pub fn check(https: SocketAddr, client: &str, token: &str) -> String {
     post(https, client, "/password-link/check", &json!({ "token": token }))
 }
 
-fn redeem(https: SocketAddr, token: &str, password: &str) -> String {
+pub fn redeem(https: SocketAddr, token: &str, password: &str) -> String {
     post(https, OWNER, "/password-link/redeem", &json!({ "token": token, "password": password }))
 }
 
-fn run(node: &Node, arguments: &[&str]) -> String {
+pub fn run(node: &Node, arguments: &[&str]) -> String {
     let output = node.cli(arguments);
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).unwrap()

@@ -36,6 +36,11 @@ pub trait LocalNode: Send + Sync {
     /// When no line can be read.
     fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String>;
 
+    /// The machine's part of setup; `None` for a simulated one.
+    fn setup_host(&self) -> Option<&dyn super::setup::SetupHost> {
+        None
+    }
+
     /// The certificate on this node's disk.
     fn certificate(&self) -> Option<LocalCertificate>;
 

@@ -37,6 +37,7 @@ mod send_as;
 mod sending_limits;
 mod service;
 mod settings;
+pub mod setup;
 mod sieve;
 mod subscriptions;
 mod undelete;

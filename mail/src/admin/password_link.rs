@@ -7,9 +7,9 @@ use crate::limits::admin::TOKEN_VALID_SECONDS_MAX;
 use crate::time::rfc3339;
 use mail_api::admin::{AdminError, AdminReply};
 use mail_api::password_link::{LinkCommand, LinkItem};
-use model::Feature;
 use model::directory::DirectoryCommand;
 use model::directory::password_link::PasswordLink;
+use model::{AccountId, Feature};
 
 impl Admin {
     pub(super) async fn change_password_link(&self, command: LinkCommand) -> Result<AdminReply, AdminError> {
@@ -34,10 +34,20 @@ async fn create(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminRe
     let origin = admin.services.local_node.webmail_origin();
     let origin =
         origin.ok_or_else(|| refused("this node has no HTTPS port; create the link on a node that has one"))?;
+    let page = format!("{origin}/#/password/");
+    issue(admin, (account, row.address), &page, valid_seconds).await.map(AdminReply::PasswordLink)
+}
+
+/// Replaces the account's link. Its URL is `page` followed by the token.
+pub(super) async fn issue(
+    admin: &Admin,
+    (account, address): (AccountId, String),
+    page: &str,
+    valid_seconds: u64,
+) -> Result<LinkItem, AdminError> {
     let token = LinkToken::new(account);
     let expires_at = admin.services.clock.now().saturating_add(valid_seconds.min(TOKEN_VALID_SECONDS_MAX) * 1000);
     let link = Some(PasswordLink { hash: token.hash(), expires_at });
     admin.change_directory(DirectoryCommand::SetPasswordLink { account, link }).await?;
-    let url = format!("{origin}/#/password/{}", token.encode());
-    Ok(AdminReply::PasswordLink(LinkItem { address: row.address, url, expires: rfc3339(expires_at) }))
+    Ok(LinkItem { address, url: format!("{page}{}", token.encode()), expires: rfc3339(expires_at) })
 }

@@ -210,6 +210,7 @@ impl Admin {
             ReportList { domain } => local(LocalCommand::ReportList { domain }).await,
             Alert(command) => local(LocalCommand::Alert(command)).await,
             Doctor(request) => local(LocalCommand::Doctor(request)).await,
+            Setup(command) => super::setup::execute(self, command).boxed().await,
             TokenCreate { valid_seconds } => membership::create_token(self, valid_seconds).await,
             TokenList => membership::list_tokens(self).await,
             TokenRevoke { id } => membership::revoke_token(self, &id).await,

@@ -9,7 +9,7 @@ mod records;
 pub use addresses::{addresses_of, block_lists};
 pub use machine::{clock, cluster, disk};
 pub use outgoing::{NextHop, SmtpProbe};
-pub use records::{domain, is_needed, is_open, result, to_publish};
+pub use records::{address_record, domain, is_needed, is_open, result, to_publish, zone};
 
 use crate::dns::Resolver;
 use mail_api::admin::{Finding, Severity};

@@ -24,6 +24,32 @@ pub fn is_needed(record: &DnsRecordItem, domain: &str) -> bool {
     }
 }
 
+/// The A or AAAA record of this server, unchecked.
+pub fn address_record(hostname: &str, address: IpAddr) -> DnsRecordItem {
+    DnsRecordItem {
+        name: format!("{hostname}."),
+        kind: if address.is_ipv4() { "A" } else { "AAAA" }.to_owned(),
+        value: address.to_string(),
+        comment: "Address of this server".to_owned(),
+        check: None,
+    }
+}
+
+/// Lines of a zone file (RFC 1035 section 5.1).
+pub fn zone(records: &[DnsRecordItem]) -> String {
+    let mut text = String::new();
+    for DnsRecordItem { name, kind, value, comment, .. } in records {
+        if !comment.is_empty() {
+            text.push_str(&format!("; {comment}\n"));
+        }
+        // What belongs to another zone, needs a decision or is not known, is only shown.
+        let mark = if ["PTR", "TLSA", "CAA"].contains(&kind.as_str()) || value.is_empty() { "; " } else { "" };
+        text.push_str(format!("{mark}{name} IN {kind} {value}").trim_end());
+        text.push('\n');
+    }
+    text
+}
+
 /// Sums up the records of a domain.
 pub fn domain(domain: &str, records: &[DnsRecordItem]) -> Finding {
     let remedy = format!("publish what this prints: mailnode dns {domain} --check");
@@ -61,12 +87,7 @@ pub fn to_publish(records: &[DnsRecordItem], hostname: &str, addresses: &[IpAddr
             && record.name == format!("{hostname}.")
             && !addresses.is_empty()
         {
-            hosts.extend(addresses.iter().map(|address| DnsRecordItem {
-                kind: if address.is_ipv4() { "A" } else { "AAAA" }.to_owned(),
-                value: address.to_string(),
-                comment: "Address of this server".to_owned(),
-                ..record.clone()
-            }));
+            hosts.extend(addresses.iter().map(|address| address_record(hostname, *address)));
         } else if is_spf && result(record) != "missing" {
             let comment = "Replaces the SPF record of this name: keep any other senders that it lists".to_owned();
             others.push(DnsRecordItem { comment, ..record.clone() });

@@ -8,6 +8,12 @@ pub const CLOCK_OFFSET_WARNED_MS: u64 = 5_000;
 pub const STALE_PLANS_MAX: usize = 8;
 /// How long an invitation for a node may be good, seconds: it is a secret that lies about.
 pub const TOKEN_VALID_SECONDS_MAX: u64 = 30 * 24 * 3600;
+/// The link to the setup wizard: it stays in a terminal's scrollback, and a new one takes one command.
+pub const SETUP_LINK_VALID_SECONDS: u64 = 3600;
+/// Public addresses that the wizard stores for a host, which usually has one of each family.
+pub const SETUP_ADDRESSES_MAX: usize = 16;
+/// How long a test message is retried: longer than greylisting takes.
+pub const TEST_MESSAGE_LIFETIME_MS: u64 = 3600 * 1000;
 /// Items in one page of a listing; the client asks for the next.
 pub const ADMIN_PAGE_ITEMS_MAX: usize = 1_000;
 /// The text of a vacation reply that an administrator sets: ten pages, which fit an object however JSON escapes them.

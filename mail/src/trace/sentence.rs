@@ -57,6 +57,7 @@ pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
             say(&format!("{event}: mail"), ENVELOPE)
         }
         "in the mailbox, on a majority of its replicas" => say("in the mailbox", FILED),
+        "test message created" => say(event, REMARK),
         "sender checked" => say(event, CHECKED),
         "message scored" => say(event, SCORED),
         "delivery attempt" => say(&(say(event, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),

@@ -15,6 +15,7 @@ mod repair;
 mod reports;
 mod server;
 mod service;
+mod setup;
 mod socket;
 mod status;
 mod trace;

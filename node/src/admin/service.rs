@@ -19,6 +19,8 @@ use std::time::Instant;
 pub struct NodeFacts {
     /// When it started.
     pub started: Instant,
+    /// Cancelled to restart it.
+    pub restart: tokio_util::sync::CancellationToken,
     /// Where it listens.
     pub listeners: Vec<ListenerItem>,
     /// Optional listeners that it runs without.
@@ -89,6 +91,10 @@ impl LocalNode for NodeAdmin {
 
     fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String> {
         crate::accounts_file::parse(bytes, None)
+    }
+
+    fn setup_host(&self) -> Option<&dyn mail::admin::setup::SetupHost> {
+        Some(self)
     }
 
     fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {

@@ -11,6 +11,11 @@ use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::net::SocketAddr;
 
+/// Precedes the link to the setup wizard.
+pub const SETUP_LINK_HINT: &str = "\
+To set up this server in a browser, open this link within an hour. It works once.
+If the browser cannot reach this address, replace it with one that leads to this server:";
+
 /// Prints it to standard output: text for people or, where the log is JSON, one line like those of the log, since both
 /// streams of a service often end in one journal. `domain` is one that is local.
 pub fn print(
@@ -43,7 +48,7 @@ fn json_banner(
         ("listeners".to_owned(), json!(listeners)),
         ("unavailable_listeners".to_owned(), json!(unavailable)),
     ]);
-    if let Some(FirstAccount { address, password: Password::In(path) }) = first {
+    if let Some(FirstAccount { address, password: Password::In(path), .. }) = first {
         fields.insert("administrator".to_owned(), address.as_str().into());
         fields.insert("password_file".to_owned(), Value::from(path.display().to_string()));
     }
@@ -68,11 +73,11 @@ fn compose(
         let _ = writeln!(text, "\nWarning: {listener}");
     }
     match first {
-        Some(FirstAccount { address, password: Password::Plain(password) }) => {
+        Some(FirstAccount { address, password: Password::Plain(password), .. }) => {
             let _ = writeln!(text, "\nCreated the administrator account. The password is shown only once:\n");
             let _ = writeln!(text, "  {address}  {password}");
         }
-        Some(FirstAccount { address, password: Password::In(path) }) => {
+        Some(FirstAccount { address, password: Password::In(path), .. }) => {
             let _ = writeln!(
                 text,
                 "\nCreated the administrator account {address}. The password is in this file; delete it after"
@@ -80,6 +85,14 @@ fn compose(
             let _ = writeln!(text, "you have read it:\n\n  {}", path.display());
         }
         None => {}
+    }
+    if let Some(first) = first.filter(|_| listeners.iter().any(|item| item.name == Service::Https.name())) {
+        let _ = match &first.setup_link {
+            Some(url) => writeln!(text, "\n{SETUP_LINK_HINT}\n\n  {url}"),
+            None => {
+                writeln!(text, "\nFor a link to set up in a browser, run: {program} setup --link{}", data_flag(config))
+            }
+        };
     }
     let _ = writeln!(text, "\nTry next:\n");
     for command in next_commands(program, config, domain, listeners) {
@@ -117,11 +130,7 @@ fn next_commands(program: &str, config: &Config, domain: &str, listeners: &[List
         item.and_then(|item| item.address.parse().ok()).map_or_else(|| "127.0.0.1".to_owned(), near_address)
     };
     let user = format!("ann@{domain}");
-    let data = if config.data.as_os_str() == "mailnode-data" {
-        String::new()
-    } else {
-        format!(" --data {}", quoted(&config.data.display().to_string()))
-    };
+    let data = data_flag(config);
     [
         format!("{program} account add {user}{data}"),
         format!(
@@ -130,6 +139,14 @@ fn next_commands(program: &str, config: &Config, domain: &str, listeners: &[List
         ),
         format!("curl --insecure --user {user} 'imaps://{}/INBOX;MAILINDEX=1'", near(Service::Imaps)),
     ]
+}
+
+fn data_flag(config: &Config) -> String {
+    if config.data.as_os_str() == "mailnode-data" {
+        String::new()
+    } else {
+        format!(" --data {}", quoted(&config.data.display().to_string()))
+    }
 }
 
 /// An address that reaches the listener from this machine.
@@ -166,7 +183,7 @@ mod tests {
         };
         let listeners = [item("smtp", "[::]:10025"), item("imaps", "192.0.2.1:993")];
         let password = Password::Plain("secret".into());
-        let mut first = FirstAccount { address: "admin@example.org".into(), password };
+        let mut first = FirstAccount { address: "admin@example.org".into(), password, setup_link: None };
         let text = compose("mailnode", &config, "example.net", &listeners, &[], Some(&first));
         for expected in [
             "smtp   [::]:10025     STARTTLS  mail from other servers",

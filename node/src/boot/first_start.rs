@@ -7,11 +7,15 @@ use crate::dkim::key_manager;
 use crate::limits::DIRECTORY_WAIT;
 use cluster::{Clock, Cluster};
 use mail::accounts::Account;
+use mail::admin::Admin;
+use mail::admin::setup::begin_first_run;
 use mail::auth::passwords::{FAKE_SALT_SETTING, Passwords, generated};
 use mail::directory::Directory;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
+use mail_api::AdminService;
+use mail_api::admin::{AdminCommand, AdminReply, Caller, SetupCommand};
 use model::directory::{DirectoryCommand, domain_of};
 use model::{Command, GroupId, Refusal, Reply, hex};
 use std::path::{Path, PathBuf};
@@ -29,6 +33,19 @@ pub struct FirstAccount {
     pub address: String,
     /// Its password, which the node itself does not keep.
     pub password: Password,
+    /// The link to the setup wizard.
+    pub setup_link: Option<String>,
+}
+
+impl FirstAccount {
+    /// The link is as secret as the password, so there is one only where the password is printed.
+    pub async fn add_setup_link(&mut self, admin: &Admin) {
+        if matches!(self.password, Password::Plain(_)) {
+            // A failure is logged, and is no reason to take no mail.
+            let reply = admin.handle(Caller::local("first start"), AdminCommand::Setup(SetupCommand::Link)).await;
+            self.setup_link = if let Ok(AdminReply::PasswordLink(link)) = reply { Some(link.url) } else { None };
+        }
+    }
 }
 
 /// Where the first password is.
@@ -80,7 +97,7 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
     )
     .await?;
     services.directory.forget_answers();
-    Ok(Some(FirstAccount { address, password }))
+    Ok(Some(FirstAccount { address, password, setup_link: None }))
 }
 
 /// The account that `setup` has asked for, else `admin`.
@@ -139,6 +156,7 @@ async fn add_administrator(services: &Services, address: String) -> Result<Strin
     let (owner, operation) = (Account { id: account, shard, address }, ids::operation(services.clock.now()));
     let made = owner.make(&services.cluster, operation, ADMIN_PROPOSE_TIMEOUT).await;
     made.map_err(|error| error.to_string())?;
+    change(services, begin_first_run(&services.cluster, account)).await?;
     Ok(password)
 }
 

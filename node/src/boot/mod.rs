@@ -19,6 +19,7 @@ mod reports;
 mod signals;
 mod sockets;
 
+pub use banner::SETUP_LINK_HINT;
 pub use error::BootError;
 pub use first_start::PASSWORD_FILE;
 pub use founding::check as check_data_directory;
@@ -31,7 +32,7 @@ use crate::context::Services;
 use crate::discovery::Documents;
 use crate::discovery::mta_sts::OwnPolicy;
 use crate::gossip::{abuse_sync, broadcast, mta_sts_sync, peer_rpc};
-use crate::limits::STOP_TIMEOUT;
+use crate::limits::{RESTART_DELAY, STOP_TIMEOUT};
 use crate::metrics::Page;
 use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkOptions, Permits};
 use crate::observe::trace;
@@ -64,11 +65,20 @@ use storage::Store;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+/// What the process does once its node has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AfterStop {
+    /// It ends.
+    Exit,
+    /// It executes its program again, which reads the new host name.
+    Restart,
+}
+
 /// Runs a node on its sockets until a signal stops it. Under `setup`, which reports by itself, it prints nothing.
 ///
 /// # Errors
 /// When it cannot start; says what to do where something can be done.
-pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<(), BootError> {
+pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<AfterStop, BootError> {
     let config = Arc::new(config);
     let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
     let started = tokio::select! {
@@ -78,23 +88,25 @@ pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<(),
         reason = signals.next() => {
             // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
             tracing::info!(reason, "shutdown requested during startup");
-            return Ok(());
+            return Ok(AfterStop::Exit);
         }
     };
     let cluster = started.services.cluster.clone();
-    let (reason, failure) = tokio::select! {
-        reason = signals.next() => (reason, None),
+    let restart = started.running.restart.cancelled().then(|()| tokio::time::sleep(RESTART_DELAY));
+    let (reason, outcome) = tokio::select! {
+        reason = signals.next() => (reason, Ok(AfterStop::Exit)),
+        () = restart => ("restart with a new host name", Ok(AfterStop::Restart)),
         why = cluster.evicted() => {
             // Sessions are not waited for: what they ask is the other process's to answer.
             return Err(BootError::Displaced(why));
         }
-        damage = cluster.rebuild_scheduled() => ("damaged database", Some(BootError::Damaged(damage))),
-        () = cluster.removed() => ("removed from the cluster", Some(BootError::Removed(config.data.clone()))),
+        damage = cluster.rebuild_scheduled() => ("damaged database", Err(BootError::Damaged(damage))),
+        () = cluster.removed() => ("removed from the cluster", Err(BootError::Removed(config.data.clone()))),
     };
     tracing::info!(reason, "stopping");
     signals.end_at_once_when_told_again();
     let stopped = stop(started).await;
-    failure.map_or(stopped, Err)
+    outcome.and_then(|after| stopped.map(|()| after))
 }
 
 /// Everything that runs, in the order it was started.
@@ -128,7 +140,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
         let running = serve(&services, &files, Bound { sockets, admin: socket }, started).await?;
         Ok::<_, BootError>((services, first, running))
     };
-    let (services, first, running) = tokio::select! {
+    let (services, mut first, running) = tokio::select! {
         biased;
         why = cluster.evicted() => return Err(BootError::Displaced(why)),
         () = cluster.removed() => return Err(BootError::Removed(config.data.clone())),
@@ -136,6 +148,9 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     };
     let domain = local_domain(&services.directory, &config.domain);
     if !is_setup {
+        if let Some(first) = &mut first {
+            first.add_setup_link(&running.admin).await;
+        }
         banner::print(config, &domain, &running.listeners, &running.unavailable, first.as_ref());
     }
     Ok(Node { store, services, running })
@@ -293,6 +308,9 @@ async fn start_services(config: &Arc<Config>, cluster: Cluster, mut tls: Tls) ->
 struct Running {
     network: Network,
     queue: Queue,
+    admin: Arc<mail::admin::Admin>,
+    /// Cancelled when the node is to restart.
+    restart: CancellationToken,
     listeners: Vec<admin::ListenerItem>,
     unavailable: Vec<UnavailableListener>,
     /// Serves to the very end, so that `status` and `/healthz` answer while sessions say goodbye.
@@ -345,10 +363,11 @@ async fn serve(
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
     let documents = Documents { policy: own_policy, services: services.clone(), listeners: listeners.clone() };
-    let last = CancellationToken::new();
+    let (last, restart) = (CancellationToken::new(), CancellationToken::new());
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
     let facts = NodeFacts {
         started,
+        restart: restart.clone(),
         listeners: listeners.clone(),
         unavailable_listeners: sockets.unavailable.clone(),
         permits: permits.clone(),
@@ -364,7 +383,7 @@ async fn serve(
     tokio::spawn(admin::serve(admin, commands.clone(), Some(transfers), last.clone()));
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
-    let mail = https::start(services, mailboxes, outbox, documents, commands)?;
+    let mail = https::start(services, mailboxes, outbox, documents, commands.clone())?;
     let challenges = Arc::new(Responder { acme: services.acme.clone(), webroot: services.config.acme_webroot.clone() });
     let handshake = web::Handshake { acceptor: services.tls.speaking(&web::SPOKEN).acceptor(), challenges };
     for (service, listener) in web {
@@ -383,7 +402,7 @@ async fn serve(
     }
     services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
     start_background(services, files);
-    Ok(Running { network, queue, listeners, unavailable: sockets.unavailable, last })
+    Ok(Running { network, queue, admin: commands, restart, listeners, unavailable: sockets.unavailable, last })
 }
 
 /// Sessions by the limit of open files, which [`raise_file_limit`] has raised.

@@ -6,7 +6,7 @@ use super::listing;
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminReply, Client, DkimChange, DkimKeyItem, DnsRecordItem};
 use crate::terminal::table;
-use mail::doctor::{is_open, result};
+use mail::doctor::{is_open, result, zone};
 
 pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> {
     let (domain, change, how) = match command {
@@ -53,21 +53,6 @@ fn compared(records: &[DnsRecordItem]) -> String {
     let open: Vec<DnsRecordItem> = open.cloned().collect();
     if !open.is_empty() {
         text.push_str(&format!("\n; Records to publish\n{}", zone(&open)));
-    }
-    text
-}
-
-/// Lines of a zone file (RFC 1035 section 5.1).
-pub fn zone(records: &[DnsRecordItem]) -> String {
-    let mut text = String::new();
-    for DnsRecordItem { name, kind, value, comment, .. } in records {
-        if !comment.is_empty() {
-            text.push_str(&format!("; {comment}\n"));
-        }
-        // What belongs to another zone, needs a decision or is not known, is only shown.
-        let mark = if ["PTR", "TLSA", "CAA"].contains(&kind.as_str()) || value.is_empty() { "; " } else { "" };
-        text.push_str(format!("{mark}{name} IN {kind} {value}").trim_end());
-        text.push('\n');
     }
     text
 }

@@ -47,7 +47,7 @@ pub use arguments::Arguments;
 pub use exit::Exit;
 
 use crate::boot::privileges::{self, RunsAs};
-use crate::boot::{self, BootError};
+use crate::boot::{self, AfterStop, BootError};
 use crate::config::{self, Config};
 use crate::limits::STRAGGLERS_TIMEOUT;
 use crate::observe::logging;
@@ -55,6 +55,8 @@ use crate::runtime;
 use arguments::{ClusterCommand, Command, SieveCommand};
 use clap::{CommandFactory, Parser};
 use exit::Failure;
+use mail_api::admin::HostnameChange;
+use std::os::unix::process::CommandExt;
 
 /// Runs the whole program; what it returns becomes the exit code.
 pub fn main() -> Exit {
@@ -94,7 +96,7 @@ fn node(arguments: Arguments) -> Exit {
 }
 
 /// Runs the node. `setup` is called once files and threads may be created.
-fn serve(config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<()>>>) -> Exit {
+fn serve(mut config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<()>>>) -> Exit {
     runtime::refuse_huge_pages();
     let format = config.log_format;
     // In this order: root binds ports, the user it then becomes makes files, and the first thread starts after that.
@@ -107,11 +109,17 @@ fn serve(config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<()>>>
         Ok(runs_as) => runs_as,
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
+    // Without root it could neither bind its ports nor read its configuration again.
+    if matches!(runs_as, RunsAs::User(_)) && config.hostname_change == HostnameChange::Automatic {
+        config.hostname_change = HostnameChange::Manual;
+    }
+    // Read now: once an upgrade has replaced the file, the system no longer reports its path.
+    let program = std::env::current_exe().unwrap_or_else(|_| "mailnode".into());
     let is_setup = setup.is_some();
     if let Some(Err(error)) = setup.map(|begin| begin()) {
         return exit::tell_in(format, &error, Exit::NotStarted);
     }
-    let _flushed_at_the_end =
+    let flushed_at_the_end =
         if is_setup { logging::start_with(format, setup::LOG_FILTER) } else { logging::start(format) };
     match runs_as {
         RunsAs::Starter => {}
@@ -128,7 +136,15 @@ fn serve(config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<()>>>
     // Work that was cut may still hold a thread; nothing depends on its end.
     runtime.shutdown_timeout(STRAGGLERS_TIMEOUT);
     match result {
-        Ok(()) => Exit::Done,
+        Ok(AfterStop::Exit) => Exit::Done,
+        Ok(AfterStop::Restart) => {
+            drop(flushed_at_the_end);
+            // The process keeps its id, so systemd and Docker see no exit.
+            let mut arguments = std::env::args_os();
+            let name = arguments.next().unwrap_or_default();
+            let error = std::process::Command::new(program).arg0(name).args(arguments).exec();
+            exit::tell_in(format, &format!("cannot restart: {error}; start the node again"), Exit::NotStarted)
+        }
         Err(error @ BootError::Removed(_)) => exit::tell_in(format, &error, Exit::Removed),
         Err(error) => exit::tell_in(format, &error, Exit::NotStarted),
     }

@@ -1,6 +1,7 @@
 //! Defaults that depend on the machine.
 
 use super::parse;
+pub use mail::admin::setup::default_domain as domain;
 use std::path::{Path, PathBuf};
 
 /// Added to ports for a user who may not open those below 1024.
@@ -30,16 +31,6 @@ pub fn hostname() -> String {
 
 pub(super) fn name(hostname: &str) -> String {
     hostname.split('.').next().unwrap_or(hostname).to_owned()
-}
-
-/// `mail.example.org` serves `example.org`, `example.org` itself, and a machine without a domain `localhost`.
-pub fn domain(hostname: &str) -> String {
-    let domain = match hostname.split_once('.') {
-        Some((_, parent)) if parent.contains('.') => parent,
-        Some(_) => hostname,
-        None => "localhost",
-    };
-    parse::new_domain(domain).unwrap_or_else(|_| "localhost".to_owned())
 }
 
 pub(super) fn port_offset() -> u16 {

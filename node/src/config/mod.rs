@@ -30,6 +30,7 @@ pub use shared::{read_logins, shared_setting};
 use crate::tls::CertificateFiles;
 use ipnet::IpNet;
 use mail::settings::Overrides;
+use mail_api::admin::HostnameChange;
 use secrets::token_in;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
@@ -45,6 +46,8 @@ pub struct Config {
     pub name: String,
     /// The name said in greetings and `Received` fields; Unicode domains in A-label form.
     pub hostname: String,
+    /// How the setup wizard can change it.
+    pub hostname_change: HostnameChange,
     /// The first local domain, made at the first start.
     pub domain: String,
     /// Where each service listens.
@@ -129,7 +132,9 @@ impl Config {
     pub fn settle(settings: Settings) -> Result<Config, ConfigError> {
         let settings = with_file(settings)?;
         let remembered = SetupFile::read(&settings.data.clone().unwrap_or_else(defaults::data))?;
-        Config::from_merged(remembered.under(settings)?)
+        let hostname_change =
+            if settings.hostname.is_some() { HostnameChange::Fixed } else { HostnameChange::Automatic };
+        Ok(Config { hostname_change, ..Config::from_merged(remembered.under(settings)?)? })
     }
 
     /// As [`Self::settle`], when the files have been read already.
@@ -179,6 +184,7 @@ impl Config {
             name: settings.name.unwrap_or_else(|| defaults::name(&hostname)),
             domain: settings.domain.unwrap_or_else(|| defaults::domain(&hostname)),
             hostname,
+            hostname_change: HostnameChange::Fixed,
             listeners,
             configured_listeners: given.into_keys().collect(),
             overrides: settings.shared.settle()?,

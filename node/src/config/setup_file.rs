@@ -2,6 +2,7 @@
 //! Root may read this file and the node's user can write it, so it must never name a user, or a file that root opens.
 
 use super::{ConfigError, Settings, defaults, parse, secrets};
+use mail::admin::setup::full_hostname;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{self, Write};
@@ -17,7 +18,7 @@ const HEADER: &str = "# Written by `mailnode setup`. Flags, variables and the --
 #[serde(default, rename_all = "kebab-case")]
 pub struct SetupFile {
     /// Full DNS name of this server, such as mail.example.org
-    #[arg(long, value_name = "HOST", value_parser = SetupFile::parse_hostname)]
+    #[arg(long, value_name = "HOST", value_parser = full_hostname)]
     pub hostname: Option<String>,
     /// Mail domain [default: the domain of the host name]
     #[arg(long, value_parser = parse::new_domain)]
@@ -58,15 +59,6 @@ pub struct SetupFile {
 }
 
 impl SetupFile {
-    /// A host name that can be published.
-    ///
-    /// # Errors
-    /// What was expected.
-    pub fn parse_hostname(text: &str) -> Result<String, String> {
-        let name = parse::hostname(text).ok().filter(|name| name.contains('.') && parse::new_domain(name).is_ok());
-        name.ok_or_else(|| "expected a full host name such as mail.example.org".to_owned())
-    }
-
     /// Where the file is in a data directory.
     #[must_use]
     pub fn path(data: &Path) -> PathBuf {

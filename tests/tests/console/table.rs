@@ -32,10 +32,7 @@ fn a_table_is_previewed_and_imported_with_the_callers_rights() {
     site.take_role("domain-admin --domain example.org");
     assert_eq!(outcomes(site.import(&utf16, false)), "created exists invalid invalid invalid invalid");
     assert!(site.run("audit import").contains("token test"));
-    assert!(
-        site.curl(0, "/jmap/session", &["-u", "joerg@example.org:secret under stones"])["accounts"]
-            .is_object()
-    );
+    assert!(site.curl(0, "/jmap/session", &["-u", "joerg@example.org:secret under stones"])["accounts"].is_object());
     site.take_role("admin");
     assert_eq!(outcomes(site.import(TABLE, false)), "exists exists invalid invalid created created");
     assert_eq!(outcomes(site.import(TABLE, false)), "exists exists invalid invalid exists exists");

@@ -2,6 +2,7 @@
 
 mod doctor;
 mod guide;
+mod link;
 mod repeated;
 
 use std::fs::{self, File};

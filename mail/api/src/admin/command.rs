@@ -290,6 +290,8 @@ pub enum AdminCommand {
     Alert(super::AlertCommand),
     /// Checks what decides whether mail will arrive.
     Doctor(super::DoctorRequest),
+    /// A step of setting up the cluster.
+    Setup(super::SetupCommand),
     /// What happened to a message, or to the latest ones of an address.
     Trace {
         /// The id, or an address, domain or host.
@@ -380,6 +382,9 @@ impl AdminCommand {
     pub fn changes(&self) -> bool {
         use AdminCommand::*;
         if let Settings(command) = self {
+            return command.changes();
+        }
+        if let Setup(command) = self {
             return command.changes();
         }
         if let Certificate(command) = self {

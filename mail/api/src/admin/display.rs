@@ -22,6 +22,7 @@ impl Display for AdminCommand {
             Alert(super::AlertCommand::List) => write!(out, "alert list"),
             Alert(super::AlertCommand::Test) => write!(out, "alert test"),
             Doctor(request) => write!(out, "doctor{}", flag("outside-checks", request.outside_checks)),
+            Setup(command) => write!(out, "{command}"),
             CatchAll { domain, target } => write!(out, "catch-all {domain} {}", target.as_deref().unwrap_or("--off")),
             AccountAdd { address, admin, .. } => write!(out, "account add {address}{}", flag("admin", *admin)),
             AccountPassword { address, .. } => write!(out, "account password {address}"),

@@ -27,6 +27,7 @@ mod reports;
 mod roster;
 mod search;
 mod settings;
+mod setup;
 mod sieve;
 mod trace;
 mod transfer;
@@ -72,6 +73,9 @@ pub use search::{
 pub use settings::{
     SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsCommand,
     SettingsEdit, SettingsOutcome, SettingsReply, SettingsRevision,
+};
+pub use setup::{
+    HostnameChange, PendingCertificate, SetupCommand, SetupProgress, SetupReply, SetupStatus, TestMessage,
 };
 pub use sieve::SieveFailureItem;
 pub use trace::{TraceItem, TraceReport};

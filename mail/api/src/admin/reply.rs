@@ -103,6 +103,8 @@ pub enum AdminReply {
     Alert(super::AlertReply),
     /// The results of `doctor`.
     Findings(Vec<super::Finding>),
+    /// The result of a step of setup.
+    Setup(super::SetupReply),
     /// What happened to messages.
     Trace(TraceReport),
     /// Reports of other hosts.

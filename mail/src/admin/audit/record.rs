@@ -3,7 +3,7 @@
 use crate::admin::{Admin, arguments};
 use crate::ids;
 use crate::limits::admin::AUDIT_ACTION_CHARACTERS_MAX;
-use mail_api::admin::{AccessChange, AddressCommand, AdminCommand, AdminError, BackupCommand, Caller};
+use mail_api::admin::{AccessChange, AddressCommand, AdminCommand, AdminError, BackupCommand, Caller, SetupCommand};
 use mail_api::password_link::LinkCommand;
 use model::audit::{IdempotencyKey, Record};
 
@@ -31,6 +31,12 @@ impl Shape {
                 AddressCommand::Rename { .. } | AddressCommand::Name { .. } | AddressCommand::DomainAlias { .. },
             )
             | Backup(BackupCommand::RestoreAccount { .. })
+            | Setup(
+                SetupCommand::Host { .. }
+                | SetupCommand::Domain { .. }
+                | SetupCommand::FirstAddress { .. }
+                | SetupCommand::Finish,
+            )
             | NodeReplace { .. }
             | ShardRebalance { .. } => Shape::Steps,
             _ => Shape::Atomic,

@@ -83,6 +83,7 @@ pub fn rule(command: &AdminCommand) -> Rule<'_> {
         | DomainRemove { name } => allow(&[], [name]),
         Backup(BackupCommand::List(None) | BackupCommand::Poll { .. }) => allow(&[ReadOnly], []),
         Doctor(request) if !request.outside_checks => allow(&[ReadOnly], []),
+        Setup(_) => Rule::default(),
         // A dry run would confirm a guessed secret.
         Settings(mail_api::admin::SettingsCommand::Change(_)) => Rule::default(),
         Backup(_) | Doctor(_) | AccountExport { .. } | AliasExport { .. } | ShardRepair { .. } => Rule::default(),

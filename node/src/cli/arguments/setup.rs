@@ -12,12 +12,16 @@ Unless you decline or have a certificate, it turns ACME on, which accepts the CA
 
 Examples:
   mailnode setup
+  mailnode setup --link
   mailnode setup --hostname mail.example.org --account ann@example.org --outside-checks
   mailnode setup --hostname mail2.example.org --join mail.example.org:7025 --token TOKEN";
 
 /// `setup`
 #[derive(Debug, Args)]
 pub struct SetupArguments {
+    /// Only print a link for setting up the running node in a browser; it works once
+    #[arg(long, conflicts_with_all = ["SetupFile", "PasswordSource", "outside_checks", "no_wait", "no_acme"])]
+    pub link: bool,
     /// What later starts keep
     #[command(flatten)]
     pub file: SetupFile,

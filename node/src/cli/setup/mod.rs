@@ -18,6 +18,7 @@ use crate::admin::{AdminCommand, AdminReply, Client, ClientError, StatusReport};
 use crate::boot::{self, privileges};
 use crate::config::{self, Config, Settings, SetupFile};
 use crate::limits::CLI_WAIT_INTERVAL;
+use mail_api::admin::{SetupCommand, SetupReply};
 use plan::Plan;
 use std::io;
 use std::path::Path;
@@ -29,6 +30,9 @@ pub const LOG_FILTER: &str = "warn,openraft=off,html5ever=error";
 pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failure> {
     refuse_node_flags()?;
     let data = Config::data_directory(settings.clone()).map_err(io::Error::other)?;
+    if arguments.link {
+        return print_link(&data);
+    }
     let is_service = systemd::adopt_environment(&data)?;
     let running = match status(&data) {
         Err(Failure::Client(ClientError::NotRunning(_))) => None,
@@ -63,6 +67,14 @@ pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failur
         return Ok(super::exit::tell(&text, Exit::NotStarted));
     }
     finish(plan)
+}
+
+fn print_link(data: &Path) -> Result<Exit, Failure> {
+    let reply = Client::connect(data)?.call(AdminCommand::Setup(SetupCommand::Link))?;
+    let AdminReply::PasswordLink(link) = reply else { return Err(unexpected()) };
+    eprintln!("{}", boot::SETUP_LINK_HINT);
+    // Alone on standard output, for scripts.
+    super::listing::print(&format!("{}\n", link.url))
 }
 
 /// Whether its node answers.
@@ -140,6 +152,14 @@ impl Plan {
     /// On a connection of its own: the node closes idle ones, and may restart while setup waits.
     fn call(&self, command: AdminCommand) -> Result<AdminReply, ClientError> {
         Client::connect(&self.config.data)?.call(command)
+    }
+
+    fn step(&self, command: SetupCommand) -> Result<SetupReply, Failure> {
+        if let AdminReply::Setup(reply) = self.call(AdminCommand::Setup(command))? {
+            Ok(reply)
+        } else {
+            Err(unexpected())
+        }
     }
 }
 

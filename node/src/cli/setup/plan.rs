@@ -7,6 +7,7 @@ use crate::cli::password::MISMATCH;
 use crate::cli::run::given;
 use crate::config::{Config, Settings, SetupFile, default_domain, default_hostname};
 use crate::doctor::local_addresses;
+use mail::admin::setup::full_hostname;
 use mail::directory::{local_domain, normalise_new_address};
 use mail::doctor::{WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
 use mail::ip::is_public;
@@ -53,8 +54,8 @@ impl Plan {
             eprintln!("mailnode: resuming the join to {join}; to give it up, delete {}", path.display());
         }
         let hostname = match flags.file.hostname.or(running.and_then(full_name)).or(file.hostname.take()) {
-            Some(name) => SetupFile::parse_hostname(&name).map_err(|why| io::Error::other(format!("{name}: {why}")))?,
-            None => ask("Host name of this server", "--hostname", &default_hostname(), SetupFile::parse_hostname)?,
+            Some(name) => full_hostname(&name).map_err(|why| io::Error::other(format!("{name}: {why}")))?,
+            None => ask("Host name of this server", "--hostname", &default_hostname(), full_hostname)?,
         };
         if is_new && file.join.is_none() {
             ask_for_names(&mut file, &hostname)?;
@@ -99,7 +100,7 @@ impl Plan {
 }
 
 fn full_name(node: &StatusReport) -> Option<String> {
-    SetupFile::parse_hostname(&node.hostname).ok()
+    full_hostname(&node.hostname).ok()
 }
 
 /// What a node reads only when it starts, apart from its host name.

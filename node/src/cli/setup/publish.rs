@@ -1,17 +1,15 @@
 //! The end of `setup`: checks the machine, prints the DNS records, and waits for them and for the certificate.
 
-use super::configure::certificates;
 use super::plan::Plan;
 use super::{pause, status};
-use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, DnsRecordItem};
+use crate::admin::{AdminCommand, AdminError, Client, ClientError};
 use crate::cli::doctor;
 use crate::cli::exit::{Exit, Failure};
-use crate::cli::identity::zone;
 use crate::cli::listing::print;
 use crate::cli::run::unexpected;
 use crate::limits::{CLI_WAIT_INTERVAL, SETUP_POLL_INTERVAL_MAX};
-use mail::doctor::{is_needed, result, to_publish};
-use mail_api::admin::{CertificateCommand, CertificateState, DoctorRequest, Finding};
+use mail::doctor::result;
+use mail_api::admin::{CertificateCommand, DoctorRequest, Finding, SetupCommand, SetupProgress, SetupReply};
 use std::net::SocketAddr;
 
 pub fn run(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
@@ -23,7 +21,9 @@ pub fn run(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
     });
     print("\n")?;
     doctor::print(&before)?;
-    print_records(plan, domain)?;
+    if let Some(zone) = progress(plan, domain)?.zone {
+        print(&format!("\nPublish these DNS records:\n\n{zone}"))?;
+    }
     if !plan.waits {
         print("\nOnce the records are published, check with: mailnode doctor\n")?;
         return print_login(plan);
@@ -31,15 +31,14 @@ pub fn run(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
     print("\n")?;
     wait(|| missing_records(plan, domain))?;
     print("The needed DNS records are published.\n")?;
-    let now = certificates(plan)?;
-    if now.acme.is_some() && now.local.is_none_or(|local| local.self_signed) && missing_certificate(plan)?.is_some() {
+    if missing_certificate(plan, domain)?.is_some() {
         // Ends the back-off from the time when the name had no address.
         plan.call(AdminCommand::Certificate(CertificateCommand::Renew {
             names: Vec::new(),
             all: false,
             new_key: false,
         }))?;
-        wait(|| missing_certificate(plan))?;
+        wait(|| missing_certificate(plan, domain))?;
     }
     let mut after = findings(plan)?;
     let is_new = |finding: &Finding| !before.contains(finding) && !["disk", "clock"].contains(&finding.check.as_str());
@@ -56,21 +55,12 @@ fn findings(plan: &Plan) -> Result<Vec<Finding>, Failure> {
     doctor::ask(&mut Client::connect(&plan.config.data)?, DoctorRequest::default())
 }
 
-fn records(plan: &Plan, domain: &str) -> Result<Vec<DnsRecordItem>, Failure> {
-    match plan.call(AdminCommand::DnsRecords { domain: domain.to_owned(), check: true })? {
-        AdminReply::DnsRecords(records) => Ok(records),
+fn progress(plan: &Plan, domain: &str) -> Result<SetupProgress, Failure> {
+    let (domain, public_addresses) = (Some(domain.to_owned()), plan.public_addresses.clone());
+    match plan.step(SetupCommand::Progress { domain, public_addresses })? {
+        SetupReply::Progress(progress) => Ok(progress),
         _ => Err(unexpected()),
     }
-}
-
-fn print_records(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
-    let open = to_publish(&records(plan, domain)?, &plan.config.hostname, &plan.public_addresses);
-    let (needed, optional): (Vec<_>, Vec<_>) = open.into_iter().partition(|record| is_needed(record, domain));
-    if needed.is_empty() {
-        return Ok(Exit::Done);
-    }
-    let (needed, optional) = (zone(&needed), zone(&optional));
-    print(&format!("\nPublish these DNS records:\n\n;; Needed\n{needed}\n;; Recommended\n{optional};; End\n"))
 }
 
 /// Polls until nothing is missing, and prints what is whenever that changes.
@@ -94,24 +84,19 @@ fn wait(missing: impl Fn() -> Result<Option<String>, Failure>) -> Result<(), Fai
 
 fn missing_records(plan: &Plan, domain: &str) -> Result<Option<String>, Failure> {
     let mut lines = String::new();
-    for record in records(plan, domain)?.iter().filter(|record| is_needed(record, domain) && result(record) != "ok") {
+    for record in progress(plan, domain)?.needed.iter().filter(|record| result(record) != "ok") {
         let remark = record.check.as_ref().map_or("", |check| &check.remark);
         lines += format!("\n  {:5}{}  {remark}", record.kind, record.name).trim_end();
     }
     Ok((!lines.is_empty()).then(|| format!("these records (resolvers may take up to an hour to see them):{lines}")))
 }
 
-fn missing_certificate(plan: &Plan) -> Result<Option<String>, Failure> {
-    let (list, hostname) = (certificates(plan)?, &plan.config.hostname);
-    let own = list.certificates.into_iter().find(|item| item.name == *hostname);
-    let Some(acme) = list.acme.filter(|_| own.as_ref().is_none_or(|item| item.expires_at.is_none())) else {
-        return Ok(None);
-    };
-    let has_failed = acme.problem.is_some() || own.as_ref().is_some_and(|item| item.state == CertificateState::Failed);
-    let retry = if has_failed { "\n  To retry at once: mailnode certificate renew" } else { "" };
-    let reason = acme.problem.or(own.and_then(|item| item.reason));
-    let reason = reason.map(|reason| format!(": {reason}{retry}"));
-    Ok(Some(format!("the certificate of {hostname}{}", reason.unwrap_or_default())))
+fn missing_certificate(plan: &Plan, domain: &str) -> Result<Option<String>, Failure> {
+    Ok(progress(plan, domain)?.pending_certificate.map(|pending| {
+        let retry = if pending.has_failed { "\n  To retry at once: mailnode certificate renew" } else { "" };
+        let reason = pending.reason.map(|reason| format!(": {reason}{retry}"));
+        format!("the certificate of {}{}", plan.config.hostname, reason.unwrap_or_default())
+    }))
 }
 
 fn print_login(plan: &Plan) -> Result<Exit, Failure> {

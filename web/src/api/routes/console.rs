@@ -35,7 +35,9 @@ pub fn routes() -> Vec<Route> {
             console!(call, History(query.span.unwrap_or_default()))
         }),
         get("/domains", "listDomains", "List or search domains", async |call, query| console!(call, Domains(query))),
-        get("/accounts", "listAccounts", "List or search accounts", async |call, query| console!(call, Accounts(query))),
+        get("/accounts", "listAccounts", "List or search accounts", async |call, query| {
+            console!(call, Accounts(query))
+        }),
         get("/aliases", "listAliases", "List or search aliases", async |call, query| console!(call, Aliases(query))),
         get("/queue", "listQueue", "List or search the queue", async |call, query| console!(call, Queue(query))),
         get("/queue/{id}", "getQueuedMessage", "Show a queued message", async |call, _: Nothing| {

@@ -15,6 +15,7 @@ mod queue;
 mod quotas;
 mod session;
 mod settings;
+mod setup;
 mod shared;
 mod undelete;
 
@@ -37,6 +38,7 @@ pub fn all() -> Vec<Route> {
         quotas::routes(),
         session::routes(),
         settings::routes(),
+        setup::routes(),
         undelete::routes(),
     ];
     resources.into_iter().flatten().collect()

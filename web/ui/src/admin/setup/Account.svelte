@@ -1,0 +1,82 @@
+<!-- Uses the link to set the first administrator's password, logs in, and gives that account its address. -->
+<script lang="ts">
+  import { untrack } from "svelte";
+  import { t as webmail } from "../../text";
+  import { redeemLink } from "../../views/passwordLink";
+  import { api, route, setQuery, TextField } from "../kit";
+  import { logIn } from "../kit/session.svelte";
+  import Step from "./Step.svelte";
+  import { t } from "./text";
+
+  let { address, hasLink, refresh }: { address: string; hasLink: boolean; refresh: () => Promise<void> } =
+    $props();
+  const [firstUser, firstDomain = ""] = untrack(() => address).split("@");
+  let user = $state(firstUser);
+  let domain = $state(firstDomain.includes(".") ? firstDomain : "");
+  let password = $state("");
+  let again = $state("");
+  /** A whole address in the domain is taken as a user name too. */
+  const wanted = $derived(`${user.trim().replace(`@${domain.trim()}`, "")}@${domain.trim() || "…"}`);
+
+  async function claim() {
+    if (password !== again) throw new Error(webmail("settings.passwordsDiffer"));
+    const { failure } = await redeemLink(route.query.token.replace(/\W+$/, ""), password);
+    if (failure && failure !== "invalid") throw new Error(webmail(`passwordLink.${failure}`));
+    // If the link is used up, an attempt whose response was lost may have set this password.
+    const refusal = await logIn(address, password, "");
+    if (refusal === "wrong") throw new Error(`${t("invalid")}. ${t("invalidText")} mailnode setup --link`);
+    if (refusal && refusal !== "code-needed") throw new Error(t("unavailable"));
+    setQuery({ token: null });
+    // Spares the next steps the question for the password that was just typed.
+    await api.post("/session/confirmation", { body: { password } });
+  }
+
+  async function save() {
+    if (hasLink) await claim();
+    else if (wanted === address) return;
+    await api.put("/setup/administrator", { body: { address: wanted } });
+    await refresh();
+  }
+</script>
+
+<Step name="account" {save}>
+  <TextField
+    label={t("domain")}
+    hint={t("domainHint")}
+    bind:value={domain}
+    placeholder="example.org"
+    autocapitalize="none"
+    spellcheck="false"
+    required
+  />
+  <TextField
+    label={t("user")}
+    hint={t("userHint", { address: wanted })}
+    bind:value={user}
+    autocomplete="off"
+    autocapitalize="none"
+    spellcheck="false"
+    required
+  />
+  {#if hasLink}
+    <!-- For password managers. -->
+    <input value={wanted} autocomplete="username" hidden />
+    <TextField
+      label={webmail("settings.newPassword")}
+      hint={webmail("passwordLink.hint")}
+      bind:value={password}
+      type="password"
+      autocomplete="new-password"
+      required
+    />
+    <TextField
+      label={webmail("settings.repeatPassword")}
+      bind:value={again}
+      type="password"
+      autocomplete="new-password"
+      required
+    />
+  {:else}
+    <p class="muted">{t("currentAddress", { address })}</p>
+  {/if}
+</Step>

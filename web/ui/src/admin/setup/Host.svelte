@@ -1,0 +1,47 @@
+<!-- The host name and addresses. After a new name it waits for the node's restart. -->
+<script lang="ts">
+  import { untrack } from "svelte";
+  import { api, go, Notice, TextField } from "../kit";
+  import Step from "./Step.svelte";
+  import type { Status } from "./steps";
+  import { t } from "./text";
+
+  let { status, refresh }: { status: Status; refresh: () => Promise<void> } = $props();
+  const first = untrack(() => status);
+  const isFixed = first.hostname_change === "fixed";
+  const proposal = isFixed || first.hostname.includes(".") ? first.hostname : `mail.${first.domain}`;
+  let hostname = $state(first.next_hostname ?? proposal);
+  let addresses = $state(first.public_addresses.join(", "));
+  let isSaved = $state(Boolean(first.next_hostname));
+
+  async function save() {
+    const public_addresses = addresses.split(/[\s,;]+/).filter(Boolean);
+    await api.put("/setup/host", { body: { hostname, public_addresses } });
+    await refresh();
+    isSaved = true;
+    return false;
+  }
+  $effect(() => {
+    if (isSaved && !status.next_hostname) go(["setup", "security"]);
+  });
+</script>
+
+<Step name="host" {save}>
+  <TextField
+    label={t("hostname")}
+    hint={t(isFixed ? "hostnameFixed" : "hostnameHint")}
+    bind:value={hostname}
+    readonly={isFixed}
+    autocapitalize="none"
+    spellcheck="false"
+    required
+  />
+  <TextField label={t("addresses")} hint={t("addressesHint")} bind:value={addresses} spellcheck="false" />
+  {#if status.next_hostname}
+    <Notice
+      >{t(status.hostname_change === "automatic" ? "restarting" : "restartIt", {
+        host: status.next_hostname,
+      })}</Notice
+    >
+  {/if}
+</Step>

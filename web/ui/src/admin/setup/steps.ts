@@ -1,0 +1,20 @@
+// The order of the wizard. The current step is in the address and every answer is on the node, so a reload loses neither.
+import { route, type Schema } from "../kit";
+
+export const STEPS = [
+  "account",
+  "host",
+  "security",
+  "outgoing",
+  "certificates",
+  "dns",
+  "checks",
+  "test",
+  "nodes",
+] as const;
+/** Between two requests of a step that waits for the node. */
+export const POLL_MS = 1_000;
+
+export type Status = Schema["SetupStatus"];
+
+export const currentStep = () => STEPS.find((step) => step === route.parts[0]) ?? STEPS[0];
