@@ -52,6 +52,8 @@ export default defineConfig({
     // One file starts faster than the twenty that the bundler would cut, and is smaller when compressed.
     rolldownOptions: {
       output: {
+        // The first load lists every file that can be loaded later, so their names count.
+        assetFileNames: "a/[hash][extname]",
         codeSplitting: { groups: [{ debugName: "start", name: (id) => (atStart.has(id) ? "start" : null) }] },
       },
     },

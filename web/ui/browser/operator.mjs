@@ -58,6 +58,7 @@ export async function operator(test, world, name, options = {}) {
     },
     async secret() {
       await dialog.getByRole("button", { name: "Done" }).waitFor();
+      await dialog.locator("code + button:focus").waitFor();
       const text = await dialog.locator("code").first().innerText();
       await press("Done").then(closed);
       return text;

@@ -93,4 +93,9 @@
   p {
     color: var(--danger);
   }
+  @media (width >= 760px) {
+    td:nth-child(2) {
+      width: 45%;
+    }
+  }
 </style>

@@ -53,9 +53,9 @@
                 {#if item.unfinished}<Badge tone="warning">{t("unfinished")}</Badge>{/if}
               </div></td
             >
-            <td><div class="wide">{item.actor}</div></td>
+            <td>{item.actor}</td>
             <td
-              ><div class="wide">
+              ><div>
                 {interfaceName(item.interface)}
                 <p class="muted small">{[item.peer, item.node].filter(Boolean).join(" → ")}</p>
               </div></td
@@ -73,7 +73,9 @@
   time {
     white-space: nowrap;
   }
-  .wide {
-    min-width: 10rem;
+  @media (width >= 760px) {
+    td:first-child {
+      width: 42%;
+    }
   }
 </style>

@@ -88,9 +88,9 @@
         type="password"
         autocomplete="new-password"
       />
+      <Checkbox label={t("reset")} hint={t("resetHint")} bind:checked={form.reset} />
     </div>
   </details>
-  <Checkbox label={t("reset")} hint={t("resetHint")} bind:checked={form.reset} />
   <Checkbox label={t("terms")} bind:checked={form.accepts} />
 </FormDialog>
 

@@ -11,7 +11,11 @@
     retired: "plain",
   } as const;
 
-  let { rows, canRenew }: { rows: Schema["CertificateItem"][]; canRenew: boolean } = $props();
+  let {
+    rows,
+    problem,
+    canRenew,
+  }: { rows: Schema["CertificateItem"][]; problem?: string | null; canRenew: boolean } = $props();
 
   function menu(name: string) {
     const renew = (new_key: boolean) => api.post("/certificates/renew", { body: { names: [name], new_key } });
@@ -38,7 +42,7 @@
   {#snippet row({ name, state, reason, expires_at, order_at })}
     <td
       ><div>
-        {name}{#if reason}<p class="muted small">{reason}</p>{/if}
+        {name}{#if reason && reason !== problem}<p class="muted small">{reason}</p>{/if}
       </div></td
     >
     <td><Badge tone={TONES[state]}>{t(state)}</Badge></td>

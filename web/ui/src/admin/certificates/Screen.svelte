@@ -76,7 +76,7 @@
       </Card>
       {#if acme || rows.length > 0}
         <Card title={t("names")}
-          ><Names {rows} canRenew={isAdmin() && !!acme} />
+          ><Names {rows} problem={acme?.problem} canRenew={isAdmin() && !!acme} />
           <Pager {list} /></Card
         >
       {/if}

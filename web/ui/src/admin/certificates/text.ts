@@ -32,7 +32,7 @@ export const t = texts({
   account: ["Account at the CA", "Konto bei der CA"],
   unregistered: ["Not registered yet", "Noch nicht registriert"],
   terms: ["I accept the CA's terms of service", "Ich akzeptiere die Nutzungsbedingungen der CA"],
-  advanced: ["Private CA and DNS challenge", "Private CA und DNS-Prüfung"],
+  advanced: ["More options", "Weitere Optionen"],
   roots: ["Root certificates of the CA (PEM)", "Wurzelzertifikate der CA (PEM)"],
   notPem: [
     "A root certificate must begin with -----BEGIN CERTIFICATE-----.",

@@ -16,6 +16,7 @@
     after?: Snippet;
   }
   let { title, submit, create, close, children, usage, after }: Props = $props();
+  const opener = document.activeElement as HTMLElement | null;
   let result = $state<{ secret: string | null }>();
   let isBusy = false;
   let isDismissed = $state(false);
@@ -39,11 +40,17 @@
     if (isBusy) isDismissed = true;
     else if (!result) close();
   }
+
+  /** On the button that closes the dialog, a second Enter would discard the secret. */
+  function focusCopy(content: HTMLElement) {
+    queueMicrotask(() => content.querySelector("button")?.focus());
+    return () => queueMicrotask(() => opener?.focus());
+  }
 </script>
 
 {#if result}
   <Dialog {title} {close} width="540px">
-    <div class="stack">
+    <div class="stack" {@attach focusCopy}>
       {#if result.secret}<p>{usage}</p>{/if}
       <Secret text={result.secret} />
       {@render after?.()}

@@ -33,8 +33,8 @@ export const t = texts({
   "user.hint": ["Has no access to the console.", "Hat keinen Zugang zur Konsole."],
   "admin.hint": ["Can do everything, including opening mailboxes.", "Darf alles, auch Postfächer öffnen."],
   "domain-admin.hint": [
-    "Manages the accounts, aliases and DKIM keys of certain domains.",
-    "Verwaltet Konten, Aliasse und DKIM-Schlüssel bestimmter Domains.",
+    "Manages the accounts and aliases of certain domains, and can open their mailboxes.",
+    "Verwaltet Konten und Aliasse bestimmter Domains und kann deren Postfächer öffnen.",
   ],
   "help-desk.hint": [
     "Resets passwords, traces messages and restores deleted mail.",

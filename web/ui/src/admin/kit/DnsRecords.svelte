@@ -23,7 +23,7 @@
           <span class="result"><Badge tone={TONES[result]}>{t(result)}</Badge></span>
         {/if}
       </div>
-      <Code text={value} label={t("copyValue", { kind, name })} />
+      {#if value}<Code text={value} label={t("copyValue", { kind, name })} />{/if}
       {#if check && check.result !== "ok"}
         {#each check.found ?? [] as found, index (index)}
           <p class="small"><strong>{t("found")}</strong> <span class="mono">{found}</span></p>

@@ -47,7 +47,9 @@
 <Dialog {title} {close} {width}>
   <form {id} class="stack" bind:this={form} onsubmit={run}>
     {@render children()}
-    {#if failure}<Notice tone="bad">{failure}</Notice>{/if}
+    {#if failure}<div {@attach (notice) => notice.scrollIntoView({ block: "nearest" })}>
+        <Notice tone="bad">{failure}</Notice>
+      </div>{/if}
   </form>
   {#snippet actions()}
     <Button onclick={() => close()}>{common("cancel")}</Button>

@@ -34,4 +34,15 @@
     box-shadow: 0 0 0 1px var(--line);
     font-weight: 600;
   }
+  @media (width < 480px) {
+    nav {
+      width: auto;
+    }
+    a {
+      flex: auto;
+      padding: var(--space-2) var(--space-1);
+      font-size: var(--text-s);
+      text-align: center;
+    }
+  }
 </style>

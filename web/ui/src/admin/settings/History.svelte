@@ -63,4 +63,9 @@
   del {
     color: var(--danger);
   }
+  @media (width >= 760px) {
+    td:first-child {
+      width: 45%;
+    }
+  }
 </style>

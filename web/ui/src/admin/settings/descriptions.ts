@@ -25,11 +25,11 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
   "admin-from": [
     [
       "Networks for console and API",
-      "Such as 192.0.2.0/24. If you lock yourself out, unset it on the command line.",
+      "Such as 192.0.2.0/24, or “none”. If you are locked out, unset it on the command line.",
     ],
     [
       "Netze für Konsole und API",
-      "Etwa 192.0.2.0/24. Wer sich aussperrt, setzt dies per Kommandozeile zurück.",
+      "Etwa 192.0.2.0/24 oder „none“. Wer sich aussperrt, setzt dies per Kommandozeile zurück.",
     ],
   ],
   "channel-binding": [

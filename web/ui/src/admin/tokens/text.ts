@@ -19,7 +19,7 @@ export const t = texts({
   expires: ["Expires", "Läuft ab"],
   expired: ["Expired", "Abgelaufen"],
   empty: ["No tokens yet.", "Noch keine Tokens."],
-  usage: ["The token {name}:", "Das Token {name}:"],
+  usage: ["The token “{name}”:", "Das Token „{name}“:"],
   example: ["Send it with each request:", "Senden Sie es mit jeder Anfrage:"],
   revoke: ["Revoke", "Widerrufen"],
   revokeTitle: ["Revoke token", "Token widerrufen"],

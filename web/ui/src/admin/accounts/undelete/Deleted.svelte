@@ -114,3 +114,11 @@
     {/snippet}
   </Loaded>
 </Card>
+
+<style>
+  @media (width >= 760px) {
+    td:first-child {
+      width: 45%;
+    }
+  }
+</style>
