@@ -1,10 +1,9 @@
 // An administrator's day in the console, on three nodes behind a balancer. Each test builds on the ones before it.
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { balance, HAPROXY } from "./balancer.mjs";
 import { Cluster, deliver } from "./cluster.mjs";
-import { inspect, MARKUP, watch } from "./console.mjs";
+import { inspect, MARKUP, useBuiltConsole, watch } from "./console.mjs";
 import { IS_FULL, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
 import { dmarcReport, mailServer, milter, tlsReport } from "./peers.mjs";
 import { skipFile } from "./programs.mjs";
@@ -92,13 +91,7 @@ before(async () => {
   });
   page.setDefaultTimeout(60_000);
   watch(page);
-  // Tests a console that is newer than the binary's.
-  const dist = process.env.MAILNODE_PAGE_DIST;
-  if (!dist) return;
-  await page.route("**/a/admin/*", (route) =>
-    route.fulfill({ path: join(dist, new URL(route.request().url()).pathname) }),
-  );
-  await page.route("**/admin", (route) => route.fulfill({ path: join(dist, "admin.html") }));
+  await useBuiltConsole(page);
 });
 after(async () => {
   await browser?.close();
@@ -157,7 +150,6 @@ test("a remote reply stays text, and deleting mail asks for the second factor", 
   await open("queue");
   await choose("sam@example.net", "Delete");
   await see("to sam@example.net is deleted for good");
-  await page.context().clearCookies({ name: /confirm/ });
   await click("Delete");
   await fill("Code", "wrong");
   await click("Confirm");
@@ -200,7 +192,9 @@ longTest("mail is held in bulk, redirected and limited", async () => {
   await rowOf("kim@example.net").waitFor();
   await open("queue/limits");
   await click("Add a limit");
-  await page.keyboard.type("example.net\t2\t77\n");
+  await fill("Destination", "example.net");
+  await fill("Messages per minute", "77");
+  await click("Save");
   await rowOf("example.net").getByText("77").waitFor();
   await look("limits");
 });
@@ -293,6 +287,7 @@ longTest("a node joins by the command shown, and replaces the dead one", async (
   await see(`${dead} gives up its`);
   await clickAndConfirm("Replace");
   await closed();
+  await see(`Removing ${dead}`);
   await inspect(page, "cluster-leaving");
   await until(
     "the node is replaced",
@@ -314,6 +309,7 @@ test("without a quorum the console opens, also for a new login, and says what to
   if (IS_FULL) await look("overview-no-quorum");
   await click("Restore the quorum", "link");
   await page.context().clearCookies();
+  await page.reload();
   await logIn(ANN, () => code(secret, Date.now() + 30_000));
   await see("this session is read-only");
   await see(new RegExp(`Start mailnode on .*n${((alive + 1) % 3) + 1}`));

@@ -22,6 +22,8 @@ export function watch(page) {
 export async function inspect(page, name) {
   await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
   const folder = process.env.MAILNODE_SCREENSHOTS;
+  // Sticky parts would be drawn in the middle.
+  if (folder) await page.evaluate(() => scrollTo(0, 0));
   if (folder) await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true, caret: "initial" });
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
   const problems = await page.evaluate(async () => {
@@ -39,4 +41,18 @@ export async function inspect(page, name) {
   });
   problems.push(...(errors.get(page)?.splice(0) ?? []));
   assert.ok(problems.length === 0, `${name}:\n${problems.join("\n")}`);
+}
+
+/** Serves the console in `$MAILNODE_PAGE_DIST`, if that is set, instead of the binary's: it saves a Rust build. */
+export async function useBuiltConsole(page) {
+  const dist = process.env.MAILNODE_PAGE_DIST;
+  if (!dist) return;
+  await page.route("**/a/admin/*", (route) =>
+    route.fulfill({ path: join(dist, new URL(route.request().url()).pathname) }),
+  );
+  await page.route("**/admin", async (route) => {
+    const webmail = await fetch(new URL("/", route.request().url()));
+    const headers = { "content-security-policy": webmail.headers.get("content-security-policy") };
+    await route.fulfill({ path: join(dist, "admin.html"), headers });
+  });
 }

@@ -1,6 +1,7 @@
 // Passkeys with Chromium's virtual authenticator against a real node, on the page that is in the binary: passkeys need HTTPS.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { useBuiltConsole } from "./console.mjs";
 import { launch, PASSWORD, startNode } from "./harness.mjs";
 
 let node, browser, page, devtools, authenticatorId;
@@ -66,6 +67,16 @@ test("a passkey replaces password and code until it is removed", async () => {
   await devtools.send("WebAuthn.setUserVerified", { authenticatorId, isUserVerified: true });
   await press("Log in with a passkey");
   await isOpen();
+
+  // It also opens the console, and confirms a dangerous action there.
+  node.run("account", "role", "ann@example.org", "admin");
+  await useBuiltConsole(page);
+  await page.goto(new URL("/admin#/cluster", page.url()).href);
+  await logOut();
+  for (const name of ["Log in with a passkey", "Add a node", "Create the join command", "Use a passkey"])
+    await press(name);
+  await page.getByText("mailnode --join").waitFor();
+  await page.goto(new URL("/", page.url()).href);
 
   // A second session by the same passkey ends with it; that of the page which removes it does not.
   const sessions = () => JSON.parse(node.run("session", "list", "ann@example.org", "--json").stdout).length;

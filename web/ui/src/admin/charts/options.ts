@@ -3,6 +3,7 @@ import uPlot from "uplot";
 import { locale } from "../../text";
 
 export const HEIGHT = 160;
+const STEPS_SHOWN_MIN = 12;
 const DAY_SECONDS = 86_400;
 const WHOLE_STEPS = Array.from({ length: 12 }, (_, power) =>
   [1, 2, 5].map((step) => step * 10 ** power),
@@ -44,12 +45,21 @@ function isolatedPoints(plot: uPlot, series: number): number[] {
   );
 }
 
+/** Leaves out the time before a new cluster's first value. */
+function firstShown({ data: [times, values] }: uPlot): number | undefined {
+  return times?.[
+    Math.min(
+      Array.from(values ?? []).findIndex((value) => value != null),
+      times.length - STEPS_SHOWN_MIN,
+    )
+  ];
+}
+
 export function options(box: HTMLElement, { colors, daily, max, unit, onPoint }: Look): uPlot.Options {
   const style = getComputedStyle(box);
   const token = (name: string) => style.getPropertyValue(name);
   const language = locale();
   const axis = { stroke: token("--ink-2"), font: `12px ${token("--font")}`, ticks: { show: false } };
-  const margin = daily ? DAY_SECONDS / 2 : 0;
   const tick = (time: number, step: number) =>
     new Date(time * 1000).toLocaleString(
       language,
@@ -66,7 +76,10 @@ export function options(box: HTMLElement, { colors, daily, max, unit, onPoint }:
     cursor: { y: false, drag: { x: false }, ...(daily && { points: { show: false } }) },
     hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx ?? null)] },
     scales: {
-      x: { range: (_, first, last) => [first - margin, last + margin] },
+      x: {
+        range: (plot, first, last) =>
+          daily ? [first - DAY_SECONDS / 2, last + DAY_SECONDS / 2] : [firstShown(plot) ?? first, last],
+      },
       y: { range: (_, _least, most) => [0, max ?? Math.max(4, most * 1.15)] },
     },
     axes: [

@@ -1,4 +1,4 @@
-<!-- The nodes on a circle, each as a dial with a segment for every group. Lines join nodes that share a shard.
+<!-- The nodes on a circle, each as a dial with a segment for every replica. Lines join nodes that share a shard.
      The tables have the same facts for screen readers. -->
 <script lang="ts">
   import Pause from "@lucide/svelte/icons/pause";
@@ -37,9 +37,17 @@
       .map((shard) => replicaState(shard, name))
       .sort((one, other) => ORDER.indexOf(one) - ORDER.indexOf(other));
 
+  /** The node with the most replicas has a full dial. */
+  const slots = $derived(
+    Math.max(
+      2,
+      ...cluster.nodes.map(({ name }) => segments(name).filter((state) => state !== "absent").length),
+    ),
+  );
+
   function arc(index: number): string {
     const size = radius * 0.86;
-    const [from, to] = [0.1, 0.9].map((part) => (2 * Math.PI * (index + part)) / cluster.shards.length);
+    const [from, to] = [0.1, 0.9].map((part) => (2 * Math.PI * (index + part)) / slots);
     const point = (angle: number) => `${size * Math.sin(angle)} ${-size * Math.cos(angle)}`;
     return `M ${point(from)} A ${size} ${size} 0 0 1 ${point(to)}`;
   }
@@ -66,7 +74,7 @@
     <g transform="translate({x} {y})" class="tone-{NODE_TONES[nodeState(node)]}">
       <circle r={radius + 4} fill="var(--surface)" />
       <circle r={radius * 0.62} fill="var(--tone-back)" />
-      {#each segments(node.name) as state, index (index)}
+      {#each segments(node.name).slice(0, slots) as state, index (index)}
         <path d={arc(index)} stroke-width={radius * 0.24} style:stroke={REPLICA_COLORS[state]} />
       {/each}
       <Icon x={-radius * 0.3} y={-radius * 0.3} size={radius * 0.6} color="var(--tone)" strokeWidth={1.7} />

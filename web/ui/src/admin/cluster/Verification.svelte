@@ -18,19 +18,17 @@
   import { t } from "./text";
 
   const scrubs = resource(() => api.get("/verification"), { everyMs: 5000 });
-  const isRunning = $derived(scrubs.value?.items.some(({ running }) => running));
   const figures = $derived([t("messages"), t("read"), t("repaired")].map((label) => ({ label, end: true })));
 </script>
 
 <Card title={t("verifyTitle")} hint={t("verifyHint")}>
   {#snippet actions()}
-    {#if hasRole("admin")}<Button disabled={isRunning} onclick={() => act(() => api.post("/verification"))}
-        >{t("verify")}</Button
+    {#if hasRole("admin")}<Button onclick={() => act(() => api.post("/verification"))}>{t("verify")}</Button
       >{/if}
   {/snippet}
   <Loaded of={scrubs}>
     {#snippet children({ items })}
-      {#if items.some(({ groups, running }) => groups || running)}
+      {#if items.some((item) => item.groups_done || item.running || item.damaged_bodies || item.problems?.length)}
         <Table label={t("verifyTitle")} columns={[t("node"), t("state"), ...figures]} rows={items}>
           {#snippet row(item)}
             {@const scrub = item as Required<typeof item>}
@@ -46,10 +44,8 @@
                   max={scrub.groups}
                 />
               {:else if damage.length + scrub.damaged_bodies > 0}<Badge tone="bad">{t("damaged")}</Badge>
-              {:else if scrub.unchecked.length > 0 || scrub.groups_done < scrub.groups}<Badge tone="warning"
-                  >{t("incomplete")}</Badge
-                >
-              {:else if scrub.groups > 0}<Badge tone="good">{t("intact")}</Badge>{:else}–{/if}
+              {:else if scrub.unchecked.length > 0}<Badge tone="warning">{t("incomplete")}</Badge>
+              {:else if scrub.groups_done > 0}<Badge tone="good">{t("intact")}</Badge>{:else}–{/if}
               {#each [...damage, ...scrub.unchecked] as text, index (index)}<p class="small">
                   <Prose {text} />
                 </p>{/each}

@@ -16,7 +16,7 @@ export const NODE_TONES = {
 } as const;
 export const REPLICA_COLORS = {
   leader: "var(--accent-ink)",
-  follower: "color-mix(in srgb, var(--accent-ink) 30%, var(--surface))",
+  follower: "color-mix(in srgb, var(--accent-ink) 36%, var(--surface))",
   lagging: "var(--warning)",
   learner: "var(--line-strong)",
   down: "var(--danger)",

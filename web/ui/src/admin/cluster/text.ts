@@ -24,8 +24,8 @@ export const t = texts({
   behind: ["{count} entries behind", "{count} Einträge zurück"],
   shards: ["Shards", "Shards"],
   shardsHint: [
-    "Each column is a Raft group: the directory (D), then the shards with the mail. A group needs a majority of its replicas.",
-    "Jede Spalte ist eine Raft-Gruppe: das Verzeichnis (D), dann die Shards mit den E-Mails. Eine Gruppe braucht die Mehrheit ihrer Replikate.",
+    "Each column is a Raft group: the directory (D), then the shards with the mail.",
+    "Jede Spalte ist eine Raft-Gruppe: das Verzeichnis (D), dann die Shards mit den E-Mails.",
   ],
   canLose: ["Can lose", "Reserve"],
   group: ["Group", "Gruppe"],
@@ -34,7 +34,7 @@ export const t = texts({
   term: ["Term", "Term"],
   replicas: ["Replicas", "Replikate"],
   noQuorum: ["No quorum", "Kein Quorum"],
-  table: ["Show as a table", "Als Tabelle anzeigen"],
+  table: ["Show as a table", "Als Tabelle"],
   from: ["From", "Von"],
   to: ["To", "Nach"],
   moving: [

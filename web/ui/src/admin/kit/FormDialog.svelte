@@ -25,8 +25,11 @@
   let failure: string | null = $state(null);
   let isBusy = $state(false);
 
+  const focusField = () =>
+    form?.querySelector<HTMLElement>("input:not([readonly]), select, textarea")?.focus();
+
   $effect(() => {
-    form.querySelector<HTMLElement>("input:not([readonly]), select, textarea")?.focus();
+    focusField();
     return () => queueMicrotask(() => opener?.focus());
   });
 
@@ -39,6 +42,8 @@
       if (!stays) close();
     } catch (error) {
       failure = (error as Error).message;
+      // The disabled button has lost the focus.
+      if (!form?.contains(document.activeElement)) focusField();
     }
     isBusy = false;
   }

@@ -2,6 +2,9 @@
 import { untrack } from "svelte";
 import { changeListeners } from "./transport";
 
+/** The first poll after a change comes early, because effects such as a delivery follow within moments. */
+const SETTLE_MS = 1000;
+
 interface Options {
   /** The pause between a response and the next request. */
   everyMs?: number;
@@ -30,11 +33,11 @@ export class Resource<T> {
       void this.#run();
     });
     $effect(() => {
-      if (afterChanges) changeListeners.add(this.reload);
+      if (afterChanges) changeListeners.add(this.#changed);
       if (everyMs) document.addEventListener("visibilitychange", this.#poll);
       return () => {
         this.#isStopped = true;
-        changeListeners.delete(this.reload);
+        changeListeners.delete(this.#changed);
         document.removeEventListener("visibilitychange", this.#poll);
       };
     });
@@ -42,9 +45,11 @@ export class Resource<T> {
 
   reload = (): Promise<void> => untrack(() => this.#run());
 
+  #changed = () => this.#run(this.#everyMs && SETTLE_MS);
+
   #poll = () => void (document.hidden || this.reload());
 
-  async #run(): Promise<void> {
+  async #run(pauseMs = this.#everyMs): Promise<void> {
     if (this.#isStopped) return;
     const own = ++this.#latest;
     clearTimeout(this.#timer);
@@ -60,7 +65,7 @@ export class Resource<T> {
       this.error = error as Error;
     }
     this.isLoading = this.#hasNewInputs = false;
-    if (this.#everyMs) this.#timer = setTimeout(this.#poll, this.#everyMs);
+    if (pauseMs) this.#timer = setTimeout(this.#poll, pauseMs);
   }
 }
 

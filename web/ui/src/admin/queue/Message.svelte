@@ -30,11 +30,14 @@
   const orGone = (error: ApiError) => (error.status === 404 ? null : Promise.reject(error));
   const message = resource(() => api.get("/queue/{id}", { path: { id } }).catch(orGone), { everyMs: 5000 });
   const progress = $derived(`${message.value?.attempts} ${message.value?.trying}`);
-  const trace = resource(() => {
-    // Each delivery attempt adds to the trace.
-    void progress;
-    return api.get("/trace", { query: { about: id } });
-  });
+  const trace = resource(
+    () => {
+      // Each delivery attempt adds to the trace.
+      void progress;
+      return api.get("/trace", { query: { about: id } });
+    },
+    { everyMs: 30_000 },
+  );
   let redirect: { from: string; to: string } | null = $state(null);
 
   const facts = (entry: Schema["QueueDetails"]) =>

@@ -10,6 +10,7 @@
 </script>
 
 <div>
+  <h3>{label}</h3>
   <Table
     {label}
     columns={[label, { label: t("passed"), end: true }, { label: t("failed"), end: true }]}
@@ -25,3 +26,12 @@
       >{t("showAll", { count: totals.length })}</Button
     >{/if}
 </div>
+
+<style>
+  /* A wide table has the label in its head. */
+  @media (width >= 760px) {
+    h3 {
+      display: none;
+    }
+  }
+</style>
