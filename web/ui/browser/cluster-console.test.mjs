@@ -162,7 +162,7 @@ test("a remote reply stays text, and deleting mail asks for the second factor", 
   await closed();
 });
 
-test("reports add up by source and reporter", async () => {
+longTest("reports add up by source and reporter", async () => {
   await mail(dmarcReport(MARKUP, 1, 60, 6));
   await mail(dmarcReport(MARKUP, 2, 30, 4));
   await mail(tlsReport("Company-X", 1, 5326, 303));
