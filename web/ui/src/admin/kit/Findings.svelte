@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Schema } from "./api";
   import Prose from "./Prose.svelte";
-  import { t } from "./text";
+  import { checks, t } from "./text";
   import { TONE_ICONS } from "./tone";
 
   let { findings }: { findings: Schema["Finding"][] } = $props();
@@ -13,12 +13,12 @@
 </script>
 
 <ul class="stack">
-  {#each sorted as { severity, text, remedy }, index (index)}
+  {#each sorted as { check, severity, text, remedy }, index (index)}
     {@const Icon = TONE_ICONS[TONES[severity]]}
     <li class="tone-{TONES[severity]}">
       <Icon size={20} color="var(--tone)" role="img" aria-label={t(severity)} />
       <div>
-        <p><Prose {text} /></p>
+        <p><strong>{checks(check)}:</strong> <Prose {text} /></p>
         {#if remedy}<p class="muted small"><Prose text={remedy} /></p>{/if}
       </div>
     </li>

@@ -76,3 +76,18 @@ export const t = texts({
     "Das Token lässt einen Knoten zu und gilt {time}. Der neue Knoten muss {address} per UDP erreichen.",
   ],
 });
+
+/** The checks of `doctor`. */
+export const checks = texts<string>({
+  address: ["Address", "Adresse"],
+  "block-list": ["Block lists", "Sperrlisten"],
+  certificate: ["Certificate", "Zertifikat"],
+  clock: ["Clock", "Uhr"],
+  disk: ["Disk", "Datenträger"],
+  node: ["Node", "Knoten"],
+  outgoing: ["Outgoing mail", "Versand"],
+  ports: ["Ports", "Ports"],
+  records: ["DNS records", "DNS-Einträge"],
+  resolver: ["Resolver", "Resolver"],
+  "reverse-dns": ["Reverse DNS", "Reverse-DNS"],
+});
