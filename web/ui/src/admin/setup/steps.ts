@@ -1,4 +1,4 @@
-// The order of the wizard. The current step is in the address and every answer is on the node, so a reload loses neither.
+// The order of the wizard. The current step is in the URL and the answers are on the node, so both survive a reload.
 import { route, type Schema } from "../kit";
 
 export const STEPS = [
