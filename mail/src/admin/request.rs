@@ -6,7 +6,7 @@ use super::{Admin, audit, rights, roles};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply, AuditItem, Caller, Credential};
+use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply, AuditItem, Caller, Credential, Interface};
 
 impl mail_api::AdminService for Admin {
     fn handle(&self, caller: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
@@ -37,7 +37,9 @@ impl mail_api::AdminAccess for Admin {
 
 impl Admin {
     async fn serve(&self, caller: &Caller, command: AdminCommand) -> Result<AdminReply, AdminError> {
-        if changes_directory(&command) && !faults::planted(Fault::AdminReadsStale) {
+        if (changes_directory(&command) || needs_current_role(caller, &command))
+            && !faults::planted(Fault::AdminReadsStale)
+        {
             self.catch_up().await?;
             roles::confirm(self, caller)?;
         }
@@ -77,4 +79,10 @@ fn changes_directory(command: &AdminCommand) -> bool {
             | ShardRebalance { .. }
     );
     command.changes() && !leaves_directory_alone
+}
+
+/// A node that is cut off may not know of a revocation, so over HTTP it only reads, or tries to get its quorum back.
+fn needs_current_role(caller: &Caller, command: &AdminCommand) -> bool {
+    let restores_quorum = matches!(command, AdminCommand::NodeAddress { .. } | AdminCommand::ShardRepair { .. });
+    caller.interface != Interface::CommandLine && audit::is_audited(command) && !restores_quorum
 }

@@ -37,6 +37,7 @@ use crate::accounts::{Account, Proposer};
 use crate::body::Pieces;
 use crate::limits::READ_PATIENCE;
 use crate::live::Live;
+use crate::replication::audit::AuditScope;
 use crate::replication::following::follow;
 use crate::replication::reading::read_until;
 use cluster::runtime::{blocking, spawn};
@@ -140,7 +141,11 @@ impl Mailboxes {
             Some(_) => self.marks(owner, &command).boxed().await,
             None => Vec::new(),
         };
-        let reply = self.ordered.carry_out(owner, self.proposer.operation(), command).await?;
+        let reply = match AuditScope::current() {
+            // In the actor's task, the entry would lack its audit record.
+            Some(_) => self.proposer.carry_out(owner, self.proposer.operation(), command).boxed().await?,
+            None => self.ordered.carry_out(owner, self.proposer.operation(), command).await?,
+        };
         if let Some(trainer) = self.trainer.as_ref().filter(|_| !marks.is_empty()) {
             trainer.learn(marks);
         }
