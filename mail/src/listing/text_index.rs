@@ -37,7 +37,9 @@ impl Pattern {
     /// Entries that contain `text` and have one of `classes`; without any, the class does not matter.
     pub fn new(text: &str, classes: &[u8]) -> Pattern {
         let text = folded(text);
-        let bits = text.as_bytes().windows(text.len().clamp(1, 3)).flat_map(bits_of).collect();
+        let mut bits: Vec<_> = text.as_bytes().windows(text.len().clamp(1, 3)).flat_map(bits_of).collect();
+        // In the order of the text, a common prefix would be probed in full for every block.
+        bits.sort_unstable();
         let classes = classes.iter().map(|class| 1 << class).reduce(|all, bit| all | bit).unwrap_or(u8::MAX);
         Pattern { text, bits, classes }
     }

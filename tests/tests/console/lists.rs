@@ -46,3 +46,14 @@ fn lists_show_each_change_and_only_the_callers_domains() {
     assert_eq!(site.get(1, "accounts?domain=example.org")["status"], 403);
     site.cluster.finish();
 }
+
+#[test]
+fn a_checked_dns_record_says_what_was_found() {
+    let site = Site::start(1);
+    site.dns.text("_dmarc.example.org", "v=DMARC2; p=none");
+    let reply = site.get(0, "domains/example.org/dns?check=true");
+    let record = reply["items"].as_array().unwrap().iter().find(|record| record["name"] == "_dmarc.example.org.");
+    let check = &record.unwrap()["check"];
+    assert_eq!([&check["result"], &check["found"][0]], ["missing", "v=DMARC2; p=none"]);
+    site.cluster.finish();
+}

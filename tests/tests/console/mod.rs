@@ -24,7 +24,8 @@ struct Site {
     cluster: Cluster,
     /// The token that requests carry.
     token: String,
-    _hosts: (NameServer, Sink),
+    dns: NameServer,
+    _relay: Sink,
 }
 
 impl Site {
@@ -34,7 +35,7 @@ impl Site {
         let flags = format!("--dns {} --relay {} --proxy-protocol-from 127.0.0.0/8", dns.address, relay.address);
         let cluster = Cluster::start_with(nodes, Shape { relays: false }, &Vec::from_iter(flags.split(' ')));
         cluster.add_account(ANN);
-        let mut site = Site { cluster, token: String::new(), _hosts: (dns, relay) };
+        let mut site = Site { cluster, token: String::new(), dns, _relay: relay };
         site.take_role("admin");
         site
     }
