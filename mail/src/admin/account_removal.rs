@@ -57,6 +57,9 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
 
 /// Counts the messages that are left.
 pub(super) async fn left(admin: &Admin, account: u64, shard: u32) -> Result<AdminReply, AdminError> {
+    if !admin.services.cluster.shards().any(|known| known == GroupId(shard)) {
+        return Err(AdminError::NotFound(format!("{shard}: no such shard, see: mailnode shard list")));
+    }
     let unavailable = |error: String| AdminError::Unavailable(error);
     let rows = admin.services.cluster.read(GroupId(shard)).await.map_err(|error| unavailable(error.to_string()))?;
     let counted = cluster::runtime::blocking(move || count(&rows, AccountId(account))).await;

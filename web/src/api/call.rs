@@ -51,22 +51,19 @@ impl Call {
         let _ = self.cookies.send(value);
     }
 
-    /// Ends the request if the command is a replay. A handler with several changes uses [`Self::step`].
+    /// Several commands can share the request's idempotency key, since the service combines it with each.
     pub fn run(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, Problem>> {
         async move {
-            match self.execute(self.caller()?, command).await? {
+            if command.is_dangerous() && self.identity()?.assurance != Assurance::Confirmed {
+                let detail = "confirm with your second factor or password, then repeat the request";
+                return Err(Kind::ConfirmationRequired.because(detail));
+            }
+            match self.services.admin.handle(self.caller()?, command).await? {
                 AdminReply::Replayed => Err(Problem::Replayed),
                 reply => Ok(reply),
             }
         }
         .boxed()
-    }
-
-    /// Runs a command under an idempotency key of its own.
-    pub async fn step(&self, name: &str, command: AdminCommand) -> Result<AdminReply, Problem> {
-        let mut caller = self.caller()?;
-        caller.idempotency_key = caller.idempotency_key.map(|key| format!("{key} {name}"));
-        self.execute(caller, command).await
     }
 
     pub async fn done(&self, command: AdminCommand) -> Result<(), Problem> {
@@ -79,14 +76,5 @@ impl Call {
             AdminReply::Changed(change) => Ok(change),
             _ => Ok(AddressChange::default()),
         }
-    }
-
-    async fn execute(&self, mut caller: Caller, command: AdminCommand) -> Result<AdminReply, Problem> {
-        if command.is_dangerous() && self.identity()?.assurance != Assurance::Confirmed {
-            let detail = "confirm with your second factor or password, then repeat the request";
-            return Err(Kind::ConfirmationRequired.because(detail));
-        }
-        caller.idempotency_key.take_if(|_| !command.changes());
-        Ok(self.services.admin.handle(caller, command).await?)
     }
 }

@@ -41,7 +41,7 @@ pub fn document(routes: &[Route]) -> Value {
     let problem = content(problem::MEDIA_TYPE, json!(problem::Details::describe(&mut schemas)));
     schemas.0.iter_mut().filter(|(name, _)| !inputs.0.contains_key(*name)).for_each(|(_, schema)| require(schema));
     inputs.0.into_iter().for_each(|(name, schema)| schemas.insert(name, schema));
-    schemas.0.values_mut().for_each(reword);
+    schemas.0.values_mut().chain([&mut paths]).for_each(correct);
     json!({
         "openapi": "3.1.0",
         "info": { "title": "mailnode administration", "version": "1" },
@@ -139,12 +139,15 @@ fn require(schema: &mut Value) {
     schema["required"] = present.map(|(name, _)| name.clone()).collect();
 }
 
-/// Descriptions are doc comments, which speak of Rust.
-fn reword(value: &mut Value) {
+/// Descriptions are doc comments, which speak of Rust, and utoipa gives unsigned integers the formats of signed ones.
+fn correct(value: &mut Value) {
+    if let Some(signed @ ("int32" | "int64")) = value["format"].as_str().filter(|_| value["minimum"] == 0) {
+        value["format"] = format!("u{signed}").into();
+    }
     match value {
         Value::String(text) => *text = text.replace("`None`", "null").replace('\n', " "),
-        Value::Array(items) => items.iter_mut().for_each(reword),
-        Value::Object(fields) => fields.values_mut().for_each(reword),
+        Value::Array(items) => items.iter_mut().for_each(correct),
+        Value::Object(fields) => fields.values_mut().for_each(correct),
         _ => {}
     }
 }

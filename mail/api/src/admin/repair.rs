@@ -23,6 +23,7 @@ pub struct RepairReport {
     pub names: u64,
     /// Some of them, each with its error.
     #[serde(default)]
+    #[schema(value_type = Vec<Vec<String>>)]
     pub some_names: Vec<(String, String)>,
     /// What was done; nothing in a dry run.
     #[serde(default)]

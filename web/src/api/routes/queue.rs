@@ -71,8 +71,8 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
     let now = humantime::format_rfc3339_seconds(SystemTime::now()).to_string();
     items.retain(|item| change != QueueChange::Retry || item.attempts > 0 || item.next_attempt <= now);
     for QueueItem { id, .. } in items {
-        match call.step(&id, AdminCommand::QueueChange { id: id.clone(), change: change.clone() }).await {
-            Ok(_) => progress.count += 1,
+        match call.run(AdminCommand::QueueChange { id, change: change.clone() }).await {
+            Ok(_) | Err(Problem::Replayed) => progress.count += 1,
             Err(Problem::Failed(Kind::Refused | Kind::NotFound, reason)) => progress.refused.push(reason),
             Err(problem) => return Err(problem),
         }
