@@ -4,6 +4,7 @@
 mod account_files;
 mod acme;
 mod alerts;
+mod api;
 mod backup;
 mod clients;
 mod company_day;

@@ -134,7 +134,7 @@ pub const API_JOBS_KEPT_MAX: usize = 100;
 pub const API_PAGE_ITEMS: u64 = 50;
 /// The largest page that administration returns.
 pub const API_PAGE_ITEMS_MAX: u64 = 1_000;
-/// Queued messages that one request changes. Each takes a log entry, and the response must come before a proxy gives up.
+/// Queued messages that one request changes. Each takes a log entry, and proxies do not wait long.
 pub const API_QUEUE_CHANGES_MAX: usize = 200;
 /// The lifetimes of links, temporary passwords and join tokens, as on the command line.
 pub const API_VALID_SECONDS: RangeInclusive<u64> = 60..=30 * 86_400;

@@ -66,7 +66,7 @@ pub const CHECKS_IN_A_ROW: u32 = 3;
 /// person mistypes.
 pub const GUESSING_FAILURES_MIN: u32 = 10;
 
-/// How long a confirmation allows dangerous commands: enough for a task of several steps, and for a retry on another node.
+/// How long a confirmation allows dangerous commands: enough for several steps, and for a retry on another node.
 pub const CONFIRMATION_MS: u64 = 5 * 60 * 1000;
 /// A session that was opened without a quorum cannot be revoked, so it is short.
 pub const EMERGENCY_SESSION_MS: u64 = 60 * 60 * 1000;

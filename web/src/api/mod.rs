@@ -2,7 +2,7 @@
 //! idempotency keys belong to [`mail_api::AdminService`].
 //!
 //! ```text
-//! access (network, identity) → dispatch (body, task) → route (parse) → routes/* → call (confirmation) → AdminService
+//! access (network, identity) → dispatch (body, task) → route (parse) → routes/* → call (confirmation) → service
 //! ```
 
 mod access;

@@ -145,7 +145,9 @@ fn correct(value: &mut Value) {
         value["format"] = format!("u{signed}").into();
     }
     match value {
-        Value::String(text) => *text = text.replace("`None`", "null").replace('\n', " "),
+        Value::String(text) => {
+            *text = text.replace("`None`", "null").replace("[`", "`").replace("`]", "`").replace('\n', " ")
+        }
         Value::Array(items) => items.iter_mut().for_each(correct),
         Value::Object(fields) => fields.values_mut().for_each(correct),
         _ => {}

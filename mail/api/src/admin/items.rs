@@ -125,7 +125,7 @@ pub struct AliasItem {
     pub address: String,
     /// Where its mail goes.
     pub targets: Vec<String>,
-    /// Who may write to it, as [`super::AddressCommand::Senders`] takes them.
+    /// Who may write to it: `anyone`, or any of `members`, `accounts`, addresses and `@domain`s.
     #[serde(default)]
     pub senders: Vec<String>,
     /// Those of its targets that lead nowhere.
