@@ -128,8 +128,6 @@ pub const API_REQUEST_BYTES_MAX: usize = 512 * 1024;
 pub const API_REQUESTS_MAX: usize = 128;
 /// Room for a UUID or a hash with a prefix.
 pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 128;
-/// Backup jobs whose results a node remembers; far more than can run at a time.
-pub const API_JOBS_KEPT_MAX: usize = 100;
 /// The default size of a page: about a screen.
 pub const API_PAGE_ITEMS: u64 = 50;
 /// The largest page that administration returns.

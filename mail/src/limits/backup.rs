@@ -65,3 +65,5 @@ pub const POLL_WAIT: Duration = Duration::from_secs(1);
 pub const ABANDONED_AFTER: Duration = Duration::from_secs(30);
 /// Commands that run on a node at once. Each has a thread.
 pub const COMMANDS_MAX: usize = 8;
+/// Backup jobs whose results a node remembers; far more than can run at a time.
+pub const JOBS_KEPT_MAX: usize = 100;

@@ -73,10 +73,8 @@ fn changes_are_made_once_and_outlive_their_client() {
 
     let target = tempfile::tempdir().unwrap();
     assert!(admin.call("PUT /backup", json!({ "target": { "url": target.path() } })).ok()["new_key"].is_string());
-    let job = finished(&admin, &admin.call("POST /backup/now", "").ok());
+    let job = finished(&admin.at(cluster.node(1)), &admin.call("POST /backup/now", "").ok());
     assert!(job["saved"]["until"].is_string(), "{job}");
-    let other = Client::token(cluster.node(0), "other --role help-desk");
-    assert_eq!(other.call(&format!("GET /backup/jobs/{}", job["id"].as_str().unwrap()), "").outcome(), "not-found");
 
     for (action, standing) in [("drain", "draining"), ("undrain", "active")] {
         admin.call(&format!("POST /nodes/{}/{action}", cluster.name(1)), "").ok();

@@ -88,7 +88,12 @@ impl Run {
     fn act(&mut self, row: &Row, actor: &mut Actor) {
         let is_allowed = row.has(actor.mark);
         let name = format!("token {}", actor.domain);
-        let response = row.send(&actor.client, actor.domain, &actor.id);
+        let client = if row.has('=') { actor.client.with("Idempotency-Key", "1") } else { actor.client.clone() };
+        let send = || row.send(&client, actor.domain, &actor.id);
+        let response = send();
+        if is_allowed && row.has('=') && send().header("idempotent-replayed").is_none() {
+            self.failures.push(format!("{} by {name}: not a replay", row.request));
+        }
         self.expect(row, &name, &response, if is_allowed { &row.outcome } else { "forbidden" });
         if response.status == 200 && row.route.starts_with("POST /backup/") && response.json()["running"] == true {
             super::requests::finished(&actor.client, &response.json());
@@ -234,4 +239,27 @@ fn callers_without_a_role_reach_no_route() {
             }
         });
     }
+}
+
+#[test]
+fn an_account_with_a_role_is_protected_under_every_spelling() {
+    let Server { node, .. } = &Server::start();
+    node.add_account("boss@example.org", PASSWORD);
+    run(node, "account role boss@example.org admin");
+    run(node, "alias add chief@example.org boss@example.org");
+    run(node, "domain alias mirror.example example.org");
+    let locals =
+        ["BOSS", "%20boss", "%22boss%22", "boss+x", "%EF%BD%82oss", "chief"].map(|it| format!("{it}@example.org"));
+    let domains =
+        ["@EXAMPLE.org", "@example.org.", "@example.org%20", "@mirror.example", ""].map(|it| format!("boss{it}"));
+    for role in ["desk --role help-desk", "tenant --role domain-admin --domain example.org --domain mirror.example"] {
+        let client = Client::token(node, role);
+        for address in locals.iter().chain(&domains) {
+            for (method, what) in [("PUT", "password"), ("POST", "password-link"), ("DELETE", "second-factor")] {
+                let response = client.call(&format!("{method} /accounts/{address}/{what}"), "");
+                assert!([403, 404, 422].contains(&response.status), "{role}: {address}/{what}: {response:?}");
+            }
+        }
+    }
+    Client::session(node, "boss@example.org", &Value::Null).get("/me");
 }

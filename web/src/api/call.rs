@@ -1,7 +1,6 @@
 //! One request as its handler sees it, and the only way from a handler to the admin service.
 
 use super::ApiServices;
-use super::jobs::Jobs;
 use super::problem::{Kind, Problem};
 use axum::body::Bytes;
 use axum::http::request::Parts;
@@ -11,11 +10,10 @@ use mail_api::admin::{AddressChange, AdminCommand, AdminReply, Caller};
 use mail_api::gate::{Assurance, GateError, Identity};
 use std::net::IpAddr;
 use std::str::FromStr;
-use std::sync::{Arc, mpsc};
+use std::sync::mpsc;
 
 pub struct Call {
     pub services: ApiServices,
-    pub jobs: Arc<Jobs>,
     pub parts: Parts,
     /// The client, also behind a trusted proxy.
     pub peer: IpAddr,

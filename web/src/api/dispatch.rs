@@ -1,7 +1,6 @@
 //! Serves the declared routes: authenticates, reads the body, runs the handler and writes the response.
 
 use super::call::Call;
-use super::jobs::Jobs;
 use super::problem::{Kind, Problem};
 use super::route::{Body, Route};
 use super::{ApiServices, PREFIX, access, openapi};
@@ -24,7 +23,6 @@ const JSON: &str = "application/json";
 
 struct Api {
     services: ApiServices,
-    jobs: Arc<Jobs>,
     authenticated: Arc<Semaphore>,
     /// Separate, so that strangers cannot use up the permits of administrators.
     public: Arc<Semaphore>,
@@ -35,7 +33,7 @@ pub fn routes(services: ApiServices) -> Router<Mail> {
     static DESCRIPTION: LazyLock<String> =
         LazyLock::new(|| format!("{:#}\n", openapi::document(&super::routes::all())));
     let permits = || Arc::new(Semaphore::new(API_REQUESTS_MAX));
-    let api = Arc::new(Api { services, jobs: Arc::default(), authenticated: permits(), public: permits() });
+    let api = Arc::new(Api { services, authenticated: permits(), public: permits() });
     let description = async || ([(header::CONTENT_TYPE, JSON)], DESCRIPTION.as_str());
     let mut router = Router::new().route(&format!("{PREFIX}/openapi.json"), get(description));
     for route in super::routes::all() {
@@ -95,8 +93,7 @@ impl Api {
         if !body.is_empty() {
             check_media_type(route.body, &parts.headers)?;
         }
-        let (services, jobs) = (self.services.clone(), self.jobs.clone());
-        Ok(Call { services, jobs, parts, peer, body, identity, parameters, cookies })
+        Ok(Call { services: self.services.clone(), parts, peer, body, identity, parameters, cookies })
     }
 }
 

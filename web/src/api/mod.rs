@@ -8,7 +8,6 @@
 mod access;
 mod call;
 mod dispatch;
-mod jobs;
 mod openapi;
 mod prelude;
 mod problem;

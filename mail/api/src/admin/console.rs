@@ -31,6 +31,10 @@ pub enum ConsoleCommand {
     Queued(String),
     /// Checks or imports a file of accounts.
     Table(AccountTable),
+    /// Makes a job of the backup command that gave this reply. Answered by [`ConsoleReply::Job`].
+    Detach(super::BackupReply),
+    /// The backup job with this id, whichever node runs it.
+    Job(String),
 }
 
 /// The reply to a [`ConsoleCommand`].
@@ -47,6 +51,7 @@ pub enum ConsoleReply {
     Queue(QueuePage),
     Queued(Box<QueueDetails>),
     Table(TableReport),
+    Job(Box<super::BackupJob>),
 }
 
 impl fmt::Display for ConsoleCommand {
@@ -61,6 +66,7 @@ impl fmt::Display for ConsoleCommand {
             ConsoleCommand::Queue(_) => "queue search",
             ConsoleCommand::Queued(_) => "queue show",
             ConsoleCommand::Table(_) => "account table",
+            ConsoleCommand::Detach(_) | ConsoleCommand::Job(_) => "backup job",
         })
     }
 }

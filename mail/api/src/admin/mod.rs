@@ -7,6 +7,7 @@ mod alert;
 mod api_token;
 mod audit;
 mod backup;
+mod backup_job;
 mod caller;
 mod certificate;
 mod command;
@@ -43,6 +44,7 @@ pub use backup::{
     AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
     BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
 };
+pub use backup_job::{BackupJob, BackupSaved};
 pub use caller::{Caller, Credential, Interface, Role, RoleName};
 pub use certificate::{
     AcmeOptions, AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply, CertificateState,

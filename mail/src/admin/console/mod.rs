@@ -3,6 +3,7 @@
 mod attention;
 mod directory_search;
 mod history;
+mod jobs;
 mod overview;
 mod page;
 mod peers;
@@ -24,6 +25,7 @@ use std::collections::BTreeMap;
 pub struct ConsoleState {
     /// The node samples into it and saves it.
     pub history: Mutex<Recorder>,
+    jobs: jobs::Jobs,
     directory: Follower<DirectoryIndex>,
     queues: BTreeMap<GroupId, Follower<QueueIndex>>,
 }
@@ -31,7 +33,7 @@ pub struct ConsoleState {
 impl Default for ConsoleState {
     fn default() -> Self {
         let queues = GroupId::shards().map(|shard| (shard, Follower::default())).collect();
-        ConsoleState { history: Mutex::default(), directory: Follower::default(), queues }
+        ConsoleState { history: Mutex::default(), jobs: jobs::Jobs::default(), directory: Follower::default(), queues }
     }
 }
 
@@ -58,6 +60,8 @@ pub(super) async fn execute(
         Aliases(search) => ConsoleReply::Aliases(directory_search::aliases(admin, caller, search).await?),
         Queue(search) => ConsoleReply::Queue(queue_search::search(admin, search).await?),
         Queued(id) => ConsoleReply::Queued(Box::new(queued::show(admin, caller, &id).await?)),
+        Detach(reply) => ConsoleReply::Job(Box::new(jobs::detach(admin, reply))),
+        Job(id) => ConsoleReply::Job(Box::new(jobs::find(admin, id).await?)),
         Table(table) => ConsoleReply::Table(table::import(admin, caller, table).await?),
     })
 }

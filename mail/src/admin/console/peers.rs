@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 #[serde(rename_all = "kebab-case")]
 pub enum Question {
     Machine,
+    Job(String),
     History(HistorySpan),
     /// Without a search, only the counts.
     Queue {
@@ -67,6 +68,7 @@ impl Admin {
         let question = serde_json::from_slice(message.get(1..).unwrap_or_default());
         let answer = match question.map_err(|error| error.to_string())? {
             Question::Machine => serde_json::to_vec(&overview::Machine::local(self).await),
+            Question::Job(id) => serde_json::to_vec(&self.console.jobs.get(&id)),
             Question::History(span) => serde_json::to_vec(self.console.history.lock().ring(span)),
             Question::Queue { shards, search } => {
                 let part = queue_search::local(self, shards, search.as_ref()).await;

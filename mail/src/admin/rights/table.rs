@@ -135,6 +135,7 @@ fn address(command: &AddressCommand) -> Rule<'_> {
 fn console(command: &ConsoleCommand) -> &'static [RoleName] {
     use ConsoleCommand::*;
     match command {
+        Detach(_) | Job(_) => &[],
         Overview | Cluster | History(_) => &[ReadOnly],
         Domains(_) | Accounts(_) | Aliases(_) => ALL,
         Queue(_) | Queued(_) => &[HelpDesk, ReadOnly],

@@ -1,11 +1,11 @@
 //! The backup, and the restore of one account.
 
 use super::shared::within;
-use crate::api::jobs::{self, BackupJob};
 use crate::api::prelude::*;
 use crate::limits::API_BACKUP_SECONDS_MAX;
 use mail_api::admin::{
-    AccountRestore, BackupAccess, BackupCommand, BackupItem, BackupReply, BackupStatus, BackupTarget, RestoreOptions,
+    AccountRestore, BackupAccess, BackupCommand, BackupItem, BackupJob, BackupReply, BackupStatus, BackupTarget,
+    ConsoleCommand, ConsoleReply, RestoreOptions,
 };
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
@@ -83,7 +83,7 @@ pub fn routes() -> Vec<Route> {
         }),
         put("/backup", "setBackup", "Start or change the continuous backup", set),
         delete("/backup", "stopBackup", "Stop the backup", async |call, _: Nothing| {
-            match jobs::finish(&call, BackupCommand::Off).await? {
+            match finish(&call, BackupCommand::Off).await? {
                 BackupReply::Off(unsaved) => Ok(BackupOff { unsaved }),
                 _ => Err(Problem::unexpected_reply()),
             }
@@ -93,20 +93,43 @@ pub fn routes() -> Vec<Route> {
         }),
         post("/backup/inspect", "inspectBackup", "List the generations of any backup", list),
         post("/backup/now", "backUpNow", "Save everything acknowledged", |call, BackupRun { snapshot, full }| {
-            jobs::start(call, BackupCommand::Now { snapshot, full })
+            start(call, BackupCommand::Now { snapshot, full })
         }),
         post("/backup/verify", "verifyBackup", "Read and check a backup", async |call, BackupChoice { target }| {
-            jobs::start(call, BackupCommand::Verify(target.map(access).transpose()?)).await
+            start(call, BackupCommand::Verify(target.map(access).transpose()?)).await
         }),
         post("/backup/prune", "pruneBackup", "Delete what has expired", |call, Pruning { keep_seconds, dry_run }| {
-            jobs::start(call, BackupCommand::Prune { keep_seconds, dry_run })
+            start(call, BackupCommand::Prune { keep_seconds, dry_run })
         }),
         post("/backup/restore", "restoreAccount", "Restore the missing mail of an account", restore),
-        get("/backup/jobs/{id}", "showBackupJob", "Follow one of the caller's jobs", async |call, _: Nothing| {
-            let unknown = || Kind::NotFound.because("no such job on this node; it may be running on another one");
-            call.jobs.find(&call.caller()?.name, &call.path("id")).ok_or_else(unknown)
+        get("/backup/jobs/{id}", "showBackupJob", "Follow a job", async |call, _: Nothing| {
+            job(&call, ConsoleCommand::Job(call.path("id"))).await
         }),
     ]
+}
+
+/// Returns after the first reply. A command that fails at once fails the request.
+async fn start(call: Call, command: BackupCommand) -> Result<BackupJob, Problem> {
+    let reply = send(&call, command).await?;
+    job(&call, ConsoleCommand::Detach(reply)).await
+}
+
+async fn job(call: &Call, command: ConsoleCommand) -> Result<BackupJob, Problem> {
+    ask!(call, AdminCommand::Console(command), AdminReply::Console(ConsoleReply::Job(job)) => *job)
+}
+
+/// Waits for the result, for commands that transfer little.
+async fn finish(call: &Call, mut command: BackupCommand) -> Result<BackupReply, Problem> {
+    loop {
+        match send(call, command).await? {
+            BackupReply::Running { task, .. } => command = BackupCommand::Poll { task },
+            reply => return Ok(reply),
+        }
+    }
+}
+
+async fn send(call: &Call, command: BackupCommand) -> Result<BackupReply, Problem> {
+    ask!(call, AdminCommand::Backup(command), AdminReply::Backup(reply) => reply)
 }
 
 async fn status(call: &Call) -> Result<Option<BackupStatus>, Problem> {
@@ -116,7 +139,7 @@ async fn status(call: &Call) -> Result<Option<BackupStatus>, Problem> {
 async fn set(call: Call, new: NewBackup) -> Result<BackupSet, Problem> {
     let every_seconds = within("every_seconds", new.every_seconds, 1..=API_BACKUP_SECONDS_MAX)?;
     let keep_seconds = within("keep_seconds", new.keep_seconds, 1..=API_BACKUP_SECONDS_MAX)?;
-    match jobs::finish(&call, BackupCommand::Set { access: access(new.target)?, every_seconds, keep_seconds }).await? {
+    match finish(&call, BackupCommand::Set { access: access(new.target)?, every_seconds, keep_seconds }).await? {
         BackupReply::Set { new_key, every_seconds, keep_seconds } => {
             Ok(BackupSet { new_key, every_seconds, keep_seconds })
         }
@@ -125,7 +148,7 @@ async fn set(call: Call, new: NewBackup) -> Result<BackupSet, Problem> {
 }
 
 async fn list(call: Call, BackupChoice { target }: BackupChoice) -> Result<Items<BackupItem>, Problem> {
-    match jobs::finish(&call, BackupCommand::List(target.map(access).transpose()?)).await? {
+    match finish(&call, BackupCommand::List(target.map(access).transpose()?)).await? {
         BackupReply::Listed(items) => Ok(Items::all(items)),
         _ => Err(Problem::unexpected_reply()),
     }
@@ -144,7 +167,7 @@ async fn restore(call: Call, given: Restore) -> Result<BackupJob, Problem> {
         }
     };
     let request = AccountRestore { address, options: RestoreOptions { at, skip_damaged }, dry_run };
-    jobs::start(call, BackupCommand::RestoreAccount { access: access(target)?, request }).await
+    start(call, BackupCommand::RestoreAccount { access: access(target)?, request }).await
 }
 
 /// Spells the URL as the command line does, since targets are compared as text.
