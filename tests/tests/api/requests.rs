@@ -17,6 +17,8 @@ pub fn finished(client: &Client, job: &Value) -> Value {
 fn bad_requests_get_problems_and_change_nothing() {
     let Server { admin, node, .. } = &Server::start();
     let (before, domain) = (admin.get("/audit"), r#"{"name":"a.example"}"#);
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let unwritable = json!({ "target": { "url": file.path().join("backup") } }).to_string();
     let inside = json!({ "target": { "url": node.data().join("backup") } }).to_string();
     for (request, body, outcome) in [
         ("GET /nothing", "", "not-found"),
@@ -37,6 +39,7 @@ fn bad_requests_get_problems_and_change_nothing() {
         ("POST /queue-changes", r#"{"action":"remove"}"#, "refused"),
         ("POST /join-tokens", r#"{"valid_seconds":0}"#, "refused"),
         ("PUT /backup", &inside, "refused"),
+        ("PUT /backup", &unwritable, "refused"),
     ] {
         assert_eq!(admin.call(request, body).outcome(), outcome, "{request} {body:.60}");
     }

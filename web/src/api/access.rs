@@ -2,7 +2,7 @@
 
 use super::PREFIX;
 use super::problem::{Kind, Problem};
-use crate::auth::login::{SESSION_COOKIE, cookie};
+use crate::auth::login::{CONFIRMATION_COOKIE, EMERGENCY_COOKIE, SESSION_COOKIE, cookie};
 use crate::limits::{CREDENTIALS_BYTES_MAX, IDEMPOTENCY_KEY_BYTES_MAX};
 use crate::server::listener::Peer;
 use axum::extract::{ConnectInfo, Request, State};
@@ -13,9 +13,6 @@ use axum::response::{IntoResponse, Response};
 use mail_api::gate::{AdminGate, Assurance, Cookies, GateError, Identity, NETWORKS_SETTING};
 use std::net::IpAddr;
 use std::sync::Arc;
-
-pub const CONFIRMATION_COOKIE: &str = "__Host-confirmation";
-pub const EMERGENCY_COOKIE: &str = "__Host-emergency";
 
 /// A layer around all routes, which keeps other networks from the API and the console.
 pub async fn restrict(State(gate): State<Arc<dyn AdminGate>>, request: Request, next: Next) -> Response {

@@ -14,7 +14,7 @@ mod problem;
 mod route;
 mod routes;
 
-pub use access::{EMERGENCY_COOKIE, restrict};
+pub use access::restrict;
 pub use dispatch::routes;
 
 use mail_api::AdminAccess;

@@ -2,7 +2,6 @@
 //! once and have a cookie, which any node honours.
 
 use super::passkey;
-use crate::api::EMERGENCY_COOKIE;
 use crate::handler::{Mail, server};
 use crate::limits::{CREDENTIALS_BYTES_MAX, LOGIN_BYTES_MAX, SESSION_SECONDS};
 use crate::server::listener::Peer;
@@ -20,6 +19,8 @@ use std::sync::Arc;
 
 /// The prefix binds it to this host and to TLS (RFC 6265bis section 4.1.3.2).
 pub const SESSION_COOKIE: &str = "__Host-session";
+pub const CONFIRMATION_COOKIE: &str = "__Host-confirmation";
+pub const EMERGENCY_COOKIE: &str = "__Host-emergency";
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 /// `/login` and `/logout`.

@@ -139,11 +139,16 @@ async fn status(call: &Call) -> Result<Option<BackupStatus>, Problem> {
 async fn set(call: Call, new: NewBackup) -> Result<BackupSet, Problem> {
     let every_seconds = within("every_seconds", new.every_seconds, 1..=API_BACKUP_SECONDS_MAX)?;
     let keep_seconds = within("keep_seconds", new.keep_seconds, 1..=API_BACKUP_SECONDS_MAX)?;
-    match finish(&call, BackupCommand::Set { access: access(new.target)?, every_seconds, keep_seconds }).await? {
-        BackupReply::Set { new_key, every_seconds, keep_seconds } => {
+    let access = access(new.target)?;
+    let about_target = format!(" {}: ", access.target.url);
+    match finish(&call, BackupCommand::Set { access, every_seconds, keep_seconds }).await {
+        Ok(BackupReply::Set { new_key, every_seconds, keep_seconds }) => {
             Ok(BackupSet { new_key, every_seconds, keep_seconds })
         }
-        _ => Err(Problem::unexpected_reply()),
+        Ok(_) => Err(Problem::unexpected_reply()),
+        // The target is tried before anything is stored. A 503 would tell clients that the outcome is unknown.
+        Err(Problem::Failed(Kind::Unavailable, why)) if why.contains(&about_target) => Err(Kind::Refused.because(why)),
+        Err(problem) => Err(problem),
     }
 }
 

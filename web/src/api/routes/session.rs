@@ -1,8 +1,8 @@
 //! The caller: who it is, its confirmation of dangerous commands, and signing in without a quorum.
 
-use crate::api::access::{CONFIRMATION_COOKIE, EMERGENCY_COOKIE, cookies};
+use crate::api::access::cookies;
 use crate::api::prelude::*;
-use crate::auth::login::set_cookie;
+use crate::auth::login::{CONFIRMATION_COOKIE, EMERGENCY_COOKIE, set_cookie};
 use crate::auth::passkey::Assertion;
 use crate::handler::server;
 use crate::limits::{LOGIN_BYTES_MAX, TICKET_COOKIE_SECONDS};
