@@ -1,5 +1,6 @@
 //! The HTTP API under `/api/v1`.
 
+mod audit;
 mod client;
 mod description;
 mod requests;
