@@ -45,7 +45,7 @@ ROUTES = """
 /account /account/password /account/preferences /account/app-passwords /account/app-passwords/X /account/sessions/X
 /account/deleted /account/second-factor /account/passkeys /account/passkeys/offer /account/passkeys/X
 /password-link/check /password-link/redeem /mail/servers.json /mail/profile.mobileconfig
-/autodiscover/autodiscover.xml /.well-known/acme-challenge/X
+/autodiscover/autodiscover.xml /.well-known/acme-challenge/X /account/openings /api/v1/openapi.json
 /import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
 """
 
@@ -128,6 +128,12 @@ STEPS = [
     f"account password-link {ANN} --json",
     "alias senders sales@example.org members accounts",
     "account add dave@example.org --password-stdin < secret",
+    "account role dave@example.org domain-admin --domain example.org",
+    "account show dave@example.org --json",
+    "api-token create shop --role domain-admin --domain example.org --json",
+    "api-token list --json",
+    "api-token revoke shop",
+    "audit --json",
     "account add bob@example.org --generate --admin",
     "account password bob@example.org --password-stdin < secret",
     "account password bob@example.org --generate",
@@ -299,6 +305,23 @@ def jmap_session(listener: dict[str, str]) -> Iterator[str]:
     yield from (f"json /jmap/session: {field}" for field in fields(session))
 
 
+def admin_api(listener: dict[str, str]) -> Iterator[str]:
+    """Operations, their parameters and the fields of their schemas, from the OpenAPI description."""
+    status, _, text = request(listener, "GET", "/api/v1/openapi.json")
+    if status != 200:
+        return
+    description = json.loads(text)
+    for path, operations in description["paths"].items():
+        for method, operation in operations.items():
+            route = f"api {method.upper()} {path}"
+            yield route
+            yield from (f"{route}?{one['name']}" for one in operation.get("parameters", []) if one.get("in") == "query")
+    for name, schema in description["components"]["schemas"].items():
+        for part in schema, *schema.get("allOf", []), *schema.get("oneOf", []):
+            yield from (f"api {name}.{field}" for field in part.get("properties", {}))
+            yield from (f"api {name} = {value}" for value in part.get("enum", []))
+
+
 def capabilities(name: str, address: str) -> Iterator[str]:
     """What a text protocol advertises; IMAP also after a login."""
     smtp = ("EHLO client.example.net\r\nQUIT\r\n", r"^250[- ]([A-Z0-9-]+(?: [A-Z].*?)?)(?: \d+)?\r")
@@ -340,6 +363,7 @@ def running_node(binary: Binary) -> Iterator[str]:
             yield from routes(listener)
     if "https" in listeners:
         yield from jmap_session(listeners["https"])
+        yield from admin_api(listeners["https"])
     yield from steps(binary, STEPS, queued)
     yield from (f"exit {binary.step(line).returncode}: {line}" for line in FAILURES)
 
