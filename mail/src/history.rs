@@ -85,7 +85,7 @@ impl Step {
         let (accept, queue) = (metrics.accept.view(), &metrics.queue);
         let free_permille = disk.and_then(|disk| disk.free_bytes.saturating_mul(1_000).checked_div(disk.total_bytes));
         Step {
-            received: metrics.messages_accepted.get(),
+            received: metrics.messages_received.get(),
             sent: metrics.deliveries_outside.get(),
             refused: metrics.smtp_refusals.get(),
             junk: metrics.messages_junk.get(),
@@ -143,7 +143,7 @@ mod tests {
         let (mut recorder, metrics, end) = (Recorder::default(), Metrics::default(), 31 * 24 * 60);
         recorder.sample(u64::MAX, &metrics, None);
         for minute in 0..end {
-            metrics.messages_accepted.increment();
+            metrics.messages_received.increment();
             recorder.sample(minute * MINUTE, &metrics, None);
         }
         for (span, (seconds, steps)) in SPANS.into_iter().zip(SPANS.map(shape)) {

@@ -94,6 +94,8 @@ impl Refusal {
 pub struct Metrics {
     /// Messages accepted over SMTP, submission and LMTP.
     pub messages_accepted: Counter,
+    /// Those of them that did not come by submission.
+    pub messages_received: Counter,
     /// Messages refused after their data.
     pub messages_refused: Counter,
     /// Accepted messages that were marked as junk or quarantined.

@@ -7,6 +7,8 @@ use super::paging::fitting;
 use crate::TRACE;
 use crate::directory::Resolution;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::listing::Pattern;
+use crate::listing::queue::{ids_beginning, state, text};
 use crate::queue::relay_fault;
 use crate::retry::Expiry;
 use crate::settings::relay;
@@ -17,17 +19,17 @@ use mail_api::admin::{AdminError, AdminReply, Page, QueueChange, QueueFilter, Qu
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::{Progress, QueueRow};
 use model::queue::{HELD, QueueCommand, view};
-use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply};
+use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply, UnixMillis};
 use std::collections::BTreeSet;
 
 pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<AdminReply, AdminError> {
     let after = page.after.as_deref().map(id).transpose()?;
     let views = shards(admin).await?;
-    let values = admin.services.settings.current();
+    let (values, now) = (admin.services.settings.current(), admin.services.clock.now());
     let items = blocking(move || {
         let mut all = Vec::new();
         for (_, rows) in &views {
-            all.extend(matching(rows, after, &filter)?);
+            all.extend(matching(rows, after, &filter, now)?);
         }
         // Ids begin with the time of acceptance.
         all.sort_by_key(|(message, _)| *message);
@@ -42,24 +44,32 @@ fn matching(
     rows: &ReadView,
     mut after: Option<MessageId>,
     filter: &QueueFilter,
+    now: UnixMillis,
 ) -> Result<Vec<(MessageId, QueueRow)>, ReadError> {
+    let search = filter.q.as_deref().map(str::trim).map(|q| (Pattern::new(q, &[]), ids_beginning(q)));
+    let is_found = |message: &MessageId, row: &QueueRow| {
+        search.as_ref().is_none_or(|(pattern, ids)| {
+            pattern.matches(&text(row), 0) || ids.as_ref().is_some_and(|ids| ids.contains(message))
+        })
+    };
     let mut found = Vec::new();
     loop {
         let page = view::list(rows, after, ADMIN_PAGE_ITEMS_MAX)?;
         let is_last = page.len() < ADMIN_PAGE_ITEMS_MAX;
         after = page.last().map(|(message, _)| *message).or(after);
-        found.extend(page.into_iter().filter(|(_, row)| is_meant(row, filter)));
+        found.extend(page.into_iter().filter(|(message, row)| is_meant(row, filter, now) && is_found(message, row)));
         if is_last || found.len() >= ADMIN_PAGE_ITEMS_MAX {
             return Ok(found);
         }
     }
 }
 
-fn is_meant(row: &QueueRow, filter: &QueueFilter) -> bool {
+fn is_meant(row: &QueueRow, filter: &QueueFilter, now: UnixMillis) -> bool {
     let pending = || row.recipients.iter().filter(|recipient| recipient.progress.is_pending());
     filter.from.as_ref().is_none_or(|wanted| is_at(&row.sender, wanted))
         && filter.to.as_ref().is_none_or(|wanted| pending().any(|recipient| is_at(&recipient.address, wanted)))
         && filter.held.is_none_or(|wanted| wanted == is_held(row))
+        && filter.state.is_none_or(|wanted| wanted == state(row, now))
 }
 
 /// Whether an address is the wanted one, or in the wanted domain. The null sender is `<>`.

@@ -172,6 +172,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let results = self.services.delivery.accept(&message, answers).await;
         let is_taken = results.iter().any(Result::is_ok);
         if is_taken {
+            self.services.metrics.messages_received.add((self.service != Service::Submission).into());
             self.services.metrics.messages_junk.add(is_junk.into());
             self.log_accepted(&message, &helo, &results);
         }

@@ -4,13 +4,15 @@ use super::TextIndex;
 use super::follower::Index;
 use crate::delivery::QUARANTINED;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::limits::console::ID_DIGITS_MIN;
 use crate::queue::relay_fault;
 use mail_api::admin::QueueState;
 use model::mailbox::MailboxCommand;
 use model::mailbox::submission::Effect;
 use model::queue::row::QueueRow;
 use model::queue::{HELD, NewQueued, QueueCommand, view};
-use model::{Command, MessageId, Read, ReadError, UnixMillis};
+use model::{Command, MessageId, OperationId, Read, ReadError, UnixMillis};
+use std::ops::RangeInclusive;
 
 /// The class of a message is the number of its [`QueueState`], or [`WAITING_FOR_RELAY`].
 pub type QueueIndex = TextIndex<MessageId>;
@@ -37,6 +39,13 @@ pub fn quarantine_reason(row: &QueueRow) -> Option<&str> {
 /// What a search looks at.
 pub fn text(row: &QueueRow) -> String {
     row.recipients.iter().fold(row.sender.clone(), |text, recipient| text + "\n" + &recipient.address)
+}
+
+/// The ids that a search text stands for, if it can be the beginning of one.
+pub fn ids_beginning(text: &str) -> Option<RangeInclusive<MessageId>> {
+    let [first, last] =
+        [format!("{text:0<32}"), format!("{text:f<32}")].map(|id| OperationId::from_hex(&id.to_lowercase()));
+    (text.len() >= ID_DIGITS_MIN).then_some(first?..=last?)
 }
 
 fn value(row: &QueueRow, now: UnixMillis) -> (String, u8) {

@@ -12,9 +12,10 @@ use cluster::{Clock, SystemClock};
 /// Runs one of them.
 pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> {
     match command {
-        QueueCommand::List { from, to, held, listing: how } => {
-            listing::queue(&list(client, &QueueFilter { from, to, held: held.then_some(true) })?, how)
-        }
+        QueueCommand::List { from, to, held, listing: how } => listing::queue(
+            &list(client, &QueueFilter { from, to, held: held.then_some(true), ..QueueFilter::default() })?,
+            how,
+        ),
         QueueCommand::Show { id, listing: how } => match client.call(AdminCommand::QueueShow { id })? {
             AdminReply::Queue(items) => listing::queued_message(&items, how),
             _ => Err(unexpected()),
@@ -55,7 +56,7 @@ fn find(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange
     if !ids.is_empty() {
         return Ok(ids);
     }
-    let found = list(client, &QueueFilter { from, to, held })?;
+    let found = list(client, &QueueFilter { from, to, held, ..QueueFilter::default() })?;
     // What a user has scheduled is sent early only by its id.
     let now = mail::time::rfc3339(SystemClock.now());
     let is_left = |item: &QueueItem| *how == QueueChange::Retry && item.attempts == 0 && item.next_attempt > now;

@@ -44,9 +44,14 @@ export async function balance(nodes) {
     },
     /** A node that was started again has other ports. */
     async move(index, { https, http }) {
-      await command(`set server https/node${index + 1} addr 127.0.0.1 port ${https}`);
-      await command(`set server https/node${index + 1} check-port ${http}`);
+      for (const backend of ["https", "https-running"]) {
+        await command(`set server ${backend}/node${index + 1} addr 127.0.0.1 port ${https}`);
+        await command(`set server ${backend}/node${index + 1} check-port ${http}`);
+      }
     },
+    hasReadyNode: async () => /^https,BACKEND,.*,UP,/m.test(await command("show stat")),
+    /** Makes the browser connect again. */
+    disconnect: (index) => command(`shutdown sessions server https/node${index + 1}`),
     async stop() {
       const ended = new Promise((done) => haproxy.once("exit", done));
       haproxy.kill("SIGKILL");
@@ -58,19 +63,21 @@ export async function balance(nodes) {
 
 /** The shipped configuration for nodes on this machine; of its services only HTTPS. */
 function configure(shipped, nodes, control) {
-  const sections = shipped.split(/\n(?=(?:global|resolvers|defaults|listen|frontend)\b)/);
+  const sections = shipped.split(/\n(?=(?:global|resolvers|defaults|listen|frontend|backend)\b)/);
   const section = (name) => sections.find((text) => text.startsWith(name));
   const servers = nodes.map(
     ({ https, http }, index) => `server node${index + 1} 127.0.0.1:${https} port ${http}`,
   );
-  const https = section("listen https")
-    .replace(/bind .*/, "bind fd@3")
-    .replace(/server [^]*/, servers.join("\n    "));
+  const https = ["listen https", "backend https-running"].map((name) =>
+    section(name)
+      .replace(/bind .*/, "bind fd@3")
+      .replace(/server [^]*/, servers.join("\n    ")),
+  );
   const defaults = section("defaults")
     .replace(/ port 80\b/, "")
     .replace(/ resolvers .*/, ` source ${BALANCER_ADDRESS}`);
   const global = section("global").replace("global\n", `global\n    stats socket ${control} level admin\n`);
-  return `${[global, defaults, https].join("\n")}\n`;
+  return `${[global, defaults, ...https].join("\n")}\n`;
 }
 
 function ask(control, text) {

@@ -77,6 +77,7 @@ before(async () => {
   const factor = await run("second-factor", "on", ANN);
   secret = factor.match(/secret=(\w+)/)[1];
   recoveryCodes = factor.match(/(?<=^\s*)\w+(-\w+)+$/gm);
+  await run("account", "add", "bob@example.org", "--password-stdin");
   await run("alias", "add", "sales@example.org", "sam@example.net");
   await run("settings", "set", "route", `example.net=${await mailServer(() => `451 4.7.1 ${MARKUP}`)}`);
   await run("settings", "set", "milter", await milter("virus@", MARKUP));
@@ -123,6 +124,13 @@ longTest("empty screens say why they are empty", async () => {
 });
 
 test("the overview leads to the quarantine, and released mail is traced to its mailbox", async () => {
+  await deliver(cluster.port(1, "submission"), {
+    from: "bob@example.org",
+    password: PASSWORD,
+    to: ANN,
+    subject: "Note",
+    text: "Hello",
+  });
   await mail({ from: "virus@example.com" });
   await mail({ to: "sales@example.org" });
   await click("Overview", "link");
@@ -144,7 +152,7 @@ test("a remote reply stays text, and deleting mail asks for the second factor", 
   await look("queue");
   await click("Trace", "link");
   await see("Enter a sender");
-  await page.keyboard.type("/eve@example.com\n");
+  await page.keyboard.type("/Eve <eve@example.com>\n");
   await see(MARKUP);
   await look("trace");
   await open("queue");
@@ -160,6 +168,34 @@ test("a remote reply stays text, and deleting mail asks for the second factor", 
   await click("Confirm");
   await see("The queue is empty");
   await closed();
+});
+
+test("what users submit is not charted as incoming mail", async () => {
+  const totals = async () => {
+    const { received, junk } = await page.evaluate(async () => (await fetch("/api/v1/history")).json());
+    return [received, junk].map((values) => values.reduce((sum, value) => sum + value, 0));
+  };
+  await untilEqual(totals, [2, 1]);
+});
+
+test("a change of many spares the messages outside the tab and the search", async () => {
+  await mail({ from: "virus@one.example" });
+  await mail({ from: "virus@two.example" });
+  await mail({ from: "eve@one.example", to: "sales@example.org" });
+  const senders = async () => (await run("queue", "list")).match(/\bvirus@\w+|\bsam@/g);
+  for (const [query, left] of [
+    ["state=quarantined&q=ONE.ex", ["virus@two", "sam@"]],
+    ["state=quarantined", ["sam@"]],
+    ["", null],
+  ]) {
+    await open(`queue?${query}`);
+    await click("Change many");
+    await page.getByLabel("Action", { exact: true }).selectOption("remove");
+    if (query.includes("q=")) await look("queue-bulk-delete");
+    await click("Delete");
+    await closed();
+    assert.deepEqual(await senders(), left);
+  }
 });
 
 longTest("reports add up by source and reporter", async () => {
@@ -271,12 +307,21 @@ test("a change is made once although its node dies before the response arrives",
     .waitFor();
   await see("now would block writes");
   await look("cluster-degraded");
+  await choose(`n${alive + 1}`, "Drain");
+  await see(`The cluster needs n${alive + 1} for its quorum`);
+  await click("Cancel");
+  await choose(`n${victim + 1}`, "Replace");
+  await see("No node can take over");
+  await click("Cancel");
 });
 
 longTest("a node joins by the command shown, and replaces the dead one", async () => {
   const dead = `n${cluster.ports("https").indexOf(null) + 1}`;
   await open("cluster");
   await click("Add a node");
+  await click("Create the join command");
+  const id = (await page.getByText("mailnode --join").textContent()).split(".").at(-2);
+  await rowOf(id).getByRole("button", { name: "Revoke" }).click();
   await click("Create the join command");
   await cluster.join(3, ...(await page.getByText("mailnode --join").textContent()).split(" ").slice(1));
   await see("n4 has joined");
@@ -303,8 +348,10 @@ longTest("a node joins by the command shown, and replaces the dead one", async (
 
 test("without a quorum the console opens, also for a new login, and says what to do", async () => {
   await cluster.kill((alive + 1) % 3);
-  // The balancer has no ready node left.
-  await page.goto(`https://127.0.0.1:${cluster.port(alive, "https")}/admin`);
+  await untilEqual(balancer.hasReadyNode, false);
+  await page.goto("about:blank");
+  await balancer.disconnect(alive);
+  await open("overview");
   await see("The quorum is lost");
   if (IS_FULL) await look("overview-no-quorum");
   await click("Restore the quorum", "link");

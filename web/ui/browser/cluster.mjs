@@ -121,7 +121,7 @@ export class Cluster {
 }
 
 /** Delivers a message by SMTP. */
-export async function deliver(port, { from, to, subject, text, headers = "" }) {
+export async function deliver(port, { from, to, subject, text, headers = "", password }) {
   const socket = connect({ port, host: "127.0.0.1" });
   const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
   const answer = async (code) => {
@@ -135,6 +135,7 @@ export async function deliver(port, { from, to, subject, text, headers = "" }) {
   const message = `${headers}From: <${from}>\r\nTo: <${to}>\r\nSubject: ${subject}\r\n\r\n${text}\r\n.`;
   const dialogue = [
     ["EHLO client.example.net", "250"],
+    ...(password ? [[`AUTH PLAIN ${btoa(`\0${from}\0${password}`)}`, "235"]] : []),
     [`MAIL FROM:<${from}>`, "250"],
     [`RCPT TO:<${to}>`, "250"],
     ["DATA", "354"],

@@ -23,7 +23,7 @@ pub struct History {
     pub step_seconds: u64,
     /// The start of each step, in seconds since 1970.
     pub times: Vec<u64>,
-    /// Messages accepted over SMTP, submission and LMTP.
+    /// Messages accepted over SMTP and LMTP, without those that users submit.
     pub received: Vec<Option<u64>>,
     /// Recipients that other servers accepted.
     pub sent: Vec<Option<u64>>,

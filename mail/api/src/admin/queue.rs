@@ -1,5 +1,6 @@
 //! The mail queue as operators see it, and what they may do with a message.
 
+use super::QueueState;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -50,6 +51,10 @@ pub struct QueueFilter {
     pub to: Option<String>,
     /// Messages on hold alone, or those that are not.
     pub held: Option<bool>,
+    /// Why it is queued.
+    pub state: Option<QueueState>,
+    /// A search text: part of the sender or of a recipient, or the beginning of the id.
+    pub q: Option<String>,
 }
 
 /// What becomes of a queued message.

@@ -4,7 +4,7 @@ use super::peers::{Peers, Question};
 use super::{page, queued};
 use crate::admin::queue::{blocking, id};
 use crate::admin::{Admin, fitting, unreadable};
-use crate::limits::console::{ANSWER_TIMEOUT, ID_DIGITS_MIN};
+use crate::limits::console::ANSWER_TIMEOUT;
 use crate::listing::Pattern;
 use crate::listing::queue::{self, QueueIndex, WAITING_FOR_RELAY};
 use crate::replication::reading::read_until;
@@ -15,7 +15,7 @@ use futures::future::join_all;
 use mail_api::admin::{AdminError, QueueCounts, QueueEntry, QueuePage, QueueSearch, QueueState};
 use model::directory::view::groups;
 use model::queue::view;
-use model::{GroupId, MessageId, NodeId, OperationId, ReadError, UnixMillis};
+use model::{GroupId, MessageId, NodeId, ReadError, UnixMillis};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Included, Unbounded};
@@ -158,12 +158,10 @@ impl Matches {
         let text = page::text(search.q.as_deref())?;
         let mut classes = Vec::from_iter(search.state.map(|state| state as u8));
         classes.extend((search.state == Some(QueueState::Waiting)).then_some(WAITING_FOR_RELAY));
-        let [first, last] =
-            [format!("{text:0<32}"), format!("{text:f<32}")].map(|id| OperationId::from_hex(&id.to_lowercase()));
         Ok(Matches {
             by_text: Pattern::new(text, &classes),
             by_state: Pattern::new("", &classes),
-            ids: first.zip(last).filter(|_| text.len() >= ID_DIGITS_MIN).map(|(first, last)| first..=last),
+            ids: queue::ids_beginning(text),
             after: search.cursor.as_deref().filter(|cursor| !cursor.is_empty()).map(id).transpose()?,
             limit: page::limit(search.limit)?,
             found: BTreeMap::new(),

@@ -2,7 +2,7 @@
 
 use crate::api::prelude::*;
 use crate::limits::API_QUEUE_CHANGES_MAX;
-use mail_api::admin::{Page, QueueChange, QueueFilter, QueueItem};
+use mail_api::admin::{Page, QueueChange, QueueFilter, QueueItem, QueueState};
 use std::time::SystemTime;
 
 inputs! {
@@ -17,6 +17,10 @@ inputs! {
         /// In place of `from` and `to`.
         #[serde(default)]
         all: bool,
+        /// Of those, only the messages in this state.
+        state: Option<QueueState>,
+        /// Of those, only the messages that `GET /queue` finds for this text.
+        q: Option<String>,
         /// The `next` of the request before.
         cursor: Option<String>,
     }
@@ -53,7 +57,7 @@ async fn change(call: Call, change: QueueChange) -> Result<(), Problem> {
 }
 
 async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgress, Problem> {
-    let QueueSelection { action, from, to, all, cursor } = selection;
+    let QueueSelection { action, from, to, all, state, q, cursor } = selection;
     if all == (from.is_some() || to.is_some()) {
         return Err(Kind::Refused.because("expected either all, or from and/or to"));
     }
@@ -63,7 +67,8 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
         QueueAction::Release => (QueueChange::Release, Some(true)),
         QueueAction::Remove => (QueueChange::Remove, None),
     };
-    let list = AdminCommand::QueueList { page: Page { after: cursor }, filter: QueueFilter { from, to, held } };
+    let list =
+        AdminCommand::QueueList { page: Page { after: cursor }, filter: QueueFilter { from, to, held, state, q } };
     let mut items = ask!(call, list, AdminReply::Queue(items) => items)?;
     items.truncate(API_QUEUE_CHANGES_MAX);
     let mut progress = QueueProgress { count: 0, refused: Vec::new(), next: items.last().map(|item| item.id.clone()) };

@@ -4,6 +4,8 @@ import { locale } from "../../text";
 
 export const HEIGHT = 160;
 const STEPS_SHOWN_MIN = 12;
+/** Of the highest bar, so that a few failures among thousands stay visible. */
+const BAR_SHARE_MIN = 0.02;
 const DAY_SECONDS = 86_400;
 const WHOLE_STEPS = Array.from({ length: 12 }, (_, power) =>
   [1, 2, 5].map((step) => step * 10 ** power),
@@ -34,7 +36,9 @@ export const total = (values: (number | null)[]) =>
 export function columns(times: number[], series: Series[], daily: boolean): uPlot.AlignedData {
   const stacked = (from: number) =>
     times.map((_, at) => total(series.slice(from).map(({ values }) => values[at])));
-  return [times, ...series.map(({ values }, index) => (daily ? stacked(index) : values))];
+  if (!daily) return [times, ...series.map(({ values }) => values)];
+  const least = Math.max(...stacked(0)) * BAR_SHARE_MIN;
+  return [times, ...series.map((_, index) => stacked(index).map((value) => value && Math.max(value, least)))];
 }
 
 /** Values between gaps have no line, so they get a point. */
@@ -70,7 +74,7 @@ export function options(box: HTMLElement, { colors, daily, max, unit, onPoint }:
   return {
     width: box.clientWidth,
     height: HEIGHT,
-    padding: [8, 20, 0, 0],
+    padding: [8, 30, 0, 0],
     ...(daily && { tzDate: (time) => uPlot.tzDate(new Date(time * 1000), "Etc/UTC") }),
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, ...(daily && { points: { show: false } }) },

@@ -9,13 +9,18 @@
   const known = untrack(() => cluster.nodes.map(({ name }) => name));
   const tokens = resource(() => api.get("/join-tokens"), { everyMs: 5000 });
   const unused = $derived(tokens.value?.items.filter(({ state }) => state === "open") ?? []);
-  const revoke = (id: string) => act(() => api.delete("/join-tokens/{id}", { path: { id } }));
+  const closed = $derived(tokens.value?.items.filter(({ state }) => state !== "open") ?? []);
+  const revoked: string[] = $state([]);
+
+  async function revoke(id: string) {
+    if (await act(() => api.delete("/join-tokens/{id}", { path: { id } }))) revoked.push(id);
+  }
 </script>
 
 <Dialog title={t("add")} width="620px" {close}>
   <div class="stack">
     <p class="muted">{t("addHint")}</p>
-    <JoinCommand />
+    <JoinCommand spent={[...revoked, ...closed.map(({ id }) => id)]} />
     {#each cluster.nodes.filter(({ name }) => !known.includes(name)) as { name } (name)}<Notice tone="good"
         >{t("joined", { name })}</Notice
       >{/each}

@@ -15,7 +15,7 @@
     const back = node.standing === "draining" ? { label: t("undrain"), run: () => undrain(node) } : null;
     if (cluster.nodes.length === 1) return back ? [back] : [];
     return [
-      back ?? { label: t("drain"), run: () => drain(node) },
+      back ?? { label: t("drain"), run: () => drain(cluster, node) },
       { label: t("replace"), danger: true, separated: true, run: () => (replaced = node) },
       { label: common("remove"), danger: true, run: () => remove(cluster, node) },
     ];

@@ -6,9 +6,14 @@
   import { t } from "./text";
 
   let { cluster, node, close }: { cluster: Cluster; node: Node; close: () => void } = $props();
+  const holds = ({ replicas }: Cluster["shards"][number], name: string) =>
+    replicas.some((at) => at.node === name);
+  // With a node that has them all, this would be a plain removal.
+  const lacksShard = (name: string) =>
+    cluster.shards.some((shard) => holds(shard, node.name) && !holds(shard, name));
   const others = $derived(
     cluster.nodes.filter(
-      ({ name, reachable, standing }) => name !== node.name && reachable && standing === "active",
+      ({ name, reachable, standing }) => lacksShard(name) && reachable && standing === "active",
     ),
   );
   let successor = $state("");
@@ -24,11 +29,13 @@
   {save}
   {close}
 >
-  <p>{t("replaceHint")}</p>
-  <SelectField
-    label={t("successor")}
-    bind:value={successor}
-    options={others.map(({ name }) => [name, name])}
-  />
-  <Notice tone="warning">{removalText(cluster, node)}</Notice>
+  {#if others.length === 0}<p>{t("noSuccessor")}</p>{:else}
+    <p>{t("replaceHint")}</p>
+    <SelectField
+      label={t("successor")}
+      bind:value={successor}
+      options={others.map(({ name }) => [name, name])}
+    />
+    <Notice tone="warning">{removalText(cluster, node)}</Notice>
+  {/if}
 </FormDialog>

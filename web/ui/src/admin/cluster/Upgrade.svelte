@@ -23,7 +23,7 @@
     <p class="muted small">{t("installHint")}</p>
   {:else if step === "drain" && node.standing !== "active"}<Operations {cluster} />
   {:else if step === "drain" && mayChange}<p>
-      <Button kind="primary" onclick={() => drain(node)}>{t("drain")}</Button>
+      <Button kind="primary" onclick={() => drain(cluster, node)}>{t("drain")}</Button>
     </p>
   {:else if step === "undrain" && mayChange}<p>
       <Button kind="primary" onclick={() => undrain(node)}>{t("undrain")}</Button>

@@ -3,19 +3,27 @@ import { act, api, common, confirmDanger } from "../kit";
 import type { Cluster, Node } from "./states";
 import { t } from "./text";
 
-export const drain = ({ name }: Node) =>
+const quorumWarning = ({ health }: Cluster, name: string) =>
+  health.critical.includes(name) ? t("needed", { name }) : "";
+
+export const drain = (cluster: Cluster, { name }: Node) =>
   confirmDanger({
     title: t("drainTitle", { name }),
-    text: t("drainText", { name }),
+    text: `${t("drainText", { name })} ${quorumWarning(cluster, name)}`,
     submit: t("drain"),
     run: () => api.post("/nodes/{name}/drain", { path: { name } }),
   });
 
 export const undrain = ({ name }: Node) => act(() => api.post("/nodes/{name}/undrain", { path: { name } }));
 
-export function removalText({ nodes }: Cluster, { name, member_of }: Node): string {
-  const remaining = nodes.filter((node) => node.name !== name && node.standing !== "leaving");
-  return `${t("removeText", { name, count: member_of })} ${remaining.length < 3 ? t("removeLast") : ""}`;
+export function removalText(cluster: Cluster, { name, member_of }: Node): string {
+  const remaining = cluster.nodes.filter((node) => node.name !== name && node.standing !== "leaving");
+  return [
+    t("removeText", { name, count: member_of }),
+    t("removeRecords"),
+    remaining.length < 3 ? t("removeLast") : "",
+    quorumWarning(cluster, name),
+  ].join(" ");
 }
 
 export function remove(cluster: Cluster, node: Node) {

@@ -82,6 +82,18 @@ export const t = texts({
     "{name} gives up its {count} replicas and is shut out of the cluster for good. Its data directory cannot be used again.",
     "{name} gibt seine {count} Replikate ab und wird dauerhaft aus dem Cluster ausgeschlossen. Sein Datenverzeichnis ist danach unbrauchbar.",
   ],
+  removeRecords: [
+    "Its traces, report summaries and share of the charts are lost.",
+    "Seine Nachverfolgung, seine Berichtsauswertungen und sein Anteil an den Diagrammen gehen verloren.",
+  ],
+  needed: [
+    "The cluster needs {name} for its quorum: stopping it now would block writes.",
+    "Der Cluster braucht {name} für sein Quorum: Ihn jetzt anzuhalten würde das Schreiben blockieren.",
+  ],
+  noSuccessor: [
+    "No node can take over. Add the new machine first; if it already has every shard, remove this node instead.",
+    "Kein Knoten kann übernehmen. Fügen Sie zuerst den neuen Rechner hinzu; hat er schon alle Shards, entfernen Sie stattdessen diesen Knoten.",
+  ],
   removeLast: [
     "Fewer than three nodes remain, so any failure will stop mail.",
     "Es bleiben weniger als drei Knoten; jeder Ausfall hält dann den Betrieb an.",

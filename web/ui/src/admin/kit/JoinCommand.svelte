@@ -12,7 +12,12 @@
     address: string;
     valid_seconds: number;
   }
-  let { invitation }: { invitation?: Invitation | null } = $props();
+  interface Props {
+    invitation?: Invitation | null;
+    /** The ids of tokens that admit no node any more. */
+    spent?: string[];
+  }
+  let { invitation, spent = [] }: Props = $props();
   let failure = $state("");
   let isBusy = $state(false);
 
@@ -29,7 +34,7 @@
 </script>
 
 <div class="stack" style:gap="var(--space-2)">
-  {#if invitation}
+  {#if invitation && !spent.some((id) => invitation?.token.includes(id))}
     {@const { address, token, valid_seconds } = invitation}
     <p>{t("joinRun")}</p>
     <Code text="mailnode --join {address} --token {token}" />

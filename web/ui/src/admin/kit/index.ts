@@ -9,6 +9,7 @@ export { default as TextArea } from "../../ui/TextArea.svelte";
 export { default as TextField } from "../../ui/TextField.svelte";
 export { showToast } from "../../ui/toasts.svelte";
 export { act, confirmDanger } from "./actions.svelte";
+export { bareAddress } from "./address";
 export { api, type Schema } from "./api";
 export { duration, number } from "./format";
 export { paged, resource, type Paged, type Resource } from "./resource.svelte";

@@ -5,6 +5,7 @@
   import { api, Card, common, href, Loaded, Notice, resource, route, Tabs } from "../kit";
   import { t } from "./text";
 
+  let { queued }: { queued: number } = $props();
   const SPANS = ["hour", "day", "month"] as const;
   const MAIL = [
     ["received", "--accent-ink"],
@@ -21,8 +22,8 @@
       isCurrent: name === span,
     })),
   );
-  const gauge = (label: string, values: (number | null)[]) => [
-    { label, values, color: "--accent-ink", summary: values.findLast((value) => value !== null) },
+  const gauge = (label: string, values: (number | null)[], present?: number) => [
+    { label, values, color: "--accent-ink", summary: present ?? values.findLast((value) => value !== null) },
   ];
 </script>
 
@@ -45,7 +46,7 @@
             summary: total(data[name]),
           }))}
         />
-        <Chart title={t("queue")} {times} series={gauge(t("messages"), data.queued)} />
+        <Chart title={t("queue")} {times} series={gauge(t("messages"), data.queued, queued)} />
         <Chart title={t("latency")} {times} series={gauge(t("accepting"), data.latency_ms)} unit=" ms" />
         <Chart
           title={t("disk")}

@@ -30,7 +30,7 @@
         {@render figure("#/queue", t("queued"), number(queued))}
       </div>
       <Attention items={attention} />
-      <Activity />
+      <Activity {queued} />
       {#if health.state !== "no-quorum"}<Alerts /><Doctor />{/if}
     {/snippet}
   </Loaded>

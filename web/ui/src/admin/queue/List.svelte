@@ -4,6 +4,7 @@
   import {
     api,
     Badge,
+    bareAddress,
     Button,
     Card,
     common,
@@ -53,7 +54,7 @@
   {/snippet}
   <div class="inline" style:justify-content="space-between">
     <Tabs label={t("state")} {tabs} />
-    <SearchBox label={t("search")} value={q} search={(q) => setQuery({ q })} />
+    <SearchBox label={t("search")} value={q} search={(text) => setQuery({ q: bareAddress(text) })} />
   </div>
   {#if latest?.missing_shards.length}<Notice tone="warning"
       >{t("missing", { shards: latest.missing_shards.join(", ") })}</Notice
@@ -96,4 +97,4 @@
     </Loaded>
   </Card>
 </Page>
-{#if isChanging}<BulkChange close={() => (isChanging = false)} />{/if}
+{#if isChanging}<BulkChange scope={{ state: chosen, q }} close={() => (isChanging = false)} />{/if}

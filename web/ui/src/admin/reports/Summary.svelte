@@ -36,7 +36,7 @@
     <Chart title={t(`${kind}-chart`)} times={days} series={[passed, failed]} daily />
     <div class="columns" style:column-gap="var(--space-6)">
       <Ranking label={t("reporter")} totals={perName(reporters)} />
-      {#if sources.length > 0}<Ranking label={t("source")} totals={perName(sources)} />{/if}
+      {#if sources.some(({ name }) => name)}<Ranking label={t("source")} totals={perName(sources)} />{/if}
     </div>
   {/if}
 </Card>

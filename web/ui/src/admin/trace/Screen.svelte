@@ -2,6 +2,7 @@
 <script lang="ts">
   import {
     api,
+    bareAddress,
     Button,
     Card,
     common,
@@ -25,8 +26,8 @@
 
   function onsubmit(event: SubmitEvent) {
     event.preventDefault();
-    if (typed.trim() === about) void trace.reload();
-    else go(["trace"], { q: typed.trim() });
+    if (bareAddress(typed) === about) void trace.reload();
+    else go(["trace"], { q: bareAddress(typed) });
   }
 </script>
 

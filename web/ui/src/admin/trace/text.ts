@@ -11,5 +11,8 @@ export const t = texts({
     "Enter a sender or recipient to see their latest messages, including those that were refused.",
     "Geben Sie einen Absender oder Empfänger ein, um die letzten Nachrichten zu sehen, auch abgewiesene.",
   ],
-  nothing: ["No node has a record of “{about}”.", "Kein Knoten hat Einträge zu „{about}“."],
+  nothing: [
+    "Nothing was found for “{about}”. Only a complete address, domain or ID matches.",
+    "Zu „{about}“ wurde nichts gefunden. Adresse, Domain oder ID müssen vollständig sein.",
+  ],
 });
