@@ -44,12 +44,13 @@ impl Admin {
             roles::confirm(self, caller)?;
         }
         let domain = rights::check(self, caller, &command)?;
+        let traced = if let AdminCommand::Trace { about } = &command { about.clone() } else { String::new() };
         let reply = if audit::is_audited(&command) {
             audit::execute(self, caller, command, domain).await
         } else {
             self.run(caller, command).await
         };
-        reply.map(|reply| rights::redact(self, caller, reply))
+        reply.map(|reply| rights::redact(self, caller, &traced, reply))
     }
 
     /// What cannot be done without a quorum names the group, the missing nodes and the next command.

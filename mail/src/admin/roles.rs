@@ -2,7 +2,7 @@
 
 use super::arguments::existing_domain;
 use super::errors::{NO_DOMAIN, explained, unreadable};
-use super::{Admin, accounts, api_tokens};
+use super::{Admin, accounts, api_tokens, audit};
 use faults::Fault;
 use mail_api::admin::{AdminError, AdminReply, Caller, Credential, Interface, Role, RoleName};
 use model::directory::{DirectoryCommand, roles};
@@ -13,7 +13,12 @@ use std::collections::BTreeSet;
 /// Before a token's name in the name of its caller.
 const TOKEN: &str = "token ";
 
-pub(super) async fn set(admin: &Admin, name: &str, role: Option<Role>) -> Result<AdminReply, AdminError> {
+pub(super) async fn set(
+    admin: &Admin,
+    caller: &Caller,
+    name: &str,
+    role: Option<Role>,
+) -> Result<AdminReply, AdminError> {
     admin.needs_format(Feature::Console, "changing roles").await?;
     let (account, _) = accounts::existing(admin, name)?;
     let role = role.map(|role| checked(admin, role)).transpose()?.map(|role| match role.name {
@@ -22,8 +27,19 @@ pub(super) async fn set(admin: &Admin, name: &str, role: Option<Role>) -> Result
         RoleName::HelpDesk => roles::Role::HelpDesk,
         RoleName::ReadOnly => roles::Role::ReadOnly,
     });
+    let is_granted = role.is_some();
     explained(admin.try_to_change_directory(DirectoryCommand::SetRole { account, role }).await?, name, &[])?;
+    // Whoever has a password link would get the role.
+    if is_granted && !made_last_link(admin, caller, name).await? {
+        admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await?;
+    }
     Ok(AdminReply::Done)
+}
+
+async fn made_last_link(admin: &Admin, caller: &Caller, name: &str) -> Result<bool, AdminError> {
+    let openings = audit::openings(admin, name).await?;
+    let last = openings.iter().find(|opening| opening.action.starts_with("account password-link "));
+    Ok(last.is_some_and(|opening| opening.actor == caller.name))
 }
 
 pub(super) fn of(rows: &dyn Read, account: AccountId) -> Result<Option<Role>, ReadError> {

@@ -167,7 +167,7 @@ impl Admin {
             AccountEnable { address, enabled } => accounts::set_enabled(self, &address, enabled).await,
             AccountShare { address, shared } => accounts::set_shared(self, &address, shared).await,
             Group { name, members, add } => groups::change(self, &name, &members, add).await,
-            AccountRole { address, role } => roles::set(self, &address, role).await,
+            AccountRole { address, role } => roles::set(self, caller, &address, role).await,
             ApiToken(command) => api_tokens::execute(self, caller, command).await,
             Audit(query) => audit::list(self, caller, query).await.map(AdminReply::Audit),
             AccountShow { address } => accounts::show(self, &address),

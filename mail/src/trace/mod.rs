@@ -1,8 +1,10 @@
 //! The log events from which `mailnode trace` builds a message's history, and their wording. The node stores them.
 
 mod sentence;
+mod subject;
 
 pub use sentence::sentence;
+pub use subject::Subject;
 
 /// The target of the event with which a message begins to arrive. Its later events are stored with its outcome, so
 /// that refused mail takes no room from accepted mail.

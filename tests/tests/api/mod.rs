@@ -6,6 +6,7 @@ mod description;
 mod requests;
 mod roles;
 mod sessions;
+mod tenants;
 
 use client::Client;
 use serde_json::Value;

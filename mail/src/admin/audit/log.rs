@@ -1,7 +1,7 @@
 //! Reads the audit log, which is spread over all groups.
 
 use crate::admin::errors::{NO_LEADER, unreadable};
-use crate::admin::{Admin, accounts};
+use crate::admin::{Admin, accounts, rights};
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, AUDIT_SEARCHED_MAX, OPENINGS_LISTED_MAX};
 use crate::time::rfc3339;
 use cluster::ReadView;
@@ -19,14 +19,25 @@ pub async fn list(admin: &Admin, caller: &Caller, query: AuditQuery) -> Result<A
     let actor = caller.name.clone();
     let is_wanted = move |record: &Record| {
         let mut texts = [&record.actor, &record.action].into_iter().chain(&record.peer);
-        let is_own = |domains: &Vec<String>| record.domain.as_ref().is_some_and(|domain| domains.contains(domain));
-        (domains.as_ref().is_none_or(is_own) || record.actor == actor)
+        domains.as_ref().is_none_or(|domains| concerns_only(record, domains, &actor))
             && texts.any(|text| text.to_lowercase().contains(&search))
     };
     let (views, unavailable) = open(admin).await;
     let limit = query.limit.clamp(1, ADMIN_PAGE_ITEMS_MAX);
     let (records, next) = read(move || page(&views, before, limit, is_wanted)).await?;
     Ok(AuditPage { items: records.into_iter().map(item).collect(), next: next.map(|id| id.to_hex()), unavailable })
+}
+
+/// A change in several domains has none in its record, and is shown to its actor. The name alone is not enough: it may
+/// have had another role or owner then.
+fn concerns_only(record: &Record, domains: &[String], actor: &str) -> bool {
+    if let Some(domain) = &record.domain {
+        return domains.contains(domain);
+    }
+    let mut addresses = record.action.split(' ').filter(|word| word.contains('@') && !word.ends_with('…')).peekable();
+    record.actor == actor
+        && addresses.peek().is_some()
+        && addresses.all(|address| rights::domain_of(address).is_some_and(|domain| domains.contains(&domain)))
 }
 
 pub async fn openings(admin: &Admin, address: &str) -> Result<Vec<AuditItem>, AdminError> {

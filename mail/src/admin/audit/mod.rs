@@ -15,7 +15,7 @@ use crate::replication::propose::propose_through;
 use cluster::runtime::{spawn, timeout};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail_api::admin::{AdminCommand, AdminError, AdminReply, BackupCommand, Caller, Interface};
+use mail_api::admin::{AdminCommand, AdminError, AdminReply, BackupCommand, Caller, Interface, SetupCommand};
 use model::audit::Record;
 use model::{Command, Feature, GroupId};
 use record::Shape;
@@ -35,7 +35,12 @@ pub(super) async fn execute(admin: &Admin, caller: &Caller, command: AdminComman
     }
     let record = record::new(admin, caller, &command, domain)?;
     let key = record.idempotency_key;
-    if let Some(first) = log::with_key_in_directory(admin, key)? {
+    let first = match (key, &command) {
+        // Each attempt picks a shard anew, and only that of the first would refuse it.
+        (Some(key), AdminCommand::Setup(SetupCommand::TestMessage { .. })) => log::with_key(admin, key, true).await?,
+        _ => log::with_key_in_directory(admin, key)?,
+    };
+    if let Some(first) = first {
         return repeat(admin, caller, command, first).await;
     }
     let scope = AuditScope::new(record);

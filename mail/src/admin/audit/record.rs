@@ -25,6 +25,7 @@ impl Shape {
             AccountImport { .. } | Undelete { .. } => Shape::Batch,
             DomainAdd { .. }
             | AccountRemove { .. }
+            | AccountRole { role: Some(_), .. }
             | Group { .. }
             | Access { change: AccessChange::RemovePasskey { .. }, .. }
             | Address(
@@ -60,6 +61,7 @@ pub fn changes_shard(command: &AdminCommand) -> bool {
     matches!(
         command,
         QueueChange { .. }
+            | Setup(SetupCommand::TestMessage { .. })
             | Undelete { .. }
             | Address(AddressCommand::VacationSet { .. })
             | Access { change: AccessChange::RemovePasskey { .. }, .. }

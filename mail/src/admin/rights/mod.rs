@@ -2,13 +2,14 @@
 
 mod redaction;
 mod table;
+mod trace;
 
 pub(super) use redaction::redact;
 
 use super::errors::unreadable;
 use super::{Admin, arguments};
 use mail_api::admin::{AdminCommand, AdminError, Caller, RoleName};
-use model::directory::roles;
+use model::directory::{roles, view};
 use std::collections::BTreeSet;
 
 /// Returns the domain that the command concerns, if it is only one.
@@ -17,7 +18,7 @@ pub(super) fn check(admin: &Admin, caller: &Caller, command: &AdminCommand) -> R
     if !is_admin && !rule.roles.contains(&caller.role.name) {
         return Err(AdminError::Forbidden(format!("the role {} does not allow this", caller.role)));
     }
-    let directory = &admin.services.directory;
+    let is_change = command.changes() || matches!(command, AdminCommand::AccountCheck { .. });
     let mut domains = BTreeSet::new();
     for subject in rule.subjects {
         let forbidden = |reason: &str| Err(AdminError::Forbidden(format!("{subject}: {reason}")));
@@ -26,16 +27,32 @@ pub(super) fn check(admin: &Admin, caller: &Caller, command: &AdminCommand) -> R
             return forbidden("not in one of your domains");
         }
         domains.insert(domain);
-        if rule.protects_roles
-            && !is_admin
-            && let Some((account, _)) = arguments::account(admin, subject)?
-            && directory.with_rows(|rows| roles::of(rows, account)).map_err(unreadable)?.is_some()
-        {
+        if rule.protects_roles && !is_admin && has_role(admin, subject)? {
             return forbidden("this account has a role, so only an administrator can do that");
+        }
+        if !is_admin && is_change && stands_for_role(admin, subject)? {
+            return forbidden("this address belongs to an account with a role, so only an administrator can do that");
         }
     }
     refuse_lockout(admin, caller, command)?;
     Ok(domains.pop_first().flatten().filter(|_| domains.is_empty()))
+}
+
+/// Whether it reaches an account with a role as a sub-address or through a domain alias. A new alias or account of
+/// that name would take the mail.
+fn stands_for_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
+    let address = match arguments::address(admin, typed) {
+        Err(AdminError::Refused(_)) => return Ok(false),
+        address => address?,
+    };
+    let directory = &admin.services.directory;
+    let named = directory.with_rows(|rows| view::named_by(rows, &address)).map_err(unreadable)?;
+    named.filter(|(owner, _)| *owner != address).map_or(Ok(false), |(owner, _)| has_role(admin, &owner))
+}
+
+fn has_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
+    let Some((account, _)) = arguments::account(admin, typed)? else { return Ok(false) };
+    Ok(admin.services.directory.with_rows(|rows| roles::of(rows, account)).map_err(unreadable)?.is_some())
 }
 
 fn refuse_lockout(admin: &Admin, caller: &Caller, command: &AdminCommand) -> Result<(), AdminError> {
@@ -50,6 +67,6 @@ fn refuse_lockout(admin: &Admin, caller: &Caller, command: &AdminCommand) -> Res
 }
 
 /// The normalised domain of an address, or the domain itself.
-fn domain_of(name: &str) -> Option<String> {
+pub(super) fn domain_of(name: &str) -> Option<String> {
     arguments::domain(name.rsplit('@').next()?.trim()).ok()
 }

@@ -1,13 +1,11 @@
 //! Removes from a reply what its caller must not see: the content of mail, and other domains.
 
-use super::domain_of;
+use super::{domain_of, trace};
 use crate::admin::Admin;
-use mail_api::admin::{AdminReply, Caller, RoleName, TraceItem};
-use std::collections::BTreeSet;
+use mail_api::admin::{AdminReply, Caller, ConsoleReply, RoleName};
 
-const HIDDEN: &str = "(hidden)";
-
-pub fn redact(admin: &Admin, caller: &Caller, mut reply: AdminReply) -> AdminReply {
+/// `traced` is what a trace has searched for.
+pub fn redact(admin: &Admin, caller: &Caller, traced: &str, mut reply: AdminReply) -> AdminReply {
     if caller.role.name == RoleName::Admin {
         return reply;
     }
@@ -15,18 +13,18 @@ pub fn redact(admin: &Admin, caller: &Caller, mut reply: AdminReply) -> AdminRep
         page.messages.iter_mut().for_each(|message| (message.from, message.subject) = Default::default());
     }
     if let Some(domains) = caller.domains() {
-        Tenant { admin, domains }.confine(&mut reply);
+        Tenant { admin, domains }.confine(traced, &mut reply);
     }
     reply
 }
 
-struct Tenant<'a> {
+pub struct Tenant<'a> {
     admin: &'a Admin,
     domains: &'a [String],
 }
 
 impl Tenant<'_> {
-    fn confine(&self, reply: &mut AdminReply) {
+    fn confine(&self, traced: &str, reply: &mut AdminReply) {
         let drop_others = |lines: &mut Vec<String>| lines.retain(|line| !words(line).any(|word| self.is_others(word)));
         match reply {
             AdminReply::Changed(change) => {
@@ -38,52 +36,25 @@ impl Tenant<'_> {
                 received.reports.retain(|report| self.owns(&report.domain));
                 received.unreadable.retain(|report| self.owns(&report.domain));
             }
-            AdminReply::Trace(report) => self.confine_trace(&mut report.events),
+            AdminReply::Trace(report) => trace::confine(self, traced, &mut report.events),
+            AdminReply::Console(ConsoleReply::Aliases(page)) => {
+                page.items.iter_mut().for_each(|alias| drop_others(&mut alias.dead_ends))
+            }
             _ => {}
         }
     }
 
-    /// Keeps the messages from and to the tenant. Of incoming mail, it hides the other recipients.
-    fn confine_trace(&self, events: &mut Vec<TraceItem>) {
-        let names_own = |event: &TraceItem| addresses(event).any(|address| self.owns(address));
-        let ids = |wanted: &dyn Fn(&TraceItem) -> bool| -> BTreeSet<String> {
-            events.iter().filter(|event| !event.id.is_empty() && wanted(event)).map(|event| event.id.clone()).collect()
-        };
-        let (own, sent) = (ids(&names_own), ids(&|event| sender(event).is_some_and(|sender| self.owns(sender))));
-        events.retain(|event| own.contains(&event.id) || names_own(event));
-        for event in events {
-            let is_visible = |address: &str| {
-                self.owns(address)
-                    || sender(event) == Some(address)
-                    || sent.contains(&event.id) && !self.is_others(address)
-            };
-            let hidden: Vec<_> = addresses(event).filter(|address| !is_visible(address)).map(str::to_owned).collect();
-            for text in event.details.values_mut().chain([&mut event.text]) {
-                hidden.iter().for_each(|address| *text = text.replace(address, HIDDEN));
-            }
-        }
-    }
-
-    fn owns(&self, name: &str) -> bool {
+    pub fn owns(&self, name: &str) -> bool {
         domain_of(name).is_some_and(|domain| self.domains.contains(&domain))
     }
 
     /// Whether an address or domain is local, but not the tenant's.
-    fn is_others(&self, name: &str) -> bool {
+    pub fn is_others(&self, name: &str) -> bool {
         let is_local = |domain: String| self.admin.services.directory.is_local_domain(&domain).unwrap_or(true);
         !self.owns(name) && domain_of(name).is_some_and(is_local)
     }
 }
 
-fn sender(event: &TraceItem) -> Option<&str> {
-    event.details.get("from").map(String::as_str)
-}
-
-fn addresses(event: &TraceItem) -> impl Iterator<Item = &str> {
-    let details = event.details.iter().filter(|(name, _)| *name != "message_id");
-    details.flat_map(|(_, text)| words(text)).filter(|word| word.contains('@'))
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| letter.is_whitespace() || "<>,;:()[]".contains(letter))
 }

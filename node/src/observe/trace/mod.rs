@@ -4,7 +4,6 @@
 mod layer;
 mod question;
 mod refusals;
-mod subject;
 
 pub use layer::layer;
 pub use question::way;

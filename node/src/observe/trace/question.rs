@@ -2,13 +2,13 @@
 
 use super::folder;
 use super::refusals::{self, Record, fair_share, records};
-use super::subject::Subject;
 use crate::config::Config;
 use crate::limits::{TRACE_ANSWER_BYTES_MAX, TRACED_MESSAGES_MAX, TRACED_REFUSALS_MAX};
 use crate::observe::journal::lines;
 use cluster::Cluster;
 use futures::future::join;
 use mail::peer_messages::Query;
+use mail::trace::Subject;
 use model::{OperationId, codec};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

@@ -12,6 +12,7 @@ pub struct Subject {
 }
 
 impl Subject {
+    /// From the text as typed.
     pub fn new(text: &str) -> Subject {
         let text = text.to_lowercase();
         let (local_part, name) = text.rsplit_once('@').unwrap_or(("", &text));
@@ -42,7 +43,7 @@ impl Subject {
     }
 
     /// An address also matches its sub-addresses, and a domain its addresses.
-    fn matches(&self, word: &str) -> bool {
+    pub(crate) fn matches(&self, word: &str) -> bool {
         let (local_part, name) = word.rsplit_once('@').unwrap_or(("", word));
         self.names.iter().any(|own| own == name)
             && self.local_part.iter().all(|own| own == local_part || own == split_sub_address(local_part).0)

@@ -1,0 +1,89 @@
+//! Indirect ways from a lesser role to other domains, or to an account with a role.
+
+use super::{Client, Server, run};
+use clients::smtp::Smtp;
+use serde_json::json;
+use tests::cluster::{PASSWORD, PATIENCE, wait_until};
+
+/// With the administrator of example.org.
+fn two_tenants() -> (Server, Client) {
+    let server = Server::start();
+    run(&server.node, "domain add other.example");
+    server.node.add_account("ann@example.org", PASSWORD);
+    let tenant = Client::token(&server.node, "tenant --role domain-admin --domain example.org");
+    (server, tenant)
+}
+
+#[test]
+fn a_trace_reveals_neither_other_recipients_nor_the_members_of_their_lists() {
+    let (Server { node, admin, .. }, tenant) = &two_tenants();
+    run(node, "alias add list@other.example member@far.example");
+    let mut smtp = Smtp::connect(node.address("smtp")).unwrap();
+    smtp.command("EHLO client.example.net").unwrap();
+    let to = ["ann@example.org", "list@other.example"];
+    smtp.deliver("ann@example.org", &to, b"Message-ID: <1@example.net>\r\n\r\nx\r\n").unwrap().expect(250).unwrap();
+    let trace = |client: &Client, about: &str| client.get(&format!("/trace?about={about}"))["events"].clone();
+    wait_until("both deliveries are traced", PATIENCE, || {
+        let text = trace(admin, "ann@example.org").to_string();
+        ["member@far.example", "connecting to", "INBOX"].iter().all(|word| text.contains(word))
+    });
+    let id = trace(admin, "ann@example.org")[0]["id"].clone();
+    for about in ["Ann@example.org", "%3C1@example.net%3E", "127.0.0.1", id.as_str().unwrap()] {
+        let text = trace(tenant, about).to_string();
+        assert!(text.contains("ann@example.org, folder INBOX"), "{about}: {text}");
+        assert!(!["other.example", "far.example", "connecting to"].iter().any(|word| text.contains(word)), "{text}");
+    }
+    for about in ["list@other.example", "other.example", "member@far.example"] {
+        assert_eq!(trace(tenant, about), json!([]), "{about}");
+    }
+}
+
+#[test]
+fn an_alias_does_not_tell_which_addresses_another_domain_has() {
+    let (_server, tenant) = &two_tenants();
+    tenant.call("PUT /aliases/all@example.org", json!({ "targets": ["no@example.org", "no@other.example"] })).ok();
+    assert_eq!(tenant.get("/aliases")["items"][0]["dead_ends"], json!(["no@example.org"]));
+}
+
+#[test]
+fn a_token_does_not_inherit_the_audit_records_of_its_name() {
+    let (Server { node, admin, .. }, _) = &two_tenants();
+    admin.call("POST /accounts", json!({ "address": "bob@other.example" })).ok();
+    admin.call("POST /groups/staff/members", json!({ "members": ["bob@other.example"] })).ok();
+    run(node, "api-token revoke test");
+    run(node, "domain add second.example");
+    let heir = Client::token(node, "test --role domain-admin --domain example.org --domain second.example");
+    heir.call("POST /accounts/ann@example.org/rename", json!({ "address": "ann@second.example" })).ok();
+    let log = heir.get("/audit").to_string();
+    assert!(log.contains("account rename") && !log.contains("other.example"), "{log}");
+}
+
+#[test]
+fn the_implied_addresses_of_an_account_with_a_role_cannot_be_taken() {
+    let (Server { node, .. }, _) = &two_tenants();
+    run(node, "account role ann@example.org admin");
+    run(node, "domain alias mirror.example example.org");
+    let tenant = Client::token(node, "both --role domain-admin --domain example.org --domain mirror.example");
+    let targets = json!({ "targets": ["eve@far.example"] });
+    for address in ["Ann+bank@example.org", "ann@mirror.example"] {
+        let imported = json!({ "address": "eve@example.org", "password": PASSWORD, "aliases": [address] });
+        assert_eq!(tenant.call(&format!("PUT /aliases/{address}"), &targets).outcome(), "forbidden");
+        assert_eq!(tenant.call("POST /accounts", json!({ "address": address })).outcome(), "forbidden");
+        assert_eq!(tenant.call("POST /account-batches", json!({ "accounts": [imported] })).outcome(), "forbidden");
+    }
+    run(node, "account role ann@example.org --remove");
+    tenant.call("PUT /aliases/ann+bank@example.org", &targets).ok();
+}
+
+#[test]
+fn granting_a_role_revokes_a_password_link_that_someone_else_made() {
+    let (Server { node, admin, .. }, tenant) = &two_tenants();
+    for (maker, stays) in [(admin, true), (tenant, false)] {
+        let link = maker.call("POST /accounts/ann@example.org/password-link", "").ok();
+        admin.call("PUT /accounts/ann@example.org/role", json!({ "name": "admin" })).ok();
+        let body = json!({ "token": link["url"].as_str().unwrap().rsplit('/').next(), "password": PASSWORD });
+        let response = Client::anonymous(node).at_root("POST /password-link/redeem", body);
+        assert_eq!(response.status == 204, stays, "{response:?}");
+        run(node, "account role ann@example.org --remove");
+    }
+}
