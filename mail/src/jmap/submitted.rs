@@ -32,8 +32,13 @@ impl Submitted {
             }
             let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());
             let to = listed(row.recipients.iter().map(|to| &to.address));
+            let members = listed(row.recipients.iter().filter(|to| to.original.is_some()).map(|to| &to.address));
+            let expanded = (!members.is_empty()).then_some(members);
             let waits_seconds = row.next_attempt_at.saturating_sub(row.accepted_at) / 1000;
-            tracing::info!(%id, account, from, to, recipients, bytes = row.size, waits_seconds, "message accepted via JMAP");
+            tracing::info!(
+                %id, account, from, to, expanded, recipients, bytes = row.size, waits_seconds,
+                "message accepted via JMAP"
+            );
         }
     }
 }

@@ -44,7 +44,8 @@ fn hide_others(tenant: &Tenant, events: &mut [&mut TraceItem]) {
         // Only the recipients that the sender named: later ones can be members of another tenant's list.
         if field(event, "from").any(|sender| tenant.owns(sender)) {
             let is_logged_in = field(event, "account").any(|account| tenant.owns(account));
-            known.extend(field(event, "to").filter(|to| is_logged_in || !tenant.is_others(to)).map(str::to_lowercase));
+            let named = field(event, "to").filter(|to| !field(event, "expanded").any(|member| member == *to));
+            known.extend(named.filter(|to| is_logged_in || !tenant.is_others(to)).map(str::to_lowercase));
         }
     }
     let is_visible = |address: &str| tenant.owns(address) || known.contains(&address.to_lowercase());
@@ -76,7 +77,7 @@ fn message_id(id: &str) -> Option<&str> {
     id.get(..31)
 }
 
-/// Whether its addresses are those that the client gave.
+/// Whether its addresses are those that the client gave, except for those in `expanded`.
 fn is_envelope(event: &TraceItem) -> bool {
     event.details.contains_key("peer") || event.event.starts_with("message accepted")
 }
