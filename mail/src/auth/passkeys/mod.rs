@@ -221,7 +221,9 @@ impl Passkeys {
         let end_sessions = || self.passwords.remove_accesses(account.id, is_its_session).boxed();
         // Before, so that a failure leaves the passkey to be removed again; after, for sessions opened in between.
         end_sessions().await.map_err(|_| StoreError::Unavailable)?;
-        let is_removed = self.change(account, id, ObjectAction::Destroy).await? == ObjectResult::Done;
+        // An entry for a missing passkey would leave an audit record of no change.
+        let is_removed = self.find(account, id).await?.is_some()
+            && self.change(account, id, ObjectAction::Destroy).await? == ObjectResult::Done;
         end_sessions().await.map_err(|_| StoreError::Unavailable)?;
         Ok(is_removed)
     }
