@@ -10,6 +10,8 @@ pub const STALE_PLANS_MAX: usize = 8;
 pub const TOKEN_VALID_SECONDS_MAX: u64 = 30 * 24 * 3600;
 /// The link to the setup wizard: it stays in a terminal's scrollback, and a new one takes one command.
 pub const SETUP_LINK_VALID_SECONDS: u64 = 3600;
+/// How long the wizard takes an address without mail for a typo. Later it may have been given out, or be forwarded.
+pub const SETUP_CORRECTION_MS: u64 = 24 * 3600 * 1000;
 /// Public addresses that the wizard stores for a host, which usually has one of each family.
 pub const SETUP_ADDRESSES_MAX: usize = 16;
 /// How long a test message is retried: longer than greylisting takes.

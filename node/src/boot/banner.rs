@@ -14,6 +14,7 @@ use std::net::SocketAddr;
 /// Precedes the link to the setup wizard.
 pub const SETUP_LINK_HINT: &str = "\
 To set up this server in a browser, open this link within an hour. It works once.
+The browser will warn about the certificate while that is self-signed.
 If the browser cannot reach this address, replace it with one that leads to this server:";
 
 /// Prints it to standard output: text for people or, where the log is JSON, one line like those of the log, since both

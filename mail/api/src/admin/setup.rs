@@ -35,7 +35,7 @@ pub enum SetupCommand {
         /// An existing account gets the password too: nobody has seen its first one.
         is_unclaimed: bool,
     },
-    /// Renames the first administrator of a new cluster. Adds the new domain, and removes the old one if it is unused.
+    /// Renames the first administrator of a new cluster. The old address and its domain stay if they are in use.
     FirstAddress {
         /// The new address.
         address: String,

@@ -4,13 +4,13 @@
 use super::{configure, full_hostname, host};
 use crate::admin::arguments::{check_single, new_address};
 use crate::admin::{Admin, aliases, domains, password_link, rename, unreadable};
-use crate::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_LINK_VALID_SECONDS};
+use crate::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_CORRECTION_MS, SETUP_LINK_VALID_SECONDS};
 use cluster::Cluster;
 use mail_api::admin::{AdminError, HostnameChange};
 use mail_api::password_link::LinkItem;
 use model::directory::settings::Swap;
-use model::directory::{DirectoryCommand, domain_of};
-use model::{AccountId, NodeId};
+use model::directory::{DirectoryCommand, domain_of, view};
+use model::{AccountId, NodeId, mailbox};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
@@ -95,7 +95,7 @@ pub(super) async fn set_host(admin: &Admin, typed: &str, public_addresses: Vec<I
 }
 
 pub(super) async fn set_address(admin: &Admin, typed: &str) -> Result<(), AdminError> {
-    let (_, old) = required(admin)?;
+    let (run, old) = required(admin)?;
     check_single(typed).map_err(|_| AdminError::Refused(format!("{typed:?}: expected one plain address")))?;
     let new = new_address(admin, typed.trim())?;
     if !domain_of(&new).contains('.') {
@@ -106,6 +106,9 @@ pub(super) async fn set_address(admin: &Admin, typed: &str) -> Result<(), AdminE
     }
     configure::domain(admin, Some(domain_of(&new))).await?;
     rename::set_address(admin, &old, &new).await?;
+    if is_in_use(admin, run.administrator, domain_of(&old)).await? {
+        return Ok(());
+    }
     // The old address is a placeholder or a typo. If its domain stayed local, no mail to that domain would leave.
     aliases::remove(admin, &old).await?;
     match domains::remove(admin, domain_of(&old)).await {
@@ -113,6 +116,21 @@ pub(super) async fn set_address(admin: &Admin, typed: &str) -> Result<(), AdminE
         // It is refused while accounts or aliases use it.
         _ => Ok(()),
     }
+}
+
+/// Whether mail may come for the account's former address. A cluster that is run without setup stays in its first run.
+async fn is_in_use(admin: &Admin, id: AccountId, former_domain: &str) -> Result<bool, AdminError> {
+    let services = &admin.services;
+    let Some(account) = services.directory.account_by_id(id).map_err(unreadable)? else { return Ok(true) };
+    let is_old = services.clock.now().saturating_sub(account.created_at) > SETUP_CORRECTION_MS;
+    let domain = services.directory.with_rows(|rows| view::domain(rows, former_domain)).map_err(unreadable)?;
+    let has_catch_all = domain.is_some_and(|domain| domain.catch_all.is_some());
+    let rows = services.cluster.read(account.shard).await;
+    let rows = rows.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    // Unlike the number of messages, this remembers those that POP3 has fetched.
+    let mailbox = mailbox::row::account(&rows, id).map_err(unreadable)?;
+    let had_mail = mailbox.is_some_and(|mailbox| mailbox.index.is_none_or(|index| index.threads > 0));
+    Ok(is_old || has_catch_all || had_mail)
 }
 
 pub(super) async fn finish(admin: &Admin) -> Result<(), AdminError> {

@@ -13,7 +13,7 @@ inputs! {
     }
 
     struct SetupAdministrator {
-        /// Replaces the old address. Its domain is added, and the old one is removed if nothing else uses it.
+        /// Its domain is added. The old address stays as an alias if it is in use.
         address: String,
     }
 

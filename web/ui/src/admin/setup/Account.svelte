@@ -15,8 +15,9 @@
   let domain = $state(firstDomain.includes(".") ? firstDomain : "");
   let password = $state("");
   let again = $state("");
+  const suffix = $derived(`@${domain.trim().toLowerCase().replace(/^@/, "") || "…"}`);
   /** A whole address in the domain is taken as a user name too. */
-  const wanted = $derived(`${user.trim().replace(`@${domain.trim()}`, "")}@${domain.trim() || "…"}`);
+  const wanted = $derived(user.trim().toLowerCase().replace(suffix, "") + suffix);
 
   async function claim() {
     if (password !== again) throw new Error(webmail("settings.passwordsDiffer"));
@@ -76,7 +77,6 @@
       autocomplete="new-password"
       required
     />
-  {:else}
-    <p class="muted">{t("currentAddress", { address })}</p>
   {/if}
+  <p class="muted">{t(hasLink ? "replacesPassword" : "hasPassword", { address })} {t("renames")}</p>
 </Step>

@@ -47,9 +47,11 @@ export const t = texts({
   ],
   user: ["User name", "Benutzername"],
   userHint: ["You will log in as {address}", "Sie melden sich dann als {address} an"],
-  currentAddress: [
-    "The password is set. A new address replaces {address}, which then receives no more mail.",
-    "Das Passwort ist gesetzt. Eine neue Adresse ersetzt {address}; dort kommt dann nichts mehr an.",
+  replacesPassword: ["This replaces the password of {address}.", "Dies ersetzt das Passwort von {address}."],
+  hasPassword: ["The password of {address} is set.", "Das Passwort von {address} ist gesetzt."],
+  renames: [
+    "With a new address, the account keeps its mail. If the old one has had mail, it stays as an alias, but not for logins.",
+    "Mit einer neuen Adresse behält das Konto seine E-Mails. Hat die alte schon welche erhalten, bleibt sie als Alias, aber nicht zum Anmelden.",
   ],
 
   host: ["Server", "Server"],
