@@ -6,7 +6,6 @@ import type { Scheduled } from "../mail/scheduled.svelte";
 import { takeBack } from "./scheduled";
 import { allSent } from "./outgoing";
 import { recover } from "./recovery";
-import { noticeOpening } from "../settings/openings";
 import { beforeLogOut } from "../views/session.svelte";
 import type { Intent } from "./start";
 
@@ -16,7 +15,6 @@ function show(): void {
   if (isMounted) return;
   isMounted = true;
   mount(Dock, { target: document.body });
-  void noticeOpening();
   // The last characters before a reload.
   addEventListener("pagehide", () => composers.forEach((composer) => composer.keepHere()));
   // Nothing readable stays in this browser when its user leaves.

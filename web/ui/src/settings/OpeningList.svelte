@@ -1,9 +1,10 @@
 <!-- When administrators got access to the user's mail. -->
 <script lang="ts">
+  import { loadOpenings } from "../mail/openings";
   import { mediumDate, t, visible } from "../text";
   import { openingTexts } from "../text/openings";
   import Group from "./Group.svelte";
-  import { describe, loadOpenings, markSeen } from "./openings";
+  import { describe, markSeen } from "./openings";
   import Row from "./Row.svelte";
   import Rows from "./Rows.svelte";
 

@@ -16,7 +16,7 @@
   import Folders from "./Folders.svelte";
   import General from "./General.svelte";
   import Identities from "./Identities.svelte";
-  import { noticeOpening } from "./openings";
+  import { noticeOpening } from "../mail/openings";
   import Security from "./Security.svelte";
   import Vacation from "./Vacation.svelte";
 

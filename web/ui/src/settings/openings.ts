@@ -1,16 +1,9 @@
-// When administrators got access to the user's mail, and the notice of a new such access.
+// Describes an administrator's access to the user's mail, and gives notice of a new one.
+import { type Opening, unseen } from "../mail/openings";
 import { go, route } from "../mail/route.svelte";
 import { openingTexts } from "../text/openings";
-import { preferences, setPreferences } from "../ui/preferences.svelte";
+import { setPreferences } from "../ui/preferences.svelte";
 import { showToast } from "../ui/toasts.svelte";
-
-export interface Opening {
-  id: string;
-  time: string;
-  actor: string;
-  /** In the words of the command line. */
-  action: string;
-}
 
 const KINDS = [
   ["account access ", "opened"],
@@ -22,14 +15,6 @@ const KINDS = [
 ] as const;
 let closeNotice: (() => void) | undefined;
 
-/** Newest first; `null` if the node does not answer. */
-export async function loadOpenings(): Promise<Opening[] | null> {
-  const reply = await fetch("/account/openings")
-    .then((response) => response.json())
-    .catch(() => null);
-  return reply?.items ?? null;
-}
-
 export function describe({ action }: Opening): string {
   const kind = KINDS.find(([start]) => action.startsWith(start))?.[1];
   if (kind !== "forward") return kind ? openingTexts()[kind] : action;
@@ -40,20 +25,13 @@ export function describe({ action }: Opening): string {
     .join(", ")}`;
 }
 
-/** A new password needs no notice: its owner cannot miss it. */
-function unseen(openings: Opening[] | null): string | undefined {
-  const id = openings?.find(({ action }) => !action.startsWith("account password"))?.id;
-  return id === preferences.seenOpening ? undefined : id;
-}
-
 export function markSeen(openings: Opening[]): void {
   const seenOpening = unseen(openings);
   closeNotice?.();
   if (seenOpening) void setPreferences({ seenOpening });
 }
 
-export async function noticeOpening(): Promise<void> {
-  if (!unseen(await loadOpenings())) return;
+export function showNotice(): void {
   const [here, { notice, show }] = [route(), openingTexts()];
   if (here.kind === "settings" && here.section === "security") return;
   const action = { label: show, run: () => go({ kind: "settings", section: "security" }) };

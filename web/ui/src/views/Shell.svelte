@@ -3,6 +3,7 @@
   import { onMount } from "svelte";
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { notifyOfNewMail } from "../mail/notify";
+  import { noticeOpening } from "../mail/openings";
   import { isMail, route } from "../mail/route.svelte";
   import { followScheduled } from "../mail/scheduled.svelte";
   import { onEmailChanges, startSync } from "../mail/sync.svelte";
@@ -31,6 +32,7 @@
 
   onMount(() => {
     void recoverMessages();
+    void noticeOpening();
     const stops = [
       startSync(),
       followScheduled(),
@@ -57,14 +59,14 @@
   {#if here.kind === "settings"}
     <main class="settings">
       {#await loadSettings() then Settings}
-        {#if Settings}<Settings section={here.section} close={() => history.back()} />{/if}
+        <Settings section={here.section} close={() => history.back()} />
       {/await}
     </main>
   {:else if here.kind === "contacts"}
     <main>
       <h1 class="hidden-label">{title}</h1>
       {#await loadContacts() then Contacts}
-        {#if Contacts}<Contacts cardId={here.cardId} isEdited={here.isEdited} />{/if}
+        <Contacts cardId={here.cardId} isEdited={here.isEdited} />
       {/await}
     </main>
   {:else}
