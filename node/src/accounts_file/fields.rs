@@ -7,14 +7,14 @@ use mail_api::admin::ImportItem;
 
 /// `active` is known because skipping it would enable the accounts that PostfixAdmin and mailcow have disabled.
 pub const COLUMNS: Columns = &[
-    &["address", "email", "email address", "username", "user"],
-    &["name", "display name", "full name"],
-    &["password"],
+    &["address", "email", "email address", "username", "user", "e-mail-adresse"],
+    &["name", "display name", "full name", "anzeigename"],
+    &["password", "passwort", "kennwort"],
     &["hash", "password hash"],
-    &["aliases", "alias"],
+    &["aliases", "alias", "aliasse"],
     &["admin"],
-    &["disabled"],
-    &["active", "enabled"],
+    &["disabled", "gesperrt"],
+    &["active", "enabled", "aktiv"],
     &["send_as"],
 ];
 
@@ -32,8 +32,8 @@ fn with_address(address: String, get: impl Fn(&str) -> Result<String, String>) -
     let flag = |name| match get(name)?.trim().to_ascii_lowercase().as_str() {
         "" => Ok(None),
         // PostgreSQL writes the initials, and a German Excel translates what it saves.
-        "true" | "t" | "yes" | "y" | "1" | "1.0" | "x" | "wahr" => Ok(Some(true)),
-        "false" | "f" | "no" | "n" | "0" | "0.0" | "falsch" => Ok(Some(false)),
+        "true" | "t" | "yes" | "y" | "1" | "1.0" | "x" | "wahr" | "ja" => Ok(Some(true)),
+        "false" | "f" | "no" | "n" | "0" | "0.0" | "falsch" | "nein" => Ok(Some(false)),
         _ => Err(format!("{name} must be true or false")),
     };
     let (password, hash) = match (optional("password")?, optional("hash")?) {

@@ -91,7 +91,7 @@ test("owners learn that an administrator has opened their mailbox", async (t) =>
   await bob.secret();
 
   const { page, press, sees, look } = await operator(t, world, ANN);
-  await page.goto(`${world.base}/#/settings/general`);
+  await page.goto(world.base);
   await sees("An administrator got access to your mail.");
   await press("Show");
   await sees("Opened your mailbox");
@@ -126,6 +126,34 @@ test("settings are checked, reverted, and confirmed where they erase mail", asyn
   await look("settings-confirm");
   await save();
   assert.deepEqual(setting("undelete-retention"), ["7d"]);
+});
+
+test("a German staff list without passwords is imported on request, and yields links", async (t) => {
+  const { page, visit, press, sees, download, look } = await operator(t, world, BOB);
+  await visit("accounts/import");
+  await page
+    .getByLabel("Or paste")
+    .fill(
+      `Name;E-Mail-Adresse;Passwort\nJürgen;JM@example.org;\nEva;eva@example.org;${PASSWORD}\nAnn;${ANN};`,
+    );
+  await press("Preview");
+  await sees("a password or a hash is required");
+  await press("Change the table");
+  await page.getByLabel("Accept rows without a password").check();
+  await press("Preview");
+  await press("Import 2 accounts");
+  const links = async () => readFileSync(await download("Download password links"), "utf8");
+  const file = await links();
+  assert.match(file, /^\ufeffaddress,link\r\n"JM@example.org",\S+\r\n$/);
+  assert.equal(await links(), file);
+  await look("import-links");
+  await page.goto(`${world.base}/#${file.trim().split("#")[1]}`);
+  await page.getByLabel("New password", { exact: true }).fill(PASSWORD);
+  await page.getByLabel("New password again").fill(PASSWORD);
+  await page.keyboard.press("Enter");
+  await sees("Password saved");
+  for (const name of ["jm@example.org", "eva@example.org", ANN])
+    assert.ok(await logsIn(name, PASSWORD), name);
 });
 
 test("imports of a domain administrator are previewed, and confined to its domains", LONG, async (t) => {

@@ -10,6 +10,8 @@ pub struct AccountTable {
     pub bytes: Vec<u8>,
     /// Only says what would happen.
     pub dry_run: bool,
+    /// Accepts lines without a password or hash.
+    pub without_passwords: bool,
 }
 
 /// What became of a file, or would. Has no password or hash.
@@ -36,6 +38,8 @@ pub struct TableLine {
     pub admin: bool,
     /// Whether it may not log in.
     pub disabled: bool,
+    /// Whether the file has no password for it, so that its owner needs a password link.
+    pub needs_password: bool,
     /// What became of it, or would.
     pub outcome: LineOutcome,
     /// Why it is invalid.

@@ -1,8 +1,9 @@
 //! Checks or imports a whole file of accounts. It sends the batches that the command line would, as its caller, so they
 //! are checked and audited alike.
 
-use crate::admin::account_lines::{Entry, check_lines, next_batch};
+use crate::admin::account_lines::{Entry, Line, check_lines, next_batch};
 use crate::admin::{Admin, rights};
+use crate::auth::passwords::generated;
 use crate::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
 use cluster::runtime::{Instant, blocking};
 use mail_api::AdminService;
@@ -10,11 +11,21 @@ use mail_api::admin::{
     AccountTable, AdminCommand, AdminError, AdminReply, Caller, ImportItem, ImportOutcome, LineOutcome, TableLine,
     TableReport,
 };
+use std::collections::BTreeSet;
+
+struct Parsed {
+    /// The lines that are valid by themselves.
+    entries: Vec<Entry>,
+    /// Has the other lines.
+    report: TableReport,
+    /// Number and address of the lines without a password. In JSON, accounts can share a line.
+    filled_in: BTreeSet<(u64, String)>,
+}
 
 pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Result<TableReport, AdminError> {
     // An import can be repeated as it is, and a replayed batch would have no outcomes.
     let caller = &Caller { idempotency_key: None, ..caller.clone() };
-    let (entries, mut report) = parse(admin, table.bytes).await?;
+    let Parsed { entries, mut report, filled_in } = parse(admin, table.bytes, table.without_passwords).await?;
     let (mut entries, mut fresh) = (entries.into_iter().peekable(), Vec::new());
     while entries.peek().is_some() {
         let mut batch = next_batch(&mut entries);
@@ -40,27 +51,38 @@ pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Resu
         .lines
         .extend(fresh.map(|entry| TableLine { outcome: LineOutcome::Pending, ..line(&entry, ImportOutcome::Made) }));
     report.lines.sort_by_key(|line| line.line);
+    report
+        .lines
+        .iter_mut()
+        .for_each(|line| line.needs_password = filled_in.contains(&(line.line, line.address.clone())));
     Ok(report)
 }
 
-/// The lines that are valid by themselves, and a report of the others.
-async fn parse(admin: &Admin, bytes: Vec<u8>) -> Result<(Vec<Entry>, TableReport), AdminError> {
+async fn parse(admin: &Admin, bytes: Vec<u8>, without_passwords: bool) -> Result<Parsed, AdminError> {
     let local_node = admin.services.local_node.clone();
     let parsed = blocking(move || {
         // Before parsing, which takes memory for each record. A JSON array needs no line ends.
         if b"\n\r{".iter().any(|mark| bytes.iter().filter(|byte| *byte == mark).count() > TABLE_LINES_MAX) {
             return Err(format!("more than {TABLE_LINES_MAX} lines; split the file, or use: mailnode account import"));
         }
-        let accounts = local_node.parse_accounts(&bytes)?;
+        let mut accounts = local_node.parse_accounts(&bytes)?;
+        let filled_in = accounts.lines.iter_mut().filter(|_| without_passwords).filter_map(fill_in_password).collect();
         let mut lines = Vec::new();
         let entries = check_lines(accounts.lines, |line, address, reason| {
             // With mixed-up columns, what is not an address may be a password.
             let address = if address.contains('@') { address } else { String::new() };
             lines.push(TableLine { line: line as u64, address, reason: Some(reason), ..TableLine::default() });
         });
-        Ok((entries, TableReport { lines, notes: accounts.notes }))
+        Ok(Parsed { entries, report: TableReport { lines, notes: accounts.notes }, filled_in })
     });
     parsed.await.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(AdminError::Refused)
+}
+
+/// Gives a line without a password one that nobody learns.
+fn fill_in_password(line: &mut Line) -> Option<(u64, String)> {
+    let item = line.item.as_mut().ok().filter(|item| item.password.is_none() && item.hash.is_none())?;
+    item.password = Some(generated::password());
+    Some((line.number as u64, item.address.clone()))
 }
 
 async fn send(
@@ -85,5 +107,6 @@ fn line(entry: &Entry, outcome: ImportOutcome) -> TableLine {
         ImportOutcome::Wrong(reason) => (LineOutcome::Invalid, Some(reason), None),
     };
     let ImportItem { address, name, aliases, admin, disabled, .. } = entry.item.clone();
-    TableLine { line: entry.line as u64, address, name, aliases, admin, disabled, outcome, reason, warning }
+    let line = entry.line as u64;
+    TableLine { line, address, name, aliases, admin, disabled, needs_password: false, outcome, reason, warning }
 }

@@ -14,6 +14,8 @@ inputs! {
     struct TableQuery {
         /// Only says what would happen.
         dry_run: Option<bool>,
+        /// Accepts lines without a password or hash. Nobody can log in to those accounts until one is set.
+        without_passwords: Option<bool>,
     }
 }
 
@@ -44,7 +46,8 @@ pub fn routes() -> Vec<Route> {
             console!(call, Queued(call.path("id"))).map(|details| *details)
         }),
         upload("/account-table", "importAccountTable", "Import a file of accounts", async |call, query: TableQuery| {
-            console!(call, Table(AccountTable { bytes: call.body.to_vec(), dry_run: query.dry_run.unwrap_or(false) }))
+            let (dry_run, without_passwords) = (query.dry_run == Some(true), query.without_passwords == Some(true));
+            console!(call, Table(AccountTable { bytes: call.body.to_vec(), dry_run, without_passwords }))
         })
         .body_limit(ACCOUNT_TABLE_BYTES_MAX),
     ]

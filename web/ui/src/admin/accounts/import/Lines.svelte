@@ -36,6 +36,8 @@
       <div class="inline">
         {line.address}
         {#if line.admin}<Badge tone="warning">{t("admin")}</Badge>{/if}
+        {#if line.needs_password && line.outcome !== "exists"}<Badge tone="plain">{t("noPassword")}</Badge
+          >{/if}
         {#if line.disabled}<Badge tone="plain">{t("disabled")}</Badge>{/if}
       </div>
       <p class="muted small">{line.name}</p>

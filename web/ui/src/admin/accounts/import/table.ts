@@ -4,12 +4,18 @@ import { t } from "./text";
 
 type Report = Schema["TableReport"];
 
+export interface Table {
+  body: Blob;
+  withoutPasswords: boolean;
+}
+
 /** The node's limit. */
 const FILE_BYTES_MAX = 4 << 20;
 
-function post(body: Blob, isDryRun: boolean) {
+function post({ body, withoutPasswords }: Table, isDryRun: boolean) {
   const headers = { "Content-Type": "application/octet-stream" };
-  return send<Report>("POST", `/api/v1/account-table?dry_run=${isDryRun}`, { body, headers });
+  const query = `dry_run=${isDryRun}&without_passwords=${withoutPasswords}`;
+  return send<Report>("POST", `/api/v1/account-table?${query}`, { body, headers });
 }
 
 /** A copy, so that what is imported is what was previewed. */
@@ -18,14 +24,14 @@ export async function snapshot(file: Blob): Promise<Blob> {
   return new Blob([await file.arrayBuffer()]);
 }
 
-export async function preview(table: Blob): Promise<Report> {
+export async function preview(table: Table): Promise<Report> {
   const report = await post(table, true);
   for (const line of report.lines) if (line.outcome === "created") line.outcome = "pending";
   return report;
 }
 
 /** Imports as much as the node does in one request. */
-export async function importPart(table: Blob, before: Report): Promise<Report> {
+export async function importPart(table: Table, before: Report): Promise<Report> {
   const report = (await post(table, false)) ?? (await preview(table));
   report.lines.forEach((line, index) => {
     const { outcome } = before.lines[index];

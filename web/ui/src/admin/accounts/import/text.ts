@@ -9,9 +9,25 @@ export const t = texts({
   ],
   source: ["Table", "Tabelle"],
   formats: [
-    "CSV, JSON or Dovecot's passwd-file. Each account needs an address and a password or hash; name and aliases are optional.",
-    "CSV, JSON oder Dovecots passwd-Datei. Jedes Konto braucht die Spalten address und password oder hash; name und aliases sind optional.",
+    "CSV, JSON or Dovecot's passwd-file. Columns: address, password or hash, and optionally name and aliases.",
+    "CSV, JSON oder Dovecots passwd-Datei. Spalten: E-Mail-Adresse, Passwort oder Hash, optional Name und Aliasse.",
   ],
+  withoutPasswords: ["Accept rows without a password", "Zeilen ohne Passwort annehmen"],
+  withoutPasswordsHint: [
+    "You get links with which the owners choose one.",
+    "Sie erhalten Links, mit denen die Personen selbst eines wählen.",
+  ],
+  noPassword: ["No password", "Ohne Passwort"],
+  needLinks: [
+    { one: "1 account has no password yet.", other: "{count} accounts have no password yet." },
+    { one: "1 Konto hat noch kein Passwort.", other: "{count} Konten haben noch kein Passwort." },
+  ],
+  linksHint: [
+    "Download the links before you leave this page. Each works once, for {days} days.",
+    "Laden Sie die Links, bevor Sie diese Seite verlassen. Jeder gilt einmal, {days} Tage lang.",
+  ],
+  links: ["Download password links", "Passwort-Links laden"],
+  linkLost: ["A response was lost. Try again.", "Eine Antwort ging verloren. Versuchen Sie es noch einmal."],
   choose: ["Choose a file", "Datei wählen"],
   paste: [
     "Or paste rows from a spreadsheet, with their header",
