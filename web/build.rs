@@ -86,7 +86,7 @@ fn build(source: &Path, work: &Path) -> Result<PathBuf> {
     let (lock, installed) = (work.join("package-lock.json"), work.with_extension("installed"));
     let wanted = fs::read_to_string(&lock).map_err(in_file("web/ui/package-lock.json"))?;
     if fs::read_to_string(&installed).ok().as_ref() != Some(&wanted) || !work.join("node_modules").exists() {
-        npm(work, &["ci", "--no-audit", "--no-fund", "--prefer-offline"])?;
+        npm(work, &["ci", "--no-audit", "--no-fund"])?;
         fs::write(&installed, wanted).map_err(in_file("installed"))?;
     }
     drop(fs::remove_dir_all(&dist));
