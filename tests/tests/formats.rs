@@ -125,3 +125,8 @@ fn the_release_of_format_13_opens_whole() {
 fn the_release_of_format_14_opens_whole() {
     check_release(14);
 }
+
+#[test]
+fn the_release_of_format_15_opens_whole() {
+    check_release(15);
+}
