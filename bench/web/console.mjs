@@ -30,6 +30,8 @@ const { values: given } = parseArgs({
 const SMALL = 100;
 const SESSIONS = 20;
 const ROUNDS = 200;
+// Each window has several polls, but few have a burst of the node's background work.
+const WINDOW_SECONDS = 10;
 const NAMES = ["ada.berg", "jonas.weber", "sofia.ruiz", "tom.baker", "yuki"];
 const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
 const directory = mkdtempSync(join(tmpdir(), "mailnode-console-"));
@@ -223,9 +225,13 @@ async function cpuPercent({ pid }) {
       .split(" ");
     return Number(fields[11]) + Number(fields[12]);
   };
-  const before = ticks();
-  await pause(given.seconds * 1000);
-  return (ticks() - before) / given.seconds;
+  const windows = [];
+  while (windows.length * WINDOW_SECONDS < given.seconds) {
+    const before = ticks();
+    await pause(WINDOW_SECONDS * 1000);
+    windows.push((ticks() - before) / WINDOW_SECONDS);
+  }
+  return median(windows);
 }
 
 async function openConsole(browser, node) {
