@@ -35,7 +35,7 @@ impl ClusterView<'_> {
         all.into_iter().map(|group| self.shard(group)).collect()
     }
 
-    /// Where the members of a group differ from its placement. The directory keeps learners for good.
+    /// Where the members of a group differ from its placement. The directory has permanent learners.
     pub fn moves(&self) -> Vec<MoveItem> {
         let mut moves = Vec::new();
         for (group, row) in self.groups {

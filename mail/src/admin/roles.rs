@@ -29,7 +29,7 @@ pub(super) async fn set(
     });
     let is_granted = role.is_some();
     explained(admin.try_to_change_directory(DirectoryCommand::SetRole { account, role }).await?, name, &[])?;
-    // Whoever has a password link would get the role.
+    // The holder of a password link would get the role.
     if is_granted && !made_last_link(admin, caller, name).await? {
         admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await?;
     }

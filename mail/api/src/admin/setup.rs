@@ -32,7 +32,7 @@ pub enum SetupCommand {
         address: String,
         /// `None` generates one.
         password: Option<String>,
-        /// An existing account gets the password too: nobody has seen its first one.
+        /// An existing account gets the password too: its first one was never shown.
         is_unclaimed: bool,
     },
     /// Renames the first administrator of a new cluster. The old address and its domain stay if they are in use.

@@ -78,7 +78,7 @@ async fn attempt(admin: &Admin, caller: &Caller, command: AdminCommand, scope: &
     }
     let reply = scope.run(admin.run(caller, command)).await?;
     let is_stored = !lacks_record(scope) || store(admin, &scope.record, false).await;
-    // Whoever has the admin socket can read the disk anyway, and may need the mail while there is no quorum.
+    // A user of the admin socket can read the disk anyway, and may need the mail while there is no quorum.
     if !is_stored && scope.record.opened.is_some() && caller.interface != Interface::CommandLine {
         return Err(AdminError::Unavailable(NO_LEADER.to_owned()));
     }

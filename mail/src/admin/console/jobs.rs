@@ -1,4 +1,4 @@
-//! Backup commands that outlast their client. A command that nobody polls is cancelled, so a task polls in the client's
+//! Backup commands that outlast their client. An unpolled command is cancelled, so a task polls in the client's
 //! place and keeps the result in memory. A job's id names its node, which the other nodes ask.
 
 use super::peers::{Peers, Question};

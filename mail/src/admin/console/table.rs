@@ -78,7 +78,7 @@ async fn parse(admin: &Admin, bytes: Vec<u8>, without_passwords: bool) -> Result
     parsed.await.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(AdminError::Refused)
 }
 
-/// Gives a line without a password one that nobody learns.
+/// Gives a line without a password one that is never shown.
 fn fill_in_password(line: &mut Line) -> Option<(u64, String)> {
     let item = line.item.as_mut().ok().filter(|item| item.password.is_none() && item.hash.is_none())?;
     item.password = Some(generated::password());
