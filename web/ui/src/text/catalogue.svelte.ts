@@ -4,7 +4,7 @@ import { en } from "./en";
 export type Key = keyof typeof en;
 /** A text, or its forms by the plural category of the value `count`. */
 export type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
-export type Catalogue = Record<Key, Text>;
+export type Catalogue = Partial<Record<Key, Text>>;
 export type Values = Record<string, string | number>;
 
 export const LANGUAGES = { en: "English", de: "Deutsch" } as const;

@@ -2,11 +2,30 @@
 
 import { compose } from "./compose";
 import { contacts } from "./contacts";
+import { device } from "./device";
 import { filters } from "./filters";
 import { mail } from "./mail";
+import { organising } from "./organising";
+import { parts } from "./parts";
+import { reading } from "./reading";
 import { settings } from "./settings";
 import { setup } from "./setup";
+import { sharing } from "./sharing";
 import { transfer } from "./transfer";
 import { ui } from "./ui";
 
-export const en = { ...ui, ...mail, ...compose, ...contacts, ...settings, ...setup, ...filters, ...transfer };
+export const en = {
+  ...compose,
+  ...contacts,
+  ...device,
+  ...filters,
+  ...mail,
+  ...organising,
+  ...parts,
+  ...reading,
+  ...settings,
+  ...setup,
+  ...sharing,
+  ...transfer,
+  ...ui,
+};

@@ -1,0 +1,2 @@
+// Texts of notifications and offline reading.
+export const device = {};

@@ -1,0 +1,2 @@
+// Texts of searches, labels and context menus.
+export const organising = {};

@@ -1,0 +1,2 @@
+// Texts of how messages are shown and printed.
+export const reading = {};

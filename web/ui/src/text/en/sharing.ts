@@ -1,0 +1,2 @@
+// Texts of shared folders.
+export const sharing = {};
