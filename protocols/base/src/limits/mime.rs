@@ -66,6 +66,9 @@ pub const QUOTED_PRINTABLE_SPACE_BYTES_MAX: usize = 1000;
 /// Characters of a preview (RFC 8970 section 3.1: at most 200).
 pub const PREVIEW_CHARACTERS_MAX: usize = 200;
 
+/// Lines of a text that are looked at for a preview. Newsletters open with many that show nothing.
+pub const PREVIEW_LINES_MAX: usize = 500;
+
 /// Texts looked at to find one that is not blank for a preview.
 pub const PREVIEW_PARTS_MAX: usize = 8;
 

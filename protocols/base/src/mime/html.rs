@@ -71,7 +71,32 @@ pub fn visible_text(html: &str) -> String {
     text
 }
 
-/// The same for HTML that comes in pieces: however it is cut, the words are the same.
+/// The visible text with a line for each block, and `>` before the lines of a `blockquote`.
+pub(super) fn visible_lines(html: &str) -> String {
+    let (mut lines, mut piece) = (String::new(), String::new());
+    let mut depth = 0_usize;
+    let mut rest = html;
+    loop {
+        let (text, markup) = rest.split_at(memchr(b'<', rest.as_bytes()).unwrap_or(rest.len()));
+        piece.clear();
+        push_text(text, &mut piece);
+        for line in piece.split_inclusive('\n') {
+            lines.extend(line.strip_suffix('\n').map_or([line, ""], |line| [line, " "]));
+        }
+        let is_tag = |tag: &str| markup.get(..tag.len()).is_some_and(|start| start.eq_ignore_ascii_case(tag));
+        depth = (depth + usize::from(is_tag("<blockquote"))).saturating_sub(usize::from(is_tag("</blockquote")));
+        piece.clear();
+        let Some(Ok(behind)) = (!markup.is_empty()).then(|| behind_markup(markup, &mut piece)) else { return lines };
+        lines.push_str(match &*piece {
+            " " if depth > 0 => "\n>",
+            " " => "\n",
+            text => text,
+        });
+        rest = behind;
+    }
+}
+
+/// The visible text of HTML that comes in pieces: however it is cut, the words are the same.
 #[derive(Default)]
 pub(super) struct VisibleText {
     /// Precedes the next piece: the beginning of a tag or entity, or an [`Unfinished`].

@@ -19,6 +19,7 @@ mod html;
 mod imap_text;
 mod needle;
 mod order_keys;
+mod own_text;
 mod parameters;
 mod part_header;
 mod preview;

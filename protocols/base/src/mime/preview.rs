@@ -5,17 +5,25 @@ use std::io;
 use std::ops::ControlFlow;
 
 use super::content::visit_text;
-use super::html::visible_text;
+use super::html::visible_lines;
+use super::own_text::own_lines;
 use super::read_at::ReadAt;
 use super::structure::{Part, Structure};
-use crate::limits::mime::{PREVIEW_CHARACTERS_MAX, PREVIEW_PARTS_MAX, PREVIEW_SOURCE_BYTES_MAX, READ_CHUNK_BYTES};
+use crate::limits::mime::{
+    PREVIEW_CHARACTERS_MAX, PREVIEW_LINES_MAX, PREVIEW_PARTS_MAX, PREVIEW_SOURCE_BYTES_MAX, READ_CHUNK_BYTES,
+};
 
-/// The beginning of the first text a reader would be shown that is not blank, white space made single; at most
+/// The beginning of the first text a reader would be shown that is not blank, without quotes, on one line of at most
 /// `PREVIEW_CHARACTERS_MAX` characters. Empty when there is no text. Errors are the reader's.
 pub fn preview(structure: &Structure, source: &mut dyn ReadAt) -> io::Result<String> {
     for part in shown_parts(structure).into_iter().take(PREVIEW_PARTS_MAX) {
         let text = beginning(part, source)?;
-        let line = one_line(&if &*part.subtype == "html" { visible_text(&text) } else { text });
+        let own = |text: &str| own_lines(text, PREVIEW_LINES_MAX).join(" ");
+        let line = one_line(&match &*part.subtype {
+            "html" => own(&visible_lines(&text)),
+            "calendar" => summary(&text),
+            _ => own(&text),
+        });
         if !line.is_empty() {
             return Ok(line);
         }
@@ -61,6 +69,14 @@ fn beginning(part: &Part, source: &mut dyn ReadAt) -> io::Result<String> {
         if is_enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })?;
     Ok(text)
+}
+
+/// The title of a calendar's first event (RFC 5545 section 3.8.1.12).
+fn summary(calendar: &str) -> String {
+    let unfolded = calendar.replace('\r', "").replace("\n ", "").replace("\n\t", "");
+    let property = unfolded.lines().find_map(|line| line.strip_prefix("SUMMARY")?.split_once(':'));
+    let unescaped = |text: &str| text.replace("\\n", " ").replace('\\', "");
+    property.unwrap_or_default().1.split("\\\\").map(unescaped).collect::<Vec<_>>().join("\\")
 }
 
 /// Words with single spaces between. What cannot be seen is left out: newsletters fill the space behind their first
@@ -125,6 +141,23 @@ mod tests {
         let message = "Content-Type: text/html\n\n<html><head><style>p { color: red }</style></head>\
                        <body><p>Dear&nbsp;<b>reader</b></p></body></html>";
         assert_eq!(preview_of(message), "Dear reader");
+    }
+
+    #[test]
+    fn quotes_in_html_are_left_out() {
+        for html in [
+            "<div class=moz-cite-prefix>On 4/2/26 18:26,\n Ann wrote:<br></div><BLOCKQUOTE type=cite>Lunch?\
+             <blockquote>Hi</blockquote><p>Ann</BLOCKQUOTE>a < b",
+            "<p>a &lt;\r\nb</p><hr><div id=divRplyFwdMsg><b>From:</b> Ann<br>\n<b>Sent:</b> Monday</div><p>Lunch?",
+        ] {
+            assert_eq!(preview_of(&format!("Content-Type: text/html\n\n{html}")), "a < b", "{html}");
+        }
+    }
+
+    #[test]
+    fn a_calendar_shows_its_title() {
+        let message = "Content-Type: text/calendar\n\nBEGIN:VCALENDAR\r\nSUMMARY;LANGUAGE=en:Plans\\, bud\r\n get\r\n";
+        assert_eq!(preview_of(message), "Plans, budget");
     }
 
     #[test]
