@@ -1,8 +1,7 @@
-<!-- A link to the console, for accounts with a role. Its text is here because the catalogue is part of the first load. -->
+<!-- A link to the console, for accounts with a role. -->
 <script lang="ts">
-  import { language } from "../text";
+  import { t } from "../text";
 
-  const LABELS = { en: "Administration", de: "Verwaltung" };
   let hasRole = $state(false);
   fetch("/api/v1/me").then(
     ({ ok }) => (hasRole = ok),
@@ -10,7 +9,7 @@
   );
 </script>
 
-{#if hasRole}<a href="/admin">{LABELS[language()]}</a>{/if}
+{#if hasRole}<a href="/admin">{t("settings.console")}</a>{/if}
 
 <style>
   a {

@@ -2,18 +2,16 @@
 <script lang="ts">
   import { loadOpenings } from "../mail/openings";
   import { mediumDate, t, visible } from "../text";
-  import { openingTexts } from "../text/openings";
   import Group from "./Group.svelte";
   import { describe, markSeen } from "./openings";
   import Row from "./Row.svelte";
   import Rows from "./Rows.svelte";
 
-  const texts = $derived(openingTexts());
   const loading = loadOpenings();
   void loading.then((openings) => openings && markSeen(openings));
 </script>
 
-<Group title={texts.title} hint={texts.hint}>
+<Group title={t("opening.title")} hint={t("opening.hint")}>
   <Rows>
     {#await loading}
       <Row title={t("ui.loading")} />
@@ -24,7 +22,7 @@
           hint="{visible(opening.actor)} · {mediumDate(opening.time)}"
         />
       {:else}
-        <Row title={openings ? texts.none : t("settings.error.unreachable")} />
+        <Row title={openings ? t("opening.none") : t("settings.error.unreachable")} />
       {/each}
     {/await}
   </Rows>

@@ -1,7 +1,7 @@
 // Describes an administrator's access to the user's mail, and gives notice of a new one.
 import { type Opening, unseen } from "../mail/openings";
 import { go, route } from "../mail/route.svelte";
-import { openingTexts } from "../text/openings";
+import { t } from "../text";
 import { setPreferences } from "../ui/preferences.svelte";
 import { showToast } from "../ui/toasts.svelte";
 
@@ -17,8 +17,8 @@ let closeNotice: (() => void) | undefined;
 
 export function describe({ action }: Opening): string {
   const kind = KINDS.find(([start]) => action.startsWith(start))?.[1];
-  if (kind !== "forward") return kind ? openingTexts()[kind] : action;
-  return `${openingTexts().forward} ${action
+  if (kind !== "forward") return kind ? t(`opening.${kind}`) : action;
+  return `${t("opening.forward")} ${action
     .split(" ")
     .slice(3)
     .filter((word) => word.includes("@"))
@@ -32,8 +32,8 @@ export function markSeen(openings: Opening[]): void {
 }
 
 export function showNotice(): void {
-  const [here, { notice, show }] = [route(), openingTexts()];
+  const here = route();
   if (here.kind === "settings" && here.section === "security") return;
-  const action = { label: show, run: () => go({ kind: "settings", section: "security" }) };
-  closeNotice = showToast(notice, { key: "opening", seconds: 20, action });
+  const action = { label: t("opening.show"), run: () => go({ kind: "settings", section: "security" }) };
+  closeNotice = showToast(t("opening.notice"), { key: "opening", seconds: 20, action });
 }

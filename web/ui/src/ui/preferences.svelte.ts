@@ -1,6 +1,7 @@
 // What the user chose for the page. The node keeps it for all browsers of the account, localStorage for the first moment.
 import { request } from "../jmap/transport";
-import { browserLanguage, type Language, setLanguage } from "../text";
+import { browserLanguage, type Language, LANGUAGES, setLanguage, t } from "../text";
+import { showToast } from "./toasts.svelte";
 
 export interface Preferences {
   theme: "system" | "light" | "dark";
@@ -31,20 +32,26 @@ const DEFAULTS: Preferences = {
   imagesFrom: [],
 };
 const KEY = "preferences";
+/** The node's limit for all preferences of an account. */
+const KILOBYTES_MAX = 16;
 const dark = matchMedia("(prefers-color-scheme: dark)");
 const highContrast = matchMedia("(prefers-contrast: more)");
 
 /** Read it anywhere; change it by `setPreferences`. */
 export const preferences: Preferences = $state({ ...DEFAULTS, ...stored() });
 const scheme = $state({ dark: false });
-/** Ends the request before, which must not arrive after the next one. */
-let saving: AbortController | undefined;
+/** Changes that the node has not stored yet, oldest first. */
+const unsaved: Partial<Preferences>[] = [];
+/** The latest exchange with the node. They run in turn, so that none undoes a later one. */
+let exchange: Promise<unknown> = Promise.resolve();
+let languages: string[] = [];
 
 /** Whether the page is dark now, by choice or by the system. */
 export const isDark = () => scheme.dark;
 
-/** Applies what this browser remembers. */
-export async function startPreferences(): Promise<void> {
+/** Applies what this browser remembers. A language that is not `offered` becomes English. */
+export async function startPreferences(offered = Object.keys(LANGUAGES)): Promise<void> {
+  languages = offered;
   dark.addEventListener("change", apply);
   highContrast.addEventListener("change", apply);
   await apply();
@@ -52,26 +59,58 @@ export async function startPreferences(): Promise<void> {
 
 /** Takes over what the account has; without an answer, this browser's stay. */
 export async function loadPreferences(): Promise<void> {
+  // Another browser may have changed a list that this one is about to extend.
+  addEventListener("focus", loadPreferences);
+  await inTurn(async () => adopt(await fetchSaved())).catch(() => undefined);
+}
+
+/** Stores these fields and keeps the others, which another browser may have changed. Reports a failure to the user. */
+export async function setPreferences(changed: Partial<Preferences>): Promise<boolean> {
+  unsaved.push(changed);
+  const [, isSaved] = await Promise.all([update(changed), inTurn(() => save(changed))]);
+  return isSaved;
+}
+
+async function save(changed: Partial<Preferences>): Promise<boolean> {
+  const saved = await fetchSaved().catch(() => null);
+  const merged = { ...saved, ...changed };
+  const init = {
+    method: "PUT",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify(merged),
+  };
+  const response = saved && (await ask(init).catch(() => null));
+  unsaved.shift();
+  if (saved) await adopt(response?.ok ? merged : saved);
+  if (response?.ok) return true;
+  const key = response?.status === 413 ? "preferences.tooLarge" : "preferences.notSaved";
+  showToast(t(key, { size: KILOBYTES_MAX }), { kind: "error", key: KEY });
+  return false;
+}
+
+function inTurn<T>(work: () => Promise<T>): Promise<T> {
+  return (exchange = exchange.then(work, work));
+}
+
+async function fetchSaved(): Promise<Partial<Preferences>> {
   const response = await ask({});
-  if (!response?.ok) return;
-  Object.assign(preferences, await response.json().catch(() => ({})));
-  remember();
-  await apply();
+  if (!response.ok) throw new Error(response.statusText);
+  return response.json();
 }
 
-export async function setPreferences(changed: Partial<Preferences>): Promise<void> {
-  Object.assign(preferences, changed);
-  remember();
-  await apply();
-  saving?.abort();
-  saving = new AbortController();
-  const headers = { "Content-Type": "application/json" };
-  await ask({ method: "PUT", headers, body: JSON.stringify(preferences) }, saving.signal);
+const ask = (init: RequestInit) => request("/account/preferences", init, { repeatable: true });
+
+function adopt(saved: Partial<Preferences>): Promise<void> {
+  return update(Object.assign({}, DEFAULTS, withoutLists(), saved, ...unsaved));
 }
 
-/** Repeated until a node answers; `null` when none does. */
-function ask(init: RequestInit, signal?: AbortSignal): Promise<Response | null> {
-  return request("/account/preferences", init, { repeatable: true, signal }).catch(() => null);
+function update(values: Partial<Preferences>): Promise<void> {
+  // An equal list would still make everything that reads it run again.
+  for (const [name, value] of Object.entries(values))
+    if (JSON.stringify(value) !== JSON.stringify(preferences[name as keyof Preferences]))
+      Object.assign(preferences, { [name]: value });
+  localStorage.setItem(KEY, JSON.stringify(withoutLists()));
+  return apply();
 }
 
 async function apply(): Promise<void> {
@@ -82,11 +121,14 @@ async function apply(): Promise<void> {
   root.theme = scheme.dark ? "dark" : "light";
   root.contrast = isHigh ? "high" : "normal";
   root.density = preferences.density;
-  await setLanguage(preferences.language === "system" ? browserLanguage() : preferences.language);
+  const language = preferences.language === "system" ? browserLanguage() : preferences.language;
+  // Offline, a catalogue may be missing.
+  await setLanguage(languages.includes(language) ? language : "en").catch(() => undefined);
 }
 
-function remember(): void {
-  localStorage.setItem(KEY, JSON.stringify(preferences));
+/** Leaves out lists, such as saved searches: they must not reach the next user of this browser. */
+function withoutLists(): Partial<Preferences> {
+  return Object.fromEntries(Object.entries(preferences).filter(([, value]) => typeof value !== "object"));
 }
 
 function stored(): Partial<Preferences> {

@@ -1,34 +1,54 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { setPreferences } from "./preferences.svelte";
+import { loadPreferences, preferences, setPreferences } from "./preferences.svelte";
+import { toasts } from "./toasts.svelte";
 
-beforeEach(() => void vi.useFakeTimers());
+let node: { saved: object; isDead: boolean };
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  node = { saved: {}, isDead: false };
+  vi.spyOn(globalThis, "fetch").mockImplementation(async (_url, init) => {
+    if (node.isDead) throw new TypeError("connection refused");
+    if (!init?.body) return new Response(JSON.stringify(node.saved));
+    if (String(init.body).length > 16_384) return new Response(null, { status: 413 });
+    node.saved = JSON.parse(String(init.body));
+    return new Response(null, { status: 204 });
+  });
+});
 afterEach(() => {
   vi.restoreAllMocks();
   vi.useRealTimers();
 });
 
 test("a choice reaches the account although a node dies, and never replaces a later one", async () => {
-  const stored: string[] = [];
-  let isDead = true;
-  vi.spyOn(globalThis, "fetch").mockImplementation(async (_url, init) => {
-    init?.signal?.throwIfAborted();
-    if (isDead) throw new TypeError("connection refused");
-    stored.push(JSON.parse(init!.body as string).theme);
-    return new Response(null, { status: 204 });
-  });
-  const first = setPreferences({ theme: "dark" });
+  node.isDead = true;
+  const first = setPreferences({ theme: "dark", plainText: true });
   await vi.advanceTimersByTimeAsync(10);
-  isDead = false;
+  node.isDead = false;
   const second = setPreferences({ theme: "light" });
   await vi.runAllTimersAsync();
-  await Promise.all([first, second]);
-  expect(stored).toEqual(["light"]);
+  expect(await Promise.all([first, second])).toEqual([true, true]);
+  expect(node.saved).toEqual({ theme: "light", plainText: true });
+});
 
-  isDead = true;
-  const third = setPreferences({ theme: "system" });
-  await vi.advanceTimersByTimeAsync(10);
-  isDead = false;
-  await vi.runAllTimersAsync();
-  await third;
-  expect(stored).toEqual(["light", "system"]);
+test("what another browser has saved is kept and taken over", async () => {
+  node.saved = { imagesFrom: ["a@x.test"] };
+  await setPreferences({ theme: "dark" });
+  expect(node.saved).toEqual({ imagesFrom: ["a@x.test"], theme: "dark" });
+  expect(preferences.imagesFrom).toEqual(["a@x.test"]);
+});
+
+test("lists do not reach the next user", async () => {
+  await setPreferences({ imagesFrom: ["a@x.test"] });
+  expect(localStorage.getItem("preferences")).not.toContain("a@x.test");
+  node.saved = {};
+  await loadPreferences();
+  expect(preferences.imagesFrom).toEqual([]);
+});
+
+test("a refusal names the limit and takes the change back", async () => {
+  await setPreferences({ imagesFrom: ["a@x.test"] });
+  expect(await setPreferences({ imagesFrom: ["x".repeat(20_000)] })).toBe(false);
+  expect(preferences.imagesFrom).toEqual(["a@x.test"]);
+  expect(toasts.at(-1)?.text).toContain("16 kB");
 });

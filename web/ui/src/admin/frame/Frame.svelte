@@ -4,10 +4,11 @@
   import LogOut from "@lucide/svelte/icons/log-out";
   import Mail from "@lucide/svelte/icons/mail";
   import MenuIcon from "@lucide/svelte/icons/menu";
-  import { language, LANGUAGES, type Language } from "../../text";
+  import { language, LANGUAGES } from "../../text";
   import { isDark, setPreferences } from "../../ui/preferences.svelte";
   import NavLink from "../../views/NavLink.svelte";
   import { href, IconButton, Menu, Notice, Page, route, session } from "../kit";
+  import { CONSOLE_LANGUAGES } from "../kit/text";
   import LazyScreen from "./LazyScreen.svelte";
   import { logOut } from "./logOut";
   import { offeredSections } from "./screens";
@@ -24,10 +25,10 @@
       separated: true,
       run: () => setPreferences({ theme: isDark() ? "light" : "dark" }),
     },
-    ...Object.entries(LANGUAGES).map(([code, label]) => ({
-      label,
+    ...CONSOLE_LANGUAGES.map((code) => ({
+      label: LANGUAGES[code],
       checked: code === language(),
-      run: () => setPreferences({ language: code as Language }),
+      run: () => setPreferences({ language: code }),
     })),
     { label: t("logOut"), icon: LogOut, separated: true, run: logOut },
   ]);

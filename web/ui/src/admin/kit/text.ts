@@ -1,6 +1,8 @@
 // The console's texts. Each screen has a table of its own, which is loaded with it.
-import { language, type Text, type Values } from "../../text";
+import { language, type Language, type Text, type Values } from "../../text";
 import { number } from "./format";
+
+export const CONSOLE_LANGUAGES: Language[] = ["en", "de"];
 
 /** Returns the function that looks up a text of the table and replaces each `{name}` by its value. */
 export function texts<Key extends string>(table: Record<Key, readonly [en: Text, de: Text]>) {

@@ -1,5 +1,8 @@
 // Texts of the login, of shared components and of the state of the connection.
 export const ui = {
+  "preferences.notSaved": "The setting could not be saved to your account.",
+  "preferences.tooLarge":
+    "Not saved: your settings may take up to {size} kB. Remove some labels, saved searches or allowed senders.",
   "app.name": "Mail",
   "ui.close": "Close",
   "ui.cancel": "Cancel",
