@@ -3,6 +3,7 @@
 // Prints one line of JSON for each figure; exits with 1 when one is too high.
 // The data of the node go to DIR, which must be empty.
 // `--page web/ui/dist` takes all but the loads with that page instead of the one in the binary.
+// `--old BINARY` adds list, search and opening as ratios to that release.
 // The machine must do nothing else: `pressure` is the percentage of the last 10 s in which tasks waited for a processor.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -10,6 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { fill, PASSWORD, sender, startNode, USER } from "./node.mjs";
+import { timeSteps } from "./steps.mjs";
 import { tasksDuring } from "./trace.mjs";
 
 const { chromium } = createRequire(
@@ -20,6 +22,7 @@ const { values: given } = parseArgs({
     emails: { type: "string", default: "100000" },
     dir: { type: "string" },
     page: { type: "string" },
+    old: { type: "string" },
   },
 });
 const LOADS = 7;
@@ -251,6 +254,30 @@ async function newMail(node, page) {
   });
 }
 
+/** A ratio may exceed 1 by its noise: half the 95 % confidence interval of the median. */
+async function compare(browser, page, old) {
+  await fill(old, Number(given.emails), CONVERSATIONS);
+  const oldPage = await (await newContext(browser, old.url)).newPage();
+  await load(oldPage, old.url);
+  const quantile = (values, share) =>
+    values.toSorted((a, b) => a - b)[Math.floor(values.length * share)];
+  for (const [name, rounds] of Object.entries(await timeSteps(page, oldPage))) {
+    const ratios = rounds.map(([ms, oldMs]) => ms / oldMs);
+    const reach = 1 / Math.sqrt(ratios.length);
+    const noise =
+      (quantile(ratios, 0.5 + reach) - quantile(ratios, 0.5 - reach)) / 2;
+    const [ms, oldMs] = [0, 1].map((side) =>
+      Math.round(
+        quantile(
+          rounds.map((times) => times[side]),
+          0.5,
+        ),
+      ),
+    );
+    report(name, "ratio", ratios, 1 + noise, { ms, oldMs });
+  }
+}
+
 const directory = given.dir ?? mkdtempSync(join(tmpdir(), "page-bench-"));
 mkdirSync(directory, { recursive: true });
 const node = await startNode(
@@ -262,6 +289,7 @@ const browser = await chromium.launch({
   executablePath,
   args: ["--no-sandbox"],
 });
+let old;
 try {
   await fill(node, Number(given.emails), CONVERSATIONS);
   await loads(browser, node.url);
@@ -272,9 +300,14 @@ try {
   await scrolling(browser, page);
   await memory(browser);
   await conversations(page);
+  if (given.old) {
+    old = await startNode(given.old, join(directory, "old"));
+    await compare(browser, page, old);
+    await load(page, node.url);
+  }
   await newMail(node, page);
 } finally {
   await browser.close();
-  await node.stop();
+  await Promise.all([node.stop(), old?.stop()]);
   if (!given.dir) rmSync(directory, { recursive: true });
 }

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { balance, HAPROXY } from "./balancer.mjs";
 import { Cluster, deliver } from "./cluster.mjs";
-import { caller, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
+import { caller, IS_FIREFOX, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
 import { skipFile } from "./programs.mjs";
 import { code } from "./totp.mjs";
 
@@ -174,6 +174,7 @@ test("the node dies while a user writes", async (report) => {
 });
 
 test("the node dies in the middle of an upload", async (report) => {
+  if (IS_FIREFOX) return report.skip("only Chromium can be made to upload slowly");
   const content = Buffer.alloc(6_000_000, "0123456789\n");
   await write("Large", "With a file");
   const wire = await context.newCDPSession(page);

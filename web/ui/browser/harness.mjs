@@ -9,13 +9,14 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import { chromium } from "playwright-core";
+import { chromium, firefox } from "playwright-core";
 import { preview } from "vite";
 import { BINARY, ENVIRONMENT, NodeProcess } from "./process.mjs";
 import { findProgram } from "./programs.mjs";
 
 /** Whether the long variants of tests run. */
 export const IS_FULL = process.env.MAILNODE_FULL === "1";
+export const IS_FIREFOX = process.env.MAILNODE_BROWSER === "firefox";
 export const PASSWORD = "wind over water";
 const USING = ["core", "mail", "submission", "contacts", "sieve"].map(
   (name) => `urn:ietf:params:jmap:${name}`,
@@ -113,10 +114,25 @@ async function imap({ listeners }, commands) {
 }
 
 export function launch(...args) {
+  if (IS_FIREFOX) return launchFirefox();
   // The shell builds no browser window for each test, which halves the processor time.
   const executablePath = process.env.CHROMIUM ?? findProgram("chromium-headless-shell", "chromium");
   assert.ok(executablePath, "install chromium-headless-shell or chromium, or set CHROMIUM");
   return chromium.launch({ executablePath, args: ["--no-sandbox", ...args] });
+}
+
+/** An unpatched Firefox, driven by WebDriver BiDi. A dead proxy keeps its own traffic on this machine. */
+function launchFirefox() {
+  const executablePath = findProgram("firefox-esr", "firefox");
+  assert.ok(executablePath, "install firefox-esr");
+  const firefoxUserPrefs = {
+    "network.proxy.type": 1,
+    "network.proxy.socks": "127.0.0.1",
+    "network.proxy.socks_port": 9,
+    "network.proxy.failover_direct": false,
+    "network.proxy.allow_bypass": false,
+  };
+  return firefox.launch({ channel: "moz-firefox", executablePath, firefoxUserPrefs });
 }
 
 /** Lets a request of the page arrive at the node, whose response the test withholds. */
