@@ -83,7 +83,9 @@ fn dates_are_read_in_either_spelling_and_invalid_ones_are_named() {
 fn a_group_of_apple_has_its_members() {
     let lines = b"VERSION:3.0\nFN:Choir\nUID:G\nX-ADDRESSBOOKSERVER-KIND:group\nX-ADDRESSBOOKSERVER-MEMBER:urn:uuid:A";
     let group = cards(framed(lines)).remove(0);
-    let exported = cards(vcard::write(group.as_object().unwrap(), false).unwrap()).remove(0);
+    let text = vcard::write(group.as_object().unwrap(), false).unwrap();
+    assert!(text.contains("SERVER-KIND:group\r") && text.contains("SERVER-MEMBER:urn:uuid:A\r"), "{text}");
+    let exported = cards(text).remove(0);
     for group in [group, exported] {
         assert_eq!((&group["kind"], &group["members"]), (&json!("group"), &json!({ "A": true })));
     }

@@ -13,7 +13,7 @@ use crate::limits::contacts::{
     REPORTED_NAME_CHARACTERS_MAX, REPORTED_PROPERTIES_MAX, VCARD_BYTES_MAX, VCARD_PROPERTIES_MAX,
 };
 use calcard::jscontact::JSContact;
-use calcard::vcard::{VCard, VCardEntry, VCardParameterName, VCardProperty, VCardValue, VCardVersion};
+use calcard::vcard::{VCard, VCardEntry, VCardKind, VCardParameterName, VCardProperty, VCardValue, VCardVersion};
 use serde_json::{Map, Value};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -154,6 +154,19 @@ fn reduce(property: &mut VCardEntry) {
         // RFC 2426 sections 3.1.2 and 3.2.1.
         VCardProperty::N => property.values.truncate(5),
         VCardProperty::Adr => property.values.truncate(7),
+        // Version 3.0 has no groups, so programs use Apple's properties.
+        VCardProperty::Kind if matches!(property.values[..], [VCardValue::Kind(VCardKind::Group)]) => {
+            property.name = VCardProperty::Other("X-ADDRESSBOOKSERVER-KIND".to_owned());
+            property.values = vec![VCardValue::Text("group".to_owned())];
+        }
+        VCardProperty::Member => {
+            property.name = VCardProperty::Other("X-ADDRESSBOOKSERVER-MEMBER".to_owned());
+            if let [VCardValue::Text(uid)] = &mut property.values[..]
+                && !uid.contains(':')
+            {
+                uid.insert_str(0, "urn:uuid:");
+            }
+        }
         // Programs read a birthday without a year in the form of vCard 4.0.
         VCardProperty::Bday => {
             if let [VCardValue::PartialDateTime(date)] = &property.values[..]
