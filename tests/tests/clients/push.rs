@@ -218,6 +218,35 @@ fn a_verified_client_is_sent_encrypted_news_of_its_mail() {
 }
 
 #[test]
+fn a_browser_gets_no_push_for_a_draft() {
+    let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
+    let service = PushService::start(&world);
+    server_key(&world);
+    let call = |method: &str, arguments: Value| ask(&world, "--http2", json!([[method, arguments, "c"]])).remove(0);
+    for (device, types) in [("page", json!(["EmailDelivery", "InboxOnly"])), ("app", json!(["EmailDelivery"]))] {
+        let url = format!("https://localhost:{}/{device}", service.port);
+        let create = json!({ "k": { "deviceClientId": device, "url": url, "types": types } });
+        call("PushSubscription/set", json!({ "create": create }));
+        let sent: Value = serde_json::from_slice(&service.next().body).unwrap();
+        let (id, code) = (sent["pushSubscriptionId"].as_str().unwrap(), &sent["verificationCode"]);
+        call("PushSubscription/set", json!({ "update": { id: { "verificationCode": code } } }));
+    }
+    deliver(&world);
+    let pushes = [service.next(), service.next()];
+    assert!(pushes.iter().any(|push| push.head.starts_with("post /page ")));
+
+    let change: Value = serde_json::from_slice(&pushes[0].body).unwrap();
+    let account = change["changed"].as_object().unwrap().keys().next().unwrap();
+    let drafts = call("Mailbox/query", json!({ "accountId": account, "filter": { "role": "drafts" } }));
+    // A push to the page for the first draft would come before the app's for the second.
+    for subject in ["one", "two"] {
+        let draft = json!({ "subject": subject, "mailboxIds": { drafts["ids"][0].as_str().unwrap(): true } });
+        call("Email/set", json!({ "accountId": account, "create": { "d": draft } }));
+        assert!(service.next().head.starts_with("post /app "));
+    }
+}
+
+#[test]
 fn dropped_connections_delay_no_other_subscription() {
     let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
     let service = PushService::start(&world);

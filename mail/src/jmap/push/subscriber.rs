@@ -12,7 +12,10 @@ use cluster::runtime::sleep;
 use model::directory::view;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
+use model::mailbox::name::INBOX;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
+use model::mailbox::row::FolderRow;
+use model::mailbox::view::folder_by_name;
 use model::{ModSeq, Reply};
 use protocols::jmap::push::{States, state_change};
 use protocols::jmap::push_subscription::PushSubscription;
@@ -23,6 +26,8 @@ use tokio::sync::watch;
 
 /// A type that changes when Emails arrive (RFC 8621 section 1.5).
 const ARRIVALS: &str = "EmailDelivery";
+/// Among the types, it limits pushes to arrivals in the inbox. Browsers penalise a push that shows no notification.
+const INBOX_ONLY: &str = "InboxOnly";
 /// Characters of a topic (RFC 8030 section 5.4).
 const TOPIC_CHARACTERS: usize = 32;
 
@@ -96,6 +101,7 @@ impl Subscriber {
 
     async fn serve(&self, has_missed: bool) -> Over {
         let mut states = self.pusher.mailboxes.follow_states(&self.owner);
+        let mut uidnext = self.watched_inbox().await.map(|inbox| inbox.uidnext);
         // A client hears of what changed since it made the subscription, also while it answers with the code.
         let mut sent = states.now().await;
         if !self.subscription().is_verified {
@@ -103,7 +109,7 @@ impl Subscriber {
                 return over;
             }
         } else if has_missed {
-            sent = States::default();
+            (sent, uidnext) = (States::default(), None);
         }
         let mut failures = 0;
         loop {
@@ -115,9 +121,16 @@ impl Subscriber {
                 sleep(PUSH_GATHER).await;
                 continue;
             }
+            let inbox = self.watched_inbox().await;
+            let is_quiet = inbox.as_ref().is_some_and(|inbox| inbox.unseen == 0 || Some(inbox.uidnext) == uidnext);
+            let current = (now, inbox.map(|inbox| inbox.uidnext));
+            if is_quiet {
+                (sent, uidnext) = current;
+                continue;
+            }
             match self.send(&state_message(&self.owner, &changed)).await {
                 Pushed::Accepted => {
-                    (sent, failures) = (now, 0);
+                    ((sent, uidnext), failures) = (current, 0);
                     sleep(PUSH_INTERVAL).await;
                 }
                 Pushed::Gone => return Over,
@@ -127,6 +140,14 @@ impl Subscriber {
                 }
             }
         }
+    }
+
+    /// The inbox, for a subscription with [`INBOX_ONLY`]. While it cannot be read, every change is pushed.
+    async fn watched_inbox(&self) -> Option<FolderRow> {
+        self.subscription().types.filter(|types| types.iter().any(|name| name == INBOX_ONLY))?;
+        let account = self.owner.id;
+        let read = self.pusher.mailboxes.read(self.owner.shard, move |rows| folder_by_name(rows, account, INBOX));
+        Some(read.await.ok()??.row)
     }
 
     /// Sends the verification code and waits for the client to repeat it. That the code is being sent is noted before, so that a
