@@ -157,7 +157,7 @@ test("a remote reply stays text, and deleting mail asks for the second factor", 
   await look("trace");
   await open("queue");
   await choose("sam@example.net", "Delete");
-  await see("to sam@example.net is deleted for good");
+  await see("to sam@example.net is deleted permanently");
   await click("Delete");
   await fill("Code", "wrong");
   await click("Confirm");

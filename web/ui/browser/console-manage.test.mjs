@@ -356,7 +356,7 @@ test("backups are set up and verified, and restore erased mail", LONG, async (t)
 
   await world.clear("Email");
   await visit(`accounts/${ANN}/deleted`);
-  await press("Erase for good");
+  await press("Erase permanently");
   await save({ [`Type ${ANN} to confirm`]: ANN });
   await sees("There is nothing to restore.");
   await page.goBack();

@@ -46,7 +46,7 @@ fn nodes() -> Vec<Route> {
         get("/nodes", "listNodes", "List nodes", async |call, _: Nothing| {
             ask!(call, AdminCommand::NodeList, AdminReply::Nodes(items) => items).map(Items::all)
         }),
-        delete("/nodes/{name}", "removeNode", "Start to remove a node for good", async |call, _: Nothing| {
+        delete("/nodes/{name}", "removeNode", "Start to remove a node permanently", async |call, _: Nothing| {
             call.done(AdminCommand::NodeRemove { name: call.path("name") }).await
         }),
         post("/nodes/{name}/drain", "drainNode", "Move leaders and clients away", async |call, _: Nothing| {

@@ -79,7 +79,7 @@ export const t = texts({
   successor: ["New node", "Neuer Knoten"],
   removeTitle: ["Remove {name}", "{name} entfernen"],
   removeText: [
-    "{name} gives up its {count} replicas and is shut out of the cluster for good. Its data directory cannot be used again.",
+    "{name} gives up its {count} replicas and is shut out of the cluster permanently. Its data directory cannot be used again.",
     "{name} gibt seine {count} Replikate ab und wird dauerhaft aus dem Cluster ausgeschlossen. Sein Datenverzeichnis ist danach unbrauchbar.",
   ],
   removeRecords: [
@@ -108,7 +108,7 @@ export const t = texts({
     "Läuft ein Knoten unter neuer Adresse, führen Sie auf {here} aus:",
   ],
   quorumRecover: [
-    "Only if those machines are lost for good: stop {here} and run this there. The latest changes may be lost.",
+    "Only if those machines are lost permanently: stop {here} and run this there. The latest changes may be lost.",
     "Nur wenn diese Rechner endgültig verloren sind: Halten Sie {here} an und führen Sie dort dies aus. Die letzten Änderungen können verloren gehen.",
   ],
   verifyTitle: ["Data integrity", "Datenintegrität"],

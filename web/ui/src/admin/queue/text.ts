@@ -50,7 +50,7 @@ export const t = texts({
   "release-done": ["The message was released.", "Die Nachricht wurde freigegeben."],
   removeTitle: ["Delete the message", "Nachricht löschen"],
   removeText: [
-    "The message from {sender} to {recipients} is deleted for good. Its sender is not notified.",
+    "The message from {sender} to {recipients} is deleted permanently. Its sender is not notified.",
     "Die Nachricht von {sender} an {recipients} wird endgültig gelöscht. Der Absender erfährt davon nichts.",
   ],
   redirect: ["Redirect", "Umleiten"],
@@ -65,7 +65,7 @@ export const t = texts({
   anySender: ["any sender", "jedem Absender"],
   anyRecipient: ["any recipient", "jeden Empfänger"],
   bulkRemove: [
-    "Every such message from {from} to {to} is deleted for good. The senders are not notified.",
+    "Every such message from {from} to {to} is deleted permanently. The senders are not notified.",
     "Alle diese Nachrichten von {from} an {to} werden endgültig gelöscht. Die Absender erfahren davon nichts.",
   ],
   bulkRelease: [

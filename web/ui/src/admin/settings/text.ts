@@ -36,7 +36,7 @@ export const t = texts({
   saved: ["Saved", "Gespeichert"],
   confirm: ["Change it anyway", "Trotzdem ändern"],
   erases: [
-    "A shorter retention erases the older deleted mail and removed accounts of the whole cluster, for good.",
+    "A shorter retention erases the older deleted mail and removed accounts of the whole cluster, permanently.",
     "Eine kürzere Aufbewahrung vernichtet ältere gelöschte E-Mails und entfernte Konten im ganzen Cluster endgültig.",
   ],
   change: ["Change", "Änderung"],

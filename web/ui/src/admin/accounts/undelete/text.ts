@@ -24,7 +24,7 @@ export const t = texts({
     { one: "1 message restored", other: "{count} messages restored" },
     { one: "1 Nachricht wiederhergestellt", other: "{count} Nachrichten wiederhergestellt" },
   ],
-  erase: ["Erase for good", "Endgültig löschen"],
+  erase: ["Erase permanently", "Endgültig löschen"],
   eraseText: [
     "The deleted mail of {address} will be erased on all nodes. Only a backup can bring it back. Deleted: {period}.",
     "Die gelöschten E-Mails von {address} werden auf allen Knoten vernichtet. Nur eine Sicherung bringt sie zurück. Gelöscht: {period}.",
