@@ -211,8 +211,7 @@ test("a message that is sent later can be taken back", async () => {
   await page.getByRole("button", { name: "Tomorrow morning" }).click();
   await page.getByText("The message will be sent on").waitFor();
   await page.reload();
-  await page.getByRole("button", { name: "New message" }).click();
-  await page.getByRole("button", { name: "Send later" }).click();
+  await page.getByRole("link", { name: "Scheduled" }).click();
   const waiting = page
     .getByRole("listitem")
     .filter({ hasText: "Tomorrow" })
@@ -312,6 +311,7 @@ test("quoted mail runs nothing, loads nothing and stays in its place", async () 
   );
   assert.deepEqual(outside, []);
   // The overlay covers nothing but the text.
+  await page.getByRole("button", { name: "Open in a window" }).click();
   await page.getByRole("button", { name: "Minimise" }).click();
   await page.getByRole("button", { name: "Re: Question", exact: true }).waitFor();
 });

@@ -234,7 +234,7 @@ test("a message that is sent later is marked as waiting, and as not to be sent i
   await page.getByText("Deleting it cancels the sending").waitFor();
   const [{ list }] = await world.ann(["EmailSubmission/get", { ids: null }]);
   const [sent] = await emails("sent");
-  assert.equal(sent.sentAt, list.find(({ emailId }) => emailId === sent.id).sendAt);
+  assert.equal(Date.parse(sent.sentAt), Date.parse(list.find(({ emailId }) => emailId === sent.id).sendAt));
   await button("Delete").click();
   await row().waitFor({ state: "detached" });
   await folder("Trash").click();

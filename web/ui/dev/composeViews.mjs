@@ -8,7 +8,7 @@ const answer = (subject, name) => async (page) => {
   await page.locator(".list-pane li a", { hasText: subject }).first().click();
   await page.locator("#subject", { hasText: subject }).waitFor();
   await page.getByRole("button", { name, exact: true }).last().click();
-  await page.getByRole("dialog").waitFor();
+  await page.getByLabel("Message text").waitFor();
 };
 const then =
   (...steps) =>

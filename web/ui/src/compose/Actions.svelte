@@ -1,4 +1,4 @@
-<!-- The lower edge: send, send later, attach, plain text, discard, and where the draft is. -->
+<!-- The lower edge: send, send later, attach, plain text, templates, discard, and where the draft is. -->
 <script lang="ts">
   import Ellipsis from "@lucide/svelte/icons/ellipsis";
   import Clock from "@lucide/svelte/icons/clock";
@@ -14,13 +14,18 @@
   import { discard } from "./composers.svelte";
   import { send } from "./sending";
   import SendLater from "./SendLater.svelte";
+  import TemplateDialog from "./TemplateDialog.svelte";
+  import { saveTemplate } from "./templates";
 
   let { composer }: { composer: Composer } = $props();
   let files: HTMLInputElement;
   let isChoosingTime = $state(false);
+  let isChoosingTemplate = $state(false);
   const isRich = $derived(composer.content.isRich);
   const more = $derived([
     { label: t("compose.plain"), checked: !isRich, run: () => composer.setRich(!isRich) },
+    { label: t("compose.insertTemplate"), run: () => (isChoosingTemplate = true), separated: true },
+    { label: t("compose.saveAsTemplate"), run: () => void saveTemplate(composer) },
   ]);
 
   function sendAnyway() {
@@ -31,12 +36,16 @@
 </script>
 
 <div class="actions">
-  <Button kind="primary" title="Ctrl+Enter" onclick={() => sendChecked(composer, null)}
-    >{t("compose.send")}</Button
-  >
-  <IconButton label={t("compose.sendLater")} onclick={() => (isChoosingTime = true)}
-    ><Clock size={18} /></IconButton
-  >
+  {#if composer.content.template}
+    <Button kind="primary" onclick={() => saveTemplate(composer)}>{t("compose.saveTemplate")}</Button>
+  {:else}
+    <Button kind="primary" title="Ctrl+Enter" onclick={() => sendChecked(composer, null)}
+      >{t("compose.send")}</Button
+    >
+    <IconButton label={t("compose.sendLater")} onclick={() => (isChoosingTime = true)}
+      ><Clock size={18} /></IconButton
+    >
+  {/if}
   <IconButton label={t("compose.attach")} onclick={() => files.click()}><Paperclip size={18} /></IconButton>
   <Menu label={t("ui.more")} items={more}><Ellipsis size={18} /></Menu>
   <span class="keeping" role="status">{t(`compose.keeping.${composer.keeping}` as Key)}</span>
@@ -55,9 +64,14 @@
 {#if isChoosingTime}
   <SendLater close={() => (isChoosingTime = false)} choose={(date) => sendChecked(composer, date)} />
 {/if}
+{#if isChoosingTemplate}<TemplateDialog {composer} close={() => (isChoosingTemplate = false)} />{/if}
 {#if composer.question}
-  <Dialog title={t("compose.noAttachment")} close={() => (composer.question = null)} width="420px">
-    <p>{t("compose.noAttachmentText")}</p>
+  <Dialog
+    title={t(`compose.${composer.question.about}`)}
+    close={() => (composer.question = null)}
+    width="420px"
+  >
+    <p>{t(`compose.${composer.question.about}Text`)}</p>
     {#snippet actions()}
       <Button onclick={sendAnyway}>{t("compose.sendAnyway")}</Button>
       <Button kind="primary" onclick={() => (composer.question = null)}>{t("ui.back")}</Button>

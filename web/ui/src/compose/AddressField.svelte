@@ -3,7 +3,7 @@
   import X from "@lucide/svelte/icons/x";
   import { onMount, type Snippet } from "svelte";
   import { t } from "../text";
-  import { formatAddress, parseAddresses, unique } from "./address";
+  import { formatAddress, isSame, parseAddresses, unique } from "./address";
   import type { Composer } from "./composer.svelte";
   import { suggest, type Person } from "./people";
   import type { Address } from "./types";
@@ -95,6 +95,7 @@
     const { addresses: more, rest } = parseAddresses(event.clipboardData?.getData("text/plain") ?? "");
     if (text !== "" || more.length === 0) return;
     event.preventDefault();
+    isRefused = rest.length > 0;
     put(more, rest.join(", "));
   }
 </script>
@@ -103,7 +104,11 @@
   <label for={id}>{label}</label>
   <div class="tokens">
     {#each addresses as address, index (address.email)}
-      <span class="token" title={address.email}>
+      <span
+        class="token"
+        class:refused={composer.refusedRecipients.some((each) => isSame(each, address.email))}
+        title={address.email}
+      >
         <button
           class="name"
           onclick={() => edit(index)}
@@ -192,6 +197,10 @@
     max-width: 100%;
     border-radius: var(--radius-round);
     background: var(--selected);
+  }
+  .refused {
+    background: var(--danger-back);
+    color: var(--danger);
   }
   .name {
     overflow: hidden;

@@ -7,7 +7,7 @@
 
   /** The login covers the page when the session has ended; what was written waits. */
   const shown = $derived(session.phase === "open" ? composers : []);
-  const minimised = $derived(shown.filter(({ view }) => view === "minimised"));
+  const minimised = $derived(shown.filter(({ isMinimised }) => isMinimised));
 </script>
 
 {#each shown as composer (composer.key)}

@@ -9,11 +9,12 @@
   import RemoveFormatting from "@lucide/svelte/icons/remove-formatting";
   import TextQuote from "@lucide/svelte/icons/text-quote";
   import Underline from "@lucide/svelte/icons/underline";
-  import type { Component } from "svelte";
+  import { onMount, type Component } from "svelte";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import type { Editor } from "./editor";
   import LinkDialog from "./LinkDialog.svelte";
+  import StyleMenus from "./StyleMenus.svelte";
 
   interface Props {
     editor: Editor;
@@ -63,9 +64,14 @@
   ]);
   const isOn = (element: string) => path.split(">").some((part) => part.split(/[.#[]/)[0] === element);
 
+  // The toolbar is one tab stop.
+  onMount(() =>
+    bar.querySelectorAll("button").forEach((button, index) => (button.tabIndex = index ? -1 : 0)),
+  );
+
   function move(event: KeyboardEvent) {
     const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-    if (!step) return;
+    if (!step || (event.target as Element).closest("[role=menu]")) return;
     event.preventDefault();
     const buttons = [...bar.querySelectorAll("button")];
     const at = buttons.indexOf(document.activeElement as HTMLButtonElement);
@@ -74,15 +80,15 @@
 </script>
 
 <div bind:this={bar} role="toolbar" tabindex="-1" aria-label={t("compose.formatting")} onkeydown={move}>
-  {#each tools as tool, index (tool.label)}
+  {#each tools as tool (tool.label)}
     <IconButton
       label={tool.label}
       shortcut={tool.keys}
-      tabindex={index === 0 ? 0 : -1}
       aria-pressed={tool.element ? isOn(tool.element) : undefined}
       onmousedown={(event) => event.preventDefault()}
       onclick={tool.run}><tool.icon size={17} /></IconButton
     >
+    {#if tool.element === "U"}<StyleMenus {editor} {path} />{/if}
   {/each}
   <input
     bind:this={files}
@@ -103,6 +109,7 @@
 <style>
   div {
     display: flex;
+    flex: none;
     overflow-x: auto;
     padding: var(--space-1) var(--space-4);
     border-block-start: 1px solid var(--line);

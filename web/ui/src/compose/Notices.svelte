@@ -16,10 +16,12 @@
     ],
     ...["overQuota", "tooLarge", "blobNotFound", "uploadFailed"],
   ];
-  const refusal = $derived(
-    composer.refusal &&
-      t(`compose.refused.${REASONS.includes(composer.refusal) ? composer.refusal : "other"}` as Key),
-  );
+  const refusal = $derived.by(() => {
+    const { refusal: reason, refusedRecipients: refused } = composer;
+    if (reason === "invalidRecipients" && refused.length > 0)
+      return t("compose.refused.recipients", { count: refused.length, names: listOf(refused) });
+    return reason && t(`compose.refused.${REASONS.includes(reason) ? reason : "other"}` as Key);
+  });
   let unknown: string[] = $state([]);
 
   $effect(() => {

@@ -12,6 +12,11 @@
     const field: Field = {
       read: () => composer.content.body,
       write: (body) => (composer.content.body = body),
+      insert: (text) => {
+        area.setRangeText(text, area.selectionStart, area.selectionEnd, "end");
+        composer.content.body = area.value;
+        area.focus();
+      },
       insertImage: () => undefined,
       focus: () => area.focus(),
     };

@@ -2,6 +2,8 @@
 <script lang="ts">
   import { onMount } from "svelte";
   import { t } from "../text";
+  import { showToast } from "../ui/toasts.svelte";
+  import { embeddedImage, hasLocalImages } from "./clipboard";
   import type { Composer, Field } from "./composer.svelte";
   import { Editor } from "./editor";
   import FormatBar from "./FormatBar.svelte";
@@ -14,12 +16,25 @@
   /** Elements around the cursor, as Squire writes them: `DIV>B`. */
   let path = $state("");
 
+  function attachPastedImages(event: Event) {
+    const { html, fragment } = (event as CustomEvent<{ html: string; fragment: DocumentFragment }>).detail;
+    if (hasLocalImages(html)) showToast(t("compose.imagesNotPasted"), { kind: "error" });
+    for (const image of fragment.querySelectorAll("img")) {
+      const file = embeddedImage(image.src);
+      if (!file) continue;
+      image.dataset.cid = crypto.randomUUID();
+      composer.attach(file, image.dataset.cid);
+      image.src = composer.imageUrl(image.dataset.cid)!;
+    }
+  }
+
   onMount(() => {
     const created = new Editor(root, (cid) => composer.imageUrl(cid));
     created.setHTML(composer.content.body);
     created.moveCursorToStart();
     created.addEventListener("input", () => composer.touch());
     created.addEventListener("pathChange", () => (path = created.getPath()));
+    created.addEventListener("willPaste", attachPastedImages);
     const field: Field = {
       read: () => {
         const copy = root.cloneNode(true) as HTMLElement;
@@ -28,6 +43,7 @@
         return toMessageHtml(copy).replaceAll("\u200b", "");
       },
       write: (body) => void created.setHTML(body).moveCursorToStart(),
+      insert: (body) => void created.insertHTML(body).focus(),
       insertImage: (url, cid, alt) => void created.insertImage(url, { "data-cid": cid, alt }),
       focus: () => void created.focus(),
     };
@@ -109,18 +125,31 @@
     min-height: 24px;
     background: rgb(128 128 128 / 0.15);
   }
-  /* Quotes that bring colours of their own are made for white paper. */
-  :global(:root[data-theme="dark"]) .text :global(blockquote:has([style*="color"], [bgcolor], font[color])) {
-    padding: var(--space-3);
-    border-radius: var(--radius);
+  .text :global(:is(div, p):not([dir])) {
+    unicode-bidi: plaintext;
+  }
+  .text :global(table) {
+    overflow-wrap: normal;
+  }
+  /* Chosen colours are shown lighter on the dark page; the message keeps them as they are. */
+  :global(:root[data-theme="dark"]) .text :global(span.color) {
+    -webkit-text-fill-color: oklch(from currentcolor max(l, var(--lightness-min, 0.75)) c h);
+  }
+  /* Quoted and pasted blocks with colours of their own are made for white paper. */
+  :global(:root[data-theme="dark"])
+    .text
+    > :global(
+      :is(
+        [style*="color"],
+        [bgcolor],
+        :has([style*="color"]:not(span.color), [style*="background"], [bgcolor])
+      )
+    ) {
+    --accent-ink: #1a56b3;
+    --lightness-min: 0;
     background: #ffffff;
     color: #1b2430;
     color-scheme: light;
-  }
-  :global(:root[data-theme="dark"])
-    .text
-    :global(blockquote:has([style*="color"], [bgcolor], font[color]) a) {
-    color: #1a56b3;
   }
   @media (max-width: 700px) {
     .text {

@@ -4,7 +4,6 @@
   import { t } from "../text";
   import TimeDialog from "../ui/TimeDialog.svelte";
   import { sendingTimes } from "../ui/times";
-  import ScheduledList from "./ScheduledList.svelte";
 
   interface Props {
     close: () => void;
@@ -26,6 +25,4 @@
   {last}
   {close}
   {choose}
->
-  <ScheduledList {close} />
-</TimeDialog>
+/>

@@ -1,28 +1,60 @@
-<!-- The window of one message. It is not modal: the mailbox can be used beside it. -->
+<!-- The window of one message. It is not modal: the mailbox can be used beside it. A reply sits in its conversation. -->
 <script lang="ts">
   import Maximize from "@lucide/svelte/icons/maximize-2";
   import Minimize from "@lucide/svelte/icons/minimize-2";
   import Minus from "@lucide/svelte/icons/minus";
+  import PopOut from "@lucide/svelte/icons/square-arrow-out-up-right";
   import X from "@lucide/svelte/icons/x";
-  import { onDestroy } from "svelte";
+  import { onMount, tick, untrack } from "svelte";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import Actions from "./Actions.svelte";
   import type { Composer } from "./composer.svelte";
-  import { close } from "./composers.svelte";
+  import { close, finish, show } from "./composers.svelte";
+  import { meansFiles } from "./clipboard";
+  import { openReplies } from "./inline.svelte";
+  import { moveInto } from "./move";
   import Fields from "./Fields.svelte";
   import Files from "./Files.svelte";
   import Notices from "./Notices.svelte";
   import PlainText from "./PlainText.svelte";
   import RichText from "./RichText.svelte";
+  import { saveTemplate } from "./templates";
   import { sendChecked } from "./checks.svelte";
 
   let { composer }: { composer: Composer } = $props();
   const id = $props.id();
   const opener = document.activeElement;
-  onDestroy(() => opener instanceof HTMLElement && opener.focus());
+  let dock: HTMLElement;
+  let element: HTMLElement;
+  const slot = $derived(composer.view === "inline" ? composer.slot : undefined);
   let isDropTarget = $state(false);
   const hasFiles = (data: DataTransfer | null) => data?.types.includes("Files") ?? false;
+
+  onMount(() => {
+    const [{ key, answered }, moved] = [composer, element];
+    if (answered) openReplies.set(key, answered);
+    return () => {
+      openReplies.delete(key);
+      moved.remove();
+      if (opener instanceof HTMLElement && document.activeElement === document.body) opener.focus();
+    };
+  });
+  $effect(() => {
+    const parent = slot ?? dock;
+    untrack(() => {
+      const hasLeftConversation = composer.view === "inline" && !slot && element.parentNode !== dock;
+      moveInto(parent, element);
+      if (hasLeftConversation && composer.isUnused) finish(composer);
+      else if (slot) void tick().then(() => element?.scrollIntoView({ block: "nearest" }));
+    });
+  });
+
+  function popOut() {
+    composer.field?.focus();
+    composer.isPoppedOut = true;
+    show(composer);
+  }
 
   function drop(event: DragEvent) {
     isDropTarget = false;
@@ -33,10 +65,9 @@
     composer.add(event.dataTransfer.files, isText);
   }
 
-  /** Programs copy tables as text and as a picture: then the text is pasted. */
   function paste(event: ClipboardEvent) {
     const data = event.clipboardData;
-    if (!data?.files.length || data.types.some((type) => type.startsWith("text/"))) return;
+    if (!data || !meansFiles(data)) return;
     event.preventDefault();
     event.stopPropagation();
     composer.add(data.files, true);
@@ -49,52 +80,59 @@
     if (event.defaultPrevented || isInside) return;
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
-      void sendChecked(composer, null);
+      void (composer.content.template ? saveTemplate(composer) : sendChecked(composer, null));
     }
     if (event.key === "Escape") void close(composer);
   }
 </script>
 
-<!-- svelte-ignore a11y_no_static_element_interactions (keys and drops reach the fields inside) -->
-<div
-  class={["window", composer.view]}
-  class:drop={isDropTarget}
-  role="dialog"
-  tabindex="-1"
-  aria-labelledby={id}
-  onkeydown={press}
-  onpastecapture={paste}
-  ondropcapture={drop}
-  ondragover={(event) => {
-    if (!hasFiles(event.dataTransfer)) return;
-    event.preventDefault();
-    isDropTarget = true;
-  }}
-  ondragleave={(event) => {
-    if (!event.currentTarget.contains(event.relatedTarget as Node | null)) isDropTarget = false;
-  }}
->
-  <div class="head">
-    <h2 {id}>{composer.content.subject || t("compose.new")}</h2>
-    <IconButton label={t("compose.minimise")} onclick={() => (composer.view = "minimised")}>
-      <Minus size={18} />
-    </IconButton>
-    <span class="size">
-      <IconButton
-        label={t(composer.view === "full" ? "compose.smaller" : "compose.larger")}
-        onclick={() => (composer.view = composer.view === "full" ? "open" : "full")}
-      >
-        {#if composer.view === "full"}<Minimize size={16} />{:else}<Maximize size={16} />{/if}
-      </IconButton>
-    </span>
-    <IconButton label={t("compose.close")} onclick={() => close(composer)}><X size={18} /></IconButton>
+<div bind:this={dock}>
+  <!-- svelte-ignore a11y_no_static_element_interactions (keys and drops reach the fields inside) -->
+  <div
+    bind:this={element}
+    class={["window", composer.isMinimised ? "minimised" : composer.view]}
+    class:drop={isDropTarget}
+    role={slot ? "group" : "dialog"}
+    tabindex="-1"
+    aria-labelledby={id}
+    onkeydown={press}
+    onpastecapture={paste}
+    ondropcapture={drop}
+    ondragover={(event) => {
+      if (!hasFiles(event.dataTransfer)) return;
+      event.preventDefault();
+      isDropTarget = true;
+    }}
+    ondragleave={(event) => {
+      if (!event.currentTarget.contains(event.relatedTarget as Node | null)) isDropTarget = false;
+    }}
+  >
+    <div class="head">
+      <h2 {id}>{composer.content.subject || t("compose.new")}</h2>
+      {#if slot}
+        <IconButton label={t("compose.popOut")} onclick={popOut}><PopOut size={16} /></IconButton>
+      {:else}
+        <IconButton label={t("compose.minimise")} onclick={() => (composer.view = "minimised")}>
+          <Minus size={18} />
+        </IconButton>
+        <span class="size">
+          <IconButton
+            label={t(composer.view === "full" ? "compose.smaller" : "compose.larger")}
+            onclick={() => (composer.view = composer.view === "full" ? "open" : "full")}
+          >
+            {#if composer.view === "full"}<Minimize size={16} />{:else}<Maximize size={16} />{/if}
+          </IconButton>
+        </span>
+      {/if}
+      <IconButton label={t("compose.close")} onclick={() => close(composer)}><X size={18} /></IconButton>
+    </div>
+    <Fields {composer} />
+    {#if composer.content.isRich}<RichText {composer} />{:else}<PlainText {composer} />{/if}
+    <Files {composer} />
+    <Notices {composer} />
+    <Actions {composer} />
+    {#if isDropTarget}<p class="target">{t("compose.dropHere")}</p>{/if}
   </div>
-  <Fields {composer} />
-  {#if composer.content.isRich}<RichText {composer} />{:else}<PlainText {composer} />{/if}
-  <Files {composer} />
-  <Notices {composer} />
-  <Actions {composer} />
-  {#if isDropTarget}<p class="target">{t("compose.dropHere")}</p>{/if}
 </div>
 
 <style>
@@ -164,6 +202,22 @@
     .head {
       padding-inline-start: var(--space-4);
     }
+  }
+  .inline {
+    position: relative;
+    inset: auto;
+    z-index: auto;
+    width: auto;
+    height: auto;
+    max-height: max(480px, 100dvh - 160px);
+    margin-block-end: var(--space-2);
+    border: 1px solid var(--line-strong);
+    border-radius: 12px;
+    box-shadow: none;
+    scroll-margin: var(--space-4);
+  }
+  .inline :global(textarea) {
+    min-height: 12em;
   }
   @media print {
     .window {

@@ -44,7 +44,7 @@ export async function account(): Promise<Account> {
 }
 
 /** The folder with a role; if its owner has deleted it, one by its usual name. */
-async function folder(role: string, name: string): Promise<Id> {
+export async function folder(role: string, name: string): Promise<Id> {
   const named = mailboxes.all.find((each) => each.parentId === null && each.name === name);
   const found = mailboxes.byRole(role) ?? named;
   if (found) return found.id;

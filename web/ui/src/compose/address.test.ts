@@ -36,3 +36,25 @@ test("each address stays once, whatever its case", () => {
   const people = ["a@x", "A@X", "b@x", "c@x"].map((email) => ({ name: null, email }));
   expect(unique(people, ["B@x"]).map((each) => each.email)).toEqual(["a@x", "c@x"]);
 });
+
+test.each([
+  ["Stone, Bob <b@x.test>; Chen, Mia <m@x.test>", "Stone, Bob", "Chen, Mia"],
+  ["Stone, Bob (Sales, EU) <b@x.test>, Chen, Mia <m@x.test>,", "Stone, Bob (Sales, EU)", "Chen, Mia"],
+  ["To: 'Bob' <b@x.test<mailto:b@x.test>>\r\nCc: Mia [mailto:m@x.test]", "Bob", "Mia"],
+  ["Bob <b@x.test> Mia <m@x.test>", "Bob", "Mia"],
+  ["Bob\tStone\tb@x.test\t42\r\nm@x.test\tMia\r\n", "Bob Stone", "Mia"],
+  ["Bob (b@x.test)；m@x.test (Mia)", "Bob", "Mia"],
+  ["\u202ab@x.test\u202c\tm@x.test", null, null],
+  ["b@x.test Mia <m@x.test>", null, "Mia"],
+  ["'b@x.test'; \"m@x.test\"", null, null],
+])("the pasted list %j", (text, bob, mia) => {
+  const addresses = [
+    { name: bob, email: "b@x.test" },
+    { name: mia, email: "m@x.test" },
+  ];
+  expect(parseAddresses(text)).toEqual({ addresses, rest: [] });
+});
+
+test("names without an address are not dropped", () => {
+  expect(parseAddresses("Omar; Bob <b@x>, Eve, m@x, Cut <c@").rest).toEqual(["Omar", "Eve", "Cut <c@"]);
+});

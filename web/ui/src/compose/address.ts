@@ -1,4 +1,4 @@
-// Address lists as people type and paste them (RFC 5322 section 3.4, without groups and comments).
+// Address lists as people type and paste them (RFC 5322 section 3.4), and as Outlook and spreadsheets copy them.
 
 import type { Address } from "./types";
 
@@ -31,53 +31,84 @@ export function formatAddress({ name, email }: Address): string {
   return `${quoted} <${email}>`;
 }
 
-/** Splits at commas, semicolons and line ends that are outside of quotes and angle brackets. */
+/** Splits at separators that are outside of quotes and brackets, and behind each `<address>`. */
 function split(text: string): string[] {
-  const parts: string[] = [];
-  let part = "";
-  let isQuoted = false;
-  let isInBrackets = false;
-  for (let at = 0; at < text.length; at += 1) {
-    const character = text[at]!;
-    if (isQuoted && character === "\\") {
-      part += character + (text[(at += 1)] ?? "");
-      continue;
-    }
-    if (character === '"') isQuoted = !isQuoted;
-    else if (!isQuoted && character === "<") isInBrackets = true;
-    else if (!isQuoted && character === ">") isInBrackets = false;
-    if (!isQuoted && !isInBrackets && /[,;\r\n]/u.test(character)) {
-      parts.push(part);
-      part = "";
-    } else part += character;
+  const tokens = text.match(/"(?:[^"\\\r\n]|\\.)*"|<[^<>\r\n]*>|\([^()@\r\n]*\)|[^]/gu) ?? [];
+  const parts = [""];
+  for (const token of tokens) {
+    if (/^[,，、]$/u.test(token)) parts.push(",", "");
+    else if (/^[;；\r\n]$/u.test(token)) parts.push(";", "");
+    else parts[parts.length - 1] += token;
+    if (/^<.*@/u.test(token)) parts.push("");
   }
-  return [...parts, part].map((each) => each.trim()).filter(Boolean);
+  // A bare address before a name is a recipient of its own.
+  const apart = (part: string) =>
+    /^((?:[^\s"@<]+@[^\s<]+\s+)+)([^\s@<(][^@<]*<.*)$/u.exec(part.trim())?.slice(1) ?? [part];
+  return parts
+    .flatMap(apart)
+    .map((each) => each.trim())
+    .filter(Boolean);
 }
 
-function parseOne(text: string): Address | null {
-  const bracketed = /^(.*?)<\s*([^<>]*?)\s*>$/su.exec(text);
-  const email = (bracketed ? bracketed[2]! : text).replace(/^mailto:/iu, "");
-  if (!isAddress(email)) return null;
-  const name = bracketed?.[1]!
+/** Each has a name and an address. */
+const FORMS = [
+  /^(?<name>.*)<(?<email>[^<>]*)>$/su,
+  /^(?<name>[^@]*)[[(](?<email>[^\s()[\]]+)[\])]$/u,
+  /^(?<email>\S+)\s*\((?<name>[^()@]*)\)$/u,
+  // Rows of a spreadsheet.
+  /^(?<name>[^@]*)\t(?<email>[^\t]+)(?:\t[^@]*)?$/u,
+  /^(?<email>[^\t]+)\t(?<name>[^@]*)$/u,
+  /^(?<name>)(?<email>.*)$/u,
+];
+/** A longer piece does not fit a header line, and is not worth matching. */
+const PIECE_CHARACTERS_MAX = 2_000;
+
+const unquoted = (text: string): string =>
+  text
     .trim()
     .replace(/^"(.*)"$/su, "$1")
-    .replace(/\\(.)/gsu, "$1")
-    .trim();
-  return { name: name || null, email };
+    .replace(/^'(.*)'$/su, "$1");
+
+function parseOne(text: string): Address | null {
+  if (text.length > PIECE_CHARACTERS_MAX) return null;
+  for (const form of FORMS) {
+    const found = form.exec(text)?.groups;
+    const email = unquoted(found?.email ?? "")
+      .replace(/^mailto:/iu, "")
+      .trim();
+    if (!found || !isAddress(email)) continue;
+    const name = unquoted(found.name).replace(/\\(.)/gsu, "$1").replace(/\s+/gu, " ").trim();
+    return { name: name || null, email };
+  }
+  return null;
 }
+
+/** Removes field names, direction marks, and the links that Outlook puts behind addresses. */
+const tidy = (text: string): string =>
+  text
+    .replace(/[\u200b\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu, "")
+    .replace(/^(?:to|cc):/gimu, "")
+    .replace(/(@[^\s<>@]+) ?<mailto:[^<>]*>/giu, "$1");
 
 /** The addresses of a text, and the pieces that are none. */
 export function parseAddresses(text: string): { addresses: Address[]; rest: string[] } {
   const addresses: Address[] = [];
   const rest: string[] = [];
-  for (const part of split(text)) {
+  // Outlook writes "Stone, Bob <bob@example.org>" without quotes.
+  const surnames: string[] = [];
+  for (const part of [...split(tidy(text)), ";"].filter((each) => each !== ",")) {
+    if (!/[@<;]/u.test(part)) {
+      surnames.push(part);
+      continue;
+    }
     const whole = parseOne(part);
+    if (whole?.name && !part.startsWith('"')) whole.name = [...surnames.splice(0), whole.name].join(", ");
+    rest.push(...surnames.splice(0));
     // A list of bare addresses may be separated by spaces.
-    const words = whole ? [] : part.split(/\s+/u);
+    const words = part.split(/\s+/u);
     if (whole) addresses.push(whole);
-    else if (words.length > 1 && words.every(isAddress))
-      words.forEach((email) => addresses.push({ name: null, email }));
-    else rest.push(part);
+    else if (words.every(isAddress)) words.forEach((email) => addresses.push({ name: null, email }));
+    else if (part !== ";") rest.push(part);
   }
   return { addresses, rest };
 }

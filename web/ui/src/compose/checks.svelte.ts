@@ -34,6 +34,11 @@ async function isAttachmentForgotten(composer: Composer): Promise<boolean> {
   return mentionsAttachment(original ? "" : subject, await ownText(composer));
 }
 
+async function isEmpty(composer: Composer): Promise<boolean> {
+  const { subject, quote } = composer.content;
+  return !subject.trim() && !quote && !(await ownText(composer)).trim();
+}
+
 /** Sends, unless something is missing: then the composer says what. */
 export async function sendChecked(composer: Composer, sendAt: Date | null): Promise<void> {
   const { content } = composer;
@@ -41,6 +46,8 @@ export async function sendChecked(composer: Composer, sendAt: Date | null): Prom
   if (!takeTyped(composer)) composer.refusal = "noAddress";
   else if (content.to.length + content.cc.length + content.bcc.length === 0)
     composer.refusal = "noRecipients";
-  else if (await isAttachmentForgotten(composer).catch(() => false)) composer.question = { sendAt };
+  else if (await isAttachmentForgotten(composer).catch(() => false))
+    composer.question = { about: "noAttachment", sendAt };
+  else if (await isEmpty(composer).catch(() => false)) composer.question = { about: "empty", sendAt };
   else await send(composer, sendAt);
 }

@@ -5,6 +5,7 @@ import { account } from "./account";
 import { withBlobs } from "./blobs";
 import { discardDraft, removeCopies, saveDraft, type Saved } from "./drafts";
 import { forgetFile, keepFile, type KeptFile } from "./files";
+import { replySlots } from "./inline.svelte";
 import { removeCopy, writeCopy, type Sending, type Typed } from "./local";
 import { toPlain, toRich } from "./message";
 import { changeSignature } from "./signature";
@@ -12,7 +13,8 @@ import { Spares } from "./spares";
 import type { Content, Identity, Versions } from "./types";
 import { newUpload, run, type Upload } from "./uploads.svelte";
 
-export type View = "open" | "minimised" | "full" | "hidden";
+/** `inline`: below the message that it answers, and a title while that is not on screen. */
+export type View = "inline" | "open" | "minimised" | "full" | "hidden";
 /** `waiting`: no node answers; `failed`: the server refuses it. */
 export type Keeping = "untouched" | "changed" | "saving" | "saved" | "waiting" | "failed";
 
@@ -26,6 +28,8 @@ const RETRY_MS = 3_000;
 export interface Field {
   read: () => string;
   write: (body: string) => void;
+  /** Inserts at the cursor. */
+  insert: (body: string) => void;
   insertImage: (url: string, cid: string, name: string) => void;
   focus: () => void;
 }
@@ -40,8 +44,14 @@ export class Composer {
   isChangedElsewhere = $state(false);
   /** Why it was not sent, as the type of a JMAP error. */
   refusal: string | null = $state(null);
-  /** The sender is asked about a forgotten attachment before the message is sent then (`null`: now). */
-  question: { sendAt: Date | null } | null = $state(null);
+  /** The addresses that the server has refused. */
+  refusedRecipients: string[] = $state([]);
+  /** What the sender is asked before the message is sent at `sendAt` (`null`: now). */
+  question: { about: "noAttachment" | "empty"; sendAt: Date | null } | null = $state(null);
+  /** The sender has taken the reply out of its conversation. */
+  isPoppedOut = false;
+  /** The `kind` of the intent that opened it. */
+  openedAs: string | null = null;
   versions: Versions;
   sending: Sending | null = null;
   field: Field | null = null;
@@ -68,6 +78,27 @@ export class Composer {
     this.content = content;
     this.versions = versions;
     spares.fetch(content.attachments);
+  }
+
+  /** The message that it answers. */
+  get answered(): Id | undefined {
+    const { original } = this.content;
+    return original?.keyword === "$answered" ? original.id : undefined;
+  }
+
+  /** The place below that message, while it is on screen. */
+  get slot(): HTMLElement | undefined {
+    return replySlots.get(this.answered ?? "");
+  }
+
+  get isMinimised(): boolean {
+    return this.view === "minimised" || (this.view === "inline" && !this.slot);
+  }
+
+  /** Nothing was entered, so closing it loses nothing. */
+  get isUnused(): boolean {
+    const hasInput = this.uploads.length > 0 || Object.values(this.typed).some(Boolean);
+    return !hasInput && !this.isChanged && this.versions.emailId === null;
   }
 
   get isTouched(): boolean {
@@ -190,12 +221,17 @@ export class Composer {
     for (const file of files) {
       const cid =
         isInline && file.type.startsWith("image/") && this.content.isRich ? crypto.randomUUID() : null;
-      const kept = { key: crypto.randomUUID(), composer: this.key, file, cid };
-      void keepFile(kept);
-      this.resume([kept]);
+      this.attach(file, cid);
       if (cid !== null) this.field?.insertImage(this.images.get(cid)!, cid, file.name);
     }
     this.touch();
+  }
+
+  /** Uploads a file; with a `cid` it is an image that the caller puts into the text. */
+  attach(file: File, cid: string | null): void {
+    const kept = { key: crypto.randomUUID(), composer: this.key, file, cid };
+    void keepFile(kept);
+    this.resume([kept]);
   }
 
   /** Uploads files that are kept in this browser. */

@@ -1,11 +1,12 @@
 // The open composers of this tab: opening, closing, discarding.
+import { tick } from "svelte";
 import { t } from "../text";
 import { preferences } from "../ui/preferences.svelte";
 import { showToast } from "../ui/toasts.svelte";
 import { account } from "./account";
 import { Composer } from "./composer.svelte";
 import { claim } from "./local";
-import { start, type Intent, type Start } from "./start";
+import { FILES_MAX, start, type Intent, type Start } from "./start";
 
 export const composers: Composer[] = $state([]);
 
@@ -21,21 +22,41 @@ async function addNew(from: Start): Promise<Composer> {
   return add(from, key, (await claim(key)) ?? (() => undefined));
 }
 
-/** One composer is open at a time; the others wait as titles. */
+/** One window is open at a time; the others wait as titles. A reply goes into its conversation, if that is shown. */
 export function show(composer: Composer): void {
   for (const other of composers) {
-    if (other.key !== composer.key && other.view !== "hidden") other.view = "minimised";
+    if (other.key !== composer.key && ["open", "full"].includes(other.view)) other.view = "minimised";
   }
-  if (composer.view !== "full") composer.view = "open";
+  if (composer.slot && !composer.isPoppedOut) composer.view = "inline";
+  else if (composer.view !== "full") composer.view = "open";
+}
+
+/** Shows the composer that exists for this draft or reply; false if there is none. */
+function resume({ kind, email }: Intent): boolean {
+  const opened = composers.find(({ versions, answered, openedAs, view }) =>
+    kind === "draft"
+      ? versions.emailId === email
+      : view !== "hidden" && email && answered === email && openedAs === kind,
+  );
+  if (!opened) return false;
+  show(opened);
+  void tick().then(() => opened.field?.focus());
+  return true;
 }
 
 export async function open(intent: Intent): Promise<void> {
-  const opened = composers.find(
-    ({ versions }) => intent.kind === "draft" && versions.emailId === intent.email,
-  );
-  if (opened) return show(opened);
+  if (resume(intent)) return;
+  if (intent.emails && intent.emails.length > FILES_MAX)
+    return void showToast(t("compose.tooManyMessages", { max: FILES_MAX }), { kind: "error" });
   try {
-    await addNew(await start(intent, await account(), !preferences.plainText));
+    const from = await start(intent, await account(), !preferences.plainText);
+    // A double click asks twice.
+    if (resume(intent)) return;
+    // "Reply all" replaces a "Reply" in which nothing was written.
+    composers
+      .filter((each) => each.view === "inline" && each.answered === intent.email && each.isUnused)
+      .forEach(finish);
+    (await addNew(from)).openedAs = intent.kind;
   } catch {
     showToast(t("compose.notOpened"), {
       kind: "error",
@@ -85,7 +106,7 @@ export async function discard(composer: Composer): Promise<void> {
   await composer.deleteDraft().catch(() => undefined);
 }
 
-/** Ends a composer whose message was sent. */
+/** Ends a composer without saving. */
 export function finish(composer: Composer): void {
   composer.dispose();
   remove(composer);

@@ -1,10 +1,21 @@
 // Squire with what the page's Content-Security-Policy and our treatment of images ask for.
 import Squire from "squire-rte";
+import { pastedHtml } from "./clipboard";
 import { toFragment, toTrustedHistory, type ImageSource } from "./sanitize";
 
 export class Editor extends Squire {
   constructor(root: HTMLElement, images: ImageSource) {
     super(root, { sanitizeToDOMFragment: (html) => toFragment(html, images) });
+    // Squire takes HTML with a picture of it for an image, and inserts nothing.
+    this.addEventListener("pasteImage", (event: Event) => {
+      const html = (event as CustomEvent).detail.clipboardData.getData("text/html");
+      if (html) this.insertHTML(html, true);
+    });
+  }
+
+  override insertHTML(html: string, isPaste?: boolean): this {
+    super.insertHTML(isPaste ? pastedHtml(html) : html, isPaste);
+    return this;
   }
 
   /** Undo and redo set markup, which Trusted Types only allow from a sanitiser. */

@@ -1,5 +1,7 @@
 // The Email object (RFC 8621 section 4.6) of a message that is saved or sent.
 import type { Id } from "../jmap/client";
+import { localDate } from "./date";
+import { markDirection } from "./direction";
 import { htmlToText, textToHtml } from "./text";
 import { toFragment, toMessageHtml } from "./sanitize";
 import type { Address, Content, Identity } from "./types";
@@ -19,10 +21,11 @@ export function newMessageId(email: string): string {
 export function bodies(content: Content): { text: string; html: string | null } {
   const { body, quote, isRich } = content;
   if (!isRich) return { text: quote ? `${body.trimEnd()}\n\n${quote.text}` : body, html: null };
-  const own = htmlToText(toFragment(body));
+  const fragment = markDirection(toFragment(body));
+  const own = htmlToText(fragment);
   const text = quote ? `${own}\n\n${quote.text}` : own;
   const quoted = quote ? `<div><br></div><div class="${QUOTE_CLASS}">${quote.html}</div>` : "";
-  return { text, html: `${body}${quoted}` };
+  return { text, html: toMessageHtml(fragment) + quoted };
 }
 
 const orNothing = (addresses: Address[] | null) => (addresses?.length ? addresses : undefined);
@@ -59,7 +62,8 @@ export function newEmail(
     bcc: orNothing(content.bcc),
     subject: content.subject.replace(/[\r\n]+/g, " "),
     messageId: [messageId],
-    ...(sendAt === null ? {} : { sentAt: sendAt, receivedAt: sendAt }),
+    sentAt: localDate(new Date(sendAt ?? Date.now())),
+    receivedAt: sendAt ?? undefined,
     inReplyTo: content.inReplyTo ?? undefined,
     references: content.references ?? undefined,
     textBody: [{ partId: "text", type: "text/plain" }],

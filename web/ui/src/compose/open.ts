@@ -1,5 +1,7 @@
 // The composer's entry: shows the open messages above the page.
 import { mount } from "svelte";
+import { t } from "../text";
+import { showToast } from "../ui/toasts.svelte";
 import Dock from "./Dock.svelte";
 import { close, composers, open } from "./composers.svelte";
 import type { Scheduled } from "../mail/scheduled.svelte";
@@ -31,7 +33,13 @@ export async function openComposer(intent: Intent): Promise<void> {
 
 export async function editScheduled(scheduled: Scheduled): Promise<void> {
   show();
-  await takeBack(scheduled);
+  if (!(await takeBack(scheduled))) return;
+  showToast(t("scheduled.cancelled"));
+  await open({ kind: "draft", email: scheduled.emailId });
+}
+
+export async function cancelScheduled(scheduled: Scheduled): Promise<void> {
+  if (await takeBack(scheduled)) showToast(t("scheduled.cancelled"));
 }
 
 /** Opens what was open when the page was last closed. */

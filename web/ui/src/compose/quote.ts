@@ -4,6 +4,8 @@ import { emptyAlternative } from "../mail/alternatives";
 import { charsetOf, filesOf, isText } from "../mail/parts";
 import { authorOf } from "../mail/people";
 import { formatAddress } from "./address";
+import { markDirection } from "./direction";
+import { inlineStyles } from "./inlineStyles";
 import { toFragment, toMessageHtml } from "./sanitize";
 import { escapeHtml, htmlToText, quoteText, textToHtml } from "./text";
 import type { Address, Attachment, Quote, ReplyKind } from "./types";
@@ -42,8 +44,8 @@ function heading(email: Email, kind: ReplyKind, words: QuoteWords): string[] {
 }
 
 function html(part: BodyPart, value: string): string {
-  if (part.type === "text/html") return toMessageHtml(toFragment(value));
-  return textToHtml(value);
+  if (part.type === "text/html") return toMessageHtml(toFragment(inlineStyles(value)));
+  return toMessageHtml(markDirection(toFragment(textToHtml(value))));
 }
 
 /** The original as HTML, made safe, and as text. */

@@ -31,6 +31,8 @@ async function recoverOne(key: string): Promise<void> {
   }
   const files = await keptFiles(key);
   const composer = add(copy, key, release);
+  // Its conversation may still be loading.
+  if (composer.answered) composer.view = "inline";
   composer.typed = copy.typed;
   composer.resume(files);
   if (copy.sending) {

@@ -39,7 +39,7 @@ const CONFIG: Config = {
   ],
   ALLOW_ARIA_ATTR: false,
   ALLOW_DATA_ATTR: false,
-  ADD_ATTR: ["data-cid", "data-remote"],
+  ADD_ATTR: ["data-cid", "data-remote", "data-background"],
 };
 
 const purifier = DOMPurify(window);
@@ -52,6 +52,15 @@ purifier.addHook("uponSanitizeElement", (node) => {
 
 const LOADING = /\b(?:url|src|image|image-set|element)\s*\(/i;
 
+const BACKGROUND_URL = /^https?:\/\/[^\s"\\]+$/i;
+
+/** Like a remote image, a remote background waits in an attribute. */
+function deferBackground({ style, dataset }: HTMLElement): void {
+  const url = /^url\("(.*)"\)$/.exec(style.backgroundImage)?.[1] ?? dataset.background;
+  if (url && BACKGROUND_URL.test(url)) dataset.background = url;
+  else if (url !== undefined) delete dataset.background;
+}
+
 /** Takes out what makes a browser load something, and custom properties, which may hide it. */
 function cleanStyle({ style }: HTMLElement): void {
   for (const name of [...style]) {
@@ -60,6 +69,7 @@ function cleanStyle({ style }: HTMLElement): void {
 }
 
 purifier.addHook("afterSanitizeAttributes", (node) => {
+  if (node instanceof HTMLElement) deferBackground(node);
   if (node instanceof HTMLElement && node.hasAttribute("style")) cleanStyle(node);
   if (!(node instanceof HTMLImageElement)) return;
   const source = node.getAttribute("src") ?? "";
@@ -87,12 +97,28 @@ function decodeCid(url: string): string {
   }
 }
 
+/** Browsers report each style sheet as a violation of the page's policy although the sanitiser takes it out. */
+const withoutSheets = (html: string): string => html.replace(/<style\b[^]*?<\/style\s*>/gi, "");
+
+const documents = DOMPurify(window);
+
+/** The `<html>` element, with the ids that selectors need and with remote URLs: its nodes must not enter the page. */
+export function toInertDocument(html: string): HTMLElement {
+  return documents.sanitize(withoutSheets(html), {
+    ...CONFIG,
+    FORBID_ATTR: [],
+    ADD_ATTR: [...(CONFIG.ADD_ATTR as string[]), "text"],
+    // LibreOffice copies the hidden notes of cells.
+    ADD_FORBID_CONTENTS: ["comment"],
+    WHOLE_DOCUMENT: true,
+    RETURN_DOM: true,
+  }) as HTMLElement;
+}
+
 /** The tree that the editor shows. */
 export function toFragment(html: string, images: ImageSource = () => undefined): DocumentFragment {
   sourceOf = images;
-  // Browsers report each style sheet as a violation of the page's policy although the sanitiser takes it out.
-  const unstyled = html.replace(/<style\b[^]*?<\/style\s*>/gi, "");
-  const fragment = purifier.sanitize(unstyled, { ...CONFIG, RETURN_DOM_FRAGMENT: true });
+  const fragment = purifier.sanitize(withoutSheets(html), { ...CONFIG, RETURN_DOM_FRAGMENT: true });
   return document.importNode(fragment, true);
 }
 
@@ -109,6 +135,10 @@ export function toMessageHtml(shown: Node): string {
     else if (remote !== null) image.setAttribute("src", remote);
     image.removeAttribute("data-cid");
     image.removeAttribute("data-remote");
+  }
+  for (const { style, dataset } of container.querySelectorAll<HTMLElement>("[data-background]")) {
+    style.backgroundImage = `url("${dataset.background}")`;
+    delete dataset.background;
   }
   return container.innerHTML;
 }

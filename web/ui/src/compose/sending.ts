@@ -8,7 +8,7 @@ import type { Composer } from "./composer.svelte";
 import { finish, reopen, show } from "./composers.svelte";
 import { whileSending } from "./outgoing";
 import { forgetPeople } from "./people";
-import { cancel, submit, UNDO_SECONDS, type Submission } from "./submission";
+import { cancel, InvalidRecipients, submit, UNDO_SECONDS, type Submission } from "./submission";
 import type { Content } from "./types";
 
 const SAVE_AGAIN_MS = 2_000;
@@ -66,6 +66,7 @@ async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<v
   } catch (error) {
     composer.sending = null;
     composer.refusal = error instanceof JmapError ? error.type : "serverFail";
+    composer.refusedRecipients = error instanceof InvalidRecipients ? error.addresses : [];
     composer.keepHere();
     show(composer);
   }

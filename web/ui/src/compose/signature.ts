@@ -15,7 +15,15 @@ export function signatureHtml(identity: Identity | undefined): string {
     ? toMessageHtml(toFragment(identity.htmlSignature))
     : textToHtml(identity?.textSignature.trimEnd() ?? "");
   const isEmpty = !identity?.htmlSignature.trim() && !identity?.textSignature.trim();
-  return isEmpty ? "" : `<div class="${SIGNATURE_CLASS}"><div>-- </div>${html}</div>`;
+  return isEmpty ? "" : `<div class="${SIGNATURE_CLASS}"><div>--&nbsp;</div>${html}</div>`;
+}
+
+/** A template's text for a message that has a signature of its own. */
+export function withoutSignature(body: string, isRich: boolean): string {
+  if (!isRich) return body.split(/^-- $/m)[0].trimEnd();
+  const fragment = toFragment(body);
+  fragment.querySelector(`.${SIGNATURE_CLASS}, .moz-signature`)?.remove();
+  return toMessageHtml(fragment).replace(/<div><br><\/div>$/, "");
 }
 
 /** The body of a new message. */

@@ -14,8 +14,12 @@ import { htmlToText } from "./text";
 import type { Attachment, Content, Quote, ReplyKind, Versions } from "./types";
 
 export interface Intent {
-  kind: "new" | "reply" | "replyAll" | "forward" | "draft" | "mailto";
+  kind: "new" | ReplyKind | "attach" | "draft" | "template" | "editTemplate" | "mailto";
   email?: Id;
+  /** The messages that are forwarded as attachments. */
+  emails?: Id[];
+  /** The message that a draft answers. */
+  answered?: Id;
   href?: string;
 }
 
@@ -29,11 +33,14 @@ export interface Start {
 /** Characters of an original that are quoted; the whole one of a longer forward is attached. */
 const QUOTE_BYTES_MAX = 500_000;
 /** A message with more files is forwarded as one attachment. */
-const FILES_MAX = 100;
+export const FILES_MAX = 100;
+/** Text of a draft or template that the editor takes. */
+const DRAFT_BYTES_MAX = 5_000_000;
 const PROPERTIES = [
   ...[
     "id",
     "blobId",
+    "size",
     "threadId",
     "mailboxIds",
     "keywords",
@@ -49,7 +56,14 @@ const PROPERTIES = [
 const noVersions = (): Versions => ({ emailId: null, messageIds: [] });
 
 export async function start(intent: Intent, account: Account, isRich: boolean): Promise<Start> {
-  if (intent.email && intent.kind === "draft") return fromDraft(await read(intent.email, 5_000_000), account);
+  if (intent.emails) return withAttached(intent.emails, account, isRich);
+  if (intent.email && ["draft", "template", "editTemplate"].includes(intent.kind)) {
+    const { content, versions } = fromDraft(await read(intent.email, DRAFT_BYTES_MAX), account);
+    if (intent.answered) content.original = { id: intent.answered, keyword: "$answered" };
+    if (intent.kind === "draft") return { content, versions };
+    const template = intent.kind === "editTemplate" ? versions.emailId : null;
+    return { content: { ...content, inReplyTo: null, references: null, template }, versions: noVersions() };
+  }
   if (intent.email)
     return answer(await read(intent.email, QUOTE_BYTES_MAX), intent.kind as ReplyKind, account, isRich);
   const link = parseMailto(intent.href ?? "");
@@ -117,6 +131,21 @@ function answer(email: Email, kind: ReplyKind, account: Account, isRich: boolean
   return { content: isRich ? content : { ...toPlain(content), body: content.body }, versions: noVersions() };
 }
 
+async function withAttached(ids: Id[], account: Account, isRich: boolean): Promise<Start> {
+  const properties = ["blobId", "size", "subject", "from", "to", "cc", "bcc"];
+  const { list } = await jmap.call<{ list: Email[] }>("Email/get", { ids, properties });
+  if (list.length < new Set(ids).size) throw new Error("an Email is gone");
+  const identity = identityFor(list[0], account.identities);
+  const content: Content = {
+    ...blank(identity?.id ?? "", isRich),
+    subject: forwardSubject(list[0].subject),
+    body: emptyBody(identity, isRich),
+    attachments: list.map(wholeMessage),
+    original: list.length === 1 ? { id: list[0].id, keyword: "$forwarded" } : null,
+  };
+  return { content, versions: noVersions() };
+}
+
 const isCut = (email: Email): boolean =>
   Object.values(email.bodyValues).some(({ isTruncated }) => isTruncated);
 
@@ -127,7 +156,7 @@ function wholeMessage(email: Email): Attachment {
       .trim()
       .match(/^.{1,100}/u)?.[0] ?? "message"
   }.eml`;
-  return { blobId: email.blobId, name, type: "message/rfc822", size: 0, cid: null };
+  return { blobId: email.blobId, name, type: "message/rfc822", size: email.size, cid: null };
 }
 
 /** Takes the quote off the end of a saved text, so that it is folded again. */

@@ -21,6 +21,12 @@ export interface Submission {
   sent: Id;
 }
 
+export class InvalidRecipients extends JmapError {
+  constructor(readonly addresses: string[]) {
+    super("invalidRecipients");
+  }
+}
+
 type Pause = (attempt: number) => Promise<void>;
 
 const backOff: Pause = (attempt) =>
@@ -83,6 +89,7 @@ async function attempt(requests: Requests, submission: Submission): Promise<Id> 
   const call = { ifInState: state, create, onSuccessUpdateEmail };
   const set: SetResponse = result(await requests.batch([["EmailSubmission/set", call, "send"]]), "send");
   const refused = set.notCreated?.send;
+  if (refused?.invalidRecipients) throw new InvalidRecipients(refused.invalidRecipients);
   if (refused) throw new JmapError(refused.type, refused.description ?? "");
   return set.created!.send.id;
 }

@@ -17,7 +17,7 @@ export function escapeHtml(text: string): string {
 /** One block for each line, as the editor makes them; runs of spaces stay visible. */
 export function textToHtml(text: string): string {
   const lines = text.replace(/\r\n?/gu, "\n").split("\n");
-  const spaces = (line: string) => escapeHtml(line).replace(/^ | (?= )/gu, "&nbsp;");
+  const spaces = (line: string) => escapeHtml(line).replace(/^ | (?= )|(?<=^--) $/gu, "&nbsp;");
   return lines.map((line) => `<div>${spaces(line) || "<br>"}</div>`).join("");
 }
 
@@ -53,7 +53,9 @@ class Lines {
   }
 
   text(): string {
-    return this.lines.map((line) => line.replaceAll("\u00a0", " ").trimEnd()).join("\n");
+    const lines = this.lines.map((line) => line.replaceAll("\u00a0", " "));
+    // The separator of a signature ends with a space (RFC 3676 section 4.3).
+    return lines.map((line) => (line === "-- " ? line : line.trimEnd())).join("\n");
   }
 }
 
@@ -87,6 +89,12 @@ function walk(node: Node, lines: Lines, isPreformatted: boolean): void {
       }
       continue;
     }
+    if (element.nodeName === "TR" && !element.querySelector("table")) {
+      lines.endBlock();
+      lines.add(rowText(element), true);
+      lines.endBlock();
+      continue;
+    }
     const isBlock = BLOCKS.has(element.nodeName);
     if (isBlock) lines.endBlock();
     if (element.nodeName === "LI") lines.add(bullet(element), true);
@@ -99,6 +107,12 @@ function walk(node: Node, lines: Lines, isPreformatted: boolean): void {
     if (isBlock) lines.endBlock();
     if (element.nodeName === "P") lines.break();
   }
+}
+
+/** A row of data is one line, with tabs between its cells. */
+function rowText(row: Element): string {
+  const cells = [...row.children].map(htmlToText);
+  return cells.join(cells.some((cell) => cell.includes("\n")) ? "\n" : "\t");
 }
 
 function isAlone(element: Element): boolean {

@@ -50,6 +50,8 @@ export interface Content {
   references: string[] | null;
   /** Header fields of a draft that the composer does not edit: raw values by name. */
   fields?: Record<string, string[]>;
+  /** The template that is being edited, and is replaced on saving. */
+  template?: Id | null;
   /** The Email that is answered or forwarded: it gets a keyword once this one is sent. */
   original: { id: Id; keyword: "$answered" | "$forwarded" } | null;
 }

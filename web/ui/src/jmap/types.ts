@@ -92,6 +92,7 @@ export interface SetError {
   type: string;
   description?: string | null;
   properties?: string[] | null;
+  invalidRecipients?: string[];
 }
 
 /** Response of a `/set` method (RFC 8620 section 5.3). */

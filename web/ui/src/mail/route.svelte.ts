@@ -5,6 +5,7 @@ export type Route =
   | { kind: "folder"; folder: string; emailId?: Id }
   | { kind: "search"; text: string; emailId?: Id }
   | { kind: "contacts"; cardId?: Id; isEdited?: boolean }
+  | { kind: "scheduled" }
   | { kind: "settings"; section: string };
 
 /** The id of a card that does not exist yet. */
@@ -14,6 +15,7 @@ export const NEW_CARD = "new";
 export function parseRoute(hash: string): Route {
   const [, kind, name = "", emailId] = hash.split("/").map(decode);
   if (kind === "search" && name) return { kind, text: name, emailId: emailId || undefined };
+  if (kind === "scheduled") return { kind };
   if (kind === "settings") return { kind, section: name };
   if (kind === "contacts") return { kind, cardId: name || undefined, isEdited: emailId === "edit" };
   return { kind: "folder", folder: (kind === "mail" && name) || "inbox", emailId: emailId || undefined };
@@ -24,6 +26,7 @@ export function formatRoute(route: Route): string {
     const { cardId, isEdited } = route;
     return ["#/contacts", ...(cardId ? [cardId] : []), ...(cardId && isEdited ? ["edit"] : [])].join("/");
   }
+  if (route.kind === "scheduled") return "#/scheduled";
   const parts = {
     folder: () => ["mail", (route as { folder: string }).folder],
     search: () => ["search", (route as { text: string }).text],

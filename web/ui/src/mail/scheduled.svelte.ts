@@ -13,12 +13,20 @@ export interface Scheduled {
   };
 }
 
+export interface Waiting extends Scheduled {
+  email: Pick<EmailSummary, "id" | "mailboxIds" | "subject" | "preview">;
+}
+
 /** A hold up to this long is the time for "Undo", and the message counts as sent. The server has the same limit. */
 const UNDO_SECONDS_MAX = 60;
 
-let byEmail = $state.raw(new Map<Id, Scheduled>());
+let byEmail = $state.raw<Map<Id, Waiting>>();
 
-export const scheduledOf = (emailId: Id): Scheduled | undefined => byEmail.get(emailId);
+export const scheduledOf = (emailId: Id): Scheduled | undefined => byEmail?.get(emailId);
+
+/** Those that will be sent, the next one first; `undefined` until they are read. */
+export const waiting = (): Waiting[] | undefined =>
+  byEmail && [...byEmail.values()].filter(({ email }) => !isInTrash(email));
 
 export const isInTrash = ({ mailboxIds }: Pick<EmailSummary, "mailboxIds">): boolean =>
   Object.keys(mailboxIds).every((id) => id === mailboxes.byRole("trash")?.id);
@@ -31,14 +39,18 @@ function isScheduled({ envelope }: Scheduled): boolean {
 }
 
 /** The next one first. */
-export async function readScheduled(): Promise<Scheduled[]> {
+async function readScheduled(): Promise<Waiting[]> {
   const ids = { resultOf: "query", name: "EmailSubmission/query", path: "/ids" };
-  const [, [, { list = [] }]] = await jmap.batch([
+  const emailIds = { resultOf: "get", name: "EmailSubmission/get", path: "/list/*/emailId" };
+  const [, [, { list = [] }], [, { list: emails = [] }]] = await jmap.batch([
     ["EmailSubmission/query", { filter: { undoStatus: "pending" } }, "query"],
     ["EmailSubmission/get", { "#ids": ids, properties: ["emailId", "sendAt", "envelope"] }, "get"],
+    ["Email/get", { "#ids": emailIds, properties: ["mailboxIds", "subject", "preview"] }, "emails"],
   ]);
+  const byId = new Map((emails as Waiting["email"][]).map((email) => [email.id, email]));
   return (list as Scheduled[])
-    .filter(isScheduled)
+    .filter((each) => isScheduled(each) && byId.has(each.emailId))
+    .map((each) => ({ ...each, email: byId.get(each.emailId)! }))
     .sort((one, other) => one.sendAt.localeCompare(other.sendAt));
 }
 
@@ -53,6 +65,7 @@ export function followScheduled(): () => void {
   };
   void refresh();
   return jmap.onChange((changed) => {
-    if ("EmailSubmission" in changed || changed.Email === "") void refresh();
+    const mayHaveMoved = "Email" in changed && Boolean(byEmail?.size);
+    if ("EmailSubmission" in changed || mayHaveMoved || changed.Email === "") void refresh();
   });
 }

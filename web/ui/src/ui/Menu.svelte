@@ -6,6 +6,8 @@
     label: string;
     run: () => void;
     icon?: Component<any>;
+    /** A CSS colour that is shown in place of an icon. */
+    swatch?: string;
     danger?: boolean;
     checked?: boolean;
     /** Starts a new group. */
@@ -80,7 +82,9 @@
       class:separated={item.separated}
       onclick={() => choose(item)}
     >
-      {#if item.checked}<Check size={16} />{:else if item.icon}<item.icon size={16} />{:else}<i></i>{/if}
+      {#if item.checked}<Check size={16} />{:else if item.icon}<item.icon size={16} />{:else}<i
+          style:background={item.swatch}
+        ></i>{/if}
       {item.label}
     </button>
   {/each}
@@ -127,5 +131,7 @@
   }
   i {
     width: 16px;
+    height: 16px;
+    border-radius: var(--radius-round);
   }
 </style>

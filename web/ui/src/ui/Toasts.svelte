@@ -37,8 +37,19 @@
   }
   /* Clear of the buttons at the lower edge of a composer. */
   :global(body:has(.window:not(.minimised))) .toasts {
-    inset-block-end: calc(5dvh + 3 * var(--space-5));
+    inset-block-end: calc(5dvh + 5 * var(--space-5));
     justify-items: start;
+  }
+  /* A reply scrolls with its conversation: stay beside the reader, or above it on a phone. */
+  :global(body:has(.window.inline)) .toasts {
+    max-width: 310px;
+  }
+  @media (width < 760px) {
+    :global(body:has(.window.inline)) .toasts {
+      inset-block: var(--space-1) auto;
+      max-width: none;
+      justify-items: center;
+    }
   }
   .toast {
     display: flex;

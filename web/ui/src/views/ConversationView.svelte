@@ -2,26 +2,45 @@
 <script lang="ts">
   import { onMount } from "svelte";
   import { SvelteSet } from "svelte/reactivity";
-  import type { Id } from "../jmap/client";
+  import { openReplies, replyTargets } from "../compose/inline.svelte";
+  import type { Email, Id } from "../jmap/client";
   import type { Conversation } from "../mail/conversation.svelte";
   import { bareSubject } from "../mail/people";
   import { t } from "../text";
   import MessageCard from "./MessageCard.svelte";
   import ReplyButtons from "./ReplyButtons.svelte";
+  import ReplySlot from "./ReplySlot.svelte";
 
   let { conversation }: { conversation: Conversation } = $props();
   /** More folded messages than this are behind one button. */
   const FOLDED_MAX = 4;
-  const messages = $derived(conversation.messages);
+  const answered = $derived([...openReplies.values()]);
+  /** A reply that is being written does not appear a second time as its saved draft. */
+  const messages = $derived(
+    conversation.messages.filter((email) => !answered.includes(answeredBy(email) ?? "")),
+  );
   const last = $derived(messages.at(-1)!);
   const unfolded = new SvelteSet<Id>(initiallyOpen());
   let scroller: HTMLElement;
   let showsOlder = $state(false);
   const hiddenCount = $derived.by(() => {
-    const first = messages.findIndex(({ id }) => unfolded.has(id));
+    const first = messages.findIndex(({ id }) => unfolded.has(id) || answered.includes(id));
     return !showsOlder && first > FOLDED_MAX ? first - 1 : 0;
   });
 
+  $effect(() => {
+    const { emailId } = conversation;
+    replyTargets.set(emailId, (messages.findLast(({ keywords }) => !keywords.$draft) ?? last).id);
+    return () => replyTargets.delete(emailId);
+  });
+
+  /** The message of this conversation that a draft answers. */
+  function answeredBy({ keywords, inReplyTo }: Email): Id | undefined {
+    if (!keywords.$draft || !inReplyTo?.length) return undefined;
+    return conversation.messages.findLast(
+      (each) => !each.keywords.$draft && each.messageId?.[0] === inReplyTo[0],
+    )?.id;
+  }
   function initiallyOpen(): Id[] {
     const { messages, emailId } = conversation;
     const open = messages.filter(({ id, keywords }) => !keywords.$seen || id === emailId);
@@ -46,8 +65,9 @@
   {/if}
   {#each messages.slice(hiddenCount) as email (email.id)}
     <MessageCard {email} isOpen={unfolded.has(email.id)} toggle={() => toggle(email.id)} />
+    <ReplySlot emailId={email.id} />
   {/each}
-  <ReplyButtons email={last} />
+  <ReplyButtons email={last} answered={answeredBy(last)} />
 </div>
 
 <style>

@@ -5,6 +5,7 @@
   import Ellipsis from "@lucide/svelte/icons/ellipsis-vertical";
   import Forward from "@lucide/svelte/icons/forward";
   import List from "@lucide/svelte/icons/list";
+  import Paperclip from "@lucide/svelte/icons/paperclip";
   import Printer from "@lucide/svelte/icons/printer";
   import Reply from "@lucide/svelte/icons/reply";
   import ReplyAll from "@lucide/svelte/icons/reply-all";
@@ -16,7 +17,7 @@
   import IconButton from "../ui/IconButton.svelte";
   import Menu from "../ui/Menu.svelte";
   import { openDialog } from "./dialogs.svelte";
-  import { addToContacts, compose, hasContacts } from "./onDemand";
+  import { addToContacts, compose, forwardAsAttachment, hasContacts } from "./onDemand";
 
   let { email }: { email: FullEmail } = $props();
   const reply = (kind: "reply" | "replyAll" | "forward") => () => void compose({ kind, email: email.id });
@@ -38,6 +39,11 @@
     { label: t("action.reply"), icon: Reply, run: reply("reply") },
     { label: t("action.replyAll"), icon: ReplyAll, run: reply("replyAll") },
     { label: t("action.forward"), icon: Forward, run: reply("forward") },
+    {
+      label: t("compose.forwardAsAttachment"),
+      icon: Paperclip,
+      run: () => void forwardAsAttachment([email]),
+    },
     ...(sender && !isMe(sender) && hasContacts()
       ? [{ label: t("contacts.add"), icon: UserPlus, run: () => void addToContacts(sender), separated: true }]
       : []),

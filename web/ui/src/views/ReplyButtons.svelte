@@ -4,19 +4,28 @@
   import PenLine from "@lucide/svelte/icons/pen-line";
   import Reply from "@lucide/svelte/icons/reply";
   import ReplyAll from "@lucide/svelte/icons/reply-all";
-  import type { Email } from "../jmap/client";
+  import type { Email, Id } from "../jmap/client";
   import { isMe } from "../mail/people";
+  import { isTemplate } from "../mail/templates";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import { compose } from "./onDemand";
 
-  let { email }: { email: Email } = $props();
+  /** `answered`: the message that `email` answers, if that is a draft. */
+  let { email, answered }: { email: Email; answered?: Id } = $props();
   const others = $derived([...(email.to ?? []), ...(email.cc ?? [])].filter((person) => !isMe(person)));
 </script>
 
 <div>
-  {#if email.keywords.$draft}
-    <Button kind="primary" onclick={() => compose({ kind: "draft", email: email.id })}>
+  {#if isTemplate(email)}
+    <Button kind="primary" onclick={() => compose({ kind: "template", email: email.id })}>
+      <PenLine size={17} />{t("compose.useTemplate")}
+    </Button>
+    <Button onclick={() => compose({ kind: "editTemplate", email: email.id })}
+      >{t("compose.editTemplate")}</Button
+    >
+  {:else if email.keywords.$draft}
+    <Button kind="primary" onclick={() => compose({ kind: "draft", email: email.id, answered })}>
       <PenLine size={17} />{t("action.editDraft")}
     </Button>
   {:else}
@@ -40,6 +49,9 @@
     flex-wrap: wrap;
     gap: var(--space-2);
     margin-block: var(--space-4) var(--space-6);
+  }
+  :global(:has(> .window)) + div {
+    display: none;
   }
   @media (width < 760px) {
     div {

@@ -5,7 +5,7 @@
   import { emails } from "../mail/emails.svelte";
   import { isInTrash, scheduledOf } from "../mail/scheduled.svelte";
   import { mediumDate, t } from "../text";
-  import { editScheduled } from "./onDemand";
+  import { cancelScheduled, editScheduled } from "./onDemand";
 
   let { email }: { email: EmailSummary } = $props();
   const scheduled = $derived(scheduledOf(email.id));
@@ -18,13 +18,17 @@
     <span
       >{t(isDeleted ? "scheduled.deleted" : "scheduled.waits", { date: mediumDate(scheduled.sendAt) })}</span
     >
-    {#if !isDeleted}<button onclick={() => editScheduled(scheduled)}>{t("scheduled.edit")}</button>{/if}
+    {#if !isDeleted}
+      <button onclick={() => editScheduled(scheduled)}>{t("scheduled.edit")}</button>
+      <button onclick={() => cancelScheduled(scheduled)}>{t("scheduled.cancel")}</button>
+    {/if}
   </p>
 {/if}
 
 <style>
   p {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
     gap: var(--space-3);
     margin: 0 var(--space-4) var(--space-3);
@@ -38,7 +42,7 @@
     flex: none;
   }
   span {
-    flex: 1;
+    flex: 1 1 16em;
   }
   button {
     padding: var(--space-1);

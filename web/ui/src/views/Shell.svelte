@@ -25,6 +25,7 @@
   );
   const title = $derived.by(() => {
     if (here.kind === "search") return t("search.title");
+    if (here.kind === "scheduled") return t("scheduled.folder");
     if (here.kind === "contacts") return t("nav.contacts");
     return view.mailbox ? mailboxName(view.mailbox) : t("app.name");
   });
@@ -61,6 +62,10 @@
       {#await loadSettings() then Settings}
         <Settings section={here.section} close={() => history.back()} />
       {/await}
+    </main>
+  {:else if here.kind === "scheduled"}
+    <main class="scheduled">
+      {#await import("../compose/ScheduledFolder.svelte") then { default: Folder }}<Folder />{/await}
     </main>
   {:else if here.kind === "contacts"}
     <main>
@@ -99,6 +104,7 @@
     background: var(--surface);
     box-shadow: 0 0 0 1px var(--line);
   }
+  .scheduled,
   .settings {
     display: block;
     overflow: auto;

@@ -9,6 +9,7 @@
   import FolderLink from "./FolderLink.svelte";
   import NavLink from "./NavLink.svelte";
   import { compose, hasContacts } from "./onDemand";
+  import ScheduledLink from "./ScheduledLink.svelte";
   import StorageUse from "./StorageUse.svelte";
 
   let { isOpen, close }: { isOpen: boolean; close: () => void } = $props();
@@ -25,6 +26,7 @@
   </div>
   <ul>
     {#each special as { mailbox, depth } (mailbox.id)}<li><FolderLink {mailbox} {depth} /></li>{/each}
+    <ScheduledLink />
   </ul>
   {#if own.length > 0}
     <h2>{t("folder.all")}</h2>

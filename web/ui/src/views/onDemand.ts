@@ -1,20 +1,25 @@
 // Composer, contacts and settings, loaded when they are used first.
 import { copies } from "../compose/local";
+import type { Intent } from "../compose/start";
 import { CONTACTS, jmap } from "../jmap/client";
 import type { EmailAddress, Id } from "../jmap/types";
 import type { Scheduled } from "../mail/scheduled.svelte";
 
-export interface ComposeIntent {
-  kind: "new" | "reply" | "replyAll" | "forward" | "draft" | "mailto";
-  email?: Id;
-  href?: string;
-}
+export type ComposeIntent = Intent;
 
 const contacts = () => import("../contacts");
 const composer = () => import("../compose/open");
 
 export async function compose(intent: ComposeIntent): Promise<void> {
   void (await composer()).openComposer(intent);
+}
+
+export const forwardAsAttachment = (emails: { id: Id }[]): Promise<void> =>
+  compose({ kind: "attach", emails: emails.map(({ id }) => id) });
+
+/** Makes a message that waits to be sent a draft again. */
+export async function cancelScheduled(scheduled: Scheduled): Promise<void> {
+  void (await composer()).cancelScheduled(scheduled);
 }
 
 /** Takes back a message that waits to be sent, and opens it. */

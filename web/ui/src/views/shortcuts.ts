@@ -1,4 +1,5 @@
 // Keyboard shortcuts: one table for the keys and for the list that `?` shows.
+import { replyTargets } from "../compose/inline.svelte";
 import { archive, reportJunk, toggleFlag, toggleRead } from "../mail/actions";
 import { go, isMail, openEmail, route } from "../mail/route.svelte";
 import { view } from "../mail/view.svelte";
@@ -20,7 +21,8 @@ export interface Shortcut {
 }
 
 const reply = (kind: ComposeIntent["kind"]) => () => {
-  const email = view.targets()[0];
+  const { emailId = "" } = route() as { emailId?: string };
+  const email = replyTargets.get(emailId) ?? view.targets()[0];
   if (email) void compose({ kind, email });
 };
 const folder = (key: string, role: string): Shortcut => ({

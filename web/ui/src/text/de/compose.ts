@@ -78,8 +78,6 @@ export const compose = {
   "compose.sendAnyway": "Trotzdem senden",
 
   "compose.schedule": "Planen",
-  "compose.scheduledMessages": "Warten auf den Versand",
-  "compose.takeBack": "Bearbeiten",
 
   "compose.refused.noAddress": "Einer der Empfänger ist keine E-Mail-Adresse.",
   "compose.refused.noRecipients": "Geben Sie mindestens einen Empfänger an.",

@@ -1,0 +1,11 @@
+// Templates are the messages in the top-level folder "Templates", where Thunderbird keeps them too.
+import type { EmailSummary, Mailbox } from "../jmap/client";
+import { mailboxes } from "./mailboxes.svelte";
+
+export const TEMPLATES = "Templates";
+
+export const templatesFolder = (): Mailbox | undefined =>
+  mailboxes.all.find(({ name, parentId }) => parentId === null && name === TEMPLATES);
+
+export const isTemplate = ({ mailboxIds }: EmailSummary): boolean =>
+  (templatesFolder()?.id ?? "") in mailboxIds;
