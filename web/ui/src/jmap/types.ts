@@ -23,7 +23,7 @@ export interface Mailbox {
   unreadEmails: number;
   totalThreads: number;
   unreadThreads: number;
-  myRights: { mayRename: boolean; mayDelete: boolean; mayAddItems: boolean };
+  myRights: { mayRename: boolean; mayDelete: boolean; mayAddItems: boolean; mayCreateChild: boolean };
   isSubscribed: boolean;
 }
 

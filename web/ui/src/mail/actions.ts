@@ -2,12 +2,12 @@
 import { JmapError, type Id } from "../jmap/client";
 import { t, type Key } from "../text";
 import { showToast } from "../ui/toasts.svelte";
-import { applyEdit, destroyEmails, findAll } from "./apply";
-import { mark, move, type Edit, type Places } from "./edits";
+import { applyEdit, destroyEmails, findAll, restOfThreads, type Progress, type Undo } from "./apply";
+import { mark, move, type Edit, type Member } from "./edits";
 import { emails } from "./emails.svelte";
 import { mailboxes, mailboxName } from "./mailboxes.svelte";
 import { syncNow } from "./sync.svelte";
-import { view } from "./view.svelte";
+import { isInScope, view } from "./view.svelte";
 
 /** Where the reader fills the screen, it closes instead of showing the next message. */
 const hasRoomForBoth = () => matchMedia("(min-width: 760px)").matches;
@@ -18,34 +18,30 @@ export interface Action {
   /** Notice when it is done, with `{count}`; none for marks that show themselves. */
   done?: Key;
   values?: Record<string, string>;
-  /** The rows leave the list. */
-  removes?: boolean;
+  /** The folder to which the edit moves mail. */
+  to?: Id;
+  /** Replaces `edit` for conversations that have nothing but sent messages and drafts. */
+  editOwn?: Edit;
+  /** Concerns the messages of each conversation in other folders too. */
+  isForAll?: boolean;
   /** Concerns the newest message of each conversation, not the others. */
   isForNewest?: boolean;
 }
 
-export function archiveRow(id: Id): Promise<void> {
-  return moveToRole("archive", "done.archived", {}, [id]);
+export function archive(rows?: Id[]): Promise<void> {
+  return moveToRole("archive", "done.archived", {}, rows);
 }
 
-export function deleteRow(id: Id): Promise<void> {
-  return moveToRole("trash", "done.deleted", {}, [id]);
+export function moveToTrash(rows?: Id[]): Promise<void> {
+  return moveToRole("trash", "done.deleted", {}, rows);
 }
 
-export function archive(): Promise<void> {
-  return moveToRole("archive", "done.archived");
+export function reportJunk(rows?: Id[]): Promise<void> {
+  return moveToRole("junk", "done.junk", { $junk: true, $notjunk: false }, rows);
 }
 
-export function moveToTrash(): Promise<void> {
-  return moveToRole("trash", "done.deleted");
-}
-
-export function reportJunk(): Promise<void> {
-  return moveToRole("junk", "done.junk", { $junk: true, $notjunk: false });
-}
-
-export function reportNotJunk(): Promise<void> {
-  return moveToRole("inbox", "done.notJunk", { $junk: false, $notjunk: true });
+export function reportNotJunk(rows?: Id[]): Promise<void> {
+  return moveToRole("inbox", "done.notJunk", { $junk: false, $notjunk: true }, rows);
 }
 
 /** `rows`: ids of other rows than the selected ones, for mail that was dragged. */
@@ -53,7 +49,8 @@ export async function moveTo(mailboxId: Id, rows?: Id[]): Promise<void> {
   const mailbox = mailboxes.get(mailboxId);
   if (!mailbox || mailboxId === view.mailboxId) return;
   const values = { folder: mailboxName(mailbox) };
-  await act({ edit: move(mailboxId, view.mailboxId), done: "done.moved", values, removes: true }, rows);
+  const edit = move(mailboxId, view.scope, {}, view.keptFolders);
+  await act({ edit, editOwn: move(mailboxId, view.scope), done: "done.moved", values, to: mailboxId }, rows);
 }
 
 async function moveToRole(
@@ -66,7 +63,9 @@ async function moveToRole(
   if (!target)
     return void showToast(t("error.noFolder", { folder: t(`folder.${role}` as Key) }), { kind: "error" });
   if (target.id === view.mailboxId) return;
-  await act({ edit: move(target.id, view.mailboxId, keywords), done, removes: true }, rows);
+  const edit = move(target.id, view.scope, keywords, view.keptFolders);
+  const editOwn = role === "trash" ? move(target.id, view.scope) : undefined;
+  await act({ edit, editOwn, done, to: target.id }, rows);
 }
 
 /** Marks as read when anything is unread, else as unread. */
@@ -84,60 +83,89 @@ export function toggleFlag(rows?: Id[]): Promise<void> {
 }
 
 /** Deletes for good what is selected; ask before. */
-export function destroySelected(): Promise<void> {
-  const isEverything = view.isAllSelected;
-  const rows = rowsOf(isEverything);
-  const known = everyTarget();
+export function destroySelected(rows?: Id[]): Promise<void> {
+  const shown = new Set(rows ?? view.targets());
   return attempt(async () => {
-    const found = isEverything ? await findAll(view.list.source.filter) : known;
+    const found = !rows && view.isAllSelected ? await findSelected() : everyTarget(rows);
     const ids = found.map((email) => email.id);
-    view.removeRows(rows, hasRoomForBoth());
-    view.clearSelection();
-    await destroyEmails(ids, ids.length >= PROGRESS_FROM ? progress(ids.length) : undefined);
+    view.removeRows(shown, hasRoomForBoth());
+    if (!rows) view.clearSelection();
+    await destroyEmails(ids, progress(ids.length));
     showToast(t("done.destroyed", { count: ids.length }), { key: "action" });
   });
 }
 
-/** The rows that an action takes away: all, or those it is about. */
-function rowsOf(isEverything: boolean, rows = view.targets()): Set<Id> {
-  return new Set(isEverything ? view.list.ids.filter((id) => id !== undefined) : rows);
-}
-
-function everyTarget(rows = view.targets()): Places[] {
+function everyTarget(rows = view.targets()): Member[] {
   return rows.flatMap((id) => view.emailsOf(id));
 }
 
+/** The Emails of a list that is selected as a whole, without those of unticked rows. */
+async function findSelected({ isForAll, isForNewest }: Partial<Action> = {}): Promise<Member[]> {
+  // The user may open another list meanwhile.
+  const { filter, collapseThreads } = view.list.source;
+  const { scope, mailboxId } = view;
+  const unticked = new Set(view.unticked);
+  const found = (await findAll(filter)).filter(
+    (email) => !unticked.has(collapseThreads ? email.threadId : email.id),
+  );
+  if (!collapseThreads || isForNewest || (mailboxId && !isForAll)) return found;
+  return found.concat((await restOfThreads(found)).filter((email) => isForAll || isInScope(email, scope)));
+}
+
+function knownTargets({ isForAll, isForNewest }: Action, rows: Id[]): Member[] {
+  if (isForNewest) return rows.flatMap((id) => emails.get(id) ?? []);
+  return isForAll ? rows.flatMap((id) => view.conversationOf(id)) : everyTarget(rows);
+}
+
+function editFor({ edit, editOwn }: Action, targets: Member[], kept: Id[]): Edit {
+  if (!editOwn) return edit;
+  const received = targets.filter((email) => Object.keys(email.mailboxIds).some((id) => !kept.includes(id)));
+  const threads = new Set(received.map(({ threadId }) => threadId));
+  const own = new Set(targets.filter(({ threadId }) => !threads.has(threadId)).map(({ id }) => id));
+  return (email) => (own.has(email.id) ? editOwn : edit)(email);
+}
+
+/** `rows`: ids of other rows than the selected ones. */
 export async function act(action: Action, rows?: Id[]): Promise<void> {
-  const isEverything = rows === undefined && view.isAllSelected;
+  const { list, scope, keptFolders } = view;
+  const { to } = action;
   const ids = rows ?? view.targets();
-  const count = isEverything ? view.list.total : ids.length;
+  const count = view.countOf(rows);
   if (count === 0) return;
   await attempt(async () => {
-    const known = action.isForNewest
-      ? ids.map((id) => emails.get(id)).filter((email) => email !== undefined)
-      : everyTarget(ids);
-    const targets = isEverything ? await findAll(view.list.source.filter) : known;
-    const changed = applyEdit(
-      targets,
-      action.edit,
-      targets.length >= PROGRESS_FROM ? progress(targets.length) : undefined,
-    );
-    if (action.removes) {
-      view.removeRows(rowsOf(isEverything, ids), hasRoomForBoth());
-      view.clearSelection();
+    const targets = !rows && view.isAllSelected ? await findSelected(action) : knownTargets(action, ids);
+    const edit = editFor(action, targets, keptFolders);
+    if (to && !targets.some(edit)) return void showToast(t("done.nothing"), { key: "action" });
+    const report = progress(targets.length);
+    const changed = applyEdit(targets, edit, report);
+    if (to && list === view.list) {
+      // A search of all folders still finds what was archived.
+      if (scope ? to !== scope : mailboxes.hidden().includes(to))
+        view.removeRows(new Set(ids), hasRoomForBoth());
+      if (!rows) view.clearSelection();
     }
     const undo = await changed;
-    if (!action.done) return;
-    const run = () => void attempt(() => undo().then(syncNow));
-    showToast(t(action.done, { count, ...action.values }), {
-      key: "action",
-      action: { label: t("ui.undo"), run },
-    });
+    // The notice of progress stays until another one replaces it.
+    if (action.done || report) offerUndo(t(action.done ?? "done.changed", { count, ...action.values }), undo);
   });
 }
 
-const progress = (total: number) => (done: number) =>
-  showToast(t("done.progress", { done, total }), { key: "action", seconds: 0 });
+export function offerUndo(text: string, undo: Undo): void {
+  const run = () =>
+    void attempt(async () => {
+      close();
+      const count = await undo();
+      if (count > 0) showToast(t("done.notUndone", { count }), { key: "action" });
+      await syncNow();
+    });
+  const close = showToast(text, { key: "action", action: { label: t("ui.undo"), run } });
+}
+
+/** Shows the progress of an action on many Emails. */
+export function progress(total: number): Progress | undefined {
+  if (total < PROGRESS_FROM) return undefined;
+  return (done) => showToast(t("done.progress", { done, total }), { key: "action", seconds: 0 });
+}
 
 /** Shows why something failed, and the true state of the list. */
 export async function attempt(run: () => Promise<void>): Promise<void> {

@@ -8,11 +8,15 @@ const email = (id: string) =>
   ({ id, threadId: id, mailboxIds: { inbox: true }, keywords: {} }) as unknown as EmailSummary;
 const updates: object[] = [];
 let refused: object | null = null;
+/** Where the server has M1 when an edit is undone. */
+let folder: string;
 
 beforeEach(() => {
+  folder = "archive";
   updates.length = 0;
   refused = null;
-  vi.spyOn(jmap, "call").mockImplementation(async (_method, args) => {
+  vi.spyOn(jmap, "call").mockImplementation(async (method, args) => {
+    if (method === "Email/get") return { list: [{ id: "M1", mailboxIds: { [folder]: true } }] } as never;
     updates.push((args as { update: object }).update);
     return { notUpdated: refused } as never;
   });
@@ -31,6 +35,13 @@ test("an edit is shown at once and can be undone", async () => {
     { M1: { "mailboxIds/archive": true, "mailboxIds/inbox": null } },
     { M1: { "mailboxIds/inbox": true, "mailboxIds/archive": null } },
   ]);
+});
+
+test("undoing leaves an Email alone that was moved again", async () => {
+  const undo = await applyEdit([email("M1")], move("archive", "inbox"));
+  folder = "bills";
+  expect(await undo()).toBe(1);
+  expect(updates).toHaveLength(1);
 });
 
 test("a refused edit is taken back", async () => {

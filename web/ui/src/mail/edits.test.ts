@@ -18,3 +18,15 @@ test("marks that are there already change nothing", () => {
   expect(mark({ $seen: true })(email)).toBeNull();
   expect(patchOf(email, mark({ $seen: false })(email))).toEqual({ "keywords/$seen": null });
 });
+
+test("the copy in Sent of a message to oneself stays there", () => {
+  const archive = move("archive", null, {}, ["sent"]);
+  expect(archive({ ...email, mailboxIds: { inbox: true, sent: true } })).toEqual({
+    mailboxIds: { sent: true, archive: true },
+  });
+  expect(archive({ ...email, mailboxIds: { sent: true } })).toBeNull();
+});
+
+test("an Email that is in the target already leaves its other folders", () => {
+  expect(move("list", null)(email)).toEqual({ mailboxIds: { list: true } });
+});

@@ -2,14 +2,16 @@
 import type { EmailSummary, Id } from "../jmap/types";
 
 export type Places = Pick<EmailSummary, "id" | "mailboxIds" | "keywords" | "snoozed">;
+export type Member = Places & Pick<EmailSummary, "threadId">;
 /** The new properties of an Email; `null` when it stays as it is. */
 export type Edit = (email: Places) => Partial<Omit<Places, "id">> | null;
 
-/** Moves from the folder `from` to `to`; without `from`, out of all folders. Keywords can change on the way. */
-export function move(to: Id, from: Id | null, keywords: Record<string, boolean> = {}): Edit {
+/** Moves from the folder `from` to `to`; without `from`, out of all folders but `kept`. Keywords can change too. */
+export function move(to: Id, from: Id | null, keywords: Record<string, boolean> = {}, kept: Id[] = []): Edit {
   return (email) => {
-    const stays = from === null ? [] : Object.keys(email.mailboxIds).filter((id) => id !== from);
-    if (stays.length === 0 && email.mailboxIds[to]) return null;
+    const folders = Object.keys(email.mailboxIds);
+    const stays = folders.filter((id) => id === to || (from === null ? kept.includes(id) : id !== from));
+    if (stays.length === folders.length) return null;
     const mailboxIds = Object.fromEntries([...stays, to].map((id) => [id, true]));
     const words = withKeywords(email.keywords, keywords);
     return words ? { mailboxIds, keywords: words } : { mailboxIds };
@@ -23,9 +25,12 @@ export function mark(keywords: Record<string, boolean>): Edit {
   };
 }
 
-/** An edit that also sets the time of return. */
-export function withSnoozed(edit: Edit, snoozed: EmailSummary["snoozed"]): Edit {
-  return (email) => ({ ...edit(email), snoozed });
+/** An edit that also sets the time of return of the Emails that end up in `folder`. */
+export function withSnoozed(edit: Edit, snoozed: EmailSummary["snoozed"], folder: Id): Edit {
+  return (email) => {
+    const moved = edit(email);
+    return moved || email.mailboxIds[folder] ? { ...moved, snoozed } : null;
+  };
 }
 
 function withKeywords(before: Record<string, boolean>, changed: Record<string, boolean>) {

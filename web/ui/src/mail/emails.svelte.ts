@@ -1,5 +1,5 @@
 // What lists know of Emails and conversations. Components that read an Email render again when it changes.
-import { SvelteMap } from "svelte/reactivity";
+import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import {
   jmap,
   JmapError,
@@ -32,6 +32,8 @@ const EMAILS_MAX = 5_000;
 class Emails {
   #emails = new SvelteMap<Id, EmailSummary>();
   #threads = new SvelteMap<Id, Id[]>();
+  /** All keywords seen so far. JMAP has no method that lists those of an account. */
+  readonly keywords = new SvelteSet<string>();
   /** State of the account's Emails that is known here. */
   state = "";
 
@@ -45,8 +47,10 @@ class Emails {
 
   /** The reader does not ask for the time of return, which lists know. */
   put(list: EmailSummary[]): void {
-    for (const email of list)
+    for (const email of list) {
+      for (const keyword in email.keywords) this.keywords.add(keyword);
       this.#emails.set(email.id, { snoozed: this.#emails.get(email.id)?.snoozed, ...email });
+    }
   }
 
   putThreads(list: { id: Id; emailIds: Id[] }[]): void {

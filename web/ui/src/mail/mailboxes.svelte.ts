@@ -9,6 +9,7 @@ const HIDDEN_ROLES = ["junk", "trash"];
 export interface FolderRow {
   mailbox: Mailbox;
   depth: number;
+  descendants: Mailbox[];
 }
 
 class Mailboxes {
@@ -18,8 +19,16 @@ class Mailboxes {
   /** Folders with a role first, then the others as a tree in alphabetical order. */
   readonly rows: FolderRow[] = $derived.by(() => inOrder(this.all));
 
+  readonly #byId = $derived(new Map(this.all.map((mailbox) => [mailbox.id, mailbox])));
+
   get(id: Id | null | undefined): Mailbox | undefined {
-    return this.all.find((mailbox) => mailbox.id === id);
+    return this.#byId.get(id ?? "");
+  }
+
+  /** A folder and those above it, the topmost first. */
+  lineage(id: Id | null): Mailbox[] {
+    const mailbox = this.get(id);
+    return mailbox ? [...this.lineage(mailbox.parentId), mailbox] : [];
   }
 
   byRole(role: string): Mailbox | undefined {
@@ -67,6 +76,10 @@ export function mailboxName(mailbox: Mailbox): string {
   return ROLES.includes(mailbox.role ?? "") ? t(`folder.${mailbox.role}` as Key) : mailbox.name;
 }
 
+/** Such as `Lists/news`. */
+export const mailboxPath = (id: Id, nameOf = mailboxName): string =>
+  mailboxes.lineage(id).map(nameOf).join("/");
+
 /** Exported for tests. */
 export function inOrder(all: Mailbox[]): FolderRow[] {
   const rank = (mailbox: Mailbox) => {
@@ -78,6 +91,9 @@ export function inOrder(all: Mailbox[]): FolderRow[] {
     all
       .filter((mailbox) => (ids.has(mailbox.parentId ?? "") ? mailbox.parentId : null) === parent)
       .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, undefined, { numeric: true }))
-      .flatMap((mailbox) => [{ mailbox, depth }, ...below(mailbox.id, depth + 1)]);
+      .flatMap((mailbox) => {
+        const rows = below(mailbox.id, depth + 1);
+        return [{ mailbox, depth, descendants: rows.map((row) => row.mailbox) }, ...rows];
+      });
   return below(null, 0);
 }

@@ -1,12 +1,28 @@
 import { expect, test } from "vitest";
-import { searchFilter, terms } from "./search";
+import { compileSearch, NOTHING } from "./search";
+import { quoted } from "./searchSyntax";
 
-const folders = { find: (name: string) => (name === "inbox" ? "F1" : undefined), hidden: ["F4", "F5"] };
-const everywhere = { ...folders, hidden: [] };
-const filter = (text: string) => searchFilter(text, everywhere);
+const folders: Record<string, string> = { inbox: "F1", junk: "F4", trash: "F5" };
+const search = (text: string, hidden: string[] = []) =>
+  compileSearch(text, {
+    folder: (name) => folders[name],
+    label: (name) => (name === "To Do" ? "$label4" : undefined),
+    me: () => ["ann@example.org", "sales@example.org"],
+    hidden,
+    locale: "en-GB",
+    now: new Date(2026, 11, 28, 12),
+  });
+const filter = (text: string) => search(text).filter;
+const [and, or, not] = ["AND", "OR", "NOT"].map((operator) => (...conditions: object[]) => ({
+  operator,
+  conditions,
+}));
+const [a, b, c] = ["a", "b", "c"].map((text) => ({ text }));
+const utc = (year: number, month: number, day: number) =>
+  new Date(year, month - 1, day).toISOString().replace(".000", "");
 
 test("words are searched everywhere but in Trash and Junk", () => {
-  expect(searchFilter("garden", folders)).toEqual({
+  expect(search("garden", ["F4", "F5"]).filter).toEqual({
     operator: "AND",
     conditions: [{ text: "garden" }, { inMailboxOtherThan: ["F4", "F5"] }],
   });
@@ -14,11 +30,11 @@ test("words are searched everywhere but in Trash and Junk", () => {
 
 test("operators", () => {
   expect(filter("from:ann")).toEqual({ from: "ann" });
-  expect(filter('subject:"two words"')).toEqual({ subject: "two words" });
+  expect(filter('subject:"two words"')).toEqual({ subject: '"two words"' });
   expect(filter("HAS:attachment")).toEqual({ hasAttachment: true });
   expect(filter("is:unread")).toEqual({ notKeyword: "$seen" });
   expect(filter("larger:5M")).toEqual({ minSize: 5_000_000 });
-  expect(searchFilter("in:inbox", folders)).toEqual({ inMailbox: "F1" });
+  expect(search("in:inbox", ["F4"]).filter).toEqual({ inMailbox: "F1" });
 });
 
 test("days begin at midnight here", () => {
@@ -36,14 +52,66 @@ test("an unknown folder has no mail", () => {
 });
 
 test("a colon in a word is no operator", () => {
-  expect(terms("10:30 https://a.example").map(({ value }) => value)).toEqual(["10:30", "https://a.example"]);
+  const words = ["10:30", "https://a.example", "Re:"];
+  expect(search(words.join(" "))).toEqual({ filter: and(...words.map((text) => ({ text }))), problems: [] });
 });
 
 test("a quote that is still being typed", () => {
-  expect(filter('"two wo')).toEqual({ text: "two wo" });
+  expect(filter('"two wo')).toEqual({ text: '"two wo"' });
 });
 
 test("an operator without a value is ignored until it has one", () => {
   expect(filter("garden from:")).toEqual({ text: "garden" });
   expect(filter("from: ann")).toEqual({ from: "ann" });
+});
+
+test.each([
+  ["„liegt Straße“", { text: '"liegt Straße"' }],
+  ["a b OR c", and(a, or(b, c))],
+  ["(a AND b) OR c", or(and(a, b), c)],
+  ["{a b} NOT c", and(or(a, b), not(c))],
+  ["-(a OR b", not(or(a, b))],
+  ["a) b OR", and(a, b)],
+  ["a - b", and(a, b)],
+  ["e-mail", { text: "e-mail" }],
+  ["from:(omar OR mia)", or({ from: "omar" }, { from: "mia" })],
+  ['"from: a OR b"', { text: '"from: a OR b"' }],
+  ["to:me", or({ to: '"ann@example.org"' }, { to: '"sales@example.org"' })],
+  ['label:"To Do"', { hasKeyword: "$label4" }],
+  ['label:"Not seen"', { hasKeyword: "not=20seen" }],
+  ["in:spam", { inMailbox: "F4" }],
+  ["larger:1,5MB", { minSize: 1_500_000 }],
+  ["older_than:1y", { before: utc(2025, 12, 28) }],
+  ["newer_than:2w", { after: utc(2026, 12, 14) }],
+  ["on:2026-02", { after: utc(2026, 2, 1), before: utc(2026, 3, 1) }],
+])("%s", (text, expected) => expect(filter(text)).toEqual(expected));
+
+test("naming Trash does not bring in Junk", () => {
+  expect(search("in:trash OR a", ["F4", "F5"]).filter).toEqual(
+    and(or({ inMailbox: "F5" }, a), { inMailboxOtherThan: ["F4"] }),
+  );
+  expect(search("in:any", ["F4", "F5"]).filter).toEqual({});
+});
+
+test.each([
+  ["is:constructor", "value"],
+  ["has:wings", "value"],
+  ["before:2026-02-30", "date"],
+  ["older_than:1x", "age"],
+  ["larger:big", "size"],
+  ["in:nowhere", "folder"],
+  ["(".repeat(5000), "length"],
+])("mistake %# is reported and finds nothing, even if negated", (text, kind) => {
+  expect(search(`a -${text}`)).toMatchObject({ filter: NOTHING, problems: [{ kind }] });
+});
+
+test("an unknown operator is reported and searched as text", () => {
+  expect(search("form:ann")).toEqual({
+    filter: { text: "form:ann" },
+    problems: [{ kind: "operator", text: "form:" }],
+  });
+});
+
+test.each(["Tax (2026)", "-old", "to:do", "NOT", "OR"])("the name %s survives quoting", (name) => {
+  expect(search(`in:${quoted(name)}`).problems).toEqual([{ kind: "folder", text: name }]);
 });

@@ -1,109 +1,146 @@
-// The search language: words and operators such as `from:ann has:attachment` become a filter of RFC 8621 section 4.4.1.
+// The meaning of searches: terms such as `from:ann has:attachment` become a filter of RFC 8621 section 4.4.1.
 import type { Id } from "../jmap/types";
+import { keywordOf } from "../labels/keywords";
+import { parseAge, parsePeriod } from "./searchDates";
+import { parseSearch, type Expression, type Term } from "./searchSyntax";
 
-/** What names in `in:` mean. */
-export interface SearchFolders {
-  /** Id of the folder with this name or role. */
-  find(name: string): Id | undefined;
-  /** Folders that are left out unless `in:` names one: Trash and Junk. */
+/** What the names in a search mean. */
+export interface SearchContext {
+  folder(name: string): Id | undefined;
+  /** The keyword of a known label. */
+  label(name: string): string | undefined;
+  /** The addresses that `me` stands for. */
+  me(): string[];
+  /** Folders that are left out unless the search names them: Trash and Junk. */
   hidden: Id[];
+  locale: string;
+  now: Date;
 }
 
-interface Term {
-  operator: string | null;
-  value: string;
-  isNegated: boolean;
+export interface Problem {
+  kind: "operator" | "value" | "date" | "age" | "size" | "folder" | "label" | "length";
+  text: string;
 }
 
-export const OPERATORS = ["from", "to", "subject", "has", "is", "in", "before", "after"] as const;
-const TERM = /(-)?(?:(\w+):)?(?:"([^"]*)"?|(\S+))/gu;
-const KNOWN = new Set<string>([...OPERATORS, "cc", "bcc", "body", "larger", "smaller", "filename"]);
-
-/** `from: ann` means the same as `from:ann`; without a value, an operator is still being typed. */
-const SPACED = new RegExp(`(?<![^\\s-])(${[...KNOWN].join("|")}):\\s+`, "gi");
-const UNFINISHED = new RegExp(`^-?(${[...KNOWN].join("|")}):$`, "i");
-
-/** Exported for tests. */
-export function terms(text: string): Term[] {
-  return [...text.replace(SPACED, "$1:").matchAll(TERM)]
-    .map(([whole, minus, operator, quoted, word]) => {
-      const name = operator?.toLowerCase() ?? null;
-      const isKnown = name !== null && KNOWN.has(name);
-      // `10:30` and URLs are words.
-      const value = name === null || isKnown ? (quoted ?? word) : whole.slice(minus ? 1 : 0);
-      return { operator: isKnown ? name : null, value, isNegated: minus !== undefined };
-    })
-    .filter(({ value }) => value && !UNFINISHED.test(value));
+export interface Search {
+  filter: object;
+  /** What was not understood. Unknown operators and labels are searched as typed; other problems leave no results. */
+  problems: Problem[];
+  /** The folder that has all results, if the search names one. */
+  folder?: Id;
 }
 
-export function searchFilter(text: string, folders: SearchFolders): object {
-  const all = terms(text);
-  const conditions = all.map((term) => {
-    const filter = condition(term, folders);
-    return term.isNegated ? { operator: "NOT", conditions: [filter] } : filter;
-  });
-  const namesFolder = all.some((term) => term.operator === "in" && !term.isNegated);
-  if (!namesFolder && folders.hidden.length > 0) conditions.push({ inMailboxOtherThan: folders.hidden });
-  return conditions.length === 1 ? conditions[0] : { operator: "AND", conditions };
+type Filter = { operator?: string; conditions?: Filter[]; inMailbox?: Id; [property: string]: unknown };
+
+export const NOTHING = { operator: "NOT", conditions: [{}] };
+/** Bounds the parser's recursion, and the size of a saved search. */
+export const SEARCH_CHARACTERS_MAX = 1000;
+const STATES = new Map<string, Filter>([
+  ["unread", { notKeyword: "$seen" }],
+  ["read", { hasKeyword: "$seen" }],
+  ["flagged", { hasKeyword: "$flagged" }],
+  ["starred", { hasKeyword: "$flagged" }],
+  ["unflagged", { notKeyword: "$flagged" }],
+  ["answered", { hasKeyword: "$answered" }],
+  ["unanswered", { notKeyword: "$answered" }],
+  ["draft", { hasKeyword: "$draft" }],
+]);
+/** `10:30`, `Re:` and URLs are words. */
+const UNKNOWN_OPERATOR = /^(?!mailto:)\p{L}[\p{L}\d_-]+:(?=[^/:])/u;
+
+export function compileSearch(text: string, context: SearchContext): Search {
+  if (text.length > SEARCH_CHARACTERS_MAX)
+    return { filter: NOTHING, problems: [{ kind: "length", text: "" }] };
+  const problems: Problem[] = [];
+  let { hidden } = context;
+
+  function compile(expression: Expression, isNegated: boolean): Filter {
+    if ("operator" in expression) {
+      const { operator, conditions } = expression;
+      return {
+        operator,
+        conditions: conditions.map((each) => compile(each, isNegated !== (operator === "NOT"))),
+      };
+    }
+    const { name, value, isQuoted } = expression;
+    const unknown = !name && !isQuoted && UNKNOWN_OPERATOR.exec(value);
+    if (unknown) problems.push({ kind: "operator", text: unknown[0] });
+    if (name === "label" && !context.label(value)) problems.push({ kind: "label", text: value });
+    const filter = condition(expression, context);
+    if (typeof filter === "string") {
+      problems.push({ kind: filter, text: filter === "value" ? `${name}:${value}` : value });
+      return NOTHING;
+    }
+    if (name === "in" && !isNegated)
+      hidden = hidden.filter((id) => filter.inMailbox && id !== filter.inMailbox);
+    return filter;
+  }
+
+  const expression = parseSearch(text);
+  const whole = expression ? compile(expression, false) : {};
+  // With a mistyped term left out or negated, "Select all" would act on more mail than was meant.
+  if (problems.some(({ kind }) => kind !== "operator" && kind !== "label"))
+    return { filter: NOTHING, problems };
+  const conditions = whole.operator === "AND" ? whole.conditions! : [whole];
+  const folder = conditions.find((each) => each.inMailbox)?.inMailbox;
+  if (!folder && hidden.length > 0) conditions.push({ inMailboxOtherThan: hidden });
+  return {
+    filter: conditions.length === 1 ? conditions[0] : { operator: "AND", conditions },
+    problems,
+    folder,
+  };
 }
 
-function condition({ operator, value }: Term, folders: SearchFolders): object {
-  switch (operator) {
+function condition({ name, value, isQuoted }: Term, context: SearchContext): Filter | Problem["kind"] {
+  const words = isQuoted ? `"${value}"` : value;
+  switch (name) {
     case "from":
     case "to":
     case "cc":
     case "bcc":
+      if (words.toLowerCase() !== "me") return { [name]: words };
+      return { operator: "OR", conditions: context.me().map((address) => ({ [name]: `"${address}"` })) };
     case "subject":
     case "body":
-      return { [operator]: value };
+      return { [name]: words };
+    case "list":
+      return { header: ["List-Id", value.replace("@", ".")] };
     case "has":
-      return /^(attachments?|anhang|anhänge)$/i.test(value) ? { hasAttachment: true } : { text: value };
+      return /^(attachments?|anhang|anhänge)$/i.test(value) ? { hasAttachment: true } : "value";
     case "is":
-      return state(value.toLowerCase()) ?? { text: value };
-    case "in":
-      return folder(value, folders);
-    case "before":
-    case "after":
-      return day(operator, value) ?? { text: value };
+      return STATES.get(value.toLowerCase()) ?? "value";
+    case "in": {
+      if (/^(any|anywhere|all)$/i.test(words)) return {};
+      const inMailbox = context.folder(value) ?? context.folder(value.replace(/^spam$/i, "junk"));
+      return inMailbox ? { inMailbox } : "folder";
+    }
+    case "label":
+      // Another client's label is unknown until one of its messages has been loaded.
+      return { hasKeyword: context.label(value) ?? keywordOf(value) };
     case "larger":
     case "smaller":
-      return size(operator, value) ?? { text: value };
+      return size(name, value);
+    case "":
+    case "filename":
+      return { text: words };
     default:
-      return { text: value };
+      return time(name, value, context);
   }
 }
 
-function state(word: string): object | null {
-  const states: Record<string, object> = {
-    unread: { notKeyword: "$seen" },
-    read: { hasKeyword: "$seen" },
-    flagged: { hasKeyword: "$flagged" },
-    starred: { hasKeyword: "$flagged" },
-    unflagged: { notKeyword: "$flagged" },
-    answered: { hasKeyword: "$answered" },
-    draft: { hasKeyword: "$draft" },
-  };
-  return states[word] ?? null;
+/** `after:` includes its day, `before:` does not. */
+function time(name: string, value: string, { locale, now }: SearchContext): Filter | Problem["kind"] {
+  const utc = (date: Date) => date.toISOString().replace(/\.\d+/, "");
+  const period = parsePeriod(value, locale, now);
+  if (name === "on") return period ? { after: utc(period[0]), before: utc(period[1]) } : "date";
+  const start = parseAge(value, now) ?? period?.[0];
+  if (!start) return name.endsWith("_than") ? "age" : "date";
+  return { [/before|older/.test(name) ? "before" : "after"]: utc(start) };
 }
 
-/** An unknown folder has no mail; `in:any` means Trash and Junk too. */
-function folder(name: string, folders: SearchFolders): object {
-  if (["any", "anywhere", "all"].includes(name.toLowerCase())) return {};
-  const id = folders.find(name);
-  return id ? { inMailbox: id } : { operator: "NOT", conditions: [{}] };
-}
-
-/** Days begin at midnight of the browser's time zone. `after:` has its day in it, `before:` has not. */
-function day(operator: "before" | "after", value: string): object | null {
-  const match = /^(\d{4})(?:-(\d{1,2})(?:-(\d{1,2}))?)?$/.exec(value);
-  if (!match) return null;
-  const date = new Date(Number(match[1]), Number(match[2] ?? 1) - 1, Number(match[3] ?? 1));
-  return { [operator]: date.toISOString().replace(/\.\d+/, "") };
-}
-
-function size(operator: "larger" | "smaller", value: string): object | null {
-  const match = /^(\d+)([km]?)b?$/i.exec(value);
-  if (!match) return null;
-  const unit = { "": 1, k: 1000, m: 1_000_000 }[match[2].toLowerCase()]!;
-  return { [operator === "larger" ? "minSize" : "maxSize"]: Number(match[1]) * unit };
+function size(name: string, value: string): Filter | "size" {
+  const match = /^(\d{1,10}(?:[.,]\d\d?)?) ?([kmg]?)b?$/.exec(value.toLowerCase());
+  if (!match) return "size";
+  const bytes = Number(match[1].replace(",", ".")) * 1000 ** ["", "k", "m", "g"].indexOf(match[2]);
+  return { [name === "larger" ? "minSize" : "maxSize"]: Math.round(bytes) };
 }

@@ -14,17 +14,17 @@ export function snooze(until: Date, rows?: Id[]): Promise<void> {
   return attempt(async () => {
     const folder = mailboxes.byRole("snoozed")?.id ?? (await createFolder());
     const time = until.toISOString().replace(/\.\d+Z$/, "Z");
-    const edit = withSnoozed(move(folder, view.mailboxId), { until: time });
+    const edit = withSnoozed(move(folder, view.scope, {}, view.keptFolders), { until: time }, folder);
     const values = { date: mediumDate(time) };
-    await act({ edit, done: "done.snoozed", values, removes: view.mailboxId !== folder }, rows);
+    await act({ edit, done: "done.snoozed", values, to: folder }, rows);
   });
 }
 
 /** Brings mail back now. */
 export async function unsnooze(): Promise<void> {
   const inbox = mailboxes.byRole("inbox")!;
-  const edit = withSnoozed(move(inbox.id, view.mailboxId), null);
-  await act({ edit, done: "done.moved", values: { folder: mailboxName(inbox) }, removes: true });
+  const edit = withSnoozed(move(inbox.id, view.mailboxId), null, inbox.id);
+  await act({ edit, done: "done.moved", values: { folder: mailboxName(inbox) }, to: inbox.id });
 }
 
 async function createFolder(): Promise<Id> {

@@ -1,6 +1,7 @@
-// How the search text could go on: operators at first, then people after `from:` and `to:`, folders after `in:`.
+// How the search text could go on: operators at first, then people after `from:` and `to:`, folders and labels.
 import type { EmailAddress } from "../jmap/types";
 import { nameOf } from "./people";
+import { quoted } from "./searchSyntax";
 
 export interface Suggestion {
   /** The whole search text when it is taken. */
@@ -11,11 +12,12 @@ export interface Suggestion {
 }
 
 const SUGGESTIONS_MAX = 6;
-const VALUE = /(^|.*\s)(-?(?:from|to|in):)"?([^"\s]*)$/isu;
+const VALUE = /(^|.*[\s({])(-?(?:from|to|in|label):)"?([^"\s]*)$/isu;
 
 export interface Known {
   people: EmailAddress[];
   folders: { slug: string; name: string }[];
+  labels?: string[];
 }
 
 export function suggestValues(text: string, known: Known): Suggestion[] {
@@ -25,7 +27,9 @@ export function suggestValues(text: string, known: Known): Suggestion[] {
   const wanted = start.toLocaleLowerCase();
   const values = /in:$/i.test(operator)
     ? known.folders.map(({ slug, name }) => ({ value: slug, label: name }))
-    : known.people.map((person) => ({ value: person.email, label: nameOf(person) }));
+    : /label:$/i.test(operator)
+      ? (known.labels ?? []).map((name) => ({ value: name, label: name }))
+      : known.people.map((person) => ({ value: person.email, label: nameOf(person) }));
   return values
     .filter(({ value, label }) => `${value} ${label}`.toLocaleLowerCase().includes(wanted) && value !== start)
     .slice(0, SUGGESTIONS_MAX)
@@ -35,5 +39,3 @@ export function suggestValues(text: string, known: Known): Suggestion[] {
       label,
     }));
 }
-
-const quoted = (value: string) => (/\s/.test(value) ? `"${value}"` : value);

@@ -1,45 +1,34 @@
 <!-- Name and place of a new or an existing folder. -->
 <script lang="ts">
   import type { Mailbox } from "../jmap/client";
+  import { saveFolder } from "../mail/folders";
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { t } from "../text";
   import SelectField from "../ui/SelectField.svelte";
   import TextField from "../ui/TextField.svelte";
   import FormDialog from "./FormDialog.svelte";
-  import { change } from "./objects";
 
   interface Props {
     mailbox: Mailbox | null;
+    /** Where a new folder is proposed. */
+    parentId?: string;
     close: () => void;
   }
-  let { mailbox, close }: Props = $props();
+  let { mailbox, parentId = "", close }: Props = $props();
   // svelte-ignore state_referenced_locally (the form changes its own copy)
-  let [name, parent] = $state([mailbox?.name ?? "", mailbox?.parentId ?? ""]);
+  let [name, parent] = $state([mailbox?.name ?? "", mailbox?.parentId ?? parentId]);
 
   /** A folder cannot be moved into itself or what is below it. */
-  function isBelow(candidate: Mailbox | undefined): boolean {
-    return (
-      candidate !== undefined && (candidate.id === mailbox?.id || isBelow(mailboxes.get(candidate.parentId)))
-    );
-  }
   const parents = $derived(
     mailboxes.rows
-      .filter((row) => !isBelow(row.mailbox))
+      .filter((row) => !mailboxes.lineage(row.mailbox.id).some(({ id }) => id === mailbox?.id))
       .map((row): [string, string] => [
         row.mailbox.id,
         "\u2003".repeat(row.depth) + mailboxName(row.mailbox),
       ]),
   );
 
-  async function save() {
-    const values = { name: name.trim(), parentId: parent || null };
-    const failure = await change(
-      "Mailbox/set",
-      mailbox ? { update: [mailbox.id, values] } : { create: values },
-    );
-    if (failure === null) await mailboxes.refresh();
-    return failure;
-  }
+  const save = () => saveFolder(mailbox?.id, name.trim(), parent || null);
 </script>
 
 <FormDialog title={t(mailbox ? "settings.folder" : "settings.newFolder")} {close} {save}>

@@ -1,6 +1,8 @@
-<!-- A button that opens a list of actions. Arrow keys move, Escape closes. -->
+<!-- A list of actions, opened by its button or as a context menu. Arrow keys move, Escape closes. -->
 <script lang="ts" module>
   import type { Component } from "svelte";
+
+  export type Point = Pick<MouseEvent, "clientX" | "clientY">;
 
   export interface MenuItem {
     label: string;
@@ -18,34 +20,65 @@
 <script lang="ts">
   import Check from "@lucide/svelte/icons/check";
   import { flushSync, type Snippet } from "svelte";
+  import { on } from "svelte/events";
   import IconButton from "./IconButton.svelte";
 
   interface Props {
     label: string;
     items: MenuItem[];
     /** What the button shows. */
-    children: Snippet;
+    children?: Snippet;
+    /** Makes it a context menu, which has no button and opens here at once. */
+    at?: Point;
+    onclose?: () => void;
     disabled?: boolean;
   }
-  let { label, items, children, disabled = false }: Props = $props();
+  let { label, items, children, at, onclose, disabled = false }: Props = $props();
   const id = $props.id();
   let menu: HTMLElement;
+  let opener: HTMLElement | undefined;
   let open = $state(false);
 
   function show(event: MouseEvent) {
-    const button = (event.currentTarget as HTMLElement).getBoundingClientRect();
     // A conversation has a menu for each message: their items are rendered when they are needed.
     flushSync(() => (open = true));
+    place((event.currentTarget as HTMLElement).getBoundingClientRect());
+  }
+
+  // The browser would dismiss a context menu when the button or finger that opened it is released.
+  $effect(() => {
+    if (!at) return;
+    place(new DOMRect(at.clientX, at.clientY));
+    const stops = [
+      on(window, "pointerdown", ({ target }) => menu.contains(target as Node) || hide()),
+      on(window, "blur", hide),
+    ];
+    return () => stops.forEach((stop) => stop());
+  });
+
+  function hide() {
+    menu.hidePopover();
+    opener?.focus({ preventScroll: true });
+    onclose?.();
+  }
+
+  function place(button: DOMRect) {
+    if (!menu.contains(document.activeElement)) opener = document.activeElement as HTMLElement;
     menu.showPopover();
     const size = menu.getBoundingClientRect();
     const below = button.bottom + 4 + size.height <= innerHeight || button.top < size.height;
     const start = document.documentElement.dir === "rtl" ? button.right - size.width : button.left;
     menu.style.left = `${Math.max(8, Math.min(start, innerWidth - size.width - 8))}px`;
-    menu.style.top = `${below ? button.bottom + 4 : button.top - size.height - 4}px`;
+    menu.style.top = `${below ? Math.min(button.bottom + 4, innerHeight - size.height - 8) : button.top - size.height - 4}px`;
     menu.querySelector("button")?.focus();
   }
 
   function move(event: KeyboardEvent) {
+    if (event.key === "Escape" || event.key === "Tab") {
+      event.preventDefault();
+      event.stopPropagation();
+      return hide();
+    }
     const buttons = [...menu.querySelectorAll("button")];
     const at = buttons.indexOf(document.activeElement as HTMLButtonElement);
     const targets: Record<string, number> = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 };
@@ -55,25 +88,29 @@
   }
 
   function choose(item: MenuItem) {
-    menu.hidePopover();
-    item.run();
+    const { run } = item;
+    hide();
+    run();
   }
 </script>
 
-<IconButton {label} {disabled} aria-haspopup="menu" aria-expanded={open} aria-controls={id} onclick={show}>
-  {@render children()}
-</IconButton>
+{#if children}
+  <IconButton {label} {disabled} aria-haspopup="menu" aria-expanded={open} aria-controls={id} onclick={show}>
+    {@render children()}
+  </IconButton>
+{/if}
 <div
   {id}
   bind:this={menu}
-  popover="auto"
+  popover={at ? "manual" : "auto"}
+  oncontextmenu={(event) => event.preventDefault()}
   role="menu"
   tabindex="-1"
   aria-label={label}
   onkeydown={move}
   ontoggle={(event) => (open = event.newState === "open")}
 >
-  {#each open ? items : [] as item (item.label)}
+  {#each open || at ? items : [] as item (item.label)}
     <button
       role={item.checked === undefined ? "menuitem" : "menuitemradio"}
       aria-checked={item.checked}
@@ -96,7 +133,7 @@
     inset: auto;
     margin: 0;
     min-width: 200px;
-    max-height: 70dvh;
+    max-height: calc(100dvh - 16px);
     overflow: auto;
     padding: var(--space-1);
     border: 1px solid var(--line);

@@ -1,5 +1,6 @@
 // What the user chose for the page. The node keeps it for all browsers of the account, localStorage for the first moment.
 import { request } from "../jmap/transport";
+import type { Label } from "../labels/labels.svelte";
 import { browserLanguage, type Language, LANGUAGES, setLanguage, t } from "../text";
 import { showToast } from "./toasts.svelte";
 
@@ -10,6 +11,9 @@ export interface Preferences {
   language: Language | "system";
   /** Lists show conversations instead of single messages. */
   conversations: boolean;
+  /** A label without a name or colour has the default of its keyword. */
+  labels: (Partial<Label> & { keyword: string })[];
+  searches: { name: string; text: string }[];
   shortcuts: boolean;
   notifications: boolean;
   /** New messages have no formatting. */
@@ -26,6 +30,8 @@ const DEFAULTS: Preferences = {
   density: "comfortable",
   language: "system",
   conversations: true,
+  labels: [],
+  searches: [],
   shortcuts: true,
   notifications: false,
   plainText: false,

@@ -4,6 +4,7 @@
   import { SvelteSet } from "svelte/reactivity";
   import { openReplies, replyTargets } from "../compose/inline.svelte";
   import type { Email, Id } from "../jmap/client";
+  import ConversationLabels from "../labels/ConversationLabels.svelte";
   import type { Conversation } from "../mail/conversation.svelte";
   import { bareSubject } from "../mail/people";
   import { t } from "../text";
@@ -58,6 +59,7 @@
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must be reachable by keyboard) -->
 <div bind:this={scroller} class="scroller" tabindex="0" role="group" aria-labelledby="subject">
   <h2 id="subject" dir="auto">{bareSubject(last.subject) || t("mail.noSubject")}</h2>
+  <ConversationLabels {messages} />
   {#if hiddenCount > 0}
     <button class="older" onclick={() => (showsOlder = true)}
       >{t("reader.older", { count: hiddenCount })}</button

@@ -1,11 +1,17 @@
 <!-- The dialog that is open. -->
 <script lang="ts">
+  import DeleteLabel from "../labels/DeleteLabel.svelte";
+  import LabelDialog from "../labels/LabelDialog.svelte";
+  import LabelPicker from "../labels/LabelPicker.svelte";
   import { destroySelected } from "../mail/actions";
+  import DeleteFolder from "../settings/DeleteFolder.svelte";
+  import FolderDialog from "../settings/FolderDialog.svelte";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import Dialog from "../ui/Dialog.svelte";
   import { closeDialog, dialogs } from "./dialogs.svelte";
   import MoveDialog from "./MoveDialog.svelte";
+  import SearchDialog from "./SearchDialog.svelte";
   import ShortcutsDialog from "./ShortcutsDialog.svelte";
   import SnoozeDialog from "./SnoozeDialog.svelte";
   import SourceDialog from "./SourceDialog.svelte";
@@ -13,13 +19,25 @@
   const open = $derived(dialogs.open);
 
   function destroy() {
-    void destroySelected();
+    if (open?.kind === "destroy") void destroySelected(open.rows);
     closeDialog();
   }
 </script>
 
 {#if open?.kind === "move"}
-  <MoveDialog />
+  <MoveDialog rows={open.rows} />
+{:else if open?.kind === "labels"}
+  <LabelPicker rows={open.rows} close={closeDialog} />
+{:else if open?.kind === "label"}
+  <LabelDialog label={open.label} close={closeDialog} />
+{:else if open?.kind === "deleteLabel"}
+  <DeleteLabel label={open.label} close={closeDialog} />
+{:else if open?.kind === "folder"}
+  <FolderDialog mailbox={open.mailbox} parentId={open.parentId} close={closeDialog} />
+{:else if open?.kind === "deleteFolder"}
+  <DeleteFolder mailbox={open.mailbox} close={closeDialog} />
+{:else if open?.kind === "search"}
+  <SearchDialog search={open.search} close={closeDialog} />
 {:else if open?.kind === "snooze"}
   <SnoozeDialog rows={open.rows} />
 {:else if open?.kind === "shortcuts"}

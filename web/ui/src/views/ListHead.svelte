@@ -1,7 +1,10 @@
 <!-- Name of the list, how much is in it, and how it is sorted. -->
 <script lang="ts">
   import ArrowDownWideNarrow from "@lucide/svelte/icons/arrow-down-wide-narrow";
+  import Bookmark from "@lucide/svelte/icons/bookmark";
   import ListChecks from "@lucide/svelte/icons/list-checks";
+  import { labels } from "../labels/labels.svelte";
+  import { isShown, searchFor } from "../labels/links";
   import type { SortKey } from "../mail/list.svelte";
   import { route } from "../mail/route.svelte";
   import { view } from "../mail/view.svelte";
@@ -42,21 +45,33 @@
     }),
   );
   const here = $derived(route());
+  const saved = $derived(preferences.searches.find(({ text }) => isShown(text)));
+  const name = $derived(
+    (saved ?? labels().find((label) => here.kind === "search" && here.text === searchFor(label)))?.name,
+  );
   const isBin = $derived(["trash", "junk"].includes(view.mailbox?.role ?? ""));
 
   function emptyFolder() {
-    view.isAllSelected = true;
+    view.selectAll();
     openDialog({ kind: "destroy", count: view.list.total });
   }
 </script>
 
 <header>
   <div>
-    <h2><bdi>{here.kind === "search" ? t("search.results", { text: here.text }) : title}</bdi></h2>
+    <h2><bdi>{here.kind === "search" ? (name ?? t("search.results", { text: here.text })) : title}</bdi></h2>
     <p role="status">{view.list.phase === "ready" ? total : ""}</p>
   </div>
   {#if view.list.total > 0 && isBin}
     <Button onclick={emptyFolder}>{t("list.emptyFolder")}</Button>
+  {/if}
+  {#if here.kind === "search"}
+    <IconButton
+      label={t("saved.save")}
+      onclick={() => openDialog({ kind: "search", search: saved ?? { name: "", text: here.text } })}
+    >
+      <Bookmark size={19} fill={saved ? "currentColor" : "none"} />
+    </IconButton>
   {/if}
   {#if view.list.total > 0}
     <IconButton label={t("list.selectAll")} shortcut="*" onclick={() => view.selectLoaded()}>

@@ -1,12 +1,13 @@
 <!-- The list of the present folder or search, with its head. -->
 <script lang="ts">
   import { untrack } from "svelte";
-  import { route } from "../mail/route.svelte";
+  import { go, route } from "../mail/route.svelte";
   import { view } from "../mail/view.svelte";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import { preferences } from "../ui/preferences.svelte";
   import VirtualList from "../ui/VirtualList.svelte";
+  import ComposeButton from "./ComposeButton.svelte";
   import ListHead from "./ListHead.svelte";
   import Row from "./Row.svelte";
   import SelectionBar from "./SelectionBar.svelte";
@@ -35,7 +36,12 @@
 
 <section class="list-pane" aria-label={t("list.label")}>
   {#if view.selected.size > 0}<SelectionBar />{:else}<ListHead {title} />{/if}
-  {#if list.phase === "failed"}
+  {#if route().kind === "folder" && !view.mailbox}
+    <div class="empty" role="status">
+      <p>{t("folder.gone")}</p>
+      <Button onclick={() => go({ kind: "folder", folder: "inbox" }, true)}>{t("folder.inbox")}</Button>
+    </div>
+  {:else if list.phase === "failed"}
     <div class="empty" role="alert">
       <p>{t("list.failed")}</p>
       <Button onclick={() => list.refresh()}>{t("ui.retry")}</Button>
@@ -43,7 +49,8 @@
   {:else if list.phase === "ready" && list.total === 0}
     <div class="empty" role="status">
       <p>{t(route().kind === "search" ? "list.emptySearch" : "list.empty")}</p>
-      {#if route().kind === "search"}<small>{t("list.emptySearchHint")}</small>{/if}
+      {#if route().kind === "search" && view.problems.length === 0}<small>{t("list.emptySearchHint")}</small
+        >{/if}
     </div>
   {:else if list.phase === "ready"}
     {#key list}
@@ -58,10 +65,12 @@
       </VirtualList>
     {/key}
   {/if}
+  <ComposeButton />
 </section>
 
 <style>
   .list-pane {
+    position: relative;
     display: flex;
     flex-direction: column;
     min-width: 0;
@@ -75,6 +84,12 @@
     padding: 18vh var(--space-5) 0;
     color: var(--ink-2);
     text-align: center;
+  }
+  /* The last row can be scrolled clear of the compose button. */
+  @media (width < 1080px) {
+    .list-pane :global(.scroller) {
+      padding-block-end: 80px;
+    }
   }
   @media print {
     .list-pane {

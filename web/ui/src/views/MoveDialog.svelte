@@ -9,8 +9,9 @@
   import { closeDialog } from "./dialogs.svelte";
   import FolderIcon from "./FolderIcon.svelte";
 
+  let { rows }: { rows?: string[] } = $props();
   let filter = $state("");
-  const rows = $derived(
+  const folders = $derived(
     mailboxes.rows.filter(
       ({ mailbox }) =>
         mailbox.id !== view.mailboxId &&
@@ -21,8 +22,8 @@
 
   function choose(id: string | undefined) {
     if (!id) return;
+    void moveTo(id, rows);
     closeDialog();
-    void moveTo(id);
   }
 </script>
 
@@ -30,13 +31,13 @@
   <form
     onsubmit={(event) => {
       event.preventDefault();
-      choose(rows[0]?.mailbox.id);
+      choose(folders[0]?.mailbox.id);
     }}
   >
     <TextField label={t("move.filter")} bind:value={filter} autocomplete="off" autofocus />
   </form>
   <ul>
-    {#each rows as { mailbox, depth } (mailbox.id)}
+    {#each folders as { mailbox, depth } (mailbox.id)}
       <li>
         <button style:padding-inline-start="{12 + depth * 16}px" onclick={() => choose(mailbox.id)}>
           <FolderIcon role={mailbox.role} />

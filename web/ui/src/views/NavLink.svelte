@@ -9,16 +9,13 @@
     icon: Snippet;
     /** Levels of folders above. */
     depth?: number;
-    /** Something is dragged over it that can be dropped. */
-    isTarget?: boolean;
     children?: Snippet;
   }
-  let { isCurrent, name, icon, depth = 0, isTarget = false, children, ...rest }: Props = $props();
+  let { isCurrent, name, icon, depth = 0, children, ...rest }: Props = $props();
 </script>
 
 <a
   aria-current={isCurrent ? "page" : undefined}
-  class:target={isTarget}
   style:padding-inline-start="{12 + depth * 16}px"
   draggable="false"
   {...rest}
@@ -51,7 +48,7 @@
     color: var(--ink);
     font-weight: 600;
   }
-  a.target {
+  a:global([data-drop]) {
     background: var(--accent);
     color: var(--on-accent);
   }

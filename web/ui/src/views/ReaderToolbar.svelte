@@ -8,6 +8,7 @@
   import Inbox from "@lucide/svelte/icons/inbox";
   import Mail from "@lucide/svelte/icons/mail";
   import ShieldAlert from "@lucide/svelte/icons/shield-alert";
+  import Tag from "@lucide/svelte/icons/tag";
   import Trash from "@lucide/svelte/icons/trash-2";
   import { archive, markRead, reportJunk, reportNotJunk } from "../mail/actions";
   import type { Conversation } from "../mail/conversation.svelte";
@@ -36,24 +37,29 @@
     </IconButton>
   </span>
   {#if role !== "archive"}
-    <IconButton label={t("action.archive")} shortcut="y" onclick={archive}><Archive size={18} /></IconButton>
+    <IconButton label={t("action.archive")} shortcut="y" onclick={() => archive()}
+      ><Archive size={18} /></IconButton
+    >
   {/if}
   <IconButton
     label={t(role === "trash" ? "action.destroy" : "action.delete")}
     shortcut="d"
-    onclick={deleteTargets}
+    onclick={() => deleteTargets()}
   >
     <Trash size={18} />
   </IconButton>
   {#if role === "junk"}
-    <IconButton label={t("action.notJunk")} onclick={reportNotJunk}><Inbox size={18} /></IconButton>
+    <IconButton label={t("action.notJunk")} onclick={() => reportNotJunk()}><Inbox size={18} /></IconButton>
   {:else}
-    <IconButton label={t("action.junk")} shortcut="!" onclick={reportJunk}
+    <IconButton label={t("action.junk")} shortcut="!" onclick={() => reportJunk()}
       ><ShieldAlert size={18} /></IconButton
     >
   {/if}
   <IconButton label={t("action.move")} shortcut="m" onclick={() => openDialog({ kind: "move" })}>
     <FolderInput size={18} />
+  </IconButton>
+  <IconButton label={t("label.all")} shortcut="l" onclick={() => openDialog({ kind: "labels" })}>
+    <Tag size={18} />
   </IconButton>
   <SnoozeButtons />
   <IconButton label={t("action.markUnread")} shortcut="U" onclick={leaveUnread}><Mail size={18} /></IconButton
@@ -97,6 +103,8 @@
       display: none;
     }
     .toolbar {
+      flex-wrap: wrap;
+      gap: 0;
       min-height: 52px;
       padding-inline: var(--space-1);
     }

@@ -1,12 +1,13 @@
 <!-- One row of the list: a message, or the newest message of a conversation. -->
 <script lang="ts">
-  import { archiveRow, deleteRow, toggleFlag } from "../mail/actions";
+  import { archive, moveToTrash, toggleFlag } from "../mail/actions";
   import { emails } from "../mail/emails.svelte";
   import { formatRoute, openEmail, route } from "../mail/route.svelte";
   import { authorOf, bareSubject } from "../mail/people";
   import { view } from "../mail/view.svelte";
   import { t } from "../text";
   import Avatar from "../ui/Avatar.svelte";
+  import { contextMenu } from "./contextMenu.svelte";
   import { startDrag } from "./dragging.svelte";
   import { compose } from "./onDemand";
   import RowText from "./RowText.svelte";
@@ -17,7 +18,7 @@
   const members = $derived(id ? view.emailsOf(id) : []);
   const isUnread = $derived(members.some((member) => !member.keywords.$seen));
   const isFlagged = $derived(members.some((member) => member.keywords.$flagged));
-  const isSelected = $derived(view.isAllSelected || (id !== undefined && view.selected.has(id)));
+  const isSelected = $derived(id !== undefined && view.isSelected(id));
   const isOutgoing = $derived(["sent", "drafts"].includes(view.mailbox?.role ?? ""));
   const subject = $derived(
     (members.length > 1 ? bareSubject(email!.subject) : email?.subject?.trim()) || t("mail.noSubject"),
@@ -27,13 +28,18 @@
   const toArchive = () => ({
     label: t("action.archive"),
     color: "var(--good-back)",
-    run: () => void archiveRow(id!),
+    run: () => void archive([id!]),
   });
   const toTrash = () => ({
     label: t("action.delete"),
     color: "var(--danger-strong)",
-    run: () => void deleteRow(id!),
+    run: () => void moveToTrash([id!]),
   });
+  async function menuItems() {
+    // New mail may give this row to another message while the menu loads.
+    const clicked = email!;
+    return (await import("./rowMenu")).rowMenu(clicked);
+  }
   function open(event: MouseEvent) {
     event.preventDefault();
     if (event.shiftKey) return view.selectTo(index);
@@ -58,6 +64,7 @@
     class:selected={isSelected}
     draggable="true"
     {@attach swipe(toArchive, toTrash)}
+    {@attach contextMenu(menuItems)}
     ondragstart={(event) => startDrag(event, id)}
   >
     <span class="mark">
@@ -97,6 +104,8 @@
     gap: var(--space-3);
     height: 100%;
     touch-action: pan-y;
+    user-select: none;
+    -webkit-touch-callout: none;
     padding: 9px var(--space-3) 0 18px;
     border-block-end: 1px solid var(--line);
   }

@@ -5,6 +5,9 @@
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import Reply from "@lucide/svelte/icons/reply";
   import type { EmailSummary } from "../jmap/client";
+  import LabelChips from "../labels/LabelChips.svelte";
+  import { labelsOf } from "../labels/labels.svelte";
+  import { mailboxPath } from "../mail/mailboxes.svelte";
   import { isInTrash, scheduledOf } from "../mail/scheduled.svelte";
   import { view } from "../mail/view.svelte";
   import { comingDate, longDate, shortDate, t } from "../text";
@@ -23,10 +26,20 @@
   const waiting = $derived(members.find((member) => scheduledOf(member.id) && !isInTrash(member)));
   const sendAt = $derived(waiting && scheduledOf(waiting.id)?.sendAt);
   const snippet = $derived(view.list.snippets.get(email.id));
+  const labels = $derived(labelsOf(view.conversationOf(email.id)));
+  /** Search results name their folders. */
+  const folders = $derived(
+    view.mailboxId
+      ? ""
+      : [...new Set(members.flatMap((member) => Object.keys(member.mailboxIds)))]
+          .map((id) => mailboxPath(id))
+          .join(", "),
+  );
 </script>
 
 <span class="line">
   <RowNames {email} {members} {isOutgoing} />
+  {#if folders}<bdi class="folders" title={folders}>{folders}</bdi>{/if}
   {#if email.keywords.$answered}<Reply size={14} aria-label={t("mail.answered")} />{/if}
   {#if members.some((member) => member.hasAttachment)}
     <Paperclip size={14} aria-label={t("mail.hasAttachment")} />
@@ -49,6 +62,7 @@
   {/if}
 </span>
 <span class="text">
+  {#if labels.length > 0}<span class="labels"><LabelChips {labels} max={2} /></span>{/if}
   <span class="subject" class:unread={isUnread} dir="auto"
     ><Highlighted snippet={snippet?.subject} text={subject} /></span
   >
@@ -79,6 +93,25 @@
     border-radius: var(--radius-round);
     background: var(--notice-back);
     color: var(--notice-ink);
+  }
+  .folders {
+    flex: none;
+    max-width: 40%;
+    overflow: hidden;
+    padding-inline: 6px;
+    border: 1px solid var(--line);
+    border-radius: var(--radius-s);
+    font-size: 0.75rem;
+    line-height: 16px;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .labels {
+    display: flex;
+    float: inline-end;
+    gap: var(--space-1);
+    max-width: 55%;
+    margin-inline-start: var(--space-1);
   }
   .text {
     display: block;

@@ -1,6 +1,8 @@
-<!-- Narrows the results of a search by a click. -->
+<!-- Narrows the results of a search by a click, and says what the search did not understand. -->
 <script lang="ts">
   import { go } from "../mail/route.svelte";
+  import { SEARCH_CHARACTERS_MAX } from "../mail/search";
+  import { view } from "../mail/view.svelte";
   import { t, type Key } from "../text";
 
   let { text }: { text: string } = $props();
@@ -23,8 +25,18 @@
     <button aria-pressed={words.includes(term)} onclick={() => toggle(term)}>{t(label)}</button>
   {/each}
 </div>
+{#each view.problems.slice(0, 3) as { kind, text }, index (index)}
+  <p role="status">{t(`search.problem.${kind}`, { text, max: SEARCH_CHARACTERS_MAX })}</p>
+{/each}
 
 <style>
+  p {
+    padding: var(--space-2) var(--space-4);
+    background: var(--notice-back);
+    color: var(--notice-ink);
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
+  }
   div {
     display: flex;
     gap: var(--space-2);

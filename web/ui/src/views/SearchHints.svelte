@@ -1,7 +1,8 @@
 <!-- Suggestions below the search field. -->
 <script lang="ts">
+  import { labels } from "../labels/labels.svelte";
   import { emails } from "../mail/emails.svelte";
-  import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
+  import { mailboxes, mailboxPath } from "../mail/mailboxes.svelte";
   import { suggestValues, type Suggestion } from "../mail/suggestions";
   import { t, type Key } from "../text";
 
@@ -13,6 +14,8 @@
     ["has:attachment ", "search.attachment"],
     ["is:unread ", "search.unread"],
     ["in:", "search.in"],
+    ["label:", "search.withLabel"],
+    ["older_than:1y ", "search.olderThan"],
     ["after:", "search.after"],
     ["before:", "search.before"],
   ];
@@ -20,16 +23,21 @@
     OPERATORS.map(([text, label]) => ({ text, added: text.trim(), label: t(label) })),
   );
   const folders = $derived(
-    mailboxes.rows.map(({ mailbox }) => ({ slug: mailbox.role ?? mailbox.name, name: mailboxName(mailbox) })),
+    mailboxes.rows.map(({ mailbox }) => ({
+      slug: mailbox.role ?? mailboxPath(mailbox.id),
+      name: mailboxPath(mailbox.id),
+    })),
   );
   const suggestions = $derived<Suggestion[]>(
-    text.trim() === "" ? operators : suggestValues(text, { people: emails.people(), folders }),
+    text.trim() === ""
+      ? operators
+      : suggestValues(text, { people: emails.people(), folders, labels: labels().map(({ name }) => name) }),
   );
 </script>
 
 {#if suggestions.length > 0}
   <div role="group" aria-label={t("search.hints")}>
-    {#each suggestions as suggestion (suggestion.text)}
+    {#each suggestions as suggestion (suggestion)}
       <button onclick={() => take(suggestion.text)}>
         <code>{suggestion.added}</code>
         {#if suggestion.label !== suggestion.added}<bdi>{suggestion.label}</bdi>{/if}

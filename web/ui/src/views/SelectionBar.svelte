@@ -5,6 +5,7 @@
   import FolderInput from "@lucide/svelte/icons/folder-input";
   import MailOpen from "@lucide/svelte/icons/mail-open";
   import ShieldAlert from "@lucide/svelte/icons/shield-alert";
+  import Tag from "@lucide/svelte/icons/tag";
   import Trash from "@lucide/svelte/icons/trash-2";
   import X from "@lucide/svelte/icons/x";
   import { archive, reportJunk, reportNotJunk, toggleFlag, toggleRead } from "../mail/actions";
@@ -16,7 +17,7 @@
   import SnoozeButtons from "./SnoozeButtons.svelte";
 
   const role = $derived(view.mailbox?.role);
-  const count = $derived(view.isAllSelected ? view.list.total : view.selected.size);
+  const count = $derived(view.countOf());
 </script>
 
 <div class="bar" role="toolbar" aria-label={t("list.selected", { count })}>
@@ -25,33 +26,39 @@
       ><X size={19} /></IconButton
     >
     <p role="status">{t("list.selected", { count })}</p>
-    {#if !view.isAllSelected && view.list.total > view.selected.size}
-      <button class="all" onclick={() => (view.isAllSelected = true)}>
+    {#if view.list.total > count}
+      <button class="all" onclick={() => view.selectAll()}>
         {t("list.selectEverything", { count: view.list.total })}
       </button>
     {/if}
   </div>
   <div class="row">
     {#if role !== "archive"}
-      <IconButton label={t("action.archive")} shortcut="y" onclick={archive}><Archive size={18} /></IconButton
+      <IconButton label={t("action.archive")} shortcut="y" onclick={() => archive()}
+        ><Archive size={18} /></IconButton
       >
     {/if}
     <IconButton
       label={t(role === "trash" ? "action.destroy" : "action.delete")}
       shortcut="d"
-      onclick={deleteTargets}
+      onclick={() => deleteTargets()}
     >
       <Trash size={18} />
     </IconButton>
     {#if role === "junk"}
-      <IconButton label={t("action.notJunk")} onclick={reportNotJunk}><ShieldAlert size={18} /></IconButton>
+      <IconButton label={t("action.notJunk")} onclick={() => reportNotJunk()}
+        ><ShieldAlert size={18} /></IconButton
+      >
     {:else}
-      <IconButton label={t("action.junk")} shortcut="!" onclick={reportJunk}
+      <IconButton label={t("action.junk")} shortcut="!" onclick={() => reportJunk()}
         ><ShieldAlert size={18} /></IconButton
       >
     {/if}
     <IconButton label={t("action.move")} shortcut="m" onclick={() => openDialog({ kind: "move" })}>
       <FolderInput size={18} />
+    </IconButton>
+    <IconButton label={t("label.all")} shortcut="l" onclick={() => openDialog({ kind: "labels" })}>
+      <Tag size={18} />
     </IconButton>
     <SnoozeButtons />
     <IconButton label={t("action.markRead")} shortcut="U" onclick={toggleRead}

@@ -9,6 +9,8 @@
   import { onEmailChanges, startSync } from "../mail/sync.svelte";
   import { view } from "../mail/view.svelte";
   import { t } from "../text";
+  import Menu from "../ui/Menu.svelte";
+  import { menus } from "./contextMenu.svelte";
   import { dialogs } from "./dialogs.svelte";
   import ListPane from "./ListPane.svelte";
   import { loadContacts, loadSettings, recoverMessages } from "./onDemand";
@@ -48,6 +50,7 @@
   $effect(() => {
     void here;
     isDrawerOpen = false;
+    menus.open = null;
   });
 </script>
 
@@ -82,6 +85,11 @@
     </main>
   {/if}
 </div>
+{#if menus.open}
+  <aside aria-label={t("menu.title")}>
+    <Menu label={t("menu.title")} {...menus.open} onclose={() => (menus.open = null)} />
+  </aside>
+{/if}
 {#if dialogs.open}
   {#await import("./Dialogs.svelte") then { default: Dialogs }}<Dialogs />{/await}
 {/if}

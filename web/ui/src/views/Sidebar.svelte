@@ -1,20 +1,31 @@
-<!-- The folders. On narrow windows it slides in over the list. -->
+<!-- Folders, labels and saved searches. On narrow windows it slides in over the list. -->
 <script lang="ts">
   import BookUser from "@lucide/svelte/icons/book-user";
   import PenLine from "@lucide/svelte/icons/pen-line";
+  import { labelsInUse } from "../labels/labels.svelte";
+  import { isFolded } from "../mail/folding";
   import { mailboxes } from "../mail/mailboxes.svelte";
   import { route } from "../mail/route.svelte";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
+  import { preferences } from "../ui/preferences.svelte";
+  import { openDialog } from "./dialogs.svelte";
+  import { dropFolder, dropTarget, takesFolder } from "./dragging.svelte";
   import FolderLink from "./FolderLink.svelte";
+  import NavHeading from "./NavHeading.svelte";
   import NavLink from "./NavLink.svelte";
   import { compose, hasContacts } from "./onDemand";
   import ScheduledLink from "./ScheduledLink.svelte";
   import StorageUse from "./StorageUse.svelte";
 
   let { isOpen, close }: { isOpen: boolean; close: () => void } = $props();
-  const special = $derived(mailboxes.rows.filter(({ mailbox, depth }) => mailbox.role && depth === 0));
-  const own = $derived(mailboxes.rows.filter((row) => !special.includes(row)));
+  const shown = $derived(
+    mailboxes.rows.filter(
+      ({ mailbox }) => !mailboxes.lineage(mailbox.parentId).some(({ id }) => isFolded(id)),
+    ),
+  );
+  const special = $derived(shown.filter(({ mailbox }) => mailboxes.lineage(mailbox.id)[0].role));
+  const own = $derived(shown.filter((row) => !special.includes(row)));
 </script>
 
 {#if isOpen}<button class="scrim" aria-label={t("ui.close")} onclick={close}></button>{/if}
@@ -25,14 +36,20 @@
     >
   </div>
   <ul>
-    {#each special as { mailbox, depth } (mailbox.id)}<li><FolderLink {mailbox} {depth} /></li>{/each}
+    {#each special as row (row.mailbox.id)}<FolderLink {...row} />{/each}
     <ScheduledLink />
   </ul>
-  {#if own.length > 0}
-    <h2>{t("folder.all")}</h2>
-    <ul>
-      {#each own as { mailbox, depth } (mailbox.id)}<li><FolderLink {mailbox} {depth} /></li>{/each}
-    </ul>
+  <NavHeading
+    title={t("folder.all")}
+    label={t("folder.create")}
+    add={() => openDialog({ kind: "folder", mailbox: null })}
+    {...dropTarget(takesFolder, () => dropFolder(null))}
+  />
+  <ul>
+    {#each own as row (row.mailbox.id)}<FolderLink {...row} />{/each}
+  </ul>
+  {#if labelsInUse().length > 0 || preferences.searches.length > 0}
+    {#await import("./SearchLinks.svelte") then { default: SearchLinks }}<SearchLinks />{/await}
   {/if}
   {#if hasContacts()}
     <div class="contacts">
@@ -58,12 +75,6 @@
   .compose :global(button) {
     min-height: 42px;
     border-radius: var(--radius-round);
-    font-weight: 600;
-  }
-  h2 {
-    margin: var(--space-5) var(--space-3) var(--space-2);
-    color: var(--ink-3);
-    font-size: var(--text-s);
     font-weight: 600;
   }
   .contacts {

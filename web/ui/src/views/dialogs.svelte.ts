@@ -1,13 +1,19 @@
 // Which dialog is open. Dialogs.svelte shows it and is loaded with the first one.
-import type { Id } from "../jmap/types";
+import type { Id, Mailbox } from "../jmap/types";
+import type { Label } from "../labels/labels.svelte";
 import type { FullEmail } from "../mail/conversation.svelte";
+import type { SavedSearch } from "../mail/savedSearches";
 import { view } from "../mail/view.svelte";
 
 export type OpenDialog =
-  | { kind: "move" }
   /** `rows`: others than the selected ones. */
-  | { kind: "snooze"; rows?: Id[] }
-  | { kind: "destroy"; count: number }
+  | { kind: "move" | "snooze" | "labels"; rows?: Id[] }
+  | { kind: "destroy"; count: number; rows?: Id[] }
+  | { kind: "folder"; mailbox: Mailbox | null; parentId?: Id }
+  | { kind: "deleteFolder"; mailbox: Mailbox }
+  | { kind: "label"; label?: Label }
+  | { kind: "deleteLabel"; label: Label }
+  | { kind: "search"; search: SavedSearch }
   | { kind: "shortcuts" }
   | { kind: "source"; email: FullEmail; onlyHeaders: boolean };
 

@@ -72,6 +72,7 @@ export const SHORTCUTS: Shortcut[] = [
   { keys: ["d", "#", "Delete"], label: "action.delete", group: "act", run: deleteTargets },
   { keys: ["!"], label: "action.junk", group: "act", run: reportJunk },
   { keys: ["m", "v"], label: "action.move", group: "act", run: () => openDialog({ kind: "move" }) },
+  { keys: ["l"], label: "label.all", group: "act", run: () => openDialog({ kind: "labels" }) },
   { keys: ["b"], label: "action.snooze", group: "act", run: () => openDialog({ kind: "snooze" }) },
   { keys: ["s", "."], label: "action.flag", group: "act", run: () => toggleFlag() },
   { keys: ["U"], label: "action.markUnread", group: "act", run: toggleRead },

@@ -1,0 +1,72 @@
+// The grammar of searches. As in Gmail, OR binds tighter than AND. Open quotes and brackets end with the text.
+//   all = *any
+//   any = one *("OR" one)
+//   one = ["-" / "NOT"] [name ":"] (word / phrase / "(" all ")" / "{" *any "}")
+
+export interface Term {
+  /** The operator in lower case, or "" for plain words. */
+  name: string;
+  value: string;
+  isQuoted: boolean;
+}
+export type Expression = Term | { operator: "AND" | "OR" | "NOT"; conditions: Expression[] };
+
+const NAMES =
+  "from|to|cc|bcc|subject|body|filename|list|has|is|in|label|before|after|on|(?:old|new)er(?:_than)?|larger|smaller";
+const NAME = new RegExp(`^(?:${NAMES}):$`, "i");
+const TOKEN = new RegExp(`[(){}]|-\\s?|(?:${NAMES}):|"[^"]*"?|[^\\s(){}"]+`, "gi");
+/** What phones and word processors type instead of `"`. */
+const QUOTES = /["“”„«»「」]/g;
+
+/** `null` if the text has no term yet. */
+export function parseSearch(text: string): Expression | null {
+  const tokens: string[] = text.replace(QUOTES, '"').replace(/\s/g, " ").match(TOKEN) ?? [];
+  const take = (...wanted: string[]) => wanted.includes(tokens[0]) && tokens.shift();
+  const isAtEnd = () => [undefined, ")", "}"].includes(tokens[0]);
+
+  function all(name: string, operator: "AND" | "OR"): Expression | null {
+    const found = [];
+    while (!isAtEnd()) {
+      const any = [one(name)];
+      while (take("OR", "|")) any.push(one(name));
+      found.push(join("OR", any));
+    }
+    tokens.shift();
+    return join(operator, found);
+  }
+  function one(name: string): Expression | null {
+    // A dash between words, as in a pasted subject, does not negate.
+    if (isAtEnd() || (!name && take("OR")) || take("AND", "- ", "–")) return null;
+    if (take("(")) return all(name, "AND");
+    if (take("{")) return all(name, "OR");
+    if (take("-", "NOT")) {
+      const negated = one(name);
+      return negated && { operator: "NOT", conditions: [negated] };
+    }
+    const token = tokens.shift()!;
+    if (NAME.test(token)) return one(token.slice(0, -1).toLowerCase());
+    const value = token.replaceAll('"', "").trim();
+    return value ? { name, value, isQuoted: token.startsWith('"') } : null;
+  }
+
+  const found = [];
+  while (tokens.length > 0) found.push(all("", "AND"));
+  return join("AND", found);
+}
+
+function join(operator: "AND" | "OR", found: (Expression | null)[]): Expression | null {
+  const conditions = found.filter((each) => each !== null);
+  return conditions.length > 1 ? { operator, conditions } : (conditions[0] ?? null);
+}
+
+/** A name as the value of an operator. Quotes cannot be escaped, so names are compared without them. */
+export function quoted(name: string): string {
+  const value = name.replace(QUOTES, "");
+  return /[\s(){}:]|^(-|AND$|NOT$)/.test(value) ? `"${value}"` : value;
+}
+
+/** Whether `typed` names a folder or label. */
+export function isSameName(name: string, typed: string): boolean {
+  const plain = (text: string) => text.replace(QUOTES, "").normalize().toLowerCase();
+  return plain(name) === plain(typed);
+}

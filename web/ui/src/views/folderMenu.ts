@@ -1,0 +1,37 @@
+// The items of a folder's context menu.
+import FolderPlus from "@lucide/svelte/icons/folder-plus";
+import MailOpen from "@lucide/svelte/icons/mail-open";
+import Pencil from "@lucide/svelte/icons/pencil";
+import Trash from "@lucide/svelte/icons/trash-2";
+import type { Mailbox } from "../jmap/types";
+import { markFolderRead } from "../mail/folders";
+import { t } from "../text";
+import type { MenuItem } from "../ui/Menu.svelte";
+import { openDialog } from "./dialogs.svelte";
+
+export function folderMenu(mailbox: Mailbox): MenuItem[] {
+  const { id, role, myRights } = mailbox;
+  const items: (MenuItem | false)[] = [
+    { label: t("folder.markRead"), icon: MailOpen, run: () => markFolderRead(id) },
+    myRights.mayCreateChild && {
+      label: t("folder.createInside"),
+      icon: FolderPlus,
+      run: () => openDialog({ kind: "folder", mailbox: null, parentId: id }),
+    },
+    !role &&
+      myRights.mayRename && {
+        label: t("folder.edit"),
+        icon: Pencil,
+        run: () => openDialog({ kind: "folder", mailbox }),
+      },
+    !role &&
+      myRights.mayDelete && {
+        label: t("settings.delete"),
+        icon: Trash,
+        danger: true,
+        separated: true,
+        run: () => openDialog({ kind: "deleteFolder", mailbox }),
+      },
+  ];
+  return items.filter((item) => item !== false);
+}

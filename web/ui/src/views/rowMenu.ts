@@ -1,0 +1,81 @@
+// The items of a row's context menu. They act on the selection if the row is in it, else on the row alone.
+import Archive from "@lucide/svelte/icons/archive";
+import Clock from "@lucide/svelte/icons/clock";
+import Flag from "@lucide/svelte/icons/flag";
+import FolderInput from "@lucide/svelte/icons/folder-input";
+import Forward from "@lucide/svelte/icons/forward";
+import MailOpen from "@lucide/svelte/icons/mail-open";
+import Reply from "@lucide/svelte/icons/reply";
+import ReplyAll from "@lucide/svelte/icons/reply-all";
+import Search from "@lucide/svelte/icons/search";
+import ShieldAlert from "@lucide/svelte/icons/shield-alert";
+import Tag from "@lucide/svelte/icons/tag";
+import Trash from "@lucide/svelte/icons/trash-2";
+import type { EmailSummary, Id } from "../jmap/types";
+import { archive, markRead, reportJunk, reportNotJunk, toggleFlag } from "../mail/actions";
+import { authorOf } from "../mail/people";
+import { go } from "../mail/route.svelte";
+import { quoted } from "../mail/searchSyntax";
+import { view } from "../mail/view.svelte";
+import { t, type Key } from "../text";
+import type { MenuItem } from "../ui/Menu.svelte";
+import { deleteTargets } from "./deleting";
+import { openDialog } from "./dialogs.svelte";
+import { compose } from "./onDemand";
+
+type Entry = [label: Key, icon: MenuItem["icon"], run: () => unknown] | false;
+
+export function rowMenu(email: EmailSummary): MenuItem[] {
+  const rows = view.isSelected(email.id) ? undefined : [email.id];
+  const isOne = view.countOf(rows) === 1 && !email.keywords.$draft;
+  const groups = [isOne ? answers(email) : [], marks(rows), moves(rows), isOne ? forSender(email) : []];
+  return groups
+    .map((group) => group.filter((entry) => entry !== false))
+    .filter((group) => group.length > 0)
+    .flatMap((group, number) =>
+      group.map(([key, icon, run], index) => ({
+        label: t(key),
+        icon,
+        run,
+        separated: number > 0 && index === 0,
+      })),
+    );
+}
+
+function answers({ id: email }: EmailSummary): Entry[] {
+  return [
+    ["action.reply", Reply, () => compose({ kind: "reply", email })],
+    ["action.replyAll", ReplyAll, () => compose({ kind: "replyAll", email })],
+    ["action.forward", Forward, () => compose({ kind: "forward", email })],
+  ];
+}
+
+function marks(rows?: Id[]): Entry[] {
+  const members = (rows ?? view.targets()).flatMap((id) => view.emailsOf(id));
+  const isUnread = members.some(({ keywords }) => !keywords.$seen);
+  const isFlagged = members.some(({ keywords }) => keywords.$flagged);
+  return [
+    [isUnread ? "action.markRead" : "action.markUnread", MailOpen, () => markRead(isUnread, rows)],
+    [isFlagged ? "action.unflag" : "action.flag", Flag, () => toggleFlag(rows)],
+    ["label.all", Tag, () => openDialog({ kind: "labels", rows })],
+  ];
+}
+
+function moves(rows?: Id[]): Entry[] {
+  const role = view.mailbox?.role;
+  return [
+    role !== "archive" && ["action.archive", Archive, () => archive(rows)],
+    ["action.move", FolderInput, () => openDialog({ kind: "move", rows })],
+    ["action.snooze", Clock, () => openDialog({ kind: "snooze", rows })],
+    role === "junk"
+      ? ["action.notJunk", ShieldAlert, () => reportNotJunk(rows)]
+      : ["action.junk", ShieldAlert, () => reportJunk(rows)],
+    [role === "trash" ? "action.destroy" : "action.delete", Trash, () => deleteTargets(rows)],
+  ];
+}
+
+function forSender(email: EmailSummary): Entry[] {
+  const author = authorOf(email);
+  if (!author?.email) return [];
+  return [["menu.fromSender", Search, () => go({ kind: "search", text: `from:${quoted(author.email)}` })]];
+}
