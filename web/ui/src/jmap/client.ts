@@ -1,4 +1,4 @@
-// The JMAP client of the page: one account, authenticated by the session cookie.
+// The JMAP client of the page: it shows one account, and is authenticated by the session cookie.
 import { JmapError } from "./errors";
 import { followEvents, type StateChanges } from "./events";
 import { request } from "./transport";
@@ -8,9 +8,10 @@ import { upload } from "./upload";
 export { JmapError } from "./errors";
 export type * from "./types";
 
+const MAIL = "urn:ietf:params:jmap:mail";
 const USING = [
   "urn:ietf:params:jmap:core",
-  "urn:ietf:params:jmap:mail",
+  MAIL,
   "urn:ietf:params:jmap:submission",
   "urn:ietf:params:jmap:vacationresponse",
 ];
@@ -18,11 +19,16 @@ const USING = [
 /** RFC 9610. Nodes of earlier releases refuse requests that name it, so it is not in all of them. */
 export const CONTACTS = "urn:ietf:params:jmap:contacts";
 
+/** The shared account that the URL names. Another account is another page load, so no state mixes two of them. */
+export const requestedAccount = (): Id | null => new URLSearchParams(location.search).get("account");
+
 /** `reconnecting`: the last request or the event stream found no node. */
 export type Connection = "connected" | "reconnecting" | "signedOut";
 
 export interface CallOptions {
   using?: string[];
+  /** By default the shown account for mail, and the own one for everything else. */
+  account?: Id;
   /** The calls change something, but twice has the same effect as once (keywords, mailboxIds by their values). */
   repeatable?: boolean;
   signal?: AbortSignal;
@@ -37,21 +43,56 @@ export class JmapClient {
   #connectionListeners = new Set<(connection: Connection) => void>();
   #connection: Connection = "connected";
   #stop?: () => void;
+  /** The last `sessionState` for which the session was read again. */
+  #sessionState = "";
+
+  get ownAccount(): Id {
+    return this.session?.primaryAccounts[MAIL] ?? this.account;
+  }
+
+  /** Whether the shown account is another user's. */
+  get isShared(): boolean {
+    return this.account !== this.ownAccount;
+  }
+
+  /** For the user's own account, whichever is shown: drafts and sent mail are there. */
+  readonly own: Pick<JmapClient, "call" | "batch" | "blobUrl"> = {
+    call: (method, args, using, options) => this.call(method, args, using, { ...options, account: this.ownAccount }),
+    batch: (calls, options) => this.batch(calls, { ...options, account: this.ownAccount }),
+    blobUrl: (blobId, name, type, inline) => this.blobUrl(blobId, name, type, inline, this.ownAccount),
+  };
 
   /** Reads the session resource and follows its account. Throws `signedOut` without a login. */
   async connect(): Promise<void> {
-    const response = await request("/jmap/session", {}, this.#attempts(true));
-    if (!response.ok) throw new JmapError("unreachable", await response.text());
-    this.session = (await response.json()) as Session;
-    this.account = this.session.primaryAccounts["urn:ietf:params:jmap:mail"];
+    this.session = await this.#readSession();
+    const requested = requestedAccount();
+    this.account = requested && Object.hasOwn(this.session.accounts, requested) ? requested : this.ownAccount;
     this.#setConnection("connected");
     this.#stop?.();
     this.#stop = followEvents({
       account: this.account,
+      ownAccount: this.ownAccount,
       url: "/jmap/events?types=*&closeafter=no&ping=25",
       changed: (changes) => this.#listeners.forEach((listener) => listener(changes)),
       connected: (open) => (open ? this.#setConnection("connected") : this.#probe()),
     });
+  }
+
+  async #readSession(): Promise<Session> {
+    const response = await request("/jmap/session", {}, this.#attempts(true));
+    if (!response.ok) throw new JmapError("unreachable", await response.text());
+    return (await response.json()) as Session;
+  }
+
+  /** Reports the type `Session` as changed once it is read again, as after an account was shared or taken back. */
+  async #followSession(state: string | undefined): Promise<void> {
+    if (!state || state === this.session?.state || state === this.#sessionState) return;
+    this.#sessionState = state;
+    const session = await this.#readSession();
+    // Somebody else has logged in, in another tab: drafts of this one must not go to that account.
+    if (session.primaryAccounts[MAIL] !== this.ownAccount) return;
+    this.session = session;
+    this.#listeners.forEach((listener) => listener({ Session: state }));
   }
 
   disconnect(): void {
@@ -68,7 +109,8 @@ export class JmapClient {
 
   /** Several calls in one request, which may refer to each other; adds `accountId`. Errors of methods are in the result. */
   async batch(calls: Invocation<object>[], options: CallOptions = {}): Promise<Invocation[]> {
-    const methodCalls = calls.map(([name, args, id]) => [name, { accountId: this.account, ...args }, id]);
+    const accountFor = (name: string) => options.account ?? (isOfMail(name) ? this.account : this.ownAccount);
+    const methodCalls = calls.map(([name, args, id]) => [name, { accountId: accountFor(name), ...args }, id]);
     const using = [...new Set([...USING, ...(options.using ?? [])])];
     const init = {
       method: "POST",
@@ -81,17 +123,18 @@ export class JmapClient {
     );
     const body = await response.json().catch(() => ({}));
     if (!response.ok) throw new JmapError(shortType(body.type), body.detail ?? response.statusText);
+    this.#followSession(body.sessionState).catch(() => (this.#sessionState = ""));
     return body.methodResponses as Invocation[];
   }
 
-  /** Stores a blob; `progress` gets bytes sent and bytes in all. */
+  /** Stores a blob, which is valid in shared accounts too; `progress` gets bytes sent and bytes in all. */
   upload(file: Blob, progress: (sent: number, total: number) => void, signal?: AbortSignal) {
-    return upload(`/jmap/upload/${encodeURIComponent(this.account)}`, file, progress, signal);
+    return upload(`/jmap/upload/${encodeURIComponent(this.ownAccount)}`, file, progress, signal);
   }
 
   /** Where a blob can be downloaded. With `inline` the node lets the browser show types that are safe. */
-  blobUrl(blobId: Id, name: string, type: string, inline = false): string {
-    const path = [this.account, blobId, name || "file"].map(encodeURIComponent).join("/");
+  blobUrl(blobId: Id, name: string, type: string, inline = false, account = this.account): string {
+    const path = [account, blobId, name || "file"].map(encodeURIComponent).join("/");
     return `/jmap/download/${path}?accept=${encodeURIComponent(type)}${inline ? "&inline=1" : ""}`;
   }
 
@@ -134,6 +177,7 @@ export class JmapClient {
   }
 }
 
+const isOfMail = (method: string) => /^(Mailbox|Thread|Email|SearchSnippet|Blob)\//.test(method);
 const onlyReads = (method: string) => /\/(get|changes|query|queryChanges|parse|echo)$/.test(method);
 
 /** `urn:ietf:params:jmap:error:limit` → `limit`. */

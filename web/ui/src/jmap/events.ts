@@ -6,6 +6,7 @@ export type StateChanges = Record<string, string>;
 
 export interface EventsOptions {
   account: string;
+  ownAccount?: string;
   url: string;
   changed: (changes: StateChanges) => void;
   /** Whether the stream is open; reported in the tab that holds it. */
@@ -43,6 +44,13 @@ export function followEvents(options: EventsOptions): () => void {
   };
 }
 
+/** Mail is the shown account's, all else the user's own. Changed mail of other accounts is the type `Elsewhere`. */
+function concerning({ account, ownAccount }: EventsOptions, changed: Record<string, StateChanges>): StateChanges {
+  const own = Object.entries(changed[ownAccount ?? account] ?? {}).filter(([type]) => !(type in UNKNOWN));
+  const isElsewhere = Object.keys(changed).some((id) => id !== account);
+  return { ...Object.fromEntries(own), ...changed[account], ...(isElsewhere && { Elsewhere: "" }) };
+}
+
 function openStream(options: EventsOptions, tell: (changes: StateChanges) => void): () => void {
   let source: EventSource;
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -69,8 +77,7 @@ function openStream(options: EventsOptions, tell: (changes: StateChanges) => voi
     };
     source.addEventListener("state", (event) => {
       heard();
-      const changed = JSON.parse((event as MessageEvent<string>).data).changed?.[options.account];
-      if (changed) tell(changed);
+      tell(concerning(options, JSON.parse((event as MessageEvent<string>).data).changed ?? {}));
     });
     source.onerror = () => {
       options.connected(false);
