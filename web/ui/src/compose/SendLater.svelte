@@ -12,7 +12,7 @@
   let { close, choose }: Props = $props();
   const MINUTE_MS = 60_000;
   const now = new Date();
-  const capabilities = jmap.session.accounts[jmap.account]?.accountCapabilities;
+  const capabilities = jmap.session.accounts[jmap.ownAccount]?.accountCapabilities;
   const submission = capabilities?.["urn:ietf:params:jmap:submission"] as
     { maxDelayedSend?: number } | undefined;
   const last = new Date(now.getTime() + (submission?.maxDelayedSend ?? 0) * 1000 - MINUTE_MS);

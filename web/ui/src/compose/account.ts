@@ -1,6 +1,7 @@
 // What composing needs of the account: identities, and where drafts and sent mail are.
 import { jmap, JmapError, type Id, type SetResponse } from "../jmap/client";
 import { mailboxes } from "../mail/mailboxes.svelte";
+import { ownFolders } from "../sharing/copying";
 import type { Identity } from "./types";
 
 export interface Account {
@@ -45,10 +46,11 @@ export async function account(): Promise<Account> {
 
 /** The folder with a role; if its owner has deleted it, one by its usual name. */
 export async function folder(role: string, name: string): Promise<Id> {
-  const named = mailboxes.all.find((each) => each.parentId === null && each.name === name);
-  const found = mailboxes.byRole(role) ?? named;
+  const all = jmap.isShared ? await ownFolders() : mailboxes.all;
+  const named = all.find((each) => each.parentId === null && each.name === name);
+  const found = all.find((each) => each.role === role) ?? named;
   if (found) return found.id;
-  const set = await jmap.call<SetResponse>("Mailbox/set", { create: { folder: { name } } });
+  const set = await jmap.own.call<SetResponse>("Mailbox/set", { create: { folder: { name } } });
   if (!set.created?.folder) throw new JmapError(set.notCreated?.folder.type ?? "serverFail");
   await mailboxes.refresh();
   return set.created.folder.id;

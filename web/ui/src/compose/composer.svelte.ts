@@ -138,7 +138,7 @@ export class Composer {
     if (this.#isClosed || (!this.isTouched && !this.sending)) return;
     const { typed, versions, sending } = this;
     const isSaved = this.#savedRevision === this.#revision && this.uploads.length === 0;
-    writeCopy(jmap.account, this.key, { content: this.snapshot(), typed, versions, isSaved, sending });
+    writeCopy(jmap.ownAccount, this.key, { content: this.snapshot(), typed, versions, isSaved, sending });
   }
 
   /** Saves on the server what it does not have yet. Throws a JmapError when that fails. */
@@ -199,7 +199,7 @@ export class Composer {
     const content = this.snapshot();
     return {
       content,
-      saved: await saveDraft(jmap, content, identity, this.versions, drafts, this.sending?.sendAt),
+      saved: await saveDraft(jmap.own, content, identity, this.versions, drafts, this.sending?.sendAt),
     };
   }
 
@@ -277,7 +277,9 @@ export class Composer {
   imageUrl(cid: string): string | undefined {
     const attachment = this.content.attachments.find((each) => each.cid === cid);
     const loaded = this.images.get(cid);
-    return loaded ?? (attachment && jmap.blobUrl(attachment.blobId, attachment.name, attachment.type, true));
+    return (
+      loaded ?? (attachment && jmap.own.blobUrl(attachment.blobId, attachment.name, attachment.type, true))
+    );
   }
 
   async changeIdentity(id: string): Promise<void> {
@@ -314,7 +316,7 @@ export class Composer {
     this.#isClosed = true;
     clearTimeout(this.#copyTimer);
     clearTimeout(this.#saveTimer);
-    if (!keepsCopy) removeCopy(jmap.account, this.key);
+    if (!keepsCopy) removeCopy(jmap.ownAccount, this.key);
     this.uploads.forEach(({ stop }) => stop.abort());
     this.images.forEach((url) => URL.revokeObjectURL(url));
     this.release();
@@ -323,7 +325,7 @@ export class Composer {
   /** Sees to it that the draft, or the message that it became, is there once. */
   async removeCopies(): Promise<void> {
     const { drafts } = await account();
-    await removeCopies(jmap, this.versions, drafts).catch(() => undefined);
+    await removeCopies(jmap.own, this.versions, drafts).catch(() => undefined);
   }
 
   /** Deletes the draft on the server. */
@@ -332,6 +334,6 @@ export class Composer {
     // "Undo" needs the attachments.
     await this.spares.fetched();
     const { drafts } = await account();
-    await discardDraft(jmap, this.versions, drafts);
+    await discardDraft(jmap.own, this.versions, drafts);
   }
 }

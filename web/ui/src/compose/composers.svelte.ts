@@ -1,12 +1,13 @@
 // The open composers of this tab: opening, closing, discarding.
 import { tick } from "svelte";
+import { startInAccount } from "../sharing/composing";
 import { t } from "../text";
 import { preferences } from "../ui/preferences.svelte";
 import { showToast } from "../ui/toasts.svelte";
 import { account } from "./account";
 import { Composer } from "./composer.svelte";
 import { claim } from "./local";
-import { FILES_MAX, start, type Intent, type Start } from "./start";
+import { FILES_MAX, type Intent, type Start } from "./start";
 
 export const composers: Composer[] = $state([]);
 
@@ -49,7 +50,7 @@ export async function open(intent: Intent): Promise<void> {
   if (intent.emails && intent.emails.length > FILES_MAX)
     return void showToast(t("compose.tooManyMessages", { max: FILES_MAX }), { kind: "error" });
   try {
-    const from = await start(intent, await account(), !preferences.plainText);
+    const from = await startInAccount(intent, await account(), !preferences.plainText);
     // A double click asks twice.
     if (resume(intent)) return;
     // "Reply all" replaces a "Reply" in which nothing was written.

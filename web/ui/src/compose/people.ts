@@ -103,7 +103,7 @@ async function load(sent: Id): Promise<People> {
     ({ list }) => fromCards(list),
     () => [],
   );
-  const responses = await jmap.batch(calls);
+  const responses = await jmap.own.batch(calls);
   const list = (id: string) => responses.find(([, , call]) => call === id)?.[1].list ?? [];
   return count(list("to"), list("from"), (await contacts) ?? []);
 }
@@ -127,7 +127,7 @@ function isFirstTime(email: string, sent: Id): Promise<boolean> {
   if (known) return known;
   const recipient = { operator: "OR", conditions: [{ to: email }, { cc: email }, { bcc: email }] };
   const filter = { operator: "AND", conditions: [{ inMailbox: sent }, recipient] };
-  const answer = jmap.call<{ ids: Id[] }>("Email/query", { filter, limit: 1 }).then(
+  const answer = jmap.own.call<{ ids: Id[] }>("Email/query", { filter, limit: 1 }).then(
     ({ ids }) => ids.length === 0,
     () => false,
   );

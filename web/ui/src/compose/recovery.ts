@@ -8,7 +8,7 @@ import { send } from "./sending";
 
 async function isDraft(id: Id | null): Promise<boolean> {
   const { drafts } = await account();
-  const { list } = await jmap.call<{ list: { mailboxIds: Record<Id, boolean> }[] }>("Email/get", {
+  const { list } = await jmap.own.call<{ list: { mailboxIds: Record<Id, boolean> }[] }>("Email/get", {
     ids: id === null ? [] : [id],
     properties: ["mailboxIds"],
   });
@@ -23,10 +23,10 @@ async function isOpen({ versions, isSaved, sending }: Copy): Promise<boolean> {
 async function recoverOne(key: string): Promise<void> {
   const release = await claim(key);
   if (!release) return;
-  const copy = readCopy(jmap.account, key);
+  const copy = readCopy(jmap.ownAccount, key);
   // Without an answer the copy is opened: a message twice is better than none.
   if (!copy || !(await isOpen(copy).catch(() => true))) {
-    removeCopy(jmap.account, key);
+    removeCopy(jmap.ownAccount, key);
     return release();
   }
   const files = await keptFiles(key);
@@ -42,6 +42,6 @@ async function recoverOne(key: string): Promise<void> {
 }
 
 export async function recover(): Promise<void> {
-  const keys = copies(jmap.account).filter((key) => !composers.some((composer) => composer.key === key));
+  const keys = copies(jmap.ownAccount).filter((key) => !composers.some((composer) => composer.key === key));
   await Promise.all(keys.map(recoverOne));
 }

@@ -10,7 +10,7 @@ import { cancel, type Submission } from "./submission";
 export async function takeBack({ id, emailId }: Scheduled): Promise<boolean> {
   try {
     const { drafts, sent } = await account();
-    if (await cancel(jmap, id, { emailId, drafts, sent } as Submission)) return true;
+    if (await cancel(jmap.own, id, { emailId, drafts, sent } as Submission)) return true;
     showToast(t("compose.alreadySent"), { kind: "error" });
   } catch {
     showToast(t("scheduled.notCancelled"), { kind: "error" });

@@ -55,7 +55,7 @@ async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<v
     composer.keepHere();
     const content = composer.snapshot();
     const sent = await submission(composer, content, sendAt);
-    const id = await submit(jmap, sent);
+    const id = await submit(jmap.own, sent);
     markOriginal(content);
     forgetPeople();
     // Before "Undo" brings it back to the drafts.
@@ -80,7 +80,7 @@ function markOriginal({ original }: Content): void {
 
 function offerUndo(id: Id, sent: Submission, reopenIt: () => Promise<unknown>): void {
   const undo = async () => {
-    const isBack = await cancel(jmap, id, sent).catch(() => false);
+    const isBack = await cancel(jmap.own, id, sent).catch(() => false);
     if (isBack) await reopenIt();
     else showToast(t("compose.alreadySent"), { kind: "error" });
   };

@@ -5,7 +5,7 @@ import { request } from "../jmap/transport";
 import type { Attachment } from "./types";
 
 async function download({ blobId }: Attachment): Promise<Blob | null> {
-  const url = jmap.blobUrl(blobId, "", "application/octet-stream");
+  const url = jmap.own.blobUrl(blobId, "", "application/octet-stream");
   const response = await request(url, {}, { repeatable: true });
   return response.ok ? response.blob() : null;
 }

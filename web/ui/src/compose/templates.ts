@@ -1,6 +1,7 @@
 // Lists, saves and inserts templates.
 import { jmap, JmapError, type EmailSummary, type Id } from "../jmap/client";
 import { TEMPLATES, templatesFolder } from "../mail/templates";
+import { startInAccount } from "../sharing/composing";
 import { t } from "../text";
 import { showToast } from "../ui/toasts.svelte";
 import { account, folder } from "./account";
@@ -9,7 +10,6 @@ import { finish, show } from "./composers.svelte";
 import { removeCopies, saveDraft } from "./drafts";
 import { toPlain, toRich } from "./message";
 import { withoutSignature } from "./signature";
-import { start } from "./start";
 import type { Content } from "./types";
 
 /** More do not fit a dialog; their folder lists all. */
@@ -46,8 +46,8 @@ async function store(composer: Composer): Promise<void> {
   await composer.save();
   const content = asTemplate(composer.snapshot());
   const replaced = { emailId: content.template ?? null, messageIds: [] };
-  const { versions } = await saveDraft(jmap, content, identity, replaced, mailbox);
-  await removeCopies(jmap, versions, mailbox).catch(() => undefined);
+  const { versions } = await saveDraft(jmap.own, content, identity, replaced, mailbox);
+  await removeCopies(jmap.own, versions, mailbox).catch(() => undefined);
 }
 
 /** Stores a copy of the message. A composer that edits a template replaces it, and closes. */
@@ -70,7 +70,7 @@ export async function saveTemplate(composer: Composer): Promise<void> {
 
 /** Inserts the text at the cursor and adds the files. Subject and recipients are taken only if there are none. */
 export async function insertTemplate(composer: Composer, email: Id): Promise<void> {
-  let { content: template } = await start({ kind: "template", email }, await account(), true);
+  let { content: template } = await startInAccount({ kind: "template", email }, await account(), true);
   const { content } = composer;
   template.body = withoutSignature(template.body, template.isRich);
   if (template.isRich !== content.isRich) template = content.isRich ? toRich(template) : toPlain(template);

@@ -57,7 +57,8 @@ export class JmapClient {
 
   /** For the user's own account, whichever is shown: drafts and sent mail are there. */
   readonly own: Pick<JmapClient, "call" | "batch" | "blobUrl"> = {
-    call: (method, args, using, options) => this.call(method, args, using, { ...options, account: this.ownAccount }),
+    call: (method, args, using, options) =>
+      this.call(method, args, using, { ...options, account: this.ownAccount }),
     batch: (calls, options) => this.batch(calls, { ...options, account: this.ownAccount }),
     blobUrl: (blobId, name, type, inline) => this.blobUrl(blobId, name, type, inline, this.ownAccount),
   };

@@ -45,7 +45,10 @@ export function followEvents(options: EventsOptions): () => void {
 }
 
 /** Mail is the shown account's, all else the user's own. Changed mail of other accounts is the type `Elsewhere`. */
-function concerning({ account, ownAccount }: EventsOptions, changed: Record<string, StateChanges>): StateChanges {
+function concerning(
+  { account, ownAccount }: EventsOptions,
+  changed: Record<string, StateChanges>,
+): StateChanges {
   const own = Object.entries(changed[ownAccount ?? account] ?? {}).filter(([type]) => !(type in UNKNOWN));
   const isElsewhere = Object.keys(changed).some((id) => id !== account);
   return { ...Object.fromEntries(own), ...changed[account], ...(isElsewhere && { Elsewhere: "" }) };

@@ -13,6 +13,18 @@ export interface Session {
 /** A method call or its response: name, arguments, call id. */
 export type Invocation<T = any> = [string, T, string];
 
+export interface MailboxRights {
+  mayReadItems: boolean;
+  mayAddItems: boolean;
+  mayRemoveItems: boolean;
+  maySetSeen: boolean;
+  maySetKeywords: boolean;
+  mayCreateChild: boolean;
+  mayRename: boolean;
+  mayDelete: boolean;
+  mayShare: boolean;
+}
+
 export interface Mailbox {
   id: Id;
   name: string;
@@ -23,7 +35,7 @@ export interface Mailbox {
   unreadEmails: number;
   totalThreads: number;
   unreadThreads: number;
-  myRights: { mayRename: boolean; mayDelete: boolean; mayAddItems: boolean; mayCreateChild: boolean };
+  myRights: MailboxRights;
   isSubscribed: boolean;
 }
 

@@ -1,5 +1,5 @@
 // What people do with mail: each action is shown at once and can be undone from its notice.
-import { JmapError, type Id } from "../jmap/client";
+import { jmap, JmapError, type Id } from "../jmap/client";
 import { t, type Key } from "../text";
 import { showToast } from "../ui/toasts.svelte";
 import { applyEdit, destroyEmails, findAll, restOfThreads, type Progress, type Undo } from "./apply";
@@ -86,13 +86,17 @@ export function toggleFlag(rows?: Id[]): Promise<void> {
 export function destroySelected(rows?: Id[]): Promise<void> {
   const shown = new Set(rows ?? view.targets());
   return attempt(async () => {
-    const found = !rows && view.isAllSelected ? await findSelected() : everyTarget(rows);
+    const found = await selectedEmails(rows);
     const ids = found.map((email) => email.id);
     view.removeRows(shown, hasRoomForBoth());
     if (!rows) view.clearSelection();
     await destroyEmails(ids, progress(ids.length));
     showToast(t("done.destroyed", { count: ids.length }), { key: "action" });
   });
+}
+
+export async function selectedEmails(rows?: Id[]): Promise<Member[]> {
+  return !rows && view.isAllSelected ? await findSelected() : everyTarget(rows);
 }
 
 function everyTarget(rows = view.targets()): Member[] {
@@ -173,7 +177,8 @@ export async function attempt(run: () => Promise<void>): Promise<void> {
     await run();
   } catch (error) {
     if (!(error instanceof JmapError)) throw error;
-    const key = error.type === "unreachable" ? "error.unreachable" : "error.refused";
+    const refused = jmap.isShared && error.type === "forbidden" ? "sharing.forbidden" : "error.refused";
+    const key = error.type === "unreachable" ? "error.unreachable" : refused;
     showToast(t(key, { reason: error.description || error.type }), { kind: "error", key: "action" });
     emails.state && (await view.list.refresh());
   }

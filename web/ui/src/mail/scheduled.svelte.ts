@@ -56,6 +56,7 @@ async function readScheduled(): Promise<Waiting[]> {
 
 /** Keeps `scheduledOf` up to date until the returned function is called. */
 export function followScheduled(): () => void {
+  if (jmap.isShared) return () => undefined;
   let latest = 0;
   const refresh = async () => {
     const request = (latest += 1);

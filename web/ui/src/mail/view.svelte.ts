@@ -185,7 +185,9 @@ function search(text: string): Search {
   });
 }
 
-export const findMailbox = (slug: string): Mailbox | undefined => mailboxes.get(slug) ?? findByName(slug);
+/** A shared account may have no inbox; it then opens with its first folder. */
+export const findMailbox = (slug: string): Mailbox | undefined =>
+  mailboxes.get(slug) ?? findByName(slug) ?? (slug === "inbox" ? mailboxes.rows[0]?.mailbox : undefined);
 
 /** By role, path or name, as stored or in the present language. */
 function findByName(name: string): Mailbox | undefined {

@@ -1,6 +1,13 @@
 // What was on screen last: folders and the first rows of the list. The page begins with it until a node answers, and keeps it while
 // none can be reached. It is forgotten with the login.
-import { jmap, type EmailSummary, type Id, type Mailbox, type Session } from "../jmap/client";
+import {
+  jmap,
+  requestedAccount,
+  type EmailSummary,
+  type Id,
+  type Mailbox,
+  type Session,
+} from "../jmap/client";
 import { emails } from "../mail/emails.svelte";
 import { mailboxes } from "../mail/mailboxes.svelte";
 import { route } from "../mail/route.svelte";
@@ -19,7 +26,8 @@ const KEY = "last-seen";
 const ROWS_MAX = 60;
 
 export function keepLastSeen(): void {
-  if (view.list.phase !== "ready") return;
+  // A copy of shared mail would outlive the right to read it.
+  if (view.list.phase !== "ready" || jmap.isShared) return;
   const ids = view.list.ids.slice(0, ROWS_MAX).filter((id) => id !== undefined);
   const kept: LastSeen = {
     session: jmap.session,
@@ -41,7 +49,7 @@ export const forgetLastSeen = () => localStorage.removeItem(KEY);
 /** Shows it; false when there is nothing. */
 export function showLastSeen(): boolean {
   const kept = read();
-  if (!kept) return false;
+  if (!kept || requestedAccount()) return false;
   Object.assign(jmap, { session: kept.session, account: kept.account });
   mailboxes.all = kept.mailboxes;
   for (const { members } of kept.rows) {

@@ -26,6 +26,8 @@
   interface Props {
     label: string;
     items: MenuItem[];
+    /** A line of text above the items. */
+    heading?: string;
     /** What the button shows. */
     children?: Snippet;
     /** Makes it a context menu, which has no button and opens here at once. */
@@ -33,7 +35,7 @@
     onclose?: () => void;
     disabled?: boolean;
   }
-  let { label, items, children, at, onclose, disabled = false }: Props = $props();
+  let { label, items, heading, children, at, onclose, disabled = false }: Props = $props();
   const id = $props.id();
   let menu: HTMLElement;
   let opener: HTMLElement | undefined;
@@ -107,9 +109,11 @@
   role="menu"
   tabindex="-1"
   aria-label={label}
+  aria-describedby={heading && `${id}-heading`}
   onkeydown={move}
   ontoggle={(event) => (open = event.newState === "open")}
 >
+  {#if heading && open}<p id="{id}-heading" aria-hidden="true">{heading}</p>{/if}
   {#each open || at ? items : [] as item (item.label)}
     <button
       role={item.checked === undefined ? "menuitem" : "menuitemradio"}
@@ -141,6 +145,15 @@
     background: var(--raised);
     color: var(--ink);
     box-shadow: var(--shadow);
+  }
+  p {
+    max-width: 300px;
+    margin-block-end: var(--space-1);
+    padding: var(--space-2) var(--space-3);
+    border-block-end: 1px solid var(--line);
+    color: var(--ink-2);
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
   }
   button {
     display: flex;

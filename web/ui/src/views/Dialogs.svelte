@@ -6,6 +6,8 @@
   import { destroySelected } from "../mail/actions";
   import DeleteFolder from "../settings/DeleteFolder.svelte";
   import FolderDialog from "../settings/FolderDialog.svelte";
+  import CopyDialog from "../sharing/CopyDialog.svelte";
+  import ShareDialog from "../sharing/ShareDialog.svelte";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import Dialog from "../ui/Dialog.svelte";
@@ -36,6 +38,10 @@
   <FolderDialog mailbox={open.mailbox} parentId={open.parentId} close={closeDialog} />
 {:else if open?.kind === "deleteFolder"}
   <DeleteFolder mailbox={open.mailbox} close={closeDialog} />
+{:else if open?.kind === "share"}
+  <ShareDialog mailbox={open.mailbox} close={closeDialog} />
+{:else if open?.kind === "copyHome"}
+  <CopyDialog rows={open.rows} close={closeDialog} />
 {:else if open?.kind === "search"}
   <SearchDialog search={open.search} close={closeDialog} />
 {:else if open?.kind === "snooze"}

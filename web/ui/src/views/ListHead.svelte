@@ -3,11 +3,14 @@
   import ArrowDownWideNarrow from "@lucide/svelte/icons/arrow-down-wide-narrow";
   import Bookmark from "@lucide/svelte/icons/bookmark";
   import ListChecks from "@lucide/svelte/icons/list-checks";
+  import { jmap } from "../jmap/client";
   import { labels } from "../labels/labels.svelte";
   import { isShown, searchFor } from "../labels/links";
   import type { SortKey } from "../mail/list.svelte";
   import { route } from "../mail/route.svelte";
   import { view } from "../mail/view.svelte";
+  import { may } from "../sharing/rights";
+  import SharedAddress from "../sharing/SharedAddress.svelte";
   import { t, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
@@ -60,9 +63,10 @@
 <header>
   <div>
     <h2><bdi>{here.kind === "search" ? (name ?? t("search.results", { text: here.text })) : title}</bdi></h2>
+    <SharedAddress />
     <p role="status">{view.list.phase === "ready" ? total : ""}</p>
   </div>
-  {#if view.list.total > 0 && isBin}
+  {#if view.list.total > 0 && isBin && may("mayRemoveItems")}
     <Button onclick={emptyFolder}>{t("list.emptyFolder")}</Button>
   {/if}
   {#if here.kind === "search"}
@@ -80,7 +84,8 @@
   {/if}
   <Menu label={t("list.sort")} {items}><ArrowDownWideNarrow size={19} /></Menu>
 </header>
-{#if view.mailbox?.role === "trash"}<a href="#/settings/deleted">{t("deleted.title")}</a>{/if}
+{#if view.mailbox?.role === "trash" && !jmap.isShared}<a href="#/settings/deleted">{t("deleted.title")}</a
+  >{/if}
 {#if here.kind === "search"}<SearchChips text={here.text} />{/if}
 
 <style>

@@ -15,6 +15,7 @@
     mailboxes.rows.filter(
       ({ mailbox }) =>
         mailbox.id !== view.mailboxId &&
+        mailbox.myRights.mayAddItems &&
         !["drafts", "snoozed"].includes(mailbox.role ?? "") &&
         mailboxName(mailbox).toLocaleLowerCase().includes(filter.trim().toLocaleLowerCase()),
     ),

@@ -8,6 +8,7 @@
   import { mark } from "../mail/edits";
   import { mailboxes } from "../mail/mailboxes.svelte";
   import { onEmailChanges } from "../mail/sync.svelte";
+  import { may } from "../sharing/rights";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import { preferences } from "../ui/preferences.svelte";
@@ -35,7 +36,7 @@
     await next.load();
     if (id !== emailId) return;
     conversation = next;
-    await applyEdit(next.messages, mark({ $seen: true })).catch(() => undefined);
+    if (may("maySetSeen")) await applyEdit(next.messages, mark({ $seen: true })).catch(() => undefined);
   }
 </script>
 

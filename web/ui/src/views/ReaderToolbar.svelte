@@ -10,10 +10,13 @@
   import ShieldAlert from "@lucide/svelte/icons/shield-alert";
   import Tag from "@lucide/svelte/icons/tag";
   import Trash from "@lucide/svelte/icons/trash-2";
+  import { jmap } from "../jmap/client";
   import { archive, markRead, reportJunk, reportNotJunk } from "../mail/actions";
   import type { Conversation } from "../mail/conversation.svelte";
   import { openEmail } from "../mail/route.svelte";
   import { view } from "../mail/view.svelte";
+  import CopyButton from "../sharing/CopyButton.svelte";
+  import { may, mayMoveTo } from "../sharing/rights";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import { deleteTargets } from "./deleting";
@@ -36,34 +39,43 @@
       <ArrowLeft size={20} class="flips" />
     </IconButton>
   </span>
-  {#if role !== "archive"}
+  {#if role !== "archive" && mayMoveTo("archive")}
     <IconButton label={t("action.archive")} shortcut="y" onclick={() => archive()}
       ><Archive size={18} /></IconButton
     >
   {/if}
-  <IconButton
-    label={t(role === "trash" ? "action.destroy" : "action.delete")}
-    shortcut="d"
-    onclick={() => deleteTargets()}
-  >
-    <Trash size={18} />
-  </IconButton>
-  {#if role === "junk"}
+  {#if may("mayRemoveItems")}
+    <IconButton
+      label={t(role === "trash" ? "action.destroy" : "action.delete")}
+      shortcut="d"
+      onclick={() => deleteTargets()}
+    >
+      <Trash size={18} />
+    </IconButton>
+  {/if}
+  {#if role === "junk" && mayMoveTo("inbox")}
     <IconButton label={t("action.notJunk")} onclick={() => reportNotJunk()}><Inbox size={18} /></IconButton>
-  {:else}
+  {:else if role !== "junk" && mayMoveTo("junk")}
     <IconButton label={t("action.junk")} shortcut="!" onclick={() => reportJunk()}
       ><ShieldAlert size={18} /></IconButton
     >
   {/if}
-  <IconButton label={t("action.move")} shortcut="m" onclick={() => openDialog({ kind: "move" })}>
-    <FolderInput size={18} />
-  </IconButton>
-  <IconButton label={t("label.all")} shortcut="l" onclick={() => openDialog({ kind: "labels" })}>
-    <Tag size={18} />
-  </IconButton>
-  <SnoozeButtons />
-  <IconButton label={t("action.markUnread")} shortcut="U" onclick={leaveUnread}><Mail size={18} /></IconButton
-  >
+  {#if may("mayRemoveItems")}
+    <IconButton label={t("action.move")} shortcut="m" onclick={() => openDialog({ kind: "move" })}>
+      <FolderInput size={18} />
+    </IconButton>
+  {/if}
+  {#if may("maySetKeywords")}
+    <IconButton label={t("label.all")} shortcut="l" onclick={() => openDialog({ kind: "labels" })}>
+      <Tag size={18} />
+    </IconButton>
+  {/if}
+  {#if jmap.isShared}<CopyButton />{:else}<SnoozeButtons />{/if}
+  {#if may("maySetSeen")}
+    <IconButton label={t("action.markUnread")} shortcut="U" onclick={leaveUnread}
+      ><Mail size={18} /></IconButton
+    >
+  {/if}
   <Unsubscribe {conversation} />
   <span class="gap"></span>
   <span class="previous">

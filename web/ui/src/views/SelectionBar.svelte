@@ -8,8 +8,11 @@
   import Tag from "@lucide/svelte/icons/tag";
   import Trash from "@lucide/svelte/icons/trash-2";
   import X from "@lucide/svelte/icons/x";
+  import { jmap } from "../jmap/client";
   import { archive, reportJunk, reportNotJunk, toggleFlag, toggleRead } from "../mail/actions";
   import { view } from "../mail/view.svelte";
+  import CopyButton from "../sharing/CopyButton.svelte";
+  import { may, mayMoveTo } from "../sharing/rights";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import { deleteTargets } from "./deleting";
@@ -33,40 +36,50 @@
     {/if}
   </div>
   <div class="row">
-    {#if role !== "archive"}
+    {#if role !== "archive" && mayMoveTo("archive")}
       <IconButton label={t("action.archive")} shortcut="y" onclick={() => archive()}
         ><Archive size={18} /></IconButton
       >
     {/if}
-    <IconButton
-      label={t(role === "trash" ? "action.destroy" : "action.delete")}
-      shortcut="d"
-      onclick={() => deleteTargets()}
-    >
-      <Trash size={18} />
-    </IconButton>
-    {#if role === "junk"}
+    {#if may("mayRemoveItems")}
+      <IconButton
+        label={t(role === "trash" ? "action.destroy" : "action.delete")}
+        shortcut="d"
+        onclick={() => deleteTargets()}
+      >
+        <Trash size={18} />
+      </IconButton>
+    {/if}
+    {#if role === "junk" && mayMoveTo("inbox")}
       <IconButton label={t("action.notJunk")} onclick={() => reportNotJunk()}
         ><ShieldAlert size={18} /></IconButton
       >
-    {:else}
+    {:else if role !== "junk" && mayMoveTo("junk")}
       <IconButton label={t("action.junk")} shortcut="!" onclick={() => reportJunk()}
         ><ShieldAlert size={18} /></IconButton
       >
     {/if}
-    <IconButton label={t("action.move")} shortcut="m" onclick={() => openDialog({ kind: "move" })}>
-      <FolderInput size={18} />
-    </IconButton>
-    <IconButton label={t("label.all")} shortcut="l" onclick={() => openDialog({ kind: "labels" })}>
-      <Tag size={18} />
-    </IconButton>
-    <SnoozeButtons />
-    <IconButton label={t("action.markRead")} shortcut="U" onclick={toggleRead}
-      ><MailOpen size={18} /></IconButton
-    >
-    <IconButton label={t("action.flag")} shortcut="s" onclick={() => toggleFlag()}
-      ><Flag size={18} /></IconButton
-    >
+    {#if may("mayRemoveItems")}
+      <IconButton label={t("action.move")} shortcut="m" onclick={() => openDialog({ kind: "move" })}>
+        <FolderInput size={18} />
+      </IconButton>
+    {/if}
+    {#if may("maySetKeywords")}
+      <IconButton label={t("label.all")} shortcut="l" onclick={() => openDialog({ kind: "labels" })}>
+        <Tag size={18} />
+      </IconButton>
+    {/if}
+    {#if jmap.isShared}<CopyButton />{:else}<SnoozeButtons />{/if}
+    {#if may("maySetSeen")}
+      <IconButton label={t("action.markRead")} shortcut="U" onclick={toggleRead}
+        ><MailOpen size={18} /></IconButton
+      >
+    {/if}
+    {#if may("maySetKeywords")}
+      <IconButton label={t("action.flag")} shortcut="s" onclick={() => toggleFlag()}
+        ><Flag size={18} /></IconButton
+      >
+    {/if}
   </div>
 </div>
 

@@ -1,6 +1,7 @@
 <!-- The page of a logged-in user: folders, list and reader; one at a time on a phone. -->
 <script lang="ts">
   import { onMount } from "svelte";
+  import { jmap } from "../jmap/client";
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { notifyOfNewMail } from "../mail/notify";
   import { noticeOpening } from "../mail/openings";
@@ -33,6 +34,11 @@
   });
   const unread = $derived(mailboxes.byRole("inbox")?.unreadEmails ?? 0);
 
+  const needsOwnAccount = $derived(jmap.isShared && ["settings", "scheduled"].includes(here.kind));
+
+  $effect(() => {
+    if (needsOwnAccount) location.replace(`/${location.hash}`);
+  });
   onMount(() => {
     void recoverMessages();
     void noticeOpening();
@@ -60,7 +66,9 @@
 <div class="shell" class:reading={isReading}>
   <TopBar openDrawer={() => (isDrawerOpen = true)} />
   <Sidebar isOpen={isDrawerOpen} close={() => (isDrawerOpen = false)} />
-  {#if here.kind === "settings"}
+  {#if needsOwnAccount}
+    <main></main>
+  {:else if here.kind === "settings"}
     <main class="settings">
       {#await loadSettings() then Settings}
         <Settings section={here.section} close={() => history.back()} />

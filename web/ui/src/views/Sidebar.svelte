@@ -2,10 +2,13 @@
 <script lang="ts">
   import BookUser from "@lucide/svelte/icons/book-user";
   import PenLine from "@lucide/svelte/icons/pen-line";
+  import { jmap } from "../jmap/client";
   import { labelsInUse } from "../labels/labels.svelte";
   import { isFolded } from "../mail/folding";
   import { mailboxes } from "../mail/mailboxes.svelte";
   import { route } from "../mail/route.svelte";
+  import { sharedAccounts } from "../sharing/accounts.svelte";
+  import SharedAddress from "../sharing/SharedAddress.svelte";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import { preferences } from "../ui/preferences.svelte";
@@ -35,21 +38,27 @@
       ><PenLine size={17} />{t("nav.compose")}</Button
     >
   </div>
+  <div class="address"><SharedAddress /></div>
   <ul>
     {#each special as row (row.mailbox.id)}<FolderLink {...row} />{/each}
     <ScheduledLink />
   </ul>
-  <NavHeading
-    title={t("folder.all")}
-    label={t("folder.create")}
-    add={() => openDialog({ kind: "folder", mailbox: null })}
-    {...dropTarget(takesFolder, () => dropFolder(null))}
-  />
+  {#if !jmap.isShared}
+    <NavHeading
+      title={t("folder.all")}
+      label={t("folder.create")}
+      add={() => openDialog({ kind: "folder", mailbox: null })}
+      {...dropTarget(takesFolder, () => dropFolder(null))}
+    />
+  {/if}
   <ul>
     {#each own as row (row.mailbox.id)}<FolderLink {...row} />{/each}
   </ul>
   {#if labelsInUse().length > 0 || preferences.searches.length > 0}
     {#await import("./SearchLinks.svelte") then { default: SearchLinks }}<SearchLinks />{/await}
+  {/if}
+  {#if sharedAccounts().length > 0}
+    {#await import("../sharing/AccountLinks.svelte") then { default: AccountLinks }}<AccountLinks />{/await}
   {/if}
   {#if hasContacts()}
     <div class="contacts">
@@ -76,6 +85,9 @@
     min-height: 42px;
     border-radius: var(--radius-round);
     font-weight: 600;
+  }
+  .address {
+    padding-inline: var(--space-3);
   }
   .contacts {
     margin-block-start: var(--space-4);

@@ -5,6 +5,7 @@
   import LogOut from "@lucide/svelte/icons/log-out";
   import MenuIcon from "@lucide/svelte/icons/menu";
   import Settings from "@lucide/svelte/icons/settings";
+  import { jmap } from "../jmap/client";
   import { go } from "../mail/route.svelte";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
@@ -34,7 +35,9 @@
   <SearchField />
   <div class="end">
     <ConnectionNotice />
-    <Menu label={t("nav.account")} {items}><CircleUser size={22} /></Menu>
+    <Menu label={t("nav.account")} heading={t("sharing.loggedIn", { address: jmap.session.username })} {items}
+      ><CircleUser size={22} /></Menu
+    >
   </div>
 </header>
 

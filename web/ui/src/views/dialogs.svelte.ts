@@ -7,10 +7,10 @@ import { view } from "../mail/view.svelte";
 
 export type OpenDialog =
   /** `rows`: others than the selected ones. */
-  | { kind: "move" | "snooze" | "labels"; rows?: Id[] }
+  | { kind: "move" | "snooze" | "labels" | "copyHome"; rows?: Id[] }
   | { kind: "destroy"; count: number; rows?: Id[] }
   | { kind: "folder"; mailbox: Mailbox | null; parentId?: Id }
-  | { kind: "deleteFolder"; mailbox: Mailbox }
+  | { kind: "deleteFolder" | "share"; mailbox: Mailbox }
   | { kind: "label"; label?: Label }
   | { kind: "deleteLabel"; label: Label }
   | { kind: "search"; search: SavedSearch }

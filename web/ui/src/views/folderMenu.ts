@@ -3,6 +3,7 @@ import FolderPlus from "@lucide/svelte/icons/folder-plus";
 import MailOpen from "@lucide/svelte/icons/mail-open";
 import Pencil from "@lucide/svelte/icons/pencil";
 import Trash from "@lucide/svelte/icons/trash-2";
+import Users from "@lucide/svelte/icons/users-round";
 import type { Mailbox } from "../jmap/types";
 import { markFolderRead } from "../mail/folders";
 import { t } from "../text";
@@ -12,11 +13,16 @@ import { openDialog } from "./dialogs.svelte";
 export function folderMenu(mailbox: Mailbox): MenuItem[] {
   const { id, role, myRights } = mailbox;
   const items: (MenuItem | false)[] = [
-    { label: t("folder.markRead"), icon: MailOpen, run: () => markFolderRead(id) },
+    myRights.maySetSeen && { label: t("folder.markRead"), icon: MailOpen, run: () => markFolderRead(id) },
     myRights.mayCreateChild && {
       label: t("folder.createInside"),
       icon: FolderPlus,
       run: () => openDialog({ kind: "folder", mailbox: null, parentId: id }),
+    },
+    myRights.mayShare && {
+      label: t("sharing.share"),
+      icon: Users,
+      run: () => openDialog({ kind: "share", mailbox }),
     },
     !role &&
       myRights.mayRename && {

@@ -29,7 +29,7 @@ export async function editScheduled(scheduled: Scheduled): Promise<void> {
 
 /** Opens messages that were being written when the page was closed or crashed. */
 export async function recoverMessages(): Promise<void> {
-  if (copies(jmap.account).length === 0) return;
+  if (copies(jmap.ownAccount).length === 0) return;
   void (await composer()).recoverComposers();
 }
 

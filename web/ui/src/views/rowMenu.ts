@@ -1,6 +1,7 @@
 // The items of a row's context menu. They act on the selection if the row is in it, else on the row alone.
 import Archive from "@lucide/svelte/icons/archive";
 import Clock from "@lucide/svelte/icons/clock";
+import Copy from "@lucide/svelte/icons/copy";
 import Flag from "@lucide/svelte/icons/flag";
 import FolderInput from "@lucide/svelte/icons/folder-input";
 import Forward from "@lucide/svelte/icons/forward";
@@ -11,12 +12,14 @@ import Search from "@lucide/svelte/icons/search";
 import ShieldAlert from "@lucide/svelte/icons/shield-alert";
 import Tag from "@lucide/svelte/icons/tag";
 import Trash from "@lucide/svelte/icons/trash-2";
+import { jmap } from "../jmap/client";
 import type { EmailSummary, Id } from "../jmap/types";
 import { archive, markRead, reportJunk, reportNotJunk, toggleFlag } from "../mail/actions";
 import { authorOf } from "../mail/people";
 import { go } from "../mail/route.svelte";
 import { quoted } from "../mail/searchSyntax";
 import { view } from "../mail/view.svelte";
+import { may, mayMoveTo } from "../sharing/rights";
 import { t, type Key } from "../text";
 import type { MenuItem } from "../ui/Menu.svelte";
 import { deleteTargets } from "./deleting";
@@ -55,22 +58,32 @@ function marks(rows?: Id[]): Entry[] {
   const isUnread = members.some(({ keywords }) => !keywords.$seen);
   const isFlagged = members.some(({ keywords }) => keywords.$flagged);
   return [
-    [isUnread ? "action.markRead" : "action.markUnread", MailOpen, () => markRead(isUnread, rows)],
-    [isFlagged ? "action.unflag" : "action.flag", Flag, () => toggleFlag(rows)],
-    ["label.all", Tag, () => openDialog({ kind: "labels", rows })],
+    may("maySetSeen") && [
+      isUnread ? "action.markRead" : "action.markUnread",
+      MailOpen,
+      () => markRead(isUnread, rows),
+    ],
+    may("maySetKeywords") && [isFlagged ? "action.unflag" : "action.flag", Flag, () => toggleFlag(rows)],
+    may("maySetKeywords") && ["label.all", Tag, () => openDialog({ kind: "labels", rows })],
   ];
 }
 
 function moves(rows?: Id[]): Entry[] {
   const role = view.mailbox?.role;
   return [
-    role !== "archive" && ["action.archive", Archive, () => archive(rows)],
-    ["action.move", FolderInput, () => openDialog({ kind: "move", rows })],
-    ["action.snooze", Clock, () => openDialog({ kind: "snooze", rows })],
+    role !== "archive" && mayMoveTo("archive") && ["action.archive", Archive, () => archive(rows)],
+    may("mayRemoveItems") && ["action.move", FolderInput, () => openDialog({ kind: "move", rows })],
+    jmap.isShared
+      ? ["sharing.copy", Copy, () => openDialog({ kind: "copyHome", rows })]
+      : ["action.snooze", Clock, () => openDialog({ kind: "snooze", rows })],
     role === "junk"
-      ? ["action.notJunk", ShieldAlert, () => reportNotJunk(rows)]
-      : ["action.junk", ShieldAlert, () => reportJunk(rows)],
-    [role === "trash" ? "action.destroy" : "action.delete", Trash, () => deleteTargets(rows)],
+      ? mayMoveTo("inbox") && ["action.notJunk", ShieldAlert, () => reportNotJunk(rows)]
+      : mayMoveTo("junk") && ["action.junk", ShieldAlert, () => reportJunk(rows)],
+    may("mayRemoveItems") && [
+      role === "trash" ? "action.destroy" : "action.delete",
+      Trash,
+      () => deleteTargets(rows),
+    ],
   ];
 }
 

@@ -6,6 +6,7 @@ import { route } from "../mail/route.svelte";
 import { loadState } from "../mail/sync.svelte";
 import { view } from "../mail/view.svelte";
 import { forgetLastSeen, keepLastSeen, showLastSeen } from "../offline/lastSeen";
+import { leaveUnsharedAccount } from "../sharing/accounts.svelte";
 import { loadPreferences } from "../ui/preferences.svelte";
 
 export type Phase = "starting" | "login" | "open" | "unreachable";
@@ -37,11 +38,11 @@ const RETRY_MS = 5_000;
 export async function openSession(): Promise<void> {
   // The node's answer takes longer than the rest of the start.
   if (session.phase === "starting" && showLastSeen()) session.phase = "open";
-  const before = jmap.account;
+  const before = jmap.ownAccount + jmap.account;
   try {
     await Promise.all([jmap.connect().then(loadList), loadPreferences()]);
     // A new document forgets the mail of somebody else.
-    if (before && before !== jmap.account) return location.reload();
+    if (before && before !== jmap.ownAccount + jmap.account) return location.reload();
     Object.assign(session, { phase: "open", hasEnded: false });
   } catch (error) {
     if (error instanceof JmapError && error.type === "signedOut") session.phase = "login";
@@ -52,6 +53,7 @@ export async function openSession(): Promise<void> {
 
 /** Asks for the list before the page is built: it takes the longest. */
 async function loadList(): Promise<void> {
+  leaveUnsharedAccount();
   await Promise.all([mailboxes.load(), loadState()]);
   view.open(route());
   // What was seen last is on screen already.
