@@ -82,6 +82,8 @@ pub const REPEATED_TAG_BYTES_MAX: usize = 1_024;
 pub const SHEET_BYTES_MAX: usize = 512 * 1024;
 /// Selectors in them: browsers try each on each element.
 pub const SHEET_RULES_MAX: usize = 5_000;
+/// Nested blocks and functions in CSS, which are read recursively. A colour in a gradient in `@media` is at 4.
+pub const CSS_DEPTH_MAX: u8 = 12;
 /// Bytes of a selector or a media query.
 pub const SELECTOR_BYTES_MAX: usize = 512;
 /// Parts that a message is shown of; beyond it there is a note.

@@ -10,8 +10,15 @@ use base64::engine::general_purpose::STANDARD;
 use ring::digest;
 use std::sync::LazyLock;
 
-const SCRIPT: &str = include_str!("frame.js");
-const STYLE: &str = include_str!("frame.css");
+/// One module: the frame may load no script.
+const SCRIPT: &str = concat!(
+    include_str!("frame/dark.js"),
+    include_str!("frame/layout.js"),
+    include_str!("frame/links.js"),
+    include_str!("frame/quotes.js"),
+    include_str!("frame/main.js"),
+);
+const STYLE: &str = include_str!("frame/style.css");
 
 /// The source expression of the script (Content Security Policy, section 2.3.1).
 static SCRIPT_HASH: LazyLock<String> = LazyLock::new(|| {
@@ -25,7 +32,6 @@ pub struct Look {
     /// Images of other servers are shown.
     pub images: bool,
     pub dark: bool,
-    pub german: bool,
 }
 
 /// The response with these sanitised parts. `is_cut`: there is more than is shown.
@@ -38,7 +44,7 @@ pub fn respond(server: &str, look: Look, parts: &[Sanitized], images: &Images, i
 fn document(look: Look, parts: &[Sanitized], blocked: usize, is_cut: bool) -> String {
     let dark = if look.dark { " class=\"dark\"" } else { "" };
     let mut html = format!(
-        "<!doctype html><html data-blocked=\"{blocked}\"{dark}><head><meta charset=\"utf-8\">\
+        "<!doctype html><html data-cut=\"{is_cut}\" data-blocked=\"{blocked}\"{dark}><head><meta charset=\"utf-8\">\
          <meta name=\"viewport\" content=\"width=device-width\"><title></title><style>{STYLE}</style>"
     );
     // Without a `<` it cannot end its element.
@@ -49,15 +55,7 @@ fn document(look: Look, parts: &[Sanitized], blocked: usize, is_cut: bool) -> St
     for (at, part) in parts.iter().enumerate() {
         html.extend(["<div class=\"", &class(at), "\">", &part.html, "</div>"]);
     }
-    if is_cut {
-        html.push_str(if look.german {
-            "<p class=\"note\" lang=\"de\">Diese Nachricht ist zu groß, um sie ganz anzuzeigen. Ihr Quelltext hat alles.</p>"
-        } else {
-            "<p class=\"note\" lang=\"en\">This message is too large to display in full. View its source to see all \
-             of it.</p>"
-        });
-    }
-    html.extend(["<script>", SCRIPT, "</script></body></html>"]);
+    html.extend(["<script type=\"module\">", SCRIPT, "</script></body></html>"]);
     html
 }
 
@@ -87,11 +85,12 @@ mod tests {
         assert!(!SCRIPT.contains("</") && !SCRIPT.contains("<!--") && !STYLE.contains('<'));
         let part = |css: &str| Sanitized { html: "x".to_owned(), css: css.to_owned(), is_cut: false };
         let html = document(Look::default(), &[part("a{}"), part("</style><script>")], 3, true);
-        for kept in ["data-blocked=\"3\"", "<style>a{}</style></head>", "<div class=\"part-1\">x</div>", "lang=\"en\""]
+        for kept in
+            ["data-blocked=\"3\"", "<style>a{}</style></head>", "<div class=\"part-1\">x</div>", "data-cut=\"true\""]
         {
             assert!(html.contains(kept), "{kept}");
         }
-        assert_eq!(html.matches("<script>").count(), 1);
+        assert_eq!(html.matches("<script").count(), 1);
     }
 
     #[test]

@@ -97,7 +97,7 @@ const ELEMENTS: [(&str, Kind); 70] = [
 ];
 
 /// Attributes in alphabetical order. `class` and `id` are for style sheets; pages are not linked within.
-const ATTRIBUTES: [&str; 35] = [
+const ATTRIBUTES: [&str; 38] = [
     "align",
     "alt",
     "background",
@@ -124,14 +124,17 @@ const ATTRIBUTES: [&str; 35] = [
     "reversed",
     "role",
     "rowspan",
+    "rules",
     "size",
     "span",
     "src",
     "start",
     "style",
+    "text",
     "title",
     "type",
     "valign",
+    "vspace",
     "width",
 ];
 

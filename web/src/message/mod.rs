@@ -6,6 +6,7 @@
 //! ```
 
 mod archive;
+mod css;
 mod document;
 mod elements;
 pub mod email;
@@ -13,6 +14,7 @@ mod image_proxy;
 mod images;
 mod outline;
 mod sanitize;
+mod selector;
 mod sheet;
 mod signed_urls;
 mod style;
@@ -57,7 +59,7 @@ async fn show(
 ) -> Result<Response, Response> {
     let server = server(&parts).ok_or_else(|| (StatusCode::BAD_REQUEST, "missing Host header\n").into_response())?;
     let has = |name: &str, value: &str| asked.get(name).is_some_and(|given| given == value);
-    let look = Look { images: has("images", "1"), dark: has("dark", "1"), german: has("lang", "de") };
+    let look = Look { images: has("images", "1"), dark: has("dark", "1") };
     let of = (owner.as_str(), id.as_str());
     let body = email::body(account.clone(), of).await?;
     let texts = body.html_body.iter().filter(|part| part.is_text()).count();

@@ -67,7 +67,9 @@ pub fn outline(html: &str) -> Outline<'_> {
 impl Writer {
     fn start(&mut self, name: &str, attributes: &[(&'static str, &str)]) {
         // What newsletters say of the page's background belongs to the message.
-        let is_body = name.eq_ignore_ascii_case("body");
+        let is_right_to_left =
+            || attributes.iter().any(|(key, value)| *key == "dir" && value.eq_ignore_ascii_case("rtl"));
+        let is_body = name.eq_ignore_ascii_case("body") || name.eq_ignore_ascii_case("html") && is_right_to_left();
         let Some((name, kind)) = element(if is_body { "div" } else { name }) else { return };
         if !self.make_room(name, kind) || self.open.len() >= STACK_MAX {
             return;
@@ -207,8 +209,11 @@ fn start_tag(name: &str, attributes: &[(&'static str, &str)]) -> String {
 
 fn body(attributes: &[(&'static str, &str)]) -> String {
     let value = |name| attributes.iter().find(|(key, _)| *key == name).map_or("", |(_, value)| value);
-    let colour = Some(value("bgcolor")).filter(|colour| !colour.is_empty());
-    let style = colour.map(|colour| format!("background-color:{colour};")).unwrap_or_default() + value("style");
+    let colour = |property: &str, name| match value(name) {
+        "" => String::new(),
+        colour => format!("{property}:{colour};"),
+    };
+    let style = colour("background-color", "bgcolor") + &colour("color", "text") + value("style");
     let attributes = [("style", style.as_str()), ("dir", value("dir")), ("class", value("class")), ("id", value("id"))];
     let given: Vec<_> = attributes.into_iter().filter(|(_, value)| !value.is_empty()).collect();
     start_tag("div", &given)
@@ -265,6 +270,8 @@ mod tests {
     fn the_background_of_the_body_is_kept() {
         let expected = "<div style=\"background-color:#eee;margin:0\">a</div>";
         assert_eq!(written("<html><body bgcolor=#eee style=margin:0>a</body></html>"), expected);
+        let expected = "<div dir=\"rtl\"><div style=\"color:white;\">a</div></div>";
+        assert_eq!(written("<html dir=rtl><body text=white>a</body></html>"), expected);
     }
 
     #[test]

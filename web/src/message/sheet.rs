@@ -1,29 +1,17 @@
 //! Style sheets of messages: rules whose declarations are as in `style` attributes ([`super::style`]), alone or in `@media`. Everything
 //! is written anew from what was understood; what was not is dropped. A sheet reaches the element of its own part of the message only.
 
+use super::css::{Parsed, parser, push_space, require};
+use super::selector::Selector;
 use super::style;
 use crate::limits::{SELECTOR_BYTES_MAX, SHEET_BYTES_MAX, SHEET_RULES_MAX};
+use cssparser::{AtRuleParser, CowRcStr, Parser, ParserState, QualifiedRuleParser, StyleSheetParser, Token};
 
 /// `@media` within `@media`: one is in the sheet, one may be the attribute of its element.
 const DEPTH_MAX: usize = 2;
 /// What media queries must not ask for: colours are for the page to decide, and the frame is as high as the message, which could change its
 /// height without end.
 const NOT_ASKED: [&str; 4] = ["prefers-", "height", "aspect-ratio", "orientation"];
-/// Pseudo-classes that cost browsers little. Each with whether readers change it: such a rule loads no image, whose sender would see
-/// what the reader does.
-const PSEUDO_CLASSES: [(&str, bool); 11] = [
-    ("active", true),
-    ("first-child", false),
-    ("first-of-type", false),
-    ("focus", true),
-    ("hover", true),
-    ("last-child", false),
-    ("last-of-type", false),
-    ("link", false),
-    ("only-child", false),
-    ("root", false),
-    ("visited", true),
-];
 
 /// A style sheet as it is in a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,193 +24,91 @@ pub struct Sheet<'a> {
 /// Writes the rules of some sheets for the elements within `scope`, which is a selector. `image` gives the address under which a
 /// background is loaded, if it is. The result has no `<`.
 pub fn filter(sheets: &[Sheet<'_>], scope: &str, mut image: impl FnMut(&str) -> Option<String>) -> String {
-    let mut writer = Writer { css: String::new(), rules: 0, scope, image: &mut image };
-    let mut left = SHEET_BYTES_MAX;
+    let mut rules = Rules { selectors: 0, depth: 0, scope, image: &mut image };
+    let (mut css, mut left) = (String::new(), SHEET_BYTES_MAX);
     for sheet in sheets {
         let Some(rest) = left.checked_sub(sheet.text.len()) else { break };
         left = rest;
-        let text = without_comments(sheet.text);
-        match sheet.media.trim() {
-            "" => writer.rules(&text, 0),
-            media => writer.media(media, &text, 0),
+        if let Ok(query) = media_query(&mut parser(sheet.media)) {
+            css.push_str(&rules.within(&query, &mut parser(sheet.text)));
         }
     }
-    writer.css
+    css
 }
 
-struct Writer<'a> {
-    css: String,
-    rules: usize,
+struct Rules<'a> {
+    /// How many were read so far.
+    selectors: usize,
+    /// Open `@media` blocks.
+    depth: usize,
     scope: &'a str,
     image: &'a mut dyn FnMut(&str) -> Option<String>,
 }
 
-impl Writer<'_> {
-    fn rules(&mut self, text: &str, depth: usize) {
-        let mut rest = text;
-        while let Some((prelude, block, next)) = rule(rest) {
-            rest = next;
-            let prelude = prelude.trim();
-            // Relics of browsers that showed the text of unknown elements.
-            let prelude = prelude.trim_start_matches("<!--").trim_start_matches("-->").trim_start();
-            match (prelude.get(..6), block) {
-                (Some(word), Some(block)) if word.eq_ignore_ascii_case("@media") => {
-                    self.media(prelude.get(6..).unwrap_or_default(), block, depth);
-                }
-                (_, Some(block)) if !prelude.starts_with('@') => self.rule(prelude, block),
-                _ => {}
+impl Rules<'_> {
+    /// The rules that are kept, under a media query unless it is empty.
+    fn within(&mut self, query: &str, input: &mut Parser<'_>) -> String {
+        let levels = usize::from(!query.is_empty());
+        self.depth += levels;
+        let css: String = StyleSheetParser::new(input, self).flatten().collect();
+        self.depth -= levels;
+        if query.is_empty() || css.is_empty() { css } else { format!("@media {query}{{{css}}}") }
+    }
+}
+
+impl<'i> AtRuleParser<'i> for Rules<'_> {
+    type Prelude = String;
+    type AtRule = String;
+    type Error = ();
+
+    fn parse_prelude(&mut self, name: CowRcStr<'i>, input: &mut Parser<'i>) -> Parsed<String> {
+        require(name.eq_ignore_ascii_case("media") && self.depth < DEPTH_MAX)?;
+        media_query(input)
+    }
+
+    fn parse_block(&mut self, query: String, _: &ParserState, input: &mut Parser<'i>) -> Parsed<String> {
+        Ok(self.within(&query, input))
+    }
+}
+
+impl<'i> QualifiedRuleParser<'i> for Rules<'_> {
+    type Prelude = Vec<Selector>;
+    type QualifiedRule = String;
+    type Error = ();
+
+    fn parse_prelude(&mut self, input: &mut Parser<'i>) -> Parsed<Vec<Selector>> {
+        let selectors = input.parse_comma_separated_ignoring_errors(|input| Selector::scoped(input, self.scope));
+        self.selectors += selectors.len();
+        require(!selectors.is_empty() && self.selectors <= SHEET_RULES_MAX)?;
+        Ok(selectors)
+    }
+
+    fn parse_block(&mut self, selectors: Vec<Selector>, _: &ParserState, input: &mut Parser<'i>) -> Parsed<String> {
+        let loads = !selectors.iter().any(|selector| selector.is_interactive);
+        let declarations = style::declarations(input, &mut |url| if loads { (self.image)(url) } else { None });
+        require(!declarations.is_empty())?;
+        let selectors: Vec<String> = selectors.into_iter().map(|selector| selector.css).collect();
+        Ok(format!("{}{{{declarations}}}", selectors.join(",")))
+    }
+}
+
+fn media_query(input: &mut Parser<'_>) -> Parsed<String> {
+    let mut query = String::new();
+    loop {
+        let start = input.position();
+        match input.next_including_whitespace_and_comments().cloned() {
+            Err(_) => break,
+            Ok(Token::WhiteSpace(_) | Token::Comment(_)) => push_space(&mut query),
+            Ok(Token::ParenthesisBlock) => query.extend(["(", &input.parse_nested_block(media_query)?, ")"]),
+            Ok(_) => {
+                let token = input.slice_from(start);
+                require(token.chars().all(|c| c.is_ascii_alphanumeric() || ":,.-/>=".contains(c)))?;
+                query.push_str(&token.to_ascii_lowercase());
             }
         }
     }
-
-    fn media(&mut self, query: &str, block: &str, depth: usize) {
-        let query = query.trim().to_ascii_lowercase();
-        let is_plain = |c: char| c.is_ascii_alphanumeric() || " ():,.-/>=".contains(c);
-        let is_known = query.chars().all(is_plain) && !NOT_ASKED.iter().any(|word| query.contains(word));
-        if !is_known || !is_balanced(&query) || depth >= DEPTH_MAX || query.len() > SELECTOR_BYTES_MAX {
-            return;
-        }
-        let start = self.css.len();
-        self.css.extend(["@media ", &query, "{"]);
-        let inside = self.css.len();
-        self.rules(block, depth + 1);
-        if self.css.len() == inside {
-            self.css.truncate(start);
-        } else {
-            self.css.push('}');
-        }
-    }
-
-    fn rule(&mut self, prelude: &str, block: &str) {
-        let mut loads = true;
-        let selectors: Vec<String> =
-            split(prelude).into_iter().filter_map(|one| scoped(one, self.scope, &mut loads)).collect();
-        self.rules += selectors.len();
-        if selectors.is_empty() || self.rules > SHEET_RULES_MAX {
-            return;
-        }
-        let image = &mut *self.image;
-        let declarations = style::filter(block, |url| if loads { image(url) } else { None });
-        if !declarations.is_empty() {
-            self.css.extend([&selectors.join(","), "{", &declarations, "}"]);
-        }
-    }
-}
-
-/// The next rule of a sheet: what is before its block, the block if it has one, and what follows.
-fn rule(text: &str) -> Option<(&str, Option<&str>, &str)> {
-    let text = text.trim_start();
-    let is_at_rule = text.starts_with('@');
-    let (at, end) = find(text, |c, depth| depth == 0 && (c == '{' || c == ';' && is_at_rule))?;
-    let (prelude, behind) = (text.get(..at)?, text.get(at + 1..)?);
-    if end == ';' {
-        return Some((prelude, None, behind));
-    }
-    // A block that does not end goes on to the end of the sheet.
-    let end = find(behind, |c, depth| depth == 0 && c == '}').map_or(behind.len(), |(at, _)| at);
-    Some((prelude, behind.get(..end), behind.get(end + 1..).unwrap_or_default()))
-}
-
-/// The first such character outside of strings; it gets the number of blocks that are open.
-fn find(text: &str, is_it: impl Fn(char, usize) -> bool) -> Option<(usize, char)> {
-    let (mut quote, mut depth, mut is_escaped) = (None, 0_usize, false);
-    for (at, c) in text.char_indices() {
-        if std::mem::take(&mut is_escaped) {
-            continue;
-        }
-        match (quote, c) {
-            (_, '\\') => is_escaped = true,
-            // A string ends with its line.
-            (Some(open), _) => quote = Some(open).filter(|open| *open != c && c != '\n'),
-            (None, '"' | '\'') => quote = Some(c),
-            _ if is_it(c, depth) => return Some((at, c)),
-            (None, '{') => depth += 1,
-            (None, '}') => depth = depth.saturating_sub(1),
-            _ => {}
-        }
-    }
-    None
-}
-
-/// With a space for each comment.
-fn without_comments(text: &str) -> String {
-    let mut kept = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some((before, comment)) = rest.split_once("/*") {
-        kept.extend([before, " "]);
-        rest = comment.split_once("*/").map_or("", |(_, behind)| behind);
-    }
-    kept + rest
-}
-
-/// Selectors of a list. A comma in a string or brackets makes two that are refused.
-fn split(prelude: &str) -> Vec<&str> {
-    prelude.split(',').map(str::trim).filter(|selector| !selector.is_empty()).collect()
-}
-
-/// The selector for elements within the scope; `None` when it has anything unknown. Clears `loads` when readers change what it selects.
-fn scoped(selector: &str, scope: &str, loads: &mut bool) -> Option<String> {
-    if selector.len() > SELECTOR_BYTES_MAX || !is_balanced(selector) {
-        return None;
-    }
-    let (mut quote, mut in_brackets) = (None, false);
-    for (at, c) in selector.char_indices() {
-        let is_name = c.is_ascii_alphanumeric() || "-_".contains(c);
-        let is_known = match (quote, c) {
-            (Some(open), _) if open == c => {
-                quote = None;
-                true
-            }
-            (Some(_), _) => is_name || " :;.#%/!*()".contains(c),
-            (None, '"' | '\'') if in_brackets => {
-                quote = Some(c);
-                true
-            }
-            (None, '[' | ']') => {
-                in_brackets = c == '[';
-                true
-            }
-            (None, '=' | '^' | '$' | '|') => in_brackets,
-            (None, ':') => {
-                let behind = selector.get(at + 1..)?;
-                let end = behind.find(|c: char| !(c.is_ascii_alphanumeric() || c == '-')).unwrap_or(behind.len());
-                let name = behind.get(..end)?.to_ascii_lowercase();
-                let (_, is_changed) = PSEUDO_CLASSES.iter().find(|(known, _)| *known == name)?;
-                *loads &= !is_changed;
-                true
-            }
-            _ => is_name || " \t\r\n.#*>+~".contains(c),
-        };
-        if !is_known {
-            return None;
-        }
-    }
-    let selector = selector.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
-    let inside = ["html", ":root", "body"].into_iter().fold(selector.as_str(), without_root);
-    Some(if inside.is_empty() { scope.to_owned() } else { format!("{scope} {inside}") })
-}
-
-/// The elements of the document itself are not in the message; its part stands for them.
-fn without_root<'a>(selector: &'a str, name: &str) -> &'a str {
-    let Some((first, rest)) = selector.split_at_checked(name.len()) else { return selector };
-    let is_whole = !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || "-_".contains(c));
-    if first.eq_ignore_ascii_case(name) && is_whole { rest.trim_start_matches([' ', '>']) } else { selector }
-}
-
-/// Brackets and quotes end, in this order.
-fn is_balanced(text: &str) -> bool {
-    let (mut open, mut quote) = (Vec::new(), None);
-    for c in text.chars() {
-        match (quote, c) {
-            (Some(begun), _) => quote = Some(begun).filter(|begun| *begun != c),
-            (None, '"' | '\'') => quote = Some(c),
-            (None, '(') => open.push(')'),
-            (None, '[') => open.push(']'),
-            (None, ')' | ']') if open.pop() != Some(c) => return false,
-            _ => {}
-        }
-    }
-    open.is_empty() && quote.is_none()
+    require(query.len() <= SELECTOR_BYTES_MAX && !NOT_ASKED.iter().any(|word| query.contains(word)))?;
+    Ok(query.trim_end().to_owned())
 }
 
 #[cfg(test)]
@@ -240,6 +126,9 @@ mod tests {
             ("body, table ,td{ color : red }", ".m,.m table,.m td{color:red;}"),
             ("<!-- html body{margin:0} -->", ".m{margin:0;}"),
             ("body>p{margin:0}body.x .y{margin:0}", ".m p{margin:0;}.m .x .y{margin:0;}"),
+            ("tr:nth-child(even):not(.a){color:red}", ".m tr:nth-child(2n+0):not(.a){color:red;}"),
+            ("body ~ div,+ div,p:not(a b),p:nth-child(1 of a){color:red}", ""),
+            ("@media screen\nand (max-width:9px){p{margin:0}}", "@media screen and (max-width:9px){.m p{margin:0;}}"),
             ("bodyx{margin:0}:root{margin:0}", ".m bodyx{margin:0;}.m{margin:0;}"),
             (
                 "#outlook a{padding:0}/* } */.a.b > .c~p{padding:0}",
@@ -287,14 +176,28 @@ mod tests {
         }
         let own = |css: &str| filter(&[Sheet { media: "", text: css }], ".m", |_| Some("https://own.example/x".into()));
         assert_eq!(own("p{background:url(cid:x)}"), ".m p{background:url(\"https://own.example/x\");}");
+        assert_eq!(own("p:not(:hover){background:url(cid:x)}"), "");
         assert_eq!(own("p,a:hover{background:url(cid:x) red}"), ".m p,.m a:hover{background:red;}");
     }
 
     #[test]
     fn hostile_sizes_take_bounded_time() {
-        for piece in
-            ["p{", "}", "@media x{", "/*", "'", "p,", "a{color:red}", "(", "[", "\\", "@import x;", "p{color:red;"]
-        {
+        for piece in [
+            "p{",
+            "}",
+            "@media x{",
+            "@media{",
+            ":not(",
+            "/*",
+            "'",
+            "p,",
+            "a{color:red}",
+            "(",
+            "[",
+            "\\",
+            "@import x;",
+            "p{color:red;",
+        ] {
             let css = blocked(&piece.repeat(SHEET_BYTES_MAX / piece.len()));
             assert!(css.len() < 2 * SHEET_BYTES_MAX, "{piece}: {}", css.len());
         }

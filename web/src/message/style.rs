@@ -1,28 +1,46 @@
-//! `style` attributes: declarations that change how text looks stay, those that load something, cover something or cannot be read
-//! are dropped. A value is taken apart only as far as it has no escapes: what one parser takes for a word another one must not take
-//! for a URL.
+//! CSS declarations: those that change how a message looks stay, and those that load something, position something or
+//! cannot be read are dropped. Values are written without escapes or comments, so every parser reads the same tokens.
+
+use super::css::{Parsed, is_among, is_inert, parser, push_space, require};
+use cssparser::{Delimiter, ParseError, Parser, ToCss as _, Token};
 
 /// Properties, and with `-` at the end all that begin so.
-const PROPERTIES: [&str; 47] = [
+const PROPERTIES: &[&str] = &[
+    "align-content",
+    "align-items",
+    "align-self",
+    "aspect-ratio",
     "background",
+    "background-clip",
     "background-color",
     "background-image",
+    "background-origin",
     "background-position",
     "background-repeat",
     "background-size",
     "border",
     "border-",
+    "box-shadow",
     "box-sizing",
     "caption-side",
     "clear",
     "color",
+    "column-gap",
     "direction",
     "display",
     "empty-cells",
+    "flex",
+    "flex-",
     "float",
     "font",
     "font-",
+    "gap",
+    "grid-column",
+    "grid-row",
+    "grid-template-columns",
     "height",
+    "hyphens",
+    "justify-content",
     "letter-spacing",
     "line-height",
     "list-style",
@@ -34,18 +52,29 @@ const PROPERTIES: [&str; 47] = [
     "max-width",
     "min-height",
     "min-width",
+    "object-fit",
+    "object-position",
     "opacity",
+    "order",
+    "overflow",
     "overflow-wrap",
+    "overflow-x",
+    "overflow-y",
     "padding",
     "padding-",
+    "row-gap",
     "table-layout",
     "text-align",
     "text-decoration",
     "text-decoration-",
     "text-indent",
+    "text-overflow",
+    "text-shadow",
     "text-transform",
+    "text-wrap",
     "unicode-bidi",
     "vertical-align",
+    "visibility",
     "white-space",
     "width",
     "word-break",
@@ -53,20 +82,49 @@ const PROPERTIES: [&str; 47] = [
     "word-wrap",
 ];
 /// Functions that load nothing.
-const FUNCTIONS: [&str; 6] = ["rgb", "rgba", "hsl", "hsla", "calc", "linear-gradient"];
+const FUNCTIONS: &[&str] = &[
+    "calc",
+    "clamp",
+    "hsl",
+    "hsla",
+    "linear-gradient",
+    "max",
+    "min",
+    "minmax",
+    "oklch",
+    "radial-gradient",
+    "repeat",
+    "rgb",
+    "rgba",
+];
+/// None depends on the height of the frame, which follows that of the message: both would grow without end.
+const UNITS: &[&str] = &["ch", "cm", "deg", "em", "ex", "fr", "in", "mm", "pc", "pt", "px", "rem", "turn", "vw"];
 
-/// The declarations that are left. `image` gives the address under which a background is loaded, if it is.
+/// Gives the address under which a background is loaded, if it is.
+type Image<'a> = dyn FnMut(&str) -> Option<String> + 'a;
+
+/// What is left of a `style` attribute.
 pub fn filter(style: &str, mut image: impl FnMut(&str) -> Option<String>) -> String {
+    // Mail programs wrap lines even within the name of a font.
+    declarations(&mut parser(&style.replace(['\r', '\n'], " ")), &mut image)
+}
+
+/// What is left of a list of declarations.
+pub fn declarations(input: &mut Parser<'_>, image: &mut Image<'_>) -> String {
     let mut kept = String::new();
-    for declaration in declarations(style) {
-        let Some((name, value)) = declaration.split_once(':') else { continue };
-        let (name, value) = (name.trim().to_ascii_lowercase(), value.trim());
-        let Some(value) = is_known(&name).then(|| checked(&name, value, &mut image)).flatten() else { continue };
-        if !value.is_empty() {
-            kept.extend([name.as_str(), ":", &value, ";"]);
-        }
+    while !input.is_exhausted() {
+        kept.extend(input.parse_until_after(Delimiter::Semicolon, |input| declaration(input, image)));
     }
     kept
+}
+
+fn declaration(input: &mut Parser<'_>, image: &mut Image<'_>) -> Parsed<String> {
+    let name = input.expect_ident()?.to_ascii_lowercase();
+    require(is_known(&name))?;
+    input.expect_colon()?;
+    let value = value(input, &name, image)?;
+    require(!value.is_empty() && is_inert(&value))?;
+    Ok(format!("{name}:{value};"))
 }
 
 fn is_known(name: &str) -> bool {
@@ -76,82 +134,48 @@ fn is_known(name: &str) -> bool {
         && name.bytes().all(|octet| octet.is_ascii_lowercase() || octet == b'-')
 }
 
-/// Splits at semicolons that are not in quotes or brackets.
-fn declarations(style: &str) -> Vec<&str> {
-    let (mut all, mut start, mut quote, mut depth) = (Vec::new(), 0, None, 0_usize);
-    for (at, c) in style.char_indices() {
-        match (quote, c) {
-            (Some(open), _) => quote = Some(open).filter(|open| *open != c),
-            (None, '"' | '\'') => quote = Some(c),
-            (None, '(') => depth += 1,
-            (None, ')') => depth = depth.saturating_sub(1),
-            (None, ';') if depth == 0 => {
-                all.extend(style.get(start..at));
-                start = at + 1;
+fn value(input: &mut Parser<'_>, property: &str, image: &mut Image<'_>) -> Parsed<String> {
+    let takes_image = matches!(property, "background" | "background-image");
+    let mut css = String::new();
+    loop {
+        let start = input.position();
+        let Ok(token) = input.next_including_whitespace_and_comments().cloned() else { break };
+        let source = input.slice_from(start);
+        match &token {
+            Token::WhiteSpace(_) | Token::Comment(_) => push_space(&mut css),
+            Token::Ident(_) => css.push_str(&token.to_css_string()),
+            Token::QuotedString(_) if property.starts_with("font") => css.push_str(&token.to_css_string()),
+            // Numbers keep their digits: rounded widths of columns may add up to more than the row.
+            Token::Dimension { unit, .. } if is_among(unit, UNITS) => css.push_str(source),
+            Token::Number { .. }
+            | Token::Percentage { .. }
+            | Token::Hash(_)
+            | Token::IDHash(_)
+            | Token::Comma
+            | Token::Delim('!' | '/' | '*' | '+' | '-') => css.push_str(source),
+            Token::UnquotedUrl(url) if takes_image => push_url(&mut css, image(url)),
+            Token::Function(name) if takes_image && name.eq_ignore_ascii_case("url") => {
+                let url: Parsed<_> = input.parse_nested_block(|input| Ok(input.expect_string_cloned()?));
+                push_url(&mut css, image(&url?));
             }
-            _ => {}
+            Token::Function(name) if is_among(name, FUNCTIONS) => {
+                css.extend([&**name, "(", &input.parse_nested_block(|input| value(input, property, image))?, ")"]);
+            }
+            Token::ParenthesisBlock => {
+                push_space(&mut css);
+                css.extend(["(", &input.parse_nested_block(|input| value(input, property, image))?, ")"]);
+            }
+            _ => return Err(ParseError::unexpected_token()),
         }
     }
-    // Something that does not end would go on in what follows.
-    if quote.is_none() && depth == 0 {
-        all.extend(style.get(start..));
-    }
-    all
+    Ok(css.trim_end().to_owned())
 }
 
-fn checked(name: &str, value: &str, image: &mut impl FnMut(&str) -> Option<String>) -> Option<String> {
-    let is_odd = |c: char| c.is_control() || matches!(c, '\\' | '@' | '{' | '}' | '<' | '>');
-    if value.contains("/*") {
-        return None;
+fn push_url(css: &mut String, url: Option<String>) {
+    push_space(css);
+    if let Some(url) = url.filter(|url| is_plain(url)) {
+        css.extend(["url(\"", &url, "\")"]);
     }
-    let mut kept = String::with_capacity(value.len());
-    let mut rest = value;
-    while let Some(at) = rest.find('(') {
-        let (before, behind) = (rest.get(..at)?, rest.get(at + 1..)?);
-        if before.contains(':') {
-            return None;
-        }
-        let word = before.rsplit(|c: char| !(c.is_ascii_alphanumeric() || c == '-')).next().unwrap_or_default();
-        if word.eq_ignore_ascii_case("url") && name.starts_with("background") {
-            let (address, next) = address(behind)?;
-            kept.push_str(before.get(..before.len() - word.len())?);
-            kept.extend(image(address).filter(|url| is_plain(url)).map(|url| format!("url(\"{url}\")")));
-            rest = next;
-        } else if FUNCTIONS.iter().any(|known| known.eq_ignore_ascii_case(word)) {
-            kept.push_str(rest.get(..=at)?);
-            rest = behind;
-        } else {
-            return None;
-        }
-    }
-    kept.push_str(rest);
-    // Outside an image's address a colon is a declaration in the value of another, which browsers would ignore.
-    if rest.contains(':') || has_height_of_frame(&kept) {
-        return None;
-    }
-    // A line's end would end a text in quotes.
-    let kept = kept.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
-    (!kept.contains(is_odd)).then_some(kept)
-}
-
-/// Lengths by the height of the frame, which follows the height of the message: both would grow without end.
-fn has_height_of_frame(value: &str) -> bool {
-    let words = value.split(|c: char| !(c.is_ascii_alphanumeric() || c == '.'));
-    words.filter(|word| word.starts_with(|c: char| c.is_ascii_digit() || c == '.')).any(|word| {
-        let unit = word.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.').to_ascii_lowercase();
-        unit.starts_with('v') && unit != "vw" || unit.ends_with("vh") || unit.ends_with("vb")
-    })
-}
-
-/// The address in `url(…)`, and what follows.
-fn address(behind: &str) -> Option<(&str, &str)> {
-    let trimmed = behind.trim_start();
-    let quote = ['"', '\''].into_iter().find(|quote| trimmed.starts_with(*quote));
-    let (address, next) = match quote {
-        Some(quote) => trimmed.get(1..)?.split_once(quote)?,
-        None => trimmed.split_at(trimmed.find(')')?),
-    };
-    Some((address.trim(), next.trim_start().strip_prefix(')')?))
 }
 
 /// Nothing that ends a URL or begins an escape.
@@ -173,10 +197,14 @@ mod tests {
             ("Color : red ; mso-line-height:1", "color:red;"),
             (
                 "font-family:\"A; b\", 'c';margin:0 auto !important",
-                "font-family:\"A; b\", 'c';margin:0 auto !important;",
+                "font-family:\"A; b\", \"c\";margin:0 auto !important;",
             ),
-            ("color:rgba(1,2,3,.5);width:calc(100% - (2px))", "color:rgba(1,2,3,.5);"),
-            ("font:1px\n'a\nb';color:red", "font:1px 'a b';color:red;"),
+            ("color:rgba(1,2,3,.5);width:calc(100% - (2px))", "color:rgba(1,2,3,.5);width:calc(100% - (2px));"),
+            ("font:1px\n'a\nb';color:red", "font:1px \"a b\";color:red;"),
+            ("max-height:0;overflow:hidden;visibility:hidden", "max-height:0;overflow:hidden;visibility:hidden;"),
+            ("/* a; */color:red/* b */;;width:16.666666%", "color:red;width:16.666666%;"),
+            ("font-family:\\5B8B\\4F53,'Calibri (Body)'", "font-family:宋体,\"Calibri (Body)\";"),
+            ("height:9cqh;height:9\\76h;height:\\39vh;font-family:'\\3c/style>'", ""),
             ("width:calc(100% - 2px)", "width:calc(100% - 2px);"),
             (
                 "height:100vh;min-height:calc(100DVH - 1px);width:50vw;height:1vmax;margin:1.5em",
@@ -222,6 +250,12 @@ mod tests {
             let kept = blocked(style);
             assert!(!kept.contains("a.example") && !kept.contains('(') && !kept.contains("fixed"), "{style}: {kept}");
         }
+    }
+
+    #[test]
+    fn tokens_do_not_join_and_nesting_is_bounded() {
+        assert_eq!(blocked("background:url/**/(x);height:9/**/vh"), "background:url (x);height:9 vh;");
+        assert_eq!(blocked(&format!("color:red;width:{}", "calc(".repeat(100_000))), "color:red;");
     }
 
     #[test]

@@ -7,7 +7,7 @@ const MARKS: &[char] = &['.', ',', ';', ':', '!', '?', '\'', '"', ')', ']', '}',
 
 /// The text as HTML.
 pub fn to_html(text: &str) -> String {
-    let mut html = String::from("<div style=\"white-space:pre-wrap\">");
+    let mut html = String::from("<div style=\"white-space:pre-wrap;unicode-bidi:plaintext\">");
     let mut rest = text;
     while let Some((at, length)) = next_link(rest) {
         let (before, link) = rest.split_at(at);
