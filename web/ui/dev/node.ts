@@ -14,7 +14,8 @@ const PATHS = [
   "/password-link",
   "/mbox",
   "/message",
-  "/image",
+  "/inline/",
+  "/remote/",
 ];
 
 /** The policy under which a node serves the page. */

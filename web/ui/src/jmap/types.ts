@@ -53,6 +53,7 @@ export interface BodyPart {
   charset: string | null;
   disposition: string | null;
   cid: string | null;
+  "header:Content-Type"?: string | null;
 }
 
 /** What lists show of an Email. */

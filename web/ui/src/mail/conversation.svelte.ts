@@ -2,6 +2,7 @@
 import { jmap, JmapError, type Email, type Id } from "../jmap/client";
 import { emails } from "./emails.svelte";
 import type { MergedChanges } from "./changes";
+import { PART_PROPERTIES } from "./flowed";
 
 const PROPERTIES = [
   ...[
@@ -24,7 +25,7 @@ const PROPERTIES = [
   "header:List-Unsubscribe:asURLs",
   "header:Authentication-Results:asRaw",
 ];
-const BODY = { properties: PROPERTIES, fetchTextBodyValues: true, maxBodyValueBytes: 256_000 };
+const BODY = { properties: PROPERTIES, bodyProperties: PART_PROPERTIES, fetchTextBodyValues: true, maxBodyValueBytes: 256_000 };
 
 export type FullEmail = Email & {
   "header:List-Unsubscribe-Post:asText": string | null;

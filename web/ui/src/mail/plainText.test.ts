@@ -1,16 +1,7 @@
 import { expect, test } from "vitest";
-import { links, quotedBlocks } from "./plainText";
+import { links } from "./plainText";
 
 const hrefs = (text: string) => links(text).flatMap(({ href }) => href ?? []);
-
-test("a quote is folded with the line that introduces it", () => {
-  const text = "Yes.\n\nOn Monday Ann wrote:\n> Really?\n>> No.\n\nBen";
-  expect(quotedBlocks(text)).toEqual([
-    { isQuoted: false, text: "Yes.\n" },
-    { isQuoted: true, text: "On Monday Ann wrote:\n> Really?\n>> No." },
-    { isQuoted: false, text: "\nBen" },
-  ]);
-});
 
 test("links end before the punctuation of the sentence", () => {
   expect(hrefs("See https://a.example/x?y=1. (Or www.b.example/c_(d))!")).toEqual([

@@ -1,39 +1,15 @@
-// Plain text of a message as data for text nodes: blocks that are quoted or not, and the links in them.
+// The links in plain text, as data for text nodes.
 
-export interface Block {
-  isQuoted: boolean;
-  text: string;
-}
 export interface TextPiece {
   text: string;
   /** Present when the text is a link. */
   href?: string;
 }
 
-const INTRODUCTION = /^.{0,200}(wrote|schrieb|a écrit|escribió)\b.{0,80}:\s*$/;
 /** Longer texts are shown without links: looking for them takes time. */
 const LINKIFY_CHARACTERS_MAX = 500_000;
 const LINK =
   /\b(?:https?:\/\/|www\.)[^\s<>"\u200b-\u200f\u202a-\u202e\u2066-\u2069]{2,2000}|[\w.+-]{1,64}@[\w-]{1,63}(?:\.[\w-]{1,63}){1,8}/giu;
-
-/** Lines that begin with `>` and the line that introduces them ("Ann wrote:") make quoted blocks. */
-export function quotedBlocks(text: string): Block[] {
-  const lines = text.replace(/\r\n?/g, "\n").trimEnd().split("\n");
-  const isQuote = lines.map((line) => line.startsWith(">"));
-  lines.forEach((line, index) => {
-    const next = lines[index + 1] === "" ? index + 2 : index + 1;
-    if (!isQuote[index] && isQuote[next] && INTRODUCTION.test(line)) isQuote.fill(true, index, next);
-  });
-  const blocks: { isQuoted: boolean; lines: string[] }[] = [];
-  lines.forEach((line, index) => {
-    const last = blocks.at(-1);
-    if (last?.isQuoted === isQuote[index]) last.lines.push(line);
-    else blocks.push({ isQuoted: isQuote[index], lines: [line] });
-  });
-  return blocks
-    .map((block) => ({ isQuoted: block.isQuoted, text: block.lines.join("\n") }))
-    .filter((block) => block.text.trim() !== "");
-}
 
 export function links(text: string): TextPiece[] {
   if (text.length > LINKIFY_CHARACTERS_MAX) return [{ text }];

@@ -3,13 +3,20 @@
   import { jmap, type Id } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { authorOf, nameOf } from "../mail/people";
-  import { language, t } from "../text";
+  import { isForward } from "../reading/blocks";
+  import { inOriginalColours } from "../reading/looks";
+  import { showCopy } from "../reading/paper";
+  import { printing } from "../reading/printing.svelte";
+  import QuoteToggle from "../reading/QuoteToggle.svelte";
+  import { t } from "../text";
   import { isDark, preferences, setPreferences } from "../ui/preferences.svelte";
   import ImagesNotice from "./ImagesNotice.svelte";
   import { compose } from "./onDemand";
   import { press } from "./shortcuts";
 
+  type Content = { type: "content"; hasQuote: boolean; isCut: boolean; copy: string };
   type FrameMessage =
+    | Content
     | { type: "height"; height: number }
     | { type: "blocked"; count: number }
     | { type: "shown"; blobs: Id[] }
@@ -33,9 +40,10 @@
   let isAsked = $state(false);
   const hasImages = $derived(isAsked || preferences.imagesFrom.includes(sender));
   const path = $derived([jmap.account, email.id].map(encodeURIComponent).join("/"));
-  const src = $derived(
-    `/message/${path}?images=${hasImages ? 1 : 0}&dark=${isDark() ? 1 : 0}&lang=${language()}`,
-  );
+  const isDarkened = $derived(isDark() && !inOriginalColours.has(email.blobId));
+  const src = $derived(`/message/${path}?images=${+hasImages}&dark=${+isDarkened}&fold=${+!isForward(email.subject)}`);
+  let content = $state.raw<Content>();
+  let isFolded = $state(true);
   let attempt = $state(0);
   let isShown = false;
   const name = $derived(authorOf(email) ? nameOf(authorOf(email)!) : t("mail.unknownSender"));
@@ -47,6 +55,7 @@
     if (message?.type === "height")
       height = Math.min(HEIGHT_MAX, Math.max(0, Math.ceil(Number(message.height) || 0)));
     else if (message?.type === "blocked") blocked = Number(message.count) || 0;
+    else if (message?.type === "content") content = message;
     else if (message?.type === "shown") onshown(Array.isArray(message.blobs) ? message.blobs : []);
     else if (message?.type === "mailto") void compose({ kind: "mailto", href: String(message.href) });
     else if (message?.type === "key") press(message);
@@ -54,6 +63,9 @@
   $effect(() => {
     void src;
     isShown = false;
+  });
+  $effect(() => {
+    if (content?.hasQuote) frame?.contentWindow?.postMessage({ type: "fold", isFolded }, "*");
   });
   /** Asks again when the node has died; another `attempt` makes a new frame. */
   function check() {
@@ -75,11 +87,13 @@
 {#if blocked > 0 && !hasImages}
   <ImagesNotice count={blocked} show={() => (isAsked = true)} showAlways={sender ? showAlways : undefined} />
 {/if}
-{#key attempt}
+<!-- Another address in the same frame would add to the history of the browser. -->
+{#key `${attempt} ${src}`}
   <iframe
     bind:this={frame}
     {src}
-    loading="lazy"
+    class:copied={printing.isActive && content}
+    loading={printing.isActive ? "eager" : "lazy"}
     title={t("reader.body", { name })}
     sandbox="allow-popups allow-popups-to-escape-sandbox allow-scripts"
     referrerpolicy="no-referrer"
@@ -87,6 +101,13 @@
     onload={check}
   ></iframe>
 {/key}
+{#if printing.isActive}
+  <div class="paper"><div data-paper {@attach (host) => content && showCopy(host, content.copy)}></div></div>
+{/if}
+<div class="below">
+  {#if content?.hasQuote}<QuoteToggle isOpen={!isFolded} onclick={() => (isFolded = !isFolded)} />{/if}
+  {#if content?.isCut}<p>{t("reader.truncated")}</p>{/if}
+</div>
 
 <style>
   iframe {
@@ -96,5 +117,30 @@
     border: 0;
     border-radius: var(--radius);
     color-scheme: normal;
+  }
+  .below {
+    padding-inline: var(--space-4);
+  }
+  p {
+    margin-block-end: var(--space-3);
+    color: var(--ink-3);
+    font-style: italic;
+  }
+  /* The message can paint nothing outside of this box, which has no height on a screen. */
+  .paper {
+    height: 0;
+    contain: paint;
+    font-size: 14px;
+    overflow-wrap: break-word;
+    print-color-adjust: exact;
+  }
+  @media print {
+    .paper {
+      height: auto;
+      padding-inline: var(--space-4);
+    }
+    .copied {
+      display: none;
+    }
   }
 </style>

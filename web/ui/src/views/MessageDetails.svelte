@@ -55,4 +55,14 @@
     display: block;
     overflow-wrap: anywhere;
   }
+  @media print {
+    dl {
+      max-height: none;
+      overflow: visible;
+      padding: 0 0 var(--space-3);
+      border-block-end: 1px solid var(--line);
+      border-radius: 0;
+      background: none;
+    }
+  }
 </style>

@@ -4,6 +4,7 @@
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { authorOf, isMe, nameOf } from "../mail/people";
+  import { printing } from "../reading/printing.svelte";
   import { listOf, longDate, mediumDate, shortDate, t } from "../text";
   import Avatar from "../ui/Avatar.svelte";
   import MessageDetails from "./MessageDetails.svelte";
@@ -59,7 +60,7 @@
   </time>
   {#if isOpen}<MessageMenu {email} />{/if}
 </header>
-{#if isOpen && hasDetails}<MessageDetails {email} />{/if}
+{#if isOpen && (hasDetails || printing.isActive)}<MessageDetails {email} />{/if}
 
 <style>
   header {
@@ -152,6 +153,15 @@
     header {
       gap: var(--space-2);
       padding-inline-start: var(--space-3);
+    }
+  }
+  @media print {
+    header {
+      break-inside: avoid;
+      break-after: avoid;
+    }
+    .recipients {
+      display: none;
     }
   }
 </style>

@@ -13,6 +13,8 @@
   import { jmap } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { authorOf, isMe } from "../mail/people";
+  import { lookItems } from "../reading/looks";
+  import { print } from "../reading/printing.svelte";
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import Menu from "../ui/Menu.svelte";
@@ -47,7 +49,8 @@
     ...(sender && !isMe(sender) && hasContacts()
       ? [{ label: t("contacts.add"), icon: UserPlus, run: () => void addToContacts(sender), separated: true }]
       : []),
-    { label: t("action.print"), icon: Printer, run: () => window.print(), separated: true },
+    { label: t("action.print"), icon: Printer, run: print, separated: true },
+    ...lookItems(email),
     { label: t("action.download"), icon: Download, run: download },
     {
       label: t("action.headers"),

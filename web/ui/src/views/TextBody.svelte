@@ -1,9 +1,15 @@
 <!-- Plain text of a message: text nodes only, with links, quotes folded, and the pictures between its texts. -->
 <script lang="ts">
+  import { SvelteSet } from "svelte/reactivity";
   import { jmap } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
+  import { unflow } from "../mail/flowed";
   import { hasPreview } from "../mail/parts";
-  import { links, quotedBlocks } from "../mail/plainText";
+  import { links } from "../mail/plainText";
+  import { isForward, structure, type Block } from "../reading/blocks";
+  import { inFixedWidth, toggle } from "../reading/looks";
+  import { printing } from "../reading/printing.svelte";
+  import QuoteToggle from "../reading/QuoteToggle.svelte";
   import { t } from "../text";
   import { compose } from "./onDemand";
 
@@ -12,11 +18,13 @@
   const parts = $derived(
     email.textBody.map((part) => {
       const value = email.bodyValues[part.partId ?? ""];
-      return { part, blocks: value ? quotedBlocks(value.value) : [] };
+      return { part, blocks: structure(unflow(value?.value ?? "", part), !isForward(email.subject)) };
     }),
   );
-  /** A message that is only a quote would look empty. */
-  const folds = $derived(parts.some(({ blocks }) => blocks.some((block) => !block.isQuoted)));
+  /** The indexes of the parts whose quote is shown. */
+  const unfolded = new SvelteSet<number>();
+  /** More bars would leave no room for the text on a phone. */
+  const BARS_MAX = 8;
 
   function follow(event: MouseEvent, href: string) {
     if (!href.startsWith("mailto:")) return;
@@ -34,8 +42,15 @@
       >{:else}{piece.text}{/if}{/each}
 {/snippet}
 
-<div class="text">
-  {#each parts as { part, blocks }}
+{#snippet paragraphs(blocks: Block[])}
+  {#each blocks as { text: value, depth, isFixed }}
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must be reachable by keyboard) -->
+    <p dir="auto" class:quoted={depth > 0} class:fixed={isFixed} style:--bars={Math.min(depth, BARS_MAX)} tabindex={isFixed ? 0 : undefined}>{@render text(value)}</p>
+  {/each}
+{/snippet}
+
+<div class="text" class:mono={inFixedWidth.has(email.blobId)}>
+  {#each parts as { part, blocks: [above, quote, below] }, index}
     {#if hasPreview(part)}
       <!-- One that cannot be shown is among the attachments like the others. -->
       <img
@@ -45,29 +60,26 @@
         onerror={(event) => event.currentTarget.remove()}
       />
     {/if}
-    {#each blocks as block}
-      {#if block.isQuoted && folds}
-        <details>
-          <summary aria-label={t("reader.quoteShow")} title={t("reader.quoteShow")}>•••</summary>
-          <p dir="auto">{@render text(block.text)}</p>
-        </details>
-      {:else}
-        <p dir="auto">{@render text(block.text)}</p>
-      {/if}
-    {/each}
+    {@render paragraphs(above)}
+    {#if quote.length > 0}
+      <QuoteToggle isOpen={unfolded.has(index)} onclick={() => toggle(unfolded, index)} />
+      {#if unfolded.has(index) || printing.isActive}{@render paragraphs(quote)}{/if}
+    {/if}
+    {@render paragraphs(below)}
   {/each}
   {#if values.some((value) => value.isTruncated)}<p class="note">{t("reader.truncated")}</p>{/if}
 </div>
 
 <style>
   .text {
-    max-width: 76ch;
     padding: 0 var(--space-4) var(--space-4);
     line-height: 1.55;
   }
   p {
+    max-width: 76ch;
     margin-block-end: var(--space-3);
     overflow-wrap: anywhere;
+    unicode-bidi: plaintext;
     white-space: pre-wrap;
   }
   img {
@@ -77,25 +89,29 @@
     margin-block-end: var(--space-3);
     border-radius: var(--radius);
   }
-  summary {
-    display: inline-block;
-    padding: 0 var(--space-2);
-    border-radius: var(--radius-round);
-    background: var(--hover);
-    color: var(--ink-2);
-    cursor: pointer;
-    font-size: 0.7rem;
-    line-height: 18px;
-    list-style: none;
+  .mono p,
+  .fixed {
+    max-width: none;
+    font-family: var(--font-mono);
+    font-size: var(--text-s);
   }
-  summary::-webkit-details-marker {
-    display: none;
+  @media screen {
+    .fixed {
+      overflow-x: auto;
+      white-space: pre;
+    }
   }
-  details p {
-    margin-block: var(--space-2);
-    padding-inline-start: var(--space-3);
-    border-inline-start: 3px solid var(--line);
+  /* One bar for each level. */
+  .quoted {
+    --indent: calc(var(--bars) * var(--space-3));
+    padding-inline-start: var(--indent);
+    background: repeating-linear-gradient(var(--inward, 90deg), var(--line-strong) 0 2px, transparent 0 var(--space-3)) 0 / var(--indent) no-repeat local;
     color: var(--ink-2);
+    print-color-adjust: exact;
+  }
+  .quoted:dir(rtl) {
+    --inward: -90deg;
+    background-position: 100%;
   }
   .note {
     color: var(--ink-3);

@@ -5,6 +5,7 @@ import { go, isMail, openEmail, route } from "../mail/route.svelte";
 import { view } from "../mail/view.svelte";
 import type { Key } from "../text";
 import { toasts } from "../ui/toasts.svelte";
+import { print } from "../reading/printing.svelte";
 import { preferences } from "../ui/preferences.svelte";
 import { deleteTargets } from "./deleting";
 import { dialogs, openDialog } from "./dialogs.svelte";
@@ -104,6 +105,10 @@ export interface Press {
 /** Runs the shortcut of a key; returns whether there was one. */
 export function press({ key: typed, ctrlKey, altKey, metaKey }: Press, now = Date.now()): boolean {
   const key = typed === " " ? "Space" : typed;
+  if (key === "p" && (ctrlKey || metaKey) && !altKey) {
+    void print();
+    return true;
+  }
   if (ctrlKey || altKey || metaKey || dialogs.open || !preferences.shortcuts || route().kind === "settings")
     return false;
   const sequence = first && now - first.time < SEQUENCE_MS ? `${first.key} ${key}` : key;
