@@ -3,7 +3,16 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
-import { DESKTOP, emails, layoutFaults, loadedFrames, MESSAGES, openMessage, PHONE, unpacked } from "./messages.mjs";
+import {
+  DESKTOP,
+  emails,
+  layoutFaults,
+  loadedFrames,
+  MESSAGES,
+  openMessage,
+  PHONE,
+  unpacked,
+} from "./messages.mjs";
 
 const NAMES = IS_FULL ? [...MESSAGES.keys()] : ["template-fixed-width", "shop-invoice-table"];
 const VIEWS = [
@@ -34,7 +43,8 @@ function textOf({ htmlBody, bodyValues }) {
   return texts.join(" ");
 }
 
-const missingWords = (email, text) => (textOf(email).match(/\p{L}+/gu) ?? []).filter((word) => !text.includes(word));
+const missingWords = (email, text) =>
+  (textOf(email).match(/\p{L}+/gu) ?? []).filter((word) => !text.includes(word));
 
 /** Runs in the browser. */
 function contentOf(root) {
@@ -49,8 +59,13 @@ function contentOf(root) {
 
 async function faults(email, theme) {
   const frames = await loadedFrames(page, theme === "dark");
-  const roots = [page.locator("article").first(), ...frames.map((frame) => frame.locator("body"))];
-  await roots[0].getByLabel("Show quoted text").evaluateAll((buttons) => buttons.forEach((button) => button.click()));
+  const roots = [
+    page.locator("[data-reader] article").first(),
+    ...frames.map((frame) => frame.locator("body")),
+  ];
+  await roots[0]
+    .getByLabel("Show quoted text")
+    .evaluateAll((buttons) => buttons.forEach((button) => button.click()));
   const inAll = (read) => Promise.all(roots.map((root) => root.evaluate(read)));
   const contents = await inAll(contentOf);
   const absent = filesOf(email).filter(({ blobId }) => !contents.some(({ blobs }) => blobs.includes(blobId)));
@@ -72,7 +87,10 @@ async function assertForwarded(original) {
   await button("Close").click();
   if (sent.leaves.some(({ type, size }) => type === "message/rfc822" && size === original.size)) return;
   const isCarried = (part) => sent.leaves.some(({ type, size }) => type === part.type && size === part.size);
-  assert.deepEqual([...filesOf(email).filter((part) => !isCarried(part)), ...missingWords(email, textOf(sent))], []);
+  assert.deepEqual(
+    [...filesOf(email).filter((part) => !isCarried(part)), ...missingWords(email, textOf(sent))],
+    [],
+  );
 }
 
 for (const name of NAMES) {

@@ -20,16 +20,16 @@ export const MESSAGES = new Map([
   ...readFolder("../../../../shared/mail/", "shared-"),
 ]);
 
-const WHOLE = { properties: ["blobId", "bodyStructure", "bodyValues", "textBody", "htmlBody", "size"], fetchAllBodyValues: true };
+const WHOLE = {
+  properties: ["blobId", "bodyStructure", "bodyValues", "textBody", "htmlBody", "size"],
+  fetchAllBodyValues: true,
+};
 const leavesOf = (part) => part.subParts?.flatMap(leavesOf) ?? [part];
 
 /** Ann's Emails with their texts and leaf parts. */
 export async function emails(world, filter) {
   const ids = { resultOf: "0", name: "Email/query", path: "/ids" };
-  const [, { list }] = await world.ann(
-    ["Email/query", { filter }],
-    ["Email/get", { "#ids": ids, ...WHOLE }],
-  );
+  const [, { list }] = await world.ann(["Email/query", { filter }], ["Email/get", { "#ids": ids, ...WHOLE }]);
   return list.map((email) => ({ ...email, leaves: leavesOf(email.bodyStructure) }));
 }
 
@@ -43,13 +43,13 @@ export async function unpacked(world, { blobId }) {
 /** Makes it Ann's only message, and opens it. */
 export async function openMessage(world, page, message) {
   await page.evaluate(() => (location.hash = "#/mail/inbox"));
-  await page.locator("article").first().waitFor({ state: "detached" });
+  await page.locator("[data-reader] article").first().waitFor({ state: "detached" });
   await world.clear("Email");
   await world.imap(["INBOX (\\Seen)", message]);
   const [email] = await emails(world);
   await page.locator(`.list-pane li a[href*="${email.id}"]`).click();
-  await page.locator("article").first().waitFor();
-  await page.locator("article [aria-busy=true]").first().waitFor({ state: "detached" });
+  await page.locator("[data-reader] article").first().waitFor();
+  await page.locator("[data-reader] article [aria-busy=true]").first().waitFor({ state: "detached" });
   return email;
 }
 
@@ -62,7 +62,9 @@ export function loadedFrames(page, isDark = false) {
   return until("the frames are as high as their messages", async () => {
     const frames = page.mainFrame().childFrames();
     // A change of colours replaces the frame.
-    const loaded = await Promise.all(frames.map((frame) => frame.evaluate(isLoaded, isDark).catch(() => false)));
+    const loaded = await Promise.all(
+      frames.map((frame) => frame.evaluate(isLoaded, isDark).catch(() => false)),
+    );
     return loaded.every(Boolean) && frames.length === (await page.locator("iframe").count()) && frames;
   });
 }
@@ -87,13 +89,14 @@ export function layoutFaults(root) {
   };
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
   const range = new Range();
-  for (let node; (node = walker.nextNode()); ) {
+  for (let node; (node = walker.nextNode());) {
     const clip = clipOf(node.parentElement);
     for (const { 0: word, index } of clip ? node.data.matchAll(/[^\s\p{Cf}]+/gu) : []) {
       range.setStart(node, index);
       range.setEnd(node, index + word.length);
       const boxes = [...range.getClientRects()].filter(({ width, height }) => width > 1 && height > 2);
-      if (/^[\w.,]{2,16}$/.test(word) && boxes.some(({ top }) => top !== boxes[0].top)) faults.push(`split: ${word}`);
+      if (/^[\w.,]{2,16}$/.test(word) && boxes.some(({ top }) => top !== boxes[0].top))
+        faults.push(`split: ${word}`);
       for (const box of boxes) {
         const covers = (other, width) =>
           shared(box, other, "left", "right") > width && shared(box, other, "top", "bottom") > box.height / 2;
@@ -105,6 +108,7 @@ export function layoutFaults(root) {
     }
   }
   for (const box of [root, ...root.querySelectorAll("body > div")])
-    if (box.scrollWidth > box.clientWidth + 2) faults.push(`too wide: ${box.scrollWidth} in ${box.clientWidth}`);
+    if (box.scrollWidth > box.clientWidth + 2)
+      faults.push(`too wide: ${box.scrollWidth} in ${box.clientWidth}`);
   return faults;
 }

@@ -21,7 +21,7 @@ async function open(message, colorScheme = "light") {
   return (await loadedFrames(page, colorScheme === "dark"))[0];
 }
 async function choose(name) {
-  await page.locator("article").getByRole("button", { name: "More", exact: true }).click();
+  await page.locator("[data-reader] article").getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("menuitem", { name, exact: true }).click();
 }
 const html = (body) => `Subject: Letter\r\nContent-Type: text/html; charset=utf-8\r\n\r\n${body}`;
@@ -31,7 +31,9 @@ test("a template keeps its hidden text, the size of blocked images, and its pict
   const frame = await open(MESSAGES.get("template-fixed-width"), "dark");
   assert.equal(await styleOf(frame.getByText("Preview for the list"), "overflow"), "hidden");
   assert.equal(await styleOf(frame.getByText("Second preview"), "visibility"), "hidden");
-  const sizes = await frame.evaluate(() => [...document.images].map((it) => `${it.offsetWidth}x${it.offsetHeight}`));
+  const sizes = await frame.evaluate(() =>
+    [...document.images].map((it) => `${it.offsetWidth}x${it.offsetHeight}`),
+  );
   assert.deepEqual(sizes, ["120x40", "600x200", "300x100", "300x100"]);
   for (const element of [frame.locator("html"), frame.getByAltText("Sky")])
     assert.equal(await styleOf(element, "filter"), "none");
@@ -48,18 +50,23 @@ test("a message can hide neither the warning of a link nor one of its parts", as
   const hostile = `<div style="width:90px;overflow:hidden!important;white-space:nowrap">${link}</div>
     <style>span, [alt^=Sky] { visibility: hidden !important } [alt^=Logo] { margin-top: -90px; display: block }
     td { overflow: hidden }</style>`;
-  const frame = await open(String(MESSAGES.get("template-fixed-width")).replace("<!doctype html>", hostile.replaceAll("=", "=3D")));
+  const frame = await open(
+    String(MESSAGES.get("template-fixed-width")).replace("<!doctype html>", hostile.replaceAll("=", "=3D")),
+  );
   const isOnTop = await frame.getByText("[evil.example]").evaluate((warning) => {
     const { right, top } = warning.getBoundingClientRect();
     return document.elementFromPoint(right - 5, top + 5) === warning;
   });
   assert.ok(isOnTop);
-  await untilEqual(() => page.locator("article li bdi").allTextContents(), ["logo.png", "sky.png"]);
+  await untilEqual(
+    () => page.locator("[data-reader] article li bdi").allTextContents(),
+    ["logo.png", "sky.png"],
+  );
 });
 
 test("plain text is joined, has a direction for each paragraph, and keeps its columns", async () => {
   await open(MESSAGES.get("flowed-two-directions") + "\r\n> Which train?\r\n");
-  const text = page.locator("article .text");
+  const text = page.locator("[data-reader] article .text");
   assert.equal(await text.getByRole("link").getAttribute("href"), "https://wiki.example/trips/haifa");
   const prose = text.getByText("תודה");
   const [letter, mark] = await prose.evaluate((paragraph) => {
@@ -80,7 +87,12 @@ test("plain text is joined, has a direction for each paragraph, and keeps its co
   await text.getByLabel("Show quoted text").click();
   await text.getByText("Which train?").waitFor();
   await page.evaluate(axe.source);
-  assert.deepEqual(await page.evaluate(async () => (await window.axe.run("article", { preload: false })).violations), []);
+  assert.deepEqual(
+    await page.evaluate(
+      async () => (await window.axe.run("[data-reader] article", { preload: false })).violations,
+    ),
+    [],
+  );
 });
 
 test("paragraphs of HTML have their own direction, and the page says when there is more", async () => {
@@ -93,7 +105,9 @@ test("paragraphs of HTML have their own direction, and the page says when there 
 
 test("a closing quote is folded with its introduction", async () => {
   const own = ["gmail-reply", "iphone-reply", "thunderbird-html-reply", "outlook-web-reply"];
-  const shared = [...MESSAGES.keys()].filter((name) => IS_FULL && /talon-(html|android|gmail|outlook)/.test(name));
+  const shared = [...MESSAGES.keys()].filter(
+    (name) => IS_FULL && /talon-(html|android|gmail|outlook)/.test(name),
+  );
   const outlook = String(MESSAGES.get("outlook-forward")).replace("FW:", "RE:");
   const quoted = /wrote:|написал:|From:|Shall we/;
   for (const message of [outlook, ...[...own, ...shared].map((name) => MESSAGES.get(name))]) {
@@ -122,7 +136,8 @@ test("printing gives whole pages with addresses, names of files and images", asy
   assert.ok(pages.length > 1);
   assert.match(pages.at(-1), /Payable within thirty days[^]*articles.csv/);
   // A line that is cut in half is on both pages.
-  for (const word of ["1,499.00", "Greenhouse", "sliding", "windows"]) assert.equal(text.split(word).length - 1, 20, word);
+  for (const word of ["1,499.00", "Greenhouse", "sliding", "windows"])
+    assert.equal(text.split(word).length - 1, 20, word);
   await page.locator("[data-paper]").waitFor({ state: "detached" });
 
   await page.evaluate(() => void (window.print = () => (window.hasPrinted = true)));

@@ -3,8 +3,8 @@
 /** @typedef {number[]} Colour Red, green and blue up to 255, and optionally alpha up to 1. */
 const WHITE = [255, 255, 255];
 const DARK = [27, 32, 40];
-/** WCAG's least contrast for text, and one at which the sender meant text to be invisible. */
-const [READABLE, INVISIBLE] = [4.5, 1.1];
+/** WCAG's enhanced contrast for text, and one at which the sender meant text to be invisible. */
+const [READABLE, INVISIBLE] = [7, 1.1];
 /** Smaller images are spacers. */
 const PICTURE_PIXELS_MIN = 11;
 

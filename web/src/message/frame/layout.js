@@ -30,16 +30,24 @@ export function arrangeText() {
   while (walker.nextNode()) texts.push(walker.currentNode);
   const undirected = [];
   for (const text of texts) {
-    const block = RIGHT_TO_LEFT.test(text.data) && text.parentElement.closest("p, div, li, td, th, h1, h2, h3");
+    const block =
+      RIGHT_TO_LEFT.test(text.data) && text.parentElement.closest("p, div, li, td, th, h1, h2, h3");
     if (block && !block.closest("[dir], [style*=direction]")) undirected.push(block);
     const runs = [...text.data.matchAll(LONG_RUN)];
     if (runs.length === 0 || !text.parentElement.closest("table")) continue;
     const pieces = new DocumentFragment();
     let start = 0;
     for (const run of runs)
-      pieces.append(text.data.slice(start, (start = run.index + run[0].length)), document.createElement("wbr"));
+      pieces.append(
+        text.data.slice(start, (start = run.index + run[0].length)),
+        document.createElement("wbr"),
+      );
     text.replaceWith(pieces, text.data.slice(start));
   }
+  // Templates set this for long URLs, but on a phone it also splits prices.
+  const cells = [...document.querySelectorAll("td, th")];
+  for (const cell of cells.filter((cell) => getComputedStyle(cell).wordBreak === "break-word"))
+    cell.style.wordBreak = "normal";
   for (const block of undirected) block.dir = "auto";
 }
 
@@ -65,7 +73,8 @@ export function isVisible(element) {
   for (let outer = element; outer !== document.body; outer = outer.parentElement) {
     const { opacity, overflow } = getComputedStyle(outer);
     const { left, right, top, bottom } = outer.getBoundingClientRect();
-    if (opacity === "0" || (overflow !== "visible" && (x < left || x > right || y < top || y > bottom))) return false;
+    if (opacity === "0" || (overflow !== "visible" && (x < left || x > right || y < top || y > bottom)))
+      return false;
   }
   return true;
 }

@@ -1,6 +1,7 @@
 // A link that shows one host and leads to another says so.
 
-const namedHost = (text) => /^(?:https?:\/\/)?((?:[\w-]+\.)+[a-z]{2,})(?:[/:?#]\S*)?$/i.exec(text.trim())?.[1];
+const namedHost = (text) =>
+  /^(?:https?:\/\/)?((?:[\w-]+\.)+[a-z]{2,})(?:[/:?#]\S*)?$/i.exec(text.trim())?.[1];
 const bareHost = (host) => host.toLowerCase().replace(/^www\./, "");
 /** No style sheet of the message can override this, and no element of the message is positioned above it. */
 const WARNING_STYLE =
@@ -18,7 +19,8 @@ export function markLinks() {
     warning.textContent = ` [${link.hostname}]`;
     link.append(warning);
     link.title = link.href;
-    for (let outer = link; outer.parentElement !== document.body; outer = outer.parentElement) around.add(outer);
+    for (let outer = link; outer.parentElement !== document.body; outer = outer.parentElement)
+      around.add(outer);
   }
   return around;
 }

@@ -9,7 +9,11 @@ const post = (message) => parent.postMessage(message, "*");
 /** A node as data, from which the page builds what it prints. */
 const describe = (node) =>
   node instanceof Element
-    ? [node.localName, [...node.attributes].map(({ name, value }) => [name, value]), [...node.childNodes].map(describe)]
+    ? [
+        node.localName,
+        [...node.attributes].map(({ name, value }) => [name, value]),
+        [...node.childNodes].map(describe),
+      ]
     : node.data;
 
 sizeImages();
@@ -19,7 +23,8 @@ const copy = JSON.stringify({
   nodes: parts.map(describe),
   css: [...document.querySelectorAll("style")].map((style) => style.textContent).join(""),
 });
-const hasQuote = new URLSearchParams(location.search).get("fold") === "1" && parts.filter(markQuote).length > 0;
+const hasQuote =
+  new URLSearchParams(location.search).get("fold") === "1" && parts.filter(markQuote).length > 0;
 if (root.classList.contains("dark")) darken();
 root.classList.toggle("folded", hasQuote);
 root.classList.add("ready");
@@ -34,7 +39,8 @@ function measure() {
 
 /** The page offers every part as a file except the images that can be seen within the HTML or its quote. */
 function reportImages() {
-  const isAlone = (image) => image.matches("body > div > p:only-child > img:only-child") && !image.parentNode.textContent;
+  const isAlone = (image) =>
+    image.matches("body > div > p:only-child > img:only-child") && !image.parentNode.textContent;
   const images = [...document.querySelectorAll('img[src*="/inline/"]')];
   const isFolded = root.classList.contains("folded");
   root.classList.remove("folded");

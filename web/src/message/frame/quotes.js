@@ -6,7 +6,8 @@ const SIGNATURE = ".gmail_signature, .gmail_signature_prefix, .moz-signature";
 const ATTRIBUTION = /^(?=.*\d)(?=.*(@|wrote|schrieb|écrit|escribió|scritto|escreveu|schreef)).*[:：]$/;
 /** Outlook repeats the header with bold names, and does not mark the text below it. */
 const FROM = /^(From|Von|De|Da|Van|差出人)\s?:$/;
-const SENT = /^(Sent|Date|Gesendet|Datum|Envoyé|Enviad[oa]( el| em)?|Fecha|Inviato|Data|Verzonden|送信日時)\s?:$/;
+const SENT =
+  /^(Sent|Date|Gesendet|Datum|Envoyé|Enviad[oa]( el| em)?|Fecha|Inviato|Data|Verzonden|送信日時)\s?:$/;
 
 const isBlank = (node) => !node.textContent.trim() && !node.matches?.("img") && !node.querySelector?.("img");
 const isInline = (node) => !node.matches?.("br, div, p, blockquote, table, pre, ul, ol");
@@ -44,7 +45,10 @@ function attribution(before) {
   const continues = (node) => node && node === before[end - 1].previousSibling && isInline(node);
   while (isInline(before[start]) && continues(before[end])) end++;
   const line = before.slice(start, end).reverse();
-  const text = line.map((node) => node.innerText ?? node.data.replace(/\s+/g, " ")).join("").trim();
+  const text = line
+    .map((node) => node.innerText ?? node.data.replace(/\s+/g, " "))
+    .join("")
+    .trim();
   return text.length < 300 && ATTRIBUTION.test(text) ? before.slice(0, end) : [];
 }
 

@@ -25,7 +25,12 @@ const PROPERTIES = [
   "header:List-Unsubscribe:asURLs",
   "header:Authentication-Results:asRaw",
 ];
-const BODY = { properties: PROPERTIES, bodyProperties: PART_PROPERTIES, fetchTextBodyValues: true, maxBodyValueBytes: 256_000 };
+const BODY = {
+  properties: PROPERTIES,
+  bodyProperties: PART_PROPERTIES,
+  fetchTextBodyValues: true,
+  maxBodyValueBytes: 256_000,
+};
 
 export type FullEmail = Email & {
   "header:List-Unsubscribe-Post:asText": string | null;

@@ -3,7 +3,8 @@ import { unflow } from "../mail/flowed";
 import { isForward, structure } from "./blocks";
 
 const folded = (text: string) => structure(text, true)[1].map((block) => block.text);
-const fixed = (text: string) => structure(text, true)[0].flatMap((block) => (block.isFixed ? block.text : []));
+const fixed = (text: string) =>
+  structure(text, true)[0].flatMap((block) => (block.isFixed ? block.text : []));
 
 test.each([
   "On Monday Ann wrote:",

@@ -68,7 +68,11 @@ function blocksOf(lines: string[]): Block[] {
     const whole = run.map((line) => (depth ? line.replace(MARKS, "") : line)).join("\n");
     const isFixed = PATCH.test(whole) ? () => true : isTable;
     return runs(whole.split("\n\n"), isFixed)
-      .map((group) => ({ text: group.join("\n\n").replace(/^\n+/, "").trimEnd(), depth, isFixed: isFixed(group[0]) }))
+      .map((group) => ({
+        text: group.join("\n\n").replace(/^\n+/, "").trimEnd(),
+        depth,
+        isFixed: isFixed(group[0]),
+      }))
       .filter(({ text }) => text);
   });
 }

@@ -9,7 +9,7 @@ const ELEMENTS =
 const BLOCKS = /^(address|article|aside|details|fig.*|footer|header|main|nav|section|summary)$/;
 const ATTRIBUTES =
   /^(v?align|alt|(bg)?color|border|cell(padd|spac)ing|class|clear|(col|row)?span|data-missing|dir|face|height|id|lang|nowrap|reversed|rules|size|start|style|type|width)$/;
-const IMAGE = /^data:image\/.*|\/(inline|remote)\/[\w/=-]+$/s;
+const IMAGE = /^data:image\/.*|\/(inline|remote)(\/[\w-][\w.~-]*)+$/s;
 /** What fits between the margins of A4 and Letter. */
 const PAGE_PIXELS = 660;
 

@@ -15,7 +15,8 @@ addEventListener("afterprint", () => (printing.isActive = false));
 
 function isLoading(): boolean {
   return [...document.querySelectorAll("[data-paper]")].some(
-    ({ shadowRoot }) => !shadowRoot || [...shadowRoot.querySelectorAll("img")].some((image) => !image.complete),
+    ({ shadowRoot }) =>
+      !shadowRoot || [...shadowRoot.querySelectorAll("img")].some((image) => !image.complete),
   );
 }
 

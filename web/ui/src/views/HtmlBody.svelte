@@ -41,7 +41,9 @@
   const hasImages = $derived(isAsked || preferences.imagesFrom.includes(sender));
   const path = $derived([jmap.account, email.id].map(encodeURIComponent).join("/"));
   const isDarkened = $derived(isDark() && !inOriginalColours.has(email.blobId));
-  const src = $derived(`/message/${path}?images=${+hasImages}&dark=${+isDarkened}&fold=${+!isForward(email.subject)}`);
+  const src = $derived(
+    `/message/${path}?images=${+hasImages}&dark=${+isDarkened}&fold=${+!isForward(email.subject)}`,
+  );
   let content = $state.raw<Content>();
   let isFolded = $state(true);
   let attempt = $state(0);

@@ -45,7 +45,15 @@
 {#snippet paragraphs(blocks: Block[])}
   {#each blocks as { text: value, depth, isFixed }}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must be reachable by keyboard) -->
-    <p dir="auto" class:quoted={depth > 0} class:fixed={isFixed} style:--bars={Math.min(depth, BARS_MAX)} tabindex={isFixed ? 0 : undefined}>{@render text(value)}</p>
+    <p
+      dir="auto"
+      class:quoted={depth > 0}
+      class:fixed={isFixed}
+      style:--bars={Math.min(depth, BARS_MAX)}
+      tabindex={isFixed ? 0 : undefined}
+    >
+      {@render text(value)}
+    </p>
   {/each}
 {/snippet}
 
@@ -105,7 +113,12 @@
   .quoted {
     --indent: calc(var(--bars) * var(--space-3));
     padding-inline-start: var(--indent);
-    background: repeating-linear-gradient(var(--inward, 90deg), var(--line-strong) 0 2px, transparent 0 var(--space-3)) 0 / var(--indent) no-repeat local;
+    background: repeating-linear-gradient(
+        var(--inward, 90deg),
+        var(--line-strong) 0 2px,
+        transparent 0 var(--space-3)
+      )
+      0 / var(--indent) no-repeat local;
     color: var(--ink-2);
     print-color-adjust: exact;
   }
