@@ -92,7 +92,7 @@ test("a reply is written below the last message, and survives leaving, reloading
   await inline().getByText("Draft saved").waitFor();
   await page.reload();
   await inline().getByText("Friday is").click();
-  assert.equal(await page.locator("[data-reader] article").count(), 2);
+  assert.equal(await page.locator("[data-reader] article:not(.folded)").count(), 2);
   await look("reply");
   await button("Open in a window").click();
   await page.getByRole("dialog").waitFor();
@@ -126,6 +126,7 @@ test("an Arabic reply has a direction and a signature separator, and its notice 
   assert.match(body(sent, "html"), /^<div dir="rtl">شكرا!/);
   assert.match(body(sent, "text"), /\n-- \nAnn\n/);
   await untilEqual(() => page.locator("[data-reader] article").count(), 2);
+  await button("Forward").waitFor();
   for (const next of ["Reply", "Open in a window"]) {
     await button(next).click();
     for (const width of [1440, 780, PHONE.width]) {
@@ -167,7 +168,7 @@ test("pasted tables keep their cells and looks, and pasted images become parts",
   await look("tables");
   const sent = await send();
   assert.equal(body(sent, "text").match(/Item\tPrice\nDesk\t1,499.00/g).length, 4);
-  assert.doesNotMatch(body(sent, "html"), /accept less|formula|[ "]width: ?0px|data:|file:|photos/);
+  assert.doesNotMatch(body(sent, "html"), /accept less|formula|[ "]width: ?0px|x-small|data:|file:|photos/);
   assert.deepEqual(
     sent.attachments.map(({ disposition }) => disposition),
     ["inline", "inline"],
@@ -196,7 +197,7 @@ test("a forward keeps the layout of a style sheet, which loads nothing and style
     @media only screen and (min-width:480px) { .half { width: 50% !important } }
     @media (max-width:479px) { .half { display: none !important } }</style>
     <!--[if mso]><style>.half { width: 100% !important }</style><![endif]-->
-    <body bgcolor="#eeeeee">${column("left")}${column("right")}</body>`;
+    <body bgcolor="#eeeeee">${column("left")}${column("right")}<p class="window">Preview</p></body>`;
   await world.imap(["INBOX", letter("bob", html)]);
   await row().click();
   await button("Forward").click();
@@ -206,7 +207,9 @@ test("a forward keeps the layout of a style sheet, which loads nothing and style
     ["left", "right"].map((name) => text().getByText(name).boundingBox()),
   );
   assert.ok(left.y === right.y && left.x < right.x);
-  const sent = body(await send(), "html");
+  const email = await send();
+  assert.match(body(email, "text"), /left\nright$/);
+  const sent = body(email, "html");
   for (const kept of [
     /width: 50%/,
     /green[^>]*>left/,

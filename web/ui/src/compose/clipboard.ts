@@ -21,6 +21,9 @@ export function pastedHtml(html: string): string {
   const body = styledBody(html);
   // LibreOffice marks cells that have a note.
   body.querySelectorAll("a.comment-indicator").forEach((mark) => mark.remove());
+  // It also writes 10 pt as "x-small", which browsers show at 7.5 pt.
+  if (html.includes('content="LibreOffice'))
+    for (const { style } of body.querySelectorAll<HTMLElement>("[style*=x-small]")) style.fontSize = "10pt";
   // Google Sheets relies on `table-layout` and `<col>`, which many mail programs drop.
   for (const { style } of body.querySelectorAll("table"))
     if (style.width === "0px") style.removeProperty("width");

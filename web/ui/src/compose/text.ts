@@ -72,7 +72,8 @@ function walk(node: Node, lines: Lines, isPreformatted: boolean): void {
   for (const child of node.childNodes) {
     if (child.nodeType === 3) lines.add(child.nodeValue ?? "", isPreformatted);
     if (child.nodeType !== 1 || HIDDEN.has(child.nodeName)) continue;
-    const element = child as Element;
+    const element = child as HTMLElement;
+    if (element.style.display === "none") continue;
     if (element.nodeName === "BR") {
       // The last break of a block only keeps it open.
       if (element.nextSibling || !BLOCKS.has(element.parentNode?.nodeName ?? "") || isAlone(element))

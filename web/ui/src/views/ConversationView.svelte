@@ -1,6 +1,6 @@
 <!-- Subject and messages. Read messages are folded, but for the newest and the one that was opened. -->
 <script lang="ts">
-  import { onMount } from "svelte";
+  import { onMount, untrack } from "svelte";
   import { SvelteSet } from "svelte/reactivity";
   import { openReplies, replyTargets } from "../compose/inline.svelte";
   import type { Email, Id } from "../jmap/client";
@@ -35,6 +35,8 @@
     return () => replyTargets.delete(emailId);
   });
 
+  $effect(() => answered.forEach((id) => untrack(() => unfolded.add(id))));
+
   /** The message of this conversation that a draft answers. */
   function answeredBy({ keywords, inReplyTo }: Email): Id | undefined {
     if (!keywords.$draft || !inReplyTo?.length) return undefined;
@@ -45,7 +47,8 @@
   function initiallyOpen(): Id[] {
     const { messages, emailId } = conversation;
     const open = messages.filter(({ id, keywords }) => !keywords.$seen || id === emailId);
-    return [...open, messages.at(-1)!].map(({ id }) => id);
+    const newest = messages.at(-1)!;
+    return [...open.map(({ id }) => id), newest.id, answeredBy(newest) ?? newest.id];
   }
   // On a phone the list is hidden, and the focus would be lost with it.
   onMount(() => {
