@@ -1,28 +1,11 @@
 /// <reference types="vitest/config" />
 // Build, tests, and a development server in front of a real node: MAILNODE=https://127.0.0.1:10443 npm run dev
 import { svelte } from "@sveltejs/vite-plugin-svelte";
-import { readFileSync } from "node:fs";
 import { defineConfig, type Plugin } from "vite";
 import { contentSecurityPolicy, nodeProxy } from "./dev/node.ts";
+import { serviceWorker } from "./dev/serviceWorker.ts";
 
 const node = process.env.MAILNODE ?? "https://127.0.0.1:10443";
-
-/** The service worker with the names of all files of the build. */
-const serviceWorker: Plugin = {
-  name: "service-worker",
-  apply: "build",
-  generateBundle: {
-    order: "post",
-    handler(_, bundle) {
-      const files = Object.keys(bundle)
-        .filter((name) => name.startsWith("a/"))
-        .map((name) => `/${name}`);
-      const source = readFileSync(new URL("src/offline/worker.js", import.meta.url), "utf8");
-      const names = `const FILES = ${JSON.stringify([...files.sort(), "/favicon.svg"])};\n`;
-      this.emitFile({ type: "asset", fileName: "sw.js", source: names + source });
-    },
-  },
-};
 
 /** Modules that the page needs to start: `main.ts` and what it imports, but not what it imports on demand. */
 const atStart = new Set<string>();

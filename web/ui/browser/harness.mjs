@@ -46,9 +46,9 @@ export async function untilEqual(read, expected) {
 }
 
 /** A node with the accounts of Ann and Bob; `run` calls its command line. */
-export async function startNode() {
+export async function startNode(...flags) {
   const data = mkdtempSync(join(tmpdir(), "webmail-"));
-  const node = new NodeProcess(data);
+  const node = new NodeProcess(data, ...flags);
   const options = { input: `${PASSWORD}\n`, encoding: "utf8", env: ENVIRONMENT };
   const attempt = (...command) => spawnSync(BINARY, ["--data", data, ...command], options);
   const run = (...command) => {
@@ -143,9 +143,11 @@ export async function arrive(route) {
   if (!response.ok()) throw new Error(`${response.status()} for a request from ${origin}`);
 }
 
-export async function start() {
-  const browser = await launch();
-  const node = await startNode().catch((error) => browser.close().then(() => Promise.reject(error)));
+export async function start({ nodeFlags = [], browserFlags = [] } = {}) {
+  const browser = await launch(...browserFlags);
+  const node = await startNode(...nodeFlags).catch((error) =>
+    browser.close().then(() => Promise.reject(error)),
+  );
   // vite.config.ts passes requests on to it, and sets the page's policy.
   process.env.MAILNODE = node.url;
   const server = await preview({

@@ -5,7 +5,7 @@
   import { t } from "../text";
   import { formatAddress, isSame, parseAddresses, unique } from "./address";
   import type { Composer } from "./composer.svelte";
-  import { suggest, type Person } from "./people";
+  import { addressesOf, suggest, type Person } from "./people";
   import type { Address } from "./types";
 
   interface Props {
@@ -79,7 +79,7 @@
       text.trim()
     ) {
       if (event.shiftKey) return;
-      if (found[chosen]) put([found[chosen]].map(({ name, email }) => ({ name, email })));
+      if (found[chosen]) put(addressesOf(found[chosen]));
       else take();
       if (event.key === "Tab" && !isRefused) return;
     } else return;
@@ -148,17 +148,18 @@
   </div>
   {@render children?.()}
   <ul id="{id}-list" role="listbox" aria-label={t("compose.suggestions")} hidden={found.length === 0}>
-    {#each found as person, index (person.email)}
+    {#each found as person, index (person)}
       <!-- svelte-ignore a11y_click_events_have_key_events (the keys are handled by the text field) -->
       <li
         id="{id}-{index}"
         role="option"
         aria-selected={index === chosen}
         onpointerdown={(event) => event.preventDefault()}
-        onclick={() => put([{ name: person.name, email: person.email }])}
+        onclick={() => put(addressesOf(person))}
       >
         <span>{person.name || person.email}</span>
-        {#if person.name}<small>{person.email}</small>{/if}
+        {#if person.members}<small>{t("contacts.groupOf", { count: person.members.addresses.length })}</small>
+        {:else if person.name}<small>{person.email}</small>{/if}
       </li>
     {/each}
   </ul>

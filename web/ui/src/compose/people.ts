@@ -1,8 +1,11 @@
 // Who is suggested in address fields: recipients of sent mail, senders of received mail, and contacts.
 import { jmap, type Id, type Invocation } from "../jmap/client";
 import { items, personName, type Card } from "../contacts/card";
+import { recipientGroups, type Recipients } from "../contacts/groups";
 import { readCards } from "../contacts/server";
+import { listOf, t } from "../text";
 import { fold } from "../text/foreign";
+import { showToast } from "../ui/toasts.svelte";
 import { hasContacts } from "../views/onDemand";
 import { account } from "./account";
 import { isSame, withQuotes } from "./address";
@@ -12,6 +15,8 @@ import { firstTimeRecipients } from "./warnings";
 export interface Person extends Address {
   /** Higher for those who are written to often and lately. */
   weight: number;
+  /** Of a contact group, whose `email` is empty. */
+  members?: Recipients;
 }
 
 export interface People {
@@ -23,6 +28,8 @@ export interface People {
 const SENT_MAX = 500;
 const RECEIVED_MAX = 200;
 const SUGGESTIONS_MAX = 6;
+/** Above contacts who never got mail, below people who did lately. */
+const GROUP_WEIGHT = 0.6;
 
 interface Mail {
   from?: Address[] | null;
@@ -69,6 +76,17 @@ export function fromCards(cards: Pick<Card, "name" | "emails">[]): Address[] {
   );
 }
 
+/** The addresses of a group; names the members who are left out. */
+export function expandGroup({ addresses, missing }: Recipients): Address[] {
+  const names = listOf(missing.map((name) => name || t("contacts.unnamed")));
+  if (missing.length > 0) showToast(t("contacts.leftOut", { names }));
+  return addresses;
+}
+
+/** The recipients that a suggestion stands for. */
+export const addressesOf = ({ name, email, members }: Person) =>
+  members ? expandGroup(members) : [{ name, email }];
+
 let loaded: Promise<People> | null = null;
 
 /** Read once for a page; empty when no node answers. */
@@ -92,7 +110,9 @@ async function load(sent: Id): Promise<People> {
     "#ids": { resultOf: query, name: "Email/query", path: "/ids" },
     properties,
   });
-  const cards = hasContacts() ? readCards(["name", "emails"]) : undefined;
+  const cards = hasContacts()
+    ? readCards(["name", "emails", "organizations", "uid", "kind", "members", "keywords"])
+    : undefined;
   const calls: Invocation<object>[] = [
     ["Email/query", { filter: { inMailbox: sent }, sort, limit: SENT_MAX }, "sent"],
     ["Email/get", get("sent", ["to", "cc", "bcc"]), "to"],
@@ -100,12 +120,16 @@ async function load(sent: Id): Promise<People> {
     ["Email/get", get("received", ["from"]), "from"],
   ];
   const contacts = cards?.then(
-    ({ list }) => fromCards(list),
+    ({ list }) => list,
     () => [],
   );
   const responses = await jmap.own.batch(calls);
   const list = (id: string) => responses.find(([, , call]) => call === id)?.[1].list ?? [];
-  return count(list("to"), list("from"), (await contacts) ?? []);
+  const book = (await contacts) ?? [];
+  const counted = count(list("to"), list("from"), fromCards(book));
+  counted.list.push(...recipientGroups(book).map((group) => ({ ...group, email: "", weight: GROUP_WEIGHT })));
+  counted.list.sort((one, other) => other.weight - one.weight);
+  return counted;
 }
 
 const answers = new Map<string, Promise<boolean>>();

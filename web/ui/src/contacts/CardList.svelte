@@ -4,6 +4,7 @@
   import Ellipsis from "@lucide/svelte/icons/ellipsis-vertical";
   import Plus from "@lucide/svelte/icons/plus";
   import Upload from "@lucide/svelte/icons/upload";
+  import Users from "@lucide/svelte/icons/users";
   import { untrack } from "svelte";
   import type { Id } from "../jmap/client";
   import { formatRoute, NEW_CARD } from "../mail/route.svelte";
@@ -17,6 +18,8 @@
   import { openCard } from "./actions";
   import { book } from "./book.svelte";
   import { asPerson, cardName, company, firstEmail, matches, type Card } from "./card";
+  import GroupDialog from "./GroupDialog.svelte";
+  import { isGroup } from "./groups";
   import ImportDialog from "./ImportDialog.svelte";
   import { download } from "./vcard";
 
@@ -24,6 +27,7 @@
   const ROW_PX = { comfortable: 64, compact: 52 };
   let text = $state("");
   let file = $state.raw<File | null>(null);
+  let isGrouping = $state(false);
   let picker: HTMLInputElement;
   let rows = $state<VirtualList>();
   const shown = $derived(text.trim() ? book.cards.filter((card) => matches(card, text)) : book.cards);
@@ -45,6 +49,7 @@
 
   /** What a row says below the name. */
   function remark(card: Card): string {
+    if (isGroup(card)) return t("contacts.group");
     const name = cardName(card);
     return [firstEmail(card), company(card)].find((other) => other && other !== name) ?? "";
   }
@@ -77,6 +82,9 @@
       </p>
     </div>
     <IconButton label={t("contacts.new")} onclick={() => openCard(NEW_CARD)}><Plus size={20} /></IconButton>
+    <IconButton label={t("contacts.newGroup")} onclick={() => (isGrouping = true)}
+      ><Users size={19} /></IconButton
+    >
     <Menu label={t("contacts.more")} {items}><Ellipsis size={19} /></Menu>
   </header>
   <search aria-label={t("contacts.search")}>
@@ -142,6 +150,7 @@
     </VirtualList>
   {/if}
 </section>
+{#if isGrouping}<GroupDialog close={() => (isGrouping = false)} />{/if}
 {#if file}<ImportDialog {file} close={() => (file = null)} />{/if}
 
 <style>

@@ -5,6 +5,7 @@
   import Pencil from "@lucide/svelte/icons/pencil";
   import Trash from "@lucide/svelte/icons/trash-2";
   import { untrack } from "svelte";
+  import { expandGroup } from "../compose/people";
   import { go } from "../mail/route.svelte";
   import { dayOf, t } from "../text";
   import Avatar from "../ui/Avatar.svelte";
@@ -19,14 +20,16 @@
     cardName,
     clean,
     company,
-    firstEmail,
     items,
     keywords,
     mailto,
+    mailtoAll,
     photoOf,
     type Card,
   } from "./card";
   import { birthday, dateParts } from "./form";
+  import GroupDialog from "./GroupDialog.svelte";
+  import { addressMembers, isGroup, membersOf, recipientsOf } from "./groups";
   import { placeName } from "./places";
   import { readCard } from "./server";
 
@@ -39,11 +42,12 @@
   let whole = $state.raw<Card | null>(null);
   const photo = $derived(whole && photoOf(whole));
   const born = $derived(whole && dateParts(birthday(whole)));
-  const isIn = (group: Card, { uid }: Card) => group.members?.[uid ?? ""] === true;
-  const members = $derived(book.cards.filter((other) => isIn(card, other)));
+  const members = $derived(membersOf(card, book.cards));
+  const recipients = $derived(recipientsOf([card], book.cards));
+  let isEditingGroup = $state(false);
   const groups = $derived([
     ...keywords(card),
-    ...book.cards.filter((other) => isIn(other, card)).map(cardName),
+    ...book.cards.filter((other) => membersOf(other, [card]).length > 0).map(cardName),
   ]);
 
   $effect(() => {
@@ -66,12 +70,15 @@
     >
   </span>
   <IconButton
-    label={t("contacts.edit")}
-    onclick={() => go({ kind: "contacts", cardId: card.id, isEdited: true })}
+    label={t(isGroup(card) ? "contacts.editGroup" : "contacts.edit")}
+    onclick={() =>
+      isGroup(card) ? (isEditingGroup = true) : go({ kind: "contacts", cardId: card.id, isEdited: true })}
   >
     <Pencil size={18} />
   </IconButton>
-  <IconButton label={t("contacts.delete")} onclick={() => removeCard(card.id)}><Trash size={18} /></IconButton
+  <IconButton
+    label={t(isGroup(card) ? "contacts.deleteGroup" : "contacts.delete")}
+    onclick={() => removeCard(card.id)}><Trash size={18} /></IconButton
   >
 </div>
 
@@ -83,8 +90,10 @@
       {#if work}<p><bdi>{work}</bdi></p>{/if}
     </div>
   </header>
-  {#if firstEmail(card)}
-    <Button kind="primary" onclick={() => write(firstEmail(card))}
+  {#if recipients.addresses.length > 0}
+    <Button
+      kind="primary"
+      onclick={() => compose({ kind: "mailto", href: mailtoAll(expandGroup(recipients)) })}
       ><Mail size={17} />{t("contacts.write")}</Button
     >
   {/if}
@@ -127,12 +136,17 @@
         >
       </dd>
     {/each}
+    {#each addressMembers(card) as address}
+      <dt>{t("contacts.member")}</dt>
+      <dd><bdi>{clean(address)}</bdi></dd>
+    {/each}
     {#each items(card.notes) as { note }}
       <dt>{t("contacts.note")}</dt>
       <dd class="note" dir="auto">{clean(note)}</dd>
     {/each}
   </dl>
 </article>
+{#if isEditingGroup}<GroupDialog group={card} close={() => (isEditingGroup = false)} />{/if}
 
 <style>
   .toolbar {

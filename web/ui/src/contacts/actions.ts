@@ -1,8 +1,8 @@
 // What people do with contacts, with a notice of what came of it.
 import { forgetPeople } from "../compose/people";
-import { JmapError, type EmailAddress, type Id } from "../jmap/client";
+import type { EmailAddress, Id } from "../jmap/client";
 import { go } from "../mail/route.svelte";
-import { reason } from "../settings/objects";
+import { reasonOf } from "../settings/objects";
 import { t } from "../text";
 import { showToast } from "../ui/toasts.svelte";
 import { book } from "./book.svelte";
@@ -19,7 +19,7 @@ async function attempt(change: () => Promise<unknown>): Promise<string | null> {
     forgetPeople();
     return null;
   } catch (error) {
-    return reason(error instanceof JmapError ? error.type : "other");
+    return reasonOf(error);
   }
 }
 
@@ -30,6 +30,17 @@ export function saveCard(card: Card | null, form: Form): Promise<string | null> 
     let id = card?.id;
     if (id === undefined) id = await createCard(withoutNull(changed));
     else if (Object.keys(changed).length > 0) await updateCard(id, changed);
+    await book.refresh();
+    openCard(id);
+  });
+}
+
+/** Saves a group and opens it; returns why it failed, or `null`. */
+export function saveGroup(group: Card | undefined, name: string, members: Card["members"]) {
+  return attempt(async () => {
+    const changed = { members, ...((!group || cardName(group) !== name) && { name: { full: name } }) };
+    if (group) await updateCard(group.id, changed);
+    const id = group?.id ?? (await createCard({ kind: "group", ...changed }));
     await book.refresh();
     openCard(id);
   });

@@ -1,5 +1,5 @@
 // Cards in JSContact's form (RFC 9553) as far as the page knows them, and how they are shown, sorted and found.
-import type { Id } from "../jmap/types";
+import type { EmailAddress, Id } from "../jmap/types";
 import { fold, visible } from "../text/foreign";
 
 export interface Component {
@@ -13,7 +13,7 @@ export interface Labelled {
   label?: string;
 }
 
-export type Email = Labelled & { address: string };
+export type Email = Labelled & { address: string; pref?: number };
 export type Phone = Labelled & { number: string; features?: Record<string, boolean> };
 export type Address = Labelled & {
   components?: Component[];
@@ -107,12 +107,17 @@ export function cardName(card: Card): string {
   return personName(card) || others.map(clean).find(Boolean) || "";
 }
 
-/** A link to write to an address of the card. Nothing in the card can add another recipient. */
-export function mailto(card: Card, address: string): string {
-  const name = personName(card).replace(/["\\\s]+/g, " ");
-  const plain = address.replace(/[<>,;"\s]/g, "");
-  return `mailto:${encodeURIComponent(name ? `"${name}" <${plain}>` : plain)}`;
+/** A link to write to these people. Nothing in a card can add another recipient. */
+export function mailtoAll(people: EmailAddress[]): string {
+  const recipients = people.map((person) => {
+    const name = person.name?.replace(/["\\\s]+/g, " ");
+    const plain = person.email.replace(/[<>,;"\s]/g, "");
+    return encodeURIComponent(name ? `"${name}" <${plain}>` : plain);
+  });
+  return `mailto:${recipients.join(",")}`;
 }
+
+export const mailto = (card: Card, email: string) => mailtoAll([{ name: personName(card), email }]);
 
 /** For the colour and the initials of a card. */
 export const asPerson = (card: Card) => ({

@@ -1,20 +1,24 @@
 <!-- One action of a rule. -->
 <script lang="ts">
   import type { Id } from "../jmap/client";
-  import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
+  import { labels } from "../labels/labels.svelte";
+  import { mailboxes } from "../mail/mailboxes.svelte";
   import { t } from "../text";
   import SelectField from "../ui/SelectField.svelte";
   import TextField from "../ui/TextField.svelte";
   import FieldRow from "./FieldRow.svelte";
+  import { folderOptions } from "./folders";
   import { ACTIONS, hasFolder, type Action } from "./rules";
 
   let { action, remove }: { action: Action; remove?: () => void } = $props();
-  const folders = $derived(
-    mailboxes.rows.map(({ mailbox, depth }): [Id, string] => [
-      mailbox.id,
-      "\u2003".repeat(depth) + mailboxName(mailbox),
-    ]),
-  );
+  const folders = $derived(folderOptions());
+  const labelOptions = $derived.by(() => {
+    const known = labels().map(({ keyword, name }): [string, string] => [keyword, name]);
+    // The rule may be older than the deletion of its label.
+    if (action.value && !known.some(([keyword]) => keyword === action.value))
+      known.push([action.value, action.value]);
+    return known;
+  });
 
   /** The name by which Sieve and IMAP know a folder. */
   function path(id: Id | null): string {
@@ -29,6 +33,7 @@
   function setAction(name: string) {
     action.action = name as Action["action"];
     if (!hasFolder(action)) setFolder(undefined);
+    if (name === "label") action.value = labels()[0]?.keyword ?? "";
   }
   $effect(() => {
     if (hasFolder(action) && !mailboxes.get(action.folder)) setFolder(folders[0]?.[0]);
@@ -47,6 +52,8 @@
       bind:value={() => action.folder ?? "", setFolder}
       options={folders}
     />
+  {:else if action.action === "label"}
+    <SelectField label={t("filters.label")} bind:value={action.value} options={labelOptions} />
   {:else if action.action === "forward"}
     <TextField label={t("settings.email")} type="email" required bind:value={action.value} />
   {/if}

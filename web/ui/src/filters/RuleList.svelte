@@ -3,6 +3,7 @@
   import ArrowDown from "@lucide/svelte/icons/arrow-down";
   import ArrowUp from "@lucide/svelte/icons/arrow-up";
   import Pencil from "@lucide/svelte/icons/pencil";
+  import Play from "@lucide/svelte/icons/play";
   import Plus from "@lucide/svelte/icons/plus";
   import Trash from "@lucide/svelte/icons/trash-2";
   import Group from "../settings/Group.svelte";
@@ -12,30 +13,30 @@
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
   import { showToast } from "../ui/toasts.svelte";
+  import ApplyDialog from "./ApplyDialog.svelte";
   import { describe } from "./describe";
   import RuleDialog from "./RuleDialog.svelte";
   import type { Rule } from "./rules";
-  import { writeScript } from "./script";
-  import { saveScript, type StoredScript } from "./stored";
 
-  let { script, rules, saved: report }: { script: StoredScript; rules: Rule[]; saved: () => void } = $props();
-  // svelte-ignore state_referenced_locally (the list changes its own copy)
-  let stored = script;
+  interface Props {
+    rules: Rule[];
+    /** Returns why it failed, or `null`. */
+    save: (rules: Rule[]) => Promise<string | null>;
+  }
+  let { rules, save }: Props = $props();
   // svelte-ignore state_referenced_locally (the list changes its own copy)
   let shown = $state.raw(rules);
+  let applied = $state.raw<Rule>();
   /** The place of the rule that is edited; that behind the last one is a new rule. */
   let edited: number | null = $state(null);
   let isBusy = $state(false);
 
   async function store(next: Rule[]): Promise<string | null> {
     isBusy = true;
-    const saved = await saveScript(stored, writeScript(next));
+    const failure = await save(next);
     isBusy = false;
-    if (typeof saved === "string") return saved;
-    stored = saved;
-    shown = next;
-    report();
-    return null;
+    if (failure === null) shown = next;
+    return failure;
   }
   async function storeNow(next: Rule[]) {
     const failure = await store(next);
@@ -53,24 +54,31 @@
       {#each shown as rule, at (rule)}
         {@const name = rule.name}
         <Row title={name} hint={describe(rule)}>
-          <IconButton
-            label={t("filters.moveUp", { name })}
-            disabled={isBusy || at === 0}
-            onclick={() => swap(at - 1)}><ArrowUp size={17} /></IconButton
-          >
-          <IconButton
-            label={t("filters.moveDown", { name })}
-            disabled={isBusy || at === shown.length - 1}
-            onclick={() => swap(at)}><ArrowDown size={17} /></IconButton
-          >
-          <IconButton label={t("filters.editRule", { name })} disabled={isBusy} onclick={() => (edited = at)}
-            ><Pencil size={17} /></IconButton
-          >
-          <IconButton
-            label={t("filters.deleteRule", { name })}
-            disabled={isBusy}
-            onclick={() => storeNow(shown.toSpliced(at, 1))}><Trash size={17} /></IconButton
-          >
+          <div class="buttons">
+            <IconButton label={t("filters.applyRule", { name })} onclick={() => (applied = rule)}
+              ><Play size={17} /></IconButton
+            >
+            <IconButton
+              label={t("filters.moveUp", { name })}
+              disabled={isBusy || at === 0}
+              onclick={() => swap(at - 1)}><ArrowUp size={17} /></IconButton
+            >
+            <IconButton
+              label={t("filters.moveDown", { name })}
+              disabled={isBusy || at === shown.length - 1}
+              onclick={() => swap(at)}><ArrowDown size={17} /></IconButton
+            >
+            <IconButton
+              label={t("filters.editRule", { name })}
+              disabled={isBusy}
+              onclick={() => (edited = at)}><Pencil size={17} /></IconButton
+            >
+            <IconButton
+              label={t("filters.deleteRule", { name })}
+              disabled={isBusy}
+              onclick={() => storeNow(shown.toSpliced(at, 1))}><Trash size={17} /></IconButton
+            >
+          </div>
         </Row>
       {/each}
     </Rows>
@@ -84,3 +92,13 @@
     save={(rule) => store(shown.toSpliced(at, 1, rule))}
   />
 {/if}
+{#if applied}<ApplyDialog rule={applied} close={() => (applied = undefined)} />{/if}
+
+<style>
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: end;
+    max-width: 42%;
+  }
+</style>

@@ -1,17 +1,25 @@
 <!-- The text of a Sieve script, with its errors by line. -->
 <script lang="ts">
+  import { untrack } from "svelte";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import TextArea from "../ui/TextArea.svelte";
   import { showToast } from "../ui/toasts.svelte";
+  import { readBlocked, withBlocked } from "./blocked";
   import { saveScript, type StoredScript } from "./stored";
 
-  let { script, saved }: { script: StoredScript; saved: () => void } = $props();
+  let { script, saved }: { script: StoredScript; saved: (script: StoredScript) => void } = $props();
   // svelte-ignore state_referenced_locally (the editor changes its own copy)
   let text = $state(script.text);
   let errors: string[] = $state([]);
   let isBusy = $state(false);
   let form: HTMLFormElement;
+
+  // The list of blocked senders changes the same script; unsaved edits stay.
+  $effect(() => {
+    const [blocked, edited] = [readBlocked(script.text), untrack(() => text)];
+    if (blocked.join() !== readBlocked(edited).join()) text = withBlocked(edited, blocked);
+  });
 
   async function save(event: SubmitEvent) {
     event.preventDefault();
@@ -21,7 +29,7 @@
     errors = typeof result === "string" ? result.split("\n") : [];
     if (typeof result === "string") return;
     showToast(t("settings.saved"));
-    saved();
+    saved(result);
   }
 
   /** Selects the line that an error names. */

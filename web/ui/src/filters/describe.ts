@@ -1,4 +1,5 @@
 // A rule in one line.
+import { labels } from "../labels/labels.svelte";
 import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
 import { t } from "../text";
 import type { Action, Condition, Rule } from "./rules";
@@ -10,7 +11,8 @@ const condition = ({ field, test, value }: Condition) =>
 
 function action({ action, folder, value }: Action): string {
   const mailbox = mailboxes.get(folder);
-  return `${t(`filters.action.${action}`)} ${mailbox ? mailboxName(mailbox) : value}`.trim();
+  const label = action === "label" ? labels().find(({ keyword }) => keyword === value) : undefined;
+  return `${t(`filters.action.${action}`)} ${mailbox ? mailboxName(mailbox) : (label?.name ?? value)}`.trim();
 }
 
 export const describe = ({ match, conditions, actions }: Rule) =>

@@ -6,11 +6,12 @@ const HEAD =
   "# Filters of the webmail page. It shows them as a list while only the page changes this script.";
 const MARK = "# rule: ";
 
-const quoted = (text: string) => `"${text.replace(/[\\"]/g, "\\$&")}"`;
+export const quoted = (text: string) => `"${text.replace(/[\\"]/g, "\\$&")}"`;
 
 function test({ field, test, value }: Condition): string {
   if (field === "any") return "true";
   if (field === "size") return `size :${test} ${value}K`;
+  if (field === "body") return `body :text :${test} ${quoted(value)}`;
   // An address alone is compared as a whole; a part may be in the name before it.
   const what = test === "is" ? "address" : "header";
   if (field === "from") return `${what} :${test} "from" ${quoted(value)}`;
@@ -26,6 +27,7 @@ const into = (copy: string, { folder, value }: Action) =>
 const COMMANDS: Record<Action["action"], (action: Action) => string> = {
   seen: () => 'addflag "\\\\Seen";',
   flag: () => 'addflag "\\\\Flagged";',
+  label: ({ value }) => `addflag ${quoted(value)};`,
   copy: (action) => into(":copy ", action),
   move: (action) => into("", action),
   forward: ({ value }) => `redirect :copy ${quoted(value)};`,
@@ -49,9 +51,10 @@ function extensions(rules: Rule[]): string[] {
   const actions = rules.flatMap((rule) => rule.actions);
   const uses = (...names: string[]) => actions.some(({ action }) => names.includes(action));
   const needed = {
+    body: rules.some(({ conditions }) => conditions.some(({ field }) => field === "body")),
     copy: uses("copy", "forward"),
     fileinto: uses("copy", "move"),
-    imap4flags: uses("seen", "flag"),
+    imap4flags: uses("seen", "flag", "label"),
     mailboxid: actions.some(({ folder }) => folder),
   };
   return Object.entries(needed).flatMap(([name, isNeeded]) => (isNeeded ? [name] : []));

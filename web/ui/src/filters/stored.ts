@@ -2,6 +2,8 @@
 import { jmap, JmapError, type Id, type SetError, type SetResponse } from "../jmap/client";
 import { t } from "../text";
 import { reason } from "../settings/objects";
+import { isBlockable, readBlocked, withBlocked } from "./blocked";
+import { foldAscii } from "./matching";
 
 const SIEVE = ["urn:ietf:params:jmap:sieve"];
 /** The name of the script that the page makes. */
@@ -69,4 +71,12 @@ export async function saveScript(script: StoredScript, text: string): Promise<St
     const type = error instanceof JmapError ? error.type : "other";
     return type === "stateMismatch" ? t("filters.changedElsewhere") : reason(type);
   }
+}
+
+/** Blocks a sender or takes that back; the result is that of `saveScript`. */
+export async function saveBlocked(script: StoredScript, address: string, isBlocked: boolean) {
+  if (isBlocked && !isBlockable(address)) return t("filters.notBlockable");
+  const sender = foldAscii(address);
+  const others = readBlocked(script.text).filter((each) => foldAscii(each) !== sender);
+  return saveScript(script, withBlocked(script.text, isBlocked ? [...others, sender] : others));
 }

@@ -1,5 +1,6 @@
 // Messages whose HTML alternative is empty: their plain text is shown and quoted in its place.
 import { jmap, type BodyPart, type Email } from "../jmap/client";
+import type { FullEmail } from "./conversation.svelte";
 import { isText } from "./parts";
 
 type Bodies = Pick<Email, "textBody" | "htmlBody" | "bodyValues">;
@@ -32,7 +33,8 @@ export function emptyAlternative({ textBody, htmlBody, bodyValues }: Bodies): "h
 }
 
 /** For an Email that was read without its HTML. */
-export async function isHtmlEmpty(email: Email): Promise<boolean> {
+export async function isHtmlEmpty(email: Email & Pick<FullEmail, "offline">): Promise<boolean> {
+  if (email.offline) return email.offline.isHtmlEmpty;
   const html = onlyIn(email.htmlBody, email.textBody);
   if (html.length === 0 || html.some(({ size }) => size > EMPTY_BYTES_MAX)) return false;
   const { list } = await jmap.call<{ list: Email[] }>("Email/get", {

@@ -1,7 +1,9 @@
 // The Emails that the reader shows: a conversation or one message.
 import { jmap, JmapError, type Email, type Id } from "../jmap/client";
+import { isStalled, readCopies } from "../offline/reading";
 import { emails } from "./emails.svelte";
 import type { MergedChanges } from "./changes";
+import type { Verdict } from "./verdict";
 import { PART_PROPERTIES } from "./flowed";
 
 const PROPERTIES = [
@@ -36,13 +38,19 @@ export type FullEmail = Email & {
   "header:List-Unsubscribe-Post:asText": string | null;
   "header:List-Unsubscribe:asURLs": string[] | null;
   "header:Authentication-Results:asRaw": string | null;
+  /** Only in an offline copy: what would otherwise take a request. */
+  offline?: { verdict: Verdict | null; isHtmlEmpty: boolean };
 };
+
+export async function readEmails(ids: Id[]): Promise<FullEmail[]> {
+  return (await jmap.call<{ list: FullEmail[] }>("Email/get", { ids, ...BODY })).list;
+}
 
 export class Conversation {
   messages = $state.raw<FullEmail[]>([]);
   /** With those in hidden folders, the oldest first. */
   #all: FullEmail[] = [];
-  phase = $state<"loading" | "ready" | "gone" | "failed">("loading");
+  phase = $state<"loading" | "ready" | "gone" | "failed" | "offline">("loading");
 
   /** `hidden`: folders whose messages are left out, unless the opened one is there too. */
   constructor(
@@ -55,11 +63,23 @@ export class Conversation {
     return this.messages[0]?.threadId ?? emails.get(this.emailId)?.threadId;
   }
 
+  /** Whether it shows a stored copy, or nothing for want of a connection. */
+  get isOffline(): boolean {
+    return this.phase === "offline" || this.messages.some(({ offline }) => offline);
+  }
+
+  /** If no node answers, it resolves with the stored copy, which a later answer replaces. */
   async load(): Promise<void> {
-    await this.#attempt(async () => {
-      this.#show(this.isWhole ? await this.#readThread() : await this.#read([this.emailId]));
+    const loading = this.#attempt(async () => {
+      this.#show(this.isWhole ? await this.#readThread() : await readEmails([this.emailId]));
       emails.put(this.messages);
     });
+    if (!(await isStalled(loading))) return loading;
+    const copies = await readCopies(this.emailId, this.isWhole);
+    if (this.phase === "ready" || this.phase === "gone") return loading;
+    if (copies.length > 0) this.#show(copies);
+    else if (navigator.onLine) await loading;
+    else this.phase = "offline";
   }
 
   /** Takes over changes of other sessions; reads only messages that are new. `emails` has the changes of known ones. */
@@ -95,16 +115,12 @@ export class Conversation {
     this.phase = this.messages.length > 0 ? "ready" : "gone";
   }
 
-  async #read(ids: Id[]): Promise<FullEmail[]> {
-    return (await jmap.call<{ list: FullEmail[] }>("Email/get", { ids, ...BODY })).list;
-  }
-
   /** Messages of the conversation that are not here yet. */
   async #readNew(): Promise<FullEmail[]> {
     const { list } = await jmap.call<{ list: { emailIds: Id[] }[] }>("Thread/get", { ids: [this.threadId] });
     const known = new Set(this.#all.map(({ id }) => id));
     const ids = list.flatMap(({ emailIds }) => emailIds).filter((id) => !known.has(id));
-    return ids.length > 0 ? this.#read(ids) : [];
+    return ids.length > 0 ? readEmails(ids) : [];
   }
 
   async #readThread(): Promise<FullEmail[]> {

@@ -25,7 +25,8 @@ const PROPERTIES = [
   "hasAttachment",
 ];
 /** `snoozed` is a property of this server alone, so it is asked for only where it has a meaning. */
-const summaryProperties = () => (mailboxes.byRole("snoozed") ? [...PROPERTIES, "snoozed"] : PROPERTIES);
+export const summaryProperties = () =>
+  mailboxes.byRole("snoozed") ? [...PROPERTIES, "snoozed"] : PROPERTIES;
 /** Beyond it, Emails that the present list does not show are forgotten. */
 const EMAILS_MAX = 5_000;
 

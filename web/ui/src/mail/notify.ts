@@ -25,6 +25,11 @@ export async function notifyOfNewMail(created: Id[]): Promise<void> {
 function show(email: EmailSummary, title?: string): void {
   const sender = authorOf(email) ? nameOf(authorOf(email)!) : t("mail.unknownSender");
   const options = { body: title ? sender : (email.subject ?? ""), tag: email.id, icon: "/icon-192.png" };
+  // Phones show notifications only through the service worker.
+  if (navigator.serviceWorker?.controller && !jmap.isShared)
+    return void navigator.serviceWorker.ready.then((registration) =>
+      registration.showNotification(title ?? sender, { ...options, data: email.id }),
+    );
   const notification = new Notification(title ?? sender, options);
   notification.onclick = () => {
     window.focus();

@@ -44,6 +44,7 @@ const known = new Map<Id, Promise<Verdict | null>>();
 
 /** `null` without a request for messages that have no results at all. */
 export function readVerdict(email: FullEmail): Promise<Verdict | null> {
+  if (email.offline) return Promise.resolve(email.offline.verdict);
   if (email["header:Authentication-Results:asRaw"] === null) return Promise.resolve(null);
   let verdict = known.get(email.id);
   if (!verdict) {

@@ -27,13 +27,16 @@ const ROWS_MAX = 60;
 
 export function keepLastSeen(): void {
   // A copy of shared mail would outlive the right to read it.
-  if (view.list.phase !== "ready" || jmap.isShared) return;
+  if (jmap.isShared) return;
+  // Even without a list, an offline start needs the session and the folders.
+  const isReady = view.list.phase === "ready";
+  if (!isReady && read()?.account === jmap.account) return;
   const ids = view.list.ids.slice(0, ROWS_MAX).filter((id) => id !== undefined);
   const kept: LastSeen = {
     session: jmap.session,
     account: jmap.account,
     mailboxes: mailboxes.all,
-    source: JSON.stringify(view.list.source),
+    source: isReady ? JSON.stringify(view.list.source) : "",
     total: view.list.total,
     rows: ids.map((id) => ({ id, members: emails.conversation(id) })),
   };

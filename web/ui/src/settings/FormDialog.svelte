@@ -15,8 +15,19 @@
     width?: string;
     /** Stays open after success, because there is more to show. */
     stays?: boolean;
+    /** There is nothing to submit yet. */
+    disabled?: boolean;
   }
-  let { title, close, save, submit, children, width = "440px", stays = false }: Props = $props();
+  let {
+    title,
+    close,
+    save,
+    submit,
+    children,
+    width = "440px",
+    stays = false,
+    disabled = false,
+  }: Props = $props();
   const id = $props.id();
   let failure: string | null = $state(null);
   let isBusy = $state(false);
@@ -37,7 +48,9 @@
   </form>
   {#snippet actions()}
     <Button onclick={close}>{t("ui.cancel")}</Button>
-    <Button kind="primary" type="submit" form={id} disabled={isBusy}>{submit ?? t("settings.save")}</Button>
+    <Button kind="primary" type="submit" form={id} disabled={isBusy || disabled}
+      >{submit ?? t("settings.save")}</Button
+    >
   {/snippet}
 </Dialog>
 

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { LANGUAGES, t } from "../text";
   import { preferences, setPreferences, type Preferences } from "../ui/preferences.svelte";
+  import Device from "./Device.svelte";
   import Group from "./Group.svelte";
   import Rows from "./Rows.svelte";
   import Select from "./Select.svelte";
@@ -89,3 +90,4 @@
     />
   </Rows>
 </Group>
+<Device />

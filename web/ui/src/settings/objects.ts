@@ -21,6 +21,8 @@ export function reason(type: string): string {
   return t(`settings.error.${KNOWN.includes(type) ? type : "other"}` as Key);
 }
 
+export const reasonOf = (error: unknown) => reason(error instanceof JmapError ? error.type : "other");
+
 /** Carries out one change; returns why it failed, or `null`. */
 export async function change(
   method: string,
@@ -41,6 +43,6 @@ export async function change(
     const isGone = destroy !== undefined && error?.type === "notFound";
     return error && !isGone ? reason(error.type) : null;
   } catch (error) {
-    return reason(error instanceof JmapError ? error.type : "other");
+    return reasonOf(error);
   }
 }

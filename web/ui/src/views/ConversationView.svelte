@@ -11,6 +11,7 @@
   import MessageCard from "./MessageCard.svelte";
   import ReplyButtons from "./ReplyButtons.svelte";
   import ReplySlot from "./ReplySlot.svelte";
+  import Unsubscribe from "./Unsubscribe.svelte";
 
   let { conversation }: { conversation: Conversation } = $props();
   /** More folded messages than this are behind one button. */
@@ -63,6 +64,7 @@
 <div bind:this={scroller} class="scroller" tabindex="0" role="group" aria-labelledby="subject">
   <h2 id="subject" dir="auto">{bareSubject(last.subject) || t("mail.noSubject")}</h2>
   <ConversationLabels {messages} />
+  <Unsubscribe {conversation} />
   {#if hiddenCount > 0}
     <button class="older" onclick={() => (showsOlder = true)}
       >{t("reader.older", { count: hiddenCount })}</button

@@ -2,14 +2,16 @@
 <script lang="ts">
   import { jmap, type Id } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
+  import { mayShowImages } from "../mail/images";
   import { authorOf, nameOf } from "../mail/people";
+  import { frameAttributes } from "../offline/reading";
   import { isForward } from "../reading/blocks";
   import { inOriginalColours } from "../reading/looks";
   import { showCopy } from "../reading/paper";
   import { printing } from "../reading/printing.svelte";
   import QuoteToggle from "../reading/QuoteToggle.svelte";
   import { t } from "../text";
-  import { isDark, preferences, setPreferences } from "../ui/preferences.svelte";
+  import { isDark } from "../ui/preferences.svelte";
   import ImagesNotice from "./ImagesNotice.svelte";
   import { compose } from "./onDemand";
   import { press } from "./shortcuts";
@@ -36,14 +38,14 @@
   let frame = $state<HTMLIFrameElement>();
   let height = $state(120);
   let blocked = $state(0);
-  const sender = $derived(authorOf(email)?.email.toLowerCase() ?? "");
   let isAsked = $state(false);
-  const hasImages = $derived(isAsked || preferences.imagesFrom.includes(sender));
+  const hasImages = $derived(isAsked || mayShowImages(email));
   const path = $derived([jmap.account, email.id].map(encodeURIComponent).join("/"));
   const isDarkened = $derived(isDark() && !inOriginalColours.has(email.blobId));
   const src = $derived(
     `/message/${path}?images=${+hasImages}&dark=${+isDarkened}&fold=${+!isForward(email.subject)}`,
   );
+  const attributes = $derived(frameAttributes(src, email));
   let content = $state.raw<Content>();
   let isFolded = $state(true);
   let attempt = $state(0);
@@ -79,25 +81,20 @@
     };
     setTimeout(again, SILENCE_MS_MAX * (attempt + 1));
   }
-  function showAlways() {
-    isAsked = true;
-    void setPreferences({ imagesFrom: [...preferences.imagesFrom, sender].slice(-200) });
-  }
 </script>
 
 <svelte:window onmessage={receive} />
 {#if blocked > 0 && !hasImages}
-  <ImagesNotice count={blocked} show={() => (isAsked = true)} showAlways={sender ? showAlways : undefined} />
+  <ImagesNotice count={blocked} show={() => (isAsked = true)} {email} />
 {/if}
 <!-- Another address in the same frame would add to the history of the browser. -->
-{#key `${attempt} ${src}`}
+{#key `${attempt} ${attributes.src}`}
   <iframe
     bind:this={frame}
-    {src}
+    {...attributes}
     class:copied={printing.isActive && content}
     loading={printing.isActive ? "eager" : "lazy"}
     title={t("reader.body", { name })}
-    sandbox="allow-popups allow-popups-to-escape-sandbox allow-scripts"
     referrerpolicy="no-referrer"
     style:height="{height}px"
     onload={check}

@@ -1,21 +1,32 @@
 <!-- Offers to load images from the internet. -->
 <script lang="ts">
   import ImageOff from "@lucide/svelte/icons/image-off";
+  import type { FullEmail } from "../mail/conversation.svelte";
+  import { credibleSender, setImagesAllowed } from "../mail/images";
   import { t } from "../text";
+  import { showToast } from "../ui/toasts.svelte";
 
   interface Props {
+    email: FullEmail;
     count: number;
     show: () => void;
-    showAlways?: () => void;
   }
-  let { count, show, showAlways }: Props = $props();
+  let { email, count, show }: Props = $props();
+  const sender = $derived(credibleSender(email));
+
+  async function showAlways(address: string) {
+    const failure = await setImagesAllowed(address, true);
+    if (failure) showToast(failure, { kind: "error" });
+  }
 </script>
 
 <div>
   <ImageOff size={16} />
   <span>{t("images.blocked", { count })}</span>
-  <button onclick={show}>{t("images.show")}</button>
-  {#if showAlways}<button onclick={showAlways}>{t("images.always")}</button>{/if}
+  {#if !email.offline}
+    <button onclick={show}>{t("images.show")}</button>
+    {#if sender}<button onclick={() => showAlways(sender)}>{t("images.always")}</button>{/if}
+  {/if}
 </div>
 
 <style>

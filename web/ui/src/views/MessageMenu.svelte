@@ -1,8 +1,10 @@
 <!-- What can be done with one message of a conversation. -->
 <script lang="ts">
+  import Ban from "@lucide/svelte/icons/ban";
   import Code from "@lucide/svelte/icons/code-xml";
   import Download from "@lucide/svelte/icons/download";
   import Ellipsis from "@lucide/svelte/icons/ellipsis-vertical";
+  import Filter from "@lucide/svelte/icons/list-filter";
   import Forward from "@lucide/svelte/icons/forward";
   import List from "@lucide/svelte/icons/list";
   import Paperclip from "@lucide/svelte/icons/paperclip";
@@ -36,6 +38,7 @@
     link.download = name;
     link.click();
   }
+  const filters = () => import("../filters/fromMessage");
   const sender = $derived(authorOf(email));
   const items = $derived([
     { label: t("action.reply"), icon: Reply, run: reply("reply") },
@@ -48,6 +51,12 @@
     },
     ...(sender && !isMe(sender) && hasContacts()
       ? [{ label: t("contacts.add"), icon: UserPlus, run: () => void addToContacts(sender), separated: true }]
+      : []),
+    ...(sender && !isMe(sender) && !jmap.isShared
+      ? [
+          { label: t("filters.like"), icon: Filter, run: async () => (await filters()).filterLike(email) },
+          { label: t("filters.block"), icon: Ban, run: async () => (await filters()).blockSender(email) },
+        ]
       : []),
     { label: t("action.print"), icon: Printer, run: print, separated: true },
     ...lookItems(email),

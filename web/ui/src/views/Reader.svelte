@@ -1,8 +1,8 @@
 <!-- The reader: toolbar, subject, and the messages of a conversation. -->
 <script lang="ts">
   import MailIcon from "@lucide/svelte/icons/mail";
-  import { untrack } from "svelte";
-  import type { Id } from "../jmap/client";
+  import { onMount, untrack } from "svelte";
+  import { jmap, type Id } from "../jmap/client";
   import { applyEdit } from "../mail/apply";
   import { Conversation } from "../mail/conversation.svelte";
   import { mark } from "../mail/edits";
@@ -25,6 +25,11 @@
     untrack(() => open(wanted, isWhole));
   });
   $effect(() => onEmailChanges((changes) => void conversation?.refresh(changes)));
+  onMount(() =>
+    jmap.onConnection((connection) => {
+      if (connection === "connected" && conversation?.isOffline) void open(emailId, conversation.isWhole);
+    }),
+  );
 
   async function open(id: Id | undefined, isWhole: boolean) {
     // RFC 9979 section 2.13: mail that has come back is nothing special once it was read.
@@ -47,13 +52,15 @@
       <p>{t("reader.empty")}</p>
     </div>
   {:else}
-    <ReaderToolbar {conversation} />
+    <ReaderToolbar />
     {#if conversation.phase === "ready"}
       {#key conversation.emailId}<ConversationView {conversation} />{/key}
     {:else if conversation.phase === "loading"}
       <ComingConversation emailId={conversation.emailId} />
     {:else if conversation.phase === "gone"}
       <p class="empty" role="status">{t("reader.gone")}</p>
+    {:else if conversation.phase === "offline"}
+      <p class="empty" role="status">{t("device.notStored")}</p>
     {:else if conversation.phase === "failed"}
       <div class="empty" role="alert">
         <p>{t("reader.failed")}</p>

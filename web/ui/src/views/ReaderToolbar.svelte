@@ -12,7 +12,6 @@
   import Trash from "@lucide/svelte/icons/trash-2";
   import { jmap } from "../jmap/client";
   import { archive, markRead, reportJunk, reportNotJunk } from "../mail/actions";
-  import type { Conversation } from "../mail/conversation.svelte";
   import { openEmail } from "../mail/route.svelte";
   import { view } from "../mail/view.svelte";
   import CopyButton from "../sharing/CopyButton.svelte";
@@ -22,9 +21,7 @@
   import { deleteTargets } from "./deleting";
   import { openDialog } from "./dialogs.svelte";
   import SnoozeButtons from "./SnoozeButtons.svelte";
-  import Unsubscribe from "./Unsubscribe.svelte";
 
-  let { conversation }: { conversation: Conversation } = $props();
   const role = $derived(view.mailbox?.role);
 
   async function leaveUnread() {
@@ -76,7 +73,6 @@
       ><Mail size={18} /></IconButton
     >
   {/if}
-  <Unsubscribe {conversation} />
   <span class="gap"></span>
   <span class="previous">
     <IconButton label={t("reader.previous")} shortcut="k" onclick={() => view.step(-1)}

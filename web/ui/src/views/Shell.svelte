@@ -9,6 +9,8 @@
   import { followScheduled } from "../mail/scheduled.svelte";
   import { onEmailChanges, startSync } from "../mail/sync.svelte";
   import { view } from "../mail/view.svelte";
+  import { showCopiedList } from "../offline/reading";
+  import { followDevice } from "../offline/register";
   import { t } from "../text";
   import Menu from "../ui/Menu.svelte";
   import { menus } from "./contextMenu.svelte";
@@ -16,6 +18,7 @@
   import ListPane from "./ListPane.svelte";
   import { loadContacts, loadSettings, recoverMessages } from "./onDemand";
   import Reader from "./Reader.svelte";
+  import { session } from "./session.svelte";
   import { onKeydown } from "./shortcuts";
   import Sidebar from "./Sidebar.svelte";
   import TopBar from "./TopBar.svelte";
@@ -44,6 +47,7 @@
     void noticeOpening();
     const stops = [
       startSync(),
+      followDevice(),
       followScheduled(),
       onEmailChanges((changes) => {
         void view.list.refresh();
@@ -57,6 +61,9 @@
     void here;
     isDrawerOpen = false;
     menus.open = null;
+  });
+  $effect(() => {
+    if (session.connection === "reconnecting") void showCopiedList(view.list);
   });
 </script>
 

@@ -1,48 +1,46 @@
-<!-- Unsubscribes from a mailing list with one click (RFC 8058); the node makes the request. -->
+<!-- Offers to leave the mailing list that a conversation came from. -->
 <script lang="ts">
   import MailX from "@lucide/svelte/icons/mail-x";
-  import { jmap } from "../jmap/client";
   import type { Conversation } from "../mail/conversation.svelte";
   import { t } from "../text";
-  import Button from "../ui/Button.svelte";
-  import { showToast } from "../ui/toasts.svelte";
 
   let { conversation }: { conversation: Conversation } = $props();
   const email = $derived(
-    conversation.messages.findLast(
-      (message) =>
-        message["header:List-Unsubscribe-Post:asText"] &&
-        message["header:List-Unsubscribe:asURLs"]?.some((url) => url.startsWith("https:")),
+    conversation.messages.findLast((message) =>
+      message["header:List-Unsubscribe:asURLs"]?.some((url) => /^(https?|mailto):/i.test(url)),
     ),
   );
-  let done = $state<string>();
-
-  async function unsubscribe() {
-    const { id } = email!;
-    done = id;
-    const path = [jmap.account, id].map(encodeURIComponent).join("/");
-    const response = await fetch(`/message/${path}/unsubscribe`, { method: "POST" }).catch(() => null);
-    if (response?.ok) return void showToast(t("unsubscribe.done"));
-    done = undefined;
-    showToast(t("unsubscribe.failed"), { kind: "error" });
-  }
+  let isAsking = $state(false);
 </script>
 
 {#if email}
-  <Button onclick={unsubscribe} disabled={done === email.id}>
-    <MailX size={16} /><span>{t(done === email.id ? "unsubscribe.done" : "unsubscribe.action")}</span>
-  </Button>
+  <button onclick={() => (isAsking = true)}>
+    <MailX size={16} />{t(email.keywords.$unsubscribed ? "unsubscribe.done" : "unsubscribe.action")}
+  </button>
+  {#if isAsking}
+    {#await import("../unsubscribe/UnsubscribeDialog.svelte") then { default: UnsubscribeDialog }}
+      <UnsubscribeDialog {email} close={() => (isAsking = false)} />
+    {/await}
+  {/if}
 {/if}
 
 <style>
-  /* The toolbar of a phone has room for the icon alone. */
-  @media (width < 760px) {
-    span {
-      position: absolute;
-      width: 1px;
-      height: 1px;
-      overflow: hidden;
-      clip-path: inset(50%);
+  button {
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    margin-block: calc(-1 * var(--space-2)) var(--space-2);
+    padding: var(--space-2) var(--space-1);
+    color: var(--accent-ink);
+    font-size: var(--text-s);
+    font-weight: 600;
+  }
+  button:hover {
+    text-decoration: underline;
+  }
+  @media print {
+    button {
+      display: none;
     }
   }
 </style>

@@ -6,6 +6,7 @@ import { route } from "../mail/route.svelte";
 import { loadState } from "../mail/sync.svelte";
 import { view } from "../mail/view.svelte";
 import { forgetLastSeen, keepLastSeen, showLastSeen } from "../offline/lastSeen";
+import { eraseAccounts } from "../offline/storage";
 import { leaveUnsharedAccount } from "../sharing/accounts.svelte";
 import { loadPreferences } from "../ui/preferences.svelte";
 
@@ -20,7 +21,7 @@ export const session = $state<{ phase: Phase; connection: Connection; hasEnded: 
 jmap.onConnection((connection) => {
   session.connection = connection;
   if (connection !== "signedOut") return;
-  forgetLastSeen();
+  void forgetMail();
   if (session.phase === "open") {
     session.phase = "login";
     session.hasEnded = true;
@@ -30,6 +31,11 @@ jmap.onConnection((connection) => {
 document.addEventListener("visibilitychange", () => {
   if (document.hidden && session.phase === "open") keepLastSeen();
 });
+
+function forgetMail(): Promise<void> {
+  forgetLastSeen();
+  return eraseAccounts();
+}
 
 /** Between attempts while the list seen last is shown: a node may answer with an error at once. */
 const RETRY_MS = 5_000;
@@ -41,12 +47,15 @@ export async function openSession(): Promise<void> {
   const before = jmap.ownAccount + jmap.account;
   try {
     await Promise.all([jmap.connect().then(loadList), loadPreferences()]);
+    void eraseAccounts(jmap.ownAccount);
     // A new document forgets the mail of somebody else.
     if (before && before !== jmap.ownAccount + jmap.account) return location.reload();
     Object.assign(session, { phase: "open", hasEnded: false });
   } catch (error) {
-    if (error instanceof JmapError && error.type === "signedOut") session.phase = "login";
-    else if (session.phase === "open") setTimeout(() => void openSession(), RETRY_MS);
+    if (error instanceof JmapError && error.type === "signedOut") {
+      session.phase = "login";
+      await forgetMail();
+    } else if (session.phase === "open") setTimeout(() => void openSession(), RETRY_MS);
     else session.phase = "unreachable";
   }
 }
@@ -75,12 +84,14 @@ export const beforeLogOut = new Set<() => Promise<unknown>>();
 
 export async function logOut(): Promise<void> {
   await Promise.allSettled([...beforeLogOut].map((run) => run()));
+  // Without a connection the next step takes long, and the user may close the page.
+  await eraseAccounts();
   // Until a node has ended the session, this browser is logged in.
   await request("/logout", { method: "POST" }, { repeatable: true }).catch(() => null);
   jmap.disconnect();
   // What was on screen is not kept when this document ends.
   session.phase = "login";
-  forgetLastSeen();
+  await forgetMail();
   // A new document forgets the mail of this one.
   location.assign("/");
 }

@@ -1,5 +1,6 @@
 // Ends the session, which is also the webmail's.
 import { request } from "../../jmap/transport";
+import { eraseAccounts } from "../../offline/storage";
 import { showToast } from "../../ui/toasts.svelte";
 import { t } from "./text";
 
@@ -8,6 +9,7 @@ const LAST_SEEN_KEY = "last-seen";
 
 export async function logOut(): Promise<void> {
   localStorage.removeItem(LAST_SEEN_KEY);
+  await eraseAccounts();
   try {
     await request("/logout", { method: "POST" }, { repeatable: true });
     location.assign("/admin");
