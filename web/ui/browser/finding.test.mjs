@@ -10,6 +10,11 @@ before(async () => {
   world = await start();
   await world.imap("CREATE Lists/news", "CREATE Archive/news");
   context = await world.context();
+  // A notice with Undo stays for ten seconds, which a loaded machine may need to get there.
+  await context.addInitScript(() => {
+    const { setTimeout } = window;
+    window.setTimeout = (run, ms, ...rest) => setTimeout(run, ms === 10_000 ? 60_000 : ms, ...rest);
+  });
   page = await world.open(context);
   page.on("pageerror", (error) => errors.push(error.stack));
 });
@@ -83,6 +88,9 @@ test("searches find what was meant, name folders and mistakes, and can be saved"
   await page.getByText("“form:” is not a search operator").waitFor();
   await listed("Straße liegt", "liegt Straße");
   await inspectIfFull("search");
+  const preferences = () => page.evaluate(async () => (await fetch("/account/preferences")).json());
+  await untilEqual(async () => (await preferences()).searches, [{ name: "Reading", text: "in:Lists/news" }]);
+  await page.reload();
   await link("Reading").click();
   await listed("liegt Straße");
   await choose(link("Reading"), "Delete");

@@ -167,7 +167,7 @@
   }
   button:hover,
   button:focus-visible {
-    background: var(--hover);
+    background: var(--selected);
     outline: none;
   }
   .danger {

@@ -45,6 +45,10 @@
     max-width: 310px;
   }
   @media (width < 760px) {
+    /* Above the compose button of the list. */
+    .toasts {
+      inset-block-end: calc(80px + env(safe-area-inset-bottom));
+    }
     :global(body:has(.window.inline)) .toasts {
       inset-block: var(--space-1) auto;
       max-width: none;

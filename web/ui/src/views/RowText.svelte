@@ -62,11 +62,11 @@
   {/if}
 </span>
 <span class="text">
-  {#if labels.length > 0}<span class="labels"><LabelChips {labels} max={2} /></span>{/if}
   <span class="subject" class:unread={isUnread} dir="auto"
     ><Highlighted snippet={snippet?.subject} text={subject} /></span
   >
   <span class="preview" dir="auto"><Highlighted snippet={snippet?.preview} text={email.preview} /></span>
+  {#if labels.length > 0}<span class="labels"><LabelChips {labels} max={2} /></span>{/if}
 </span>
 
 <style>
@@ -108,13 +108,13 @@
   }
   .labels {
     display: flex;
-    float: inline-end;
     gap: var(--space-1);
-    max-width: 55%;
+    max-width: 170px;
     margin-inline-start: var(--space-1);
   }
   .text {
-    display: block;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
     padding-inline-end: 22px;
     text-align: start;
   }
@@ -132,6 +132,10 @@
   .preview {
     color: var(--ink-3);
     font-size: var(--text-s);
+  }
+  /* Labels share the line of the preview, if there is one. */
+  :global([data-density="comfortable"]) .subject {
+    grid-column: span 2;
   }
   .subject.unread {
     font-weight: 600;

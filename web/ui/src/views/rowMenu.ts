@@ -6,6 +6,7 @@ import Flag from "@lucide/svelte/icons/flag";
 import FolderInput from "@lucide/svelte/icons/folder-input";
 import Forward from "@lucide/svelte/icons/forward";
 import MailOpen from "@lucide/svelte/icons/mail-open";
+import Paperclip from "@lucide/svelte/icons/paperclip";
 import Reply from "@lucide/svelte/icons/reply";
 import ReplyAll from "@lucide/svelte/icons/reply-all";
 import Search from "@lucide/svelte/icons/search";
@@ -13,6 +14,7 @@ import ShieldAlert from "@lucide/svelte/icons/shield-alert";
 import Tag from "@lucide/svelte/icons/tag";
 import Trash from "@lucide/svelte/icons/trash-2";
 import { jmap } from "../jmap/client";
+import { replyTargets } from "../compose/inline.svelte";
 import type { EmailSummary, Id } from "../jmap/types";
 import { archive, markRead, reportJunk, reportNotJunk, toggleFlag } from "../mail/actions";
 import { authorOf } from "../mail/people";
@@ -24,14 +26,19 @@ import { t, type Key } from "../text";
 import type { MenuItem } from "../ui/Menu.svelte";
 import { deleteTargets } from "./deleting";
 import { openDialog } from "./dialogs.svelte";
-import { compose } from "./onDemand";
+import { compose, forwardAsAttachment } from "./onDemand";
 
 type Entry = [label: Key, icon: MenuItem["icon"], run: () => unknown] | false;
 
 export function rowMenu(email: EmailSummary): MenuItem[] {
   const rows = view.isSelected(email.id) ? undefined : [email.id];
   const isOne = view.countOf(rows) === 1 && !email.keywords.$draft;
-  const groups = [isOne ? answers(email) : [], marks(rows), moves(rows), isOne ? forSender(email) : []];
+  const groups = [
+    [...(isOne ? answers(email) : []), attach(rows)],
+    marks(rows),
+    moves(rows),
+    isOne ? forSender(email) : [],
+  ];
   return groups
     .map((group) => group.filter((entry) => entry !== false))
     .filter((group) => group.length > 0)
@@ -45,12 +52,19 @@ export function rowMenu(email: EmailSummary): MenuItem[] {
     );
 }
 
-function answers({ id: email }: EmailSummary): Entry[] {
+function answers({ id }: EmailSummary): Entry[] {
+  const email = replyTargets.get(id) ?? id;
   return [
     ["action.reply", Reply, () => compose({ kind: "reply", email })],
     ["action.replyAll", ReplyAll, () => compose({ kind: "replyAll", email })],
     ["action.forward", Forward, () => compose({ kind: "forward", email })],
   ];
+}
+
+function attach(rows?: Id[]): Entry {
+  const emails = (rows ?? view.targets()).map((id) => ({ id }));
+  const areLoaded = emails.length === view.countOf(rows);
+  return areLoaded && ["compose.forwardAsAttachment", Paperclip, () => forwardAsAttachment(emails)];
 }
 
 function marks(rows?: Id[]): Entry[] {
