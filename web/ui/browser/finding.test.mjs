@@ -210,6 +210,18 @@ test("labels are keywords that other clients share", async () => {
   await untilEqual(keywords, "$label1,$label2,$seen");
 });
 
+test("the menu of a row leads to filters and to the composer", { skip: !IS_FULL }, async () => {
+  await world.imap(["INBOX", message("Offer")]);
+  await choose(row("Offer"), "Filter messages like this");
+  await button("Cancel").click();
+  await choose(row("Offer"), "Block sender");
+  await page.getByText("omar@example.net goes to Junk").waitFor();
+  await choose(row("Offer"), "Forward as attachment");
+  await page.getByText("Offer.eml").waitFor();
+  await page.getByRole("button", { name: "Discard" }).click();
+  await page.getByLabel("Message text").waitFor({ state: "detached" });
+});
+
 test("on a phone, a long touch opens the menu and the list has a compose button", async () => {
   await world.imap(["INBOX ($label4)", message("Touched")]);
   await page.setViewportSize({ width: 390, height: 844 });

@@ -39,5 +39,6 @@ export function folderMenu(mailbox: Mailbox): MenuItem[] {
         run: () => openDialog({ kind: "deleteFolder", mailbox }),
       },
   ];
-  return items.filter((item) => item !== false);
+  // A node of an earlier release omits `mayShare`.
+  return items.filter((item) => typeof item === "object");
 }

@@ -1,10 +1,12 @@
 // The items of a row's context menu. They act on the selection if the row is in it, else on the row alone.
 import Archive from "@lucide/svelte/icons/archive";
+import Ban from "@lucide/svelte/icons/ban";
 import Clock from "@lucide/svelte/icons/clock";
 import Copy from "@lucide/svelte/icons/copy";
 import Flag from "@lucide/svelte/icons/flag";
 import FolderInput from "@lucide/svelte/icons/folder-input";
 import Forward from "@lucide/svelte/icons/forward";
+import Filter from "@lucide/svelte/icons/list-filter";
 import MailOpen from "@lucide/svelte/icons/mail-open";
 import Paperclip from "@lucide/svelte/icons/paperclip";
 import Reply from "@lucide/svelte/icons/reply";
@@ -17,7 +19,7 @@ import { jmap } from "../jmap/client";
 import { replyTargets } from "../compose/inline.svelte";
 import type { EmailSummary, Id } from "../jmap/types";
 import { archive, markRead, reportJunk, reportNotJunk, toggleFlag } from "../mail/actions";
-import { authorOf } from "../mail/people";
+import { authorOf, isMe } from "../mail/people";
 import { go } from "../mail/route.svelte";
 import { quoted } from "../mail/searchSyntax";
 import { view } from "../mail/view.svelte";
@@ -104,5 +106,11 @@ function moves(rows?: Id[]): Entry[] {
 function forSender(email: EmailSummary): Entry[] {
   const author = authorOf(email);
   if (!author?.email) return [];
-  return [["menu.fromSender", Search, () => go({ kind: "search", text: `from:${quoted(author.email)}` })]];
+  const mayFilter = !jmap.isShared && !isMe(author);
+  const filters = () => import("../filters/fromMessage");
+  return [
+    ["menu.fromSender", Search, () => go({ kind: "search", text: `from:${quoted(author.email)}` })],
+    mayFilter && ["filters.like", Filter, async () => (await filters()).filterLike(email)],
+    mayFilter && ["filters.block", Ban, async () => (await filters()).blockSender(email)],
+  ];
 }
