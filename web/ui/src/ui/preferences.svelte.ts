@@ -72,12 +72,13 @@ export async function loadPreferences(): Promise<void> {
 
 /** Stores these fields and keeps the others, which another browser may have changed. Reports a failure to the user. */
 export async function setPreferences(changed: Partial<Preferences>): Promise<boolean> {
+  const known = $state.snapshot(preferences);
   unsaved.push(changed);
-  const [, isSaved] = await Promise.all([update(changed), inTurn(() => save(changed))]);
+  const [, isSaved] = await Promise.all([update(changed), inTurn(() => save(changed, known))]);
   return isSaved;
 }
 
-async function save(changed: Partial<Preferences>): Promise<boolean> {
+async function save(changed: Partial<Preferences>, known: Preferences): Promise<boolean> {
   const saved = await fetchSaved().catch(() => null);
   const merged = { ...saved, ...changed };
   const init = {
@@ -85,7 +86,11 @@ async function save(changed: Partial<Preferences>): Promise<boolean> {
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify(merged),
   };
-  const response = saved && (await ask(init).catch(() => null));
+  // A list that was edited from an outdated copy would drop entries.
+  const isStale = (Object.keys(changed) as (keyof Preferences)[]).some(
+    (name) => typeof saved?.[name] === "object" && !isEqual(saved[name], known[name]),
+  );
+  const response = saved && !isStale ? await ask(init).catch(() => null) : null;
   unsaved.shift();
   if (saved) await adopt(response?.ok ? merged : saved);
   if (response?.ok) return true;
@@ -106,6 +111,13 @@ async function fetchSaved(): Promise<Partial<Preferences>> {
 
 const ask = (init: RequestInit) => request("/account/preferences", init, { repeatable: true });
 
+/** The node does not keep the order of an object's keys. */
+function isEqual(one: unknown, other: unknown): boolean {
+  const sorted = (_: string, value: unknown) =>
+    value && typeof value === "object" ? Object.fromEntries(Object.entries(value).sort()) : value;
+  return JSON.stringify(one, sorted) === JSON.stringify(other, sorted);
+}
+
 function adopt(saved: Partial<Preferences>): Promise<void> {
   return update(Object.assign({}, DEFAULTS, withoutLists(), saved, ...unsaved));
 }
@@ -113,7 +125,7 @@ function adopt(saved: Partial<Preferences>): Promise<void> {
 function update(values: Partial<Preferences>): Promise<void> {
   // An equal list would still make everything that reads it run again.
   for (const [name, value] of Object.entries(values))
-    if (JSON.stringify(value) !== JSON.stringify(preferences[name as keyof Preferences]))
+    if (!isEqual(value, preferences[name as keyof Preferences]))
       Object.assign(preferences, { [name]: value });
   localStorage.setItem(KEY, JSON.stringify(withoutLists()));
   return apply();

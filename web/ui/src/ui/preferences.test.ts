@@ -52,3 +52,11 @@ test("a refusal names the limit and takes the change back", async () => {
   expect(preferences.imagesFrom).toEqual(["a@x.test"]);
   expect(toasts.at(-1)?.text).toContain("16 kB");
 });
+
+test("an outdated list does not replace the stored one", async () => {
+  await loadPreferences();
+  node.saved = { imagesFrom: ["a@x.test"] };
+  const allow = () => setPreferences({ imagesFrom: [...preferences.imagesFrom, "b@x.test"] });
+  expect([await allow(), await allow()]).toEqual([false, true]);
+  expect(node.saved).toEqual({ imagesFrom: ["a@x.test", "b@x.test"] });
+});
