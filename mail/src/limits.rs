@@ -144,6 +144,14 @@ pub const ACL_ENTRIES_MAX: usize = 1000;
 /// Accounts whose mailboxes LIST looks for, of those that share some with the user and of those that share some with
 /// everybody. A session reads one row of the directory for each.
 pub const SHARING_OWNERS_MAX: usize = 1000;
+/// How long the JMAP session waits for the leader of a shard before it lists shared accounts from local rows.
+pub const SHARED_ACCOUNTS_TIMEOUT: Duration = Duration::from_millis(500);
+/// How often an event stream looks for accounts that are shared through groups, of which nothing notifies it.
+pub const SHARED_ACCOUNTS_INTERVAL: Duration = Duration::from_secs(60);
+/// Shared accounts that one event stream follows. Each adds 30 bytes to the event id, which returns in a header.
+pub const SHARED_ACCOUNTS_WATCHED_MAX: usize = 100;
+/// How often a guest's rights are checked during a download. Each check takes read barriers.
+pub const SHARED_DOWNLOAD_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 // Mailboxes: changes.
 

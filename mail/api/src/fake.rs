@@ -201,8 +201,9 @@ fn pieces(bytes: &'static [u8]) -> Content {
 }
 
 impl MailAccount for FakeAccount {
-    fn session(&self, server: &str) -> Answer {
-        Answer { status: 200, media_type: "application/json", body: format!("{} {server}", self.0).into_bytes() }
+    fn session<'a>(&'a self, server: &'a str) -> BoxFuture<'a, Answer> {
+        let body = format!("{} {server}", self.0).into_bytes();
+        future::ready(Answer { status: 200, media_type: "application/json", body }).boxed()
     }
 
     fn request(self: Arc<Self>, request: Vec<u8>) -> BoxFuture<'static, Answer> {
@@ -228,7 +229,7 @@ impl MailAccount for FakeAccount {
         future::pending().boxed()
     }
 
-    fn link_holder(&self) -> String {
+    fn link_holder(&self, _: &str) -> String {
         "A1".to_owned()
     }
 

@@ -185,7 +185,7 @@ pub struct Blob {
 pub trait MailAccount: Send + Sync + 'static {
     /// The JMAP session resource (RFC 8620 section 2) of a server that is reached at this address, such as
     /// `https://mail.example.org`.
-    fn session(&self, server: &str) -> Answer;
+    fn session<'a>(&'a self, server: &'a str) -> BoxFuture<'a, Answer>;
 
     /// Carries out a JMAP request (RFC 8620 section 3).
     fn request(self: Arc<Self>, request: Vec<u8>) -> BoxFuture<'static, Answer>;
@@ -196,8 +196,8 @@ pub trait MailAccount: Send + Sync + 'static {
     /// Completes with the reason when the login has ended: its credential was revoked, or the account was disabled or removed.
     fn ended(self: Arc<Self>) -> BoxFuture<'static, &'static str>;
 
-    /// Names the account and this login in signed addresses; one segment of a path.
-    fn link_holder(&self) -> String;
+    /// Names this login in signed addresses of blobs in `account`; one segment of a path.
+    fn link_holder(&self, account: &str) -> String;
 
     /// Keeps bytes that the client sends, for a message that it writes (RFC 8620 section 6.1).
     fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer>;

@@ -3,23 +3,27 @@
 use super::Outbox;
 use crate::accounts::Account;
 use crate::mailbox::{Download, Mailboxes, on_blocking_thread};
+use model::AccountId;
 use protocols::imap::store::StoreError;
 use protocols::jmap::blob;
 use protocols::jmap::ids::BlobId;
 use tokio_util::sync::CancellationToken;
 
 impl Mailboxes {
-    /// The blob of an account; `None` when it has no such one.
+    /// The blob of an account; `None` when it has no such one that the user may read.
     ///
     /// # Errors
     /// `Unavailable` when rows or bytes cannot be read now.
     pub async fn download(
         &self,
-        owner: &Account,
+        user: &Account,
         outbox: &Outbox,
-        blob: BlobId,
+        (account, blob): (AccountId, BlobId),
     ) -> Result<Option<Download>, StoreError> {
-        let store = self.account_store(owner, outbox, CancellationToken::new()).await?;
+        let (_, store) = match self.store_for(user, account, outbox, CancellationToken::new()).await {
+            Err(StoreError::NonExistent) => return Ok(None),
+            found => found?,
+        };
         on_blocking_thread(move || {
             let found = blob::find(&store, &blob).map_err(|_| StoreError::Unavailable)?;
             let Some(source) = found else { return Ok(None) };

@@ -7,6 +7,8 @@ mod preferences;
 pub mod push;
 mod request;
 mod service;
+mod shared_watch;
+mod sharing;
 mod staging;
 mod state_watch;
 mod store;

@@ -8,8 +8,12 @@ use super::submitted::Submitted;
 use crate::accounts::Account;
 use crate::limits::READ_PATIENCE;
 use crate::mailbox::{Mailboxes, blocking_io, broken};
+use futures::FutureExt;
+use model::Reply;
+use model::mailbox::MailboxCommand;
+use model::mailbox::name::SEPARATOR;
 use protocols::imap::store::StoreError;
-use protocols::jmap::{Done, Exchange, Owner, Request, Want, Work};
+use protocols::jmap::{Done, Exchange, Outcome, Owner, Request, Want, Work};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -26,15 +30,33 @@ impl Mailboxes {
         outbox: &Outbox,
         request: Request,
     ) -> Result<Exchange, StoreError> {
+        self.drive(owner, credential, outbox, Exchange::new(request)).await
+    }
+
+    /// Runs an exchange to its end. Rights in other accounts are read anew for each step.
+    pub(super) async fn drive(
+        &self,
+        user: &Account,
+        credential: Option<&str>,
+        outbox: &Outbox,
+        mut exchange: Exchange,
+    ) -> Result<Exchange, StoreError> {
         let cancelled = CancellationToken::new();
         let _ends_with_this_future = cancelled.clone().drop_guard();
-        self.know(owner).await?;
-        let mut exchange = Exchange::new(request);
+        self.know(user).await?;
+        let mut account = user.id;
         loop {
-            let mut store = self.account_store(owner, outbox, cancelled.clone()).await?;
+            let (owner, mut store) = match self.store_for(user, account, outbox, cancelled.clone()).boxed().await {
+                Err(error) if account != user.id => {
+                    exchange.refuse(error);
+                    account = user.id;
+                    continue;
+                }
+                opened => opened?,
+            };
             store.owner.credential = credential.map(str::to_owned);
             let store = Arc::new(store);
-            let (turn, shown) = (self.turns.take(owner.id).await, store.clone());
+            let (turn, shown) = (self.turns.take(user.id).await, store.clone());
             let (advanced, want) = blocking_io(move || {
                 let _turn = turn;
                 let want = exchange.advance(&*shown);
@@ -43,25 +65,56 @@ impl Mailboxes {
             .await
             .map_err(|_| StoreError::Internal)?;
             exchange = advanced;
-            let Want::Work(work) = want else { return Ok(exchange) };
-            exchange.done(self.work(owner, store, work).await);
+            match want {
+                Want::Nothing => return Ok(exchange),
+                Want::Account(other) => account = other,
+                Want::Work(work) => exchange.done(self.work(user, &owner, store, work).boxed().await),
+            }
         }
     }
 
-    async fn work(&self, owner: &Account, store: Arc<AccountStore>, work: Work) -> Done {
+    async fn run_command(&self, owner: &Account, command: MailboxCommand) -> Outcome {
+        let submitted = Submitted::of(&command);
+        let is_new_child = matches!(&command, MailboxCommand::CreateFolder { name, .. } if name.contains(SEPARATOR));
+        let reply = self.change(owner, command).await?;
+        submitted.record(owner, &reply);
+        if is_new_child && let Reply::Folder { folder, .. } = &reply {
+            self.inherit_acl(owner, *folder).await?;
+        }
+        Ok(reply)
+    }
+
+    async fn work(&self, user: &Account, owner: &Account, store: Arc<AccountStore>, work: Work) -> Done {
         let mut staging = Staging::new(self, owner.shard, store.clone());
         match work {
             Work::Changes(commands) => {
                 let mut outcomes = Vec::with_capacity(commands.len());
                 for command in commands {
-                    let submitted = Submitted::of(&command);
-                    let outcome = self.change(owner, command).await;
-                    if let Ok(reply) = &outcome {
-                        submitted.record(owner, reply);
-                    }
-                    outcomes.push(outcome);
+                    outcomes.push(self.run_command(owner, command).await);
                 }
                 Done::Changes(outcomes)
+            }
+            Work::Seen(changes) => {
+                let mut outcomes = Vec::with_capacity(changes.len());
+                for change in changes {
+                    outcomes.push(self.change_seen((owner, user.id), &store.outbox.directory, change).await);
+                }
+                Done::Changes(outcomes)
+            }
+            Work::Shares(shares) => {
+                let mut outcomes = Vec::with_capacity(shares.len());
+                for share in shares {
+                    outcomes.push(self.share(owner, &store.outbox.directory, share).await);
+                }
+                Done::Changes(outcomes)
+            }
+            Work::Uploads(blobs) => {
+                let mut uploads = Vec::with_capacity(blobs.len());
+                for blob in blobs {
+                    let body = Staging::new(self, user.shard, store.clone()).write(blob).await;
+                    uploads.push(async { self.keep_upload(user, body?).await }.await);
+                }
+                Done::Uploads(uploads)
             }
             Work::Bodies(messages) => {
                 let mut bodies = Vec::with_capacity(messages.len());
@@ -101,6 +154,18 @@ impl Mailboxes {
         let (address, hostname) = (owner.address.clone(), outbox.hostname.clone());
         let person = Owner { address, name, hostname, credential: None, quota: self.quota(owner)? };
         let (account, outbox, full_text) = (owner.id, outbox.clone(), self.full_text.clone());
-        Ok(AccountStore { view, state, bodies, indexes, full_text, account, owner: person, outbox, now, cancelled })
+        Ok(AccountStore {
+            view,
+            state,
+            bodies,
+            indexes,
+            full_text,
+            account,
+            owner: person,
+            guest: None,
+            outbox,
+            now,
+            cancelled,
+        })
     }
 }

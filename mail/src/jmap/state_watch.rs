@@ -25,12 +25,13 @@ impl Mailboxes {
 }
 
 impl StateWatch {
-    /// What the client heard last: what changed since is told at once.
-    pub async fn since(&mut self, event: &str) {
+    /// What the client heard last: what changed since is told at once. Returns the states of that event.
+    pub async fn since(&mut self, event: &str) -> States {
         let now = self.read().await;
-        self.known = now.parse(event).or(Some(now));
+        let known = now.parse(event).unwrap_or(now);
         // Something may have changed before this was listened to.
         self.listener.ring();
+        self.known.insert(known).clone()
     }
 
     /// The states as they are. [`Self::next`] waits for others from then on.

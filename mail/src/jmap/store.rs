@@ -7,13 +7,17 @@ use crate::mailbox::email_indexes::EmailIndexes;
 use crate::mailbox::full_text::{self, FullText};
 use crate::mailbox::lookup::{DIGEST_RECORD, PREVIEW_RECORD};
 use crate::mailbox::preview::preview;
+use crate::mailbox::sharing::{EVERYBODY, GROUP};
 use crate::mailbox::source::MessageSource;
 use crate::recipients::Policy;
 use cluster::{Bodies, ReadView};
+use model::directory::groups;
 use model::mailbox::email::Location;
 use model::mailbox::lookup::Email;
+use model::mailbox::sharing::Grantee;
 use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
 use protocols::Indexed;
+use protocols::jmap::guest::Guest;
 use protocols::jmap::{EmailIndex, Owner, Store};
 use protocols::mime::{Digest, ReadAt};
 use std::io;
@@ -32,6 +36,8 @@ pub struct AccountStore {
     pub full_text: Option<Arc<dyn FullText>>,
     pub account: AccountId,
     pub owner: Owner,
+    /// The access and the own account of a user who is not the owner.
+    pub guest: Option<Box<(Guest, AccountStore)>>,
     pub outbox: Outbox,
     /// The proposer's time when the state was read.
     pub now: UnixMillis,
@@ -48,12 +54,40 @@ impl Store for AccountStore {
         &self.owner
     }
 
+    fn guest(&self) -> Option<&Guest> {
+        self.guest.as_deref().map(|(guest, _)| guest)
+    }
+
+    fn home(&self) -> Option<&dyn Store> {
+        self.guest.as_deref().map(|(_, home)| home as &dyn Store)
+    }
+
+    fn grantee(&self, identifier: &str) -> Result<Option<Grantee>, ReadError> {
+        let directory = &self.outbox.directory;
+        if EVERYBODY.iter().any(|name| identifier.eq_ignore_ascii_case(name)) {
+            return Ok(Some(Grantee::Anyone));
+        }
+        let Some(group) = GROUP.iter().find_map(|start| identifier.strip_prefix(start)).and_then(groups::name) else {
+            return Ok(directory.account(identifier)?.map(|(id, _)| Grantee::Account(id)));
+        };
+        let has_members = directory.with_rows(groups::members)?.iter().any(|(name, _)| *name == group);
+        Ok(has_members.then_some(Grantee::Group(group)))
+    }
+
+    fn identifier(&self, grantee: &Grantee) -> Result<Option<String>, ReadError> {
+        Ok(match grantee {
+            Grantee::Anyone => Some(EVERYBODY[0].to_owned()),
+            Grantee::Group(name) => Some(format!("{}{name}", GROUP[0])),
+            Grantee::Account(id) => self.outbox.directory.account_by_id(*id)?.map(|row| row.address),
+        })
+    }
+
     fn rows(&self) -> &dyn Read {
         &self.view
     }
 
     fn emails(&self) -> Result<Arc<EmailIndex>, ReadError> {
-        self.indexes.get(&self.view, self.account)
+        self.indexes.get(&self.view, self.account, self.guest())
     }
 
     fn search(&self, condition: &Condition) -> Option<Indexed> {

@@ -7,7 +7,7 @@ use crate::mailbox::Mailboxes;
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
-use model::{OperationId, Reply};
+use model::{BodyRef, OperationId, Reply};
 use protocols::imap::store::StoreError;
 use protocols::jmap::NewEmail;
 use protocols::limits::jmap::UPLOAD_BYTES_MAX;
@@ -29,6 +29,15 @@ impl Mailboxes {
     /// Begins a message that becomes an Email at once, by [`Uploading::finish_as_email`].
     pub fn import(&self, owner: &Account) -> Uploading {
         self.receive(owner, self.message_bytes_max())
+    }
+
+    /// Makes a staged body an upload; its id and size.
+    pub(super) async fn keep_upload(&self, owner: &Account, body: BodyRef) -> Result<(OperationId, u64), StoreError> {
+        let (id, size) = (self.proposer.operation(), body.size);
+        match self.change_unordered(owner, MailboxCommand::Upload { account: owner.id, id, body }).await? {
+            Reply::Done => Ok((id, size)),
+            _ => Err(StoreError::Internal),
+        }
     }
 
     fn receive(&self, owner: &Account, bytes_max: u64) -> Uploading {
@@ -55,19 +64,16 @@ impl Uploading {
     /// # Errors
     /// `Limit` when the account has too many uploads; otherwise as [`Self::write`].
     pub async fn finish(self) -> Result<(OperationId, u64), StoreError> {
-        let Uploading { mailboxes, owner, body, .. } = self;
-        let (id, cluster) = (mailboxes.proposer.operation(), &mailboxes.proposer.cluster);
-        let body = body.finish(|| cluster.push(owner.shard)).await.map_err(|error| not_kept(&error))?;
-        let size = body.size;
-        let command = MailboxCommand::Upload { account: owner.id, id, body };
-        match mailboxes.change_unordered(&owner, command).await? {
-            Reply::Done => Ok((id, size)),
-            _ => Err(StoreError::Internal),
-        }
+        let (mailboxes, owner) = (self.mailboxes.clone(), self.owner.clone());
+        mailboxes.keep_upload(&owner, self.stage().await?).await
     }
-}
 
-impl Uploading {
+    /// All bytes are here, and an entry of the account's shard may name them.
+    pub(super) async fn stage(self) -> Result<BodyRef, StoreError> {
+        let Uploading { mailboxes, owner, body, .. } = self;
+        body.finish(|| mailboxes.proposer.cluster.push(owner.shard)).await.map_err(|error| not_kept(&error))
+    }
+
     /// Makes an Email of the bytes, which are no upload then: an account has so many of those a day, and an import may have more. The
     /// same bytes give the same Email, so that a repetition finds it.
     ///

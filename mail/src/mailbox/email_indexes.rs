@@ -6,6 +6,7 @@ use model::mailbox::lookup;
 use model::{AccountId, Read, ReadError};
 use parking_lot::Mutex;
 use protocols::jmap::EmailIndex;
+use protocols::jmap::guest::Guest;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -15,9 +16,12 @@ pub struct EmailIndexes {
     kept: Arc<Mutex<Kept>>,
 }
 
+/// An account; with user and scope for what a guest sees of it.
+type Key = (AccountId, Option<(AccountId, u64)>);
+
 #[derive(Default)]
 struct Kept {
-    by_account: HashMap<AccountId, (Arc<EmailIndex>, u64)>,
+    by_account: HashMap<Key, (Arc<EmailIndex>, u64)>,
     bytes: usize,
     /// Counts questions: the account with the lowest number was asked for longest ago.
     now: u64,
@@ -28,30 +32,37 @@ impl EmailIndexes {
     ///
     /// # Errors
     /// When rows cannot be read.
-    pub fn get(&self, from: &dyn Read, account: AccountId) -> Result<Arc<EmailIndex>, ReadError> {
+    pub fn get(
+        &self,
+        from: &dyn Read,
+        account: AccountId,
+        guest: Option<&Guest>,
+    ) -> Result<Arc<EmailIndex>, ReadError> {
         let state = lookup::index(from, account)?.map_or(0, |index| index.emails);
-        let known = self.kept.lock().find(account);
+        let state = guest.map_or(state, |guest| guest.state.modseq);
+        let key = (account, guest.map(|guest| (guest.user, guest.state.scope)));
+        let known = self.kept.lock().find(key);
         let followed = match known {
             Some(index) if index.state == state => return Ok(index),
             // Another request may have read later rows.
-            Some(index) if index.state < state => index.follow(from, account)?,
+            Some(index) if index.state < state => index.follow(from, account, guest)?,
             _ => None,
         };
-        let index = Arc::new(followed.map_or_else(|| EmailIndex::read(from, account), Ok)?);
-        self.kept.lock().keep(account, &index);
+        let index = Arc::new(followed.map_or_else(|| EmailIndex::read(from, account, guest), Ok)?);
+        self.kept.lock().keep(key, &index);
         Ok(index)
     }
 }
 
 impl Kept {
-    fn find(&mut self, account: AccountId) -> Option<Arc<EmailIndex>> {
+    fn find(&mut self, account: Key) -> Option<Arc<EmailIndex>> {
         self.now += 1;
         let (index, asked) = self.by_account.get_mut(&account)?;
         *asked = self.now;
         Some(index.clone())
     }
 
-    fn keep(&mut self, account: AccountId, index: &Arc<EmailIndex>) {
+    fn keep(&mut self, account: Key, index: &Arc<EmailIndex>) {
         if self.by_account.get(&account).is_some_and(|(kept, _)| kept.state > index.state) {
             return;
         }

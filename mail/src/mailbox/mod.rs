@@ -20,6 +20,8 @@ mod quota;
 pub(crate) mod reaper;
 #[cfg(test)]
 pub(crate) mod sample;
+pub(crate) mod seen;
+pub(crate) mod sharing;
 pub mod snapshots;
 pub(crate) mod sort_cache;
 pub(crate) mod source;

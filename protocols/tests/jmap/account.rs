@@ -93,9 +93,13 @@ impl Account {
 
     /// Keeps bytes that a client has sent; the id of the blob.
     pub fn upload(&mut self, bytes: &[u8]) -> String {
+        BlobId::upload(self.keep(bytes).0).to_string()
+    }
+
+    fn keep(&mut self, bytes: &[u8]) -> (OperationId, u64) {
         let (body, id) = (self.stage(bytes.to_vec()), OperationId::new(self.now, [self.index as u8; 10]));
         assert_eq!(self.change(MailboxCommand::Upload { account: ANN, id, body }), Reply::Done);
-        BlobId::upload(id).to_string()
+        (id, bytes.len() as u64)
     }
 
     /// The bytes of a blob.
@@ -132,12 +136,24 @@ impl Account {
 
     /// Carries out a whole request and gives the responses.
     pub fn request(&mut self, calls: Value) -> Vec<Value> {
-        let using = ["core", "mail", "submission", "vacationresponse", "quota", "contacts", "sieve"];
+        let using = ["core", "mail", "submission", "vacationresponse", "quota", "contacts", "sieve", "blob"];
         let using = using.map(|name| format!("urn:ietf:params:jmap:{name}"));
         let request = json!({ "using": using, "methodCalls": calls });
         let mut exchange = Exchange::new(Request::parse(request.to_string().as_bytes()).unwrap());
-        while let Want::Work(work) = exchange.advance(self) {
+        loop {
+            let work = match exchange.advance(self) {
+                Want::Nothing => break,
+                Want::Work(work) => work,
+                Want::Account(_) => {
+                    exchange.refuse(StoreError::NonExistent);
+                    continue;
+                }
+            };
             let done = match work {
+                Work::Seen(_) | Work::Shares(_) => unreachable!("there is no other user"),
+                Work::Uploads(blobs) => {
+                    Done::Uploads(blobs.into_iter().map(|blob| Ok(self.keep(&self.compose(blob)))).collect())
+                }
                 Work::Changes(commands) => {
                     Done::Changes(commands.into_iter().map(|command| self.outcome(command)).collect())
                 }
@@ -276,10 +292,10 @@ impl Store for Account {
 
     fn emails(&self) -> Result<Arc<EmailIndex>, ReadError> {
         let mut kept = self.emails.borrow_mut();
-        let followed = kept.as_ref().map(|emails| emails.follow(&self.rows, ANN)).transpose()?.flatten();
-        let emails = Arc::new(followed.map_or_else(|| EmailIndex::read(&self.rows, ANN), Ok)?);
+        let followed = kept.as_ref().map(|emails| emails.follow(&self.rows, ANN, None)).transpose()?.flatten();
+        let emails = Arc::new(followed.map_or_else(|| EmailIndex::read(&self.rows, ANN, None), Ok)?);
         // What follows the changes equals what is read anew.
-        assert!(emails.is_as(&EmailIndex::read(&self.rows, ANN)?));
+        assert!(emails.is_as(&EmailIndex::read(&self.rows, ANN, None)?));
         *kept = Some(emails.clone());
         Ok(emails)
     }

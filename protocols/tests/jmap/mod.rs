@@ -1,6 +1,7 @@
 //! JMAP requests against an account in memory that IMAP's commands change as well.
 
 mod account;
+mod blobs;
 mod contact_files;
 mod contacts;
 mod emails;

@@ -6,9 +6,11 @@ use model::Flags;
 use serde_json::{Map, Value, json};
 
 /// Methods with their arguments beside `accountId`; the first is always given.
-const METHODS: [(&str, &str); 32] = [
+const METHODS: [(&str, &str); 34] = [
     ("Core/echo", "k ids"),
     ("Blob/copy", "fromAccountId blobIds"),
+    ("Blob/get", "ids properties"),
+    ("Blob/upload", "create"),
     ("Mailbox/get", "ids properties"),
     ("Mailbox/changes", "sinceState maxChanges"),
     ("Mailbox/query", "filter sort sortAsTree filterAsTree position anchor anchorOffset limit calculateTotal"),

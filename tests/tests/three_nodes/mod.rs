@@ -24,6 +24,7 @@ mod metrics;
 mod no_quorum;
 mod nodes_come_and_go;
 mod partitions;
+mod shared_by_jmap;
 mod shared_mailboxes;
 mod slow_links;
 mod strangers_at_the_cluster_port;

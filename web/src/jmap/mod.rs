@@ -47,7 +47,7 @@ pub fn routes() -> Router<Mail> {
 
 async fn session(User(account): User, parts: Parts) -> Response {
     match server(&parts) {
-        Some(server) => respond(account.session(&server)),
+        Some(server) => respond(account.session(&server).await),
         None => (StatusCode::BAD_REQUEST, "missing Host header\n").into_response(),
     }
 }

@@ -65,7 +65,7 @@ async fn show(
     let texts = body.html_body.iter().filter(|part| part.is_text()).count();
     // Of many texts each has its share.
     let share = TEXT_BYTES_MAX / texts.clamp(1, SHOWN_PARTS_MAX);
-    let holder = account.link_holder();
+    let holder = account.link_holder(&owner);
     let texts = email::texts(account, of, share).await?;
     let images = Images::new(server.clone(), signed_urls::of(&mail), holder, content_ids(&body), look.images);
     let shown = tokio::task::spawn_blocking(move || {

@@ -1,20 +1,14 @@
 //! Reads and changes access control lists for their administrators (RFC 4314 section 3). Owners have all rights, which
 //! nobody can change.
 
-use super::super::sharing::Other;
 use super::access::nearest;
 use super::{Answer, MailboxSession, unreadable};
+use crate::mailbox::sharing::{EVERYBODY, GROUP, Other};
 use model::directory::groups;
 use model::mailbox::name;
 use model::mailbox::sharing::{Acl, Grant, Grantee, acl};
 use model::{FolderId, GroupId, Read};
 use protocols::imap::store::{AclAction, Reply, Rights, StoreError, StoreMode};
-
-/// Identifiers of RFC 4314 section 2 that stand for every account: there are no anonymous users.
-const EVERYBODY: [&str; 2] = ["anyone", "authenticated"];
-
-/// What the names of groups begin with: Dovecot's form, then that of Cyrus.
-const GROUP: [&str; 2] = ["$", "group:"];
 
 impl MailboxSession {
     pub(super) async fn acl(&mut self, mailbox: &str, action: AclAction, own: Rights) -> Answer {

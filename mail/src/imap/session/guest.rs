@@ -1,9 +1,9 @@
 //! `\Seen` of a session that uses a mailbox of another: a STORE changes what its user has read, and the other flags of the message.
 
-use super::super::seen::Guest;
 use super::changing::Storing;
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
+use crate::mailbox::seen::Guest;
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::view;
 use model::{AccountId, Flags, FolderId, Uid, UidSet};

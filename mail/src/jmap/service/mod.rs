@@ -4,8 +4,10 @@
 mod account_settings;
 mod answers;
 mod contacts;
+mod events;
 mod passkeys;
 mod revocation;
+mod shared;
 mod signed_urls;
 mod upload_limit;
 mod user;

@@ -9,16 +9,19 @@ use model::AccountId;
 use protocols::jmap::ids::{self, BlobId};
 use std::io;
 
-/// Names an account and a credential in a signed address.
-pub fn holder(account: AccountId, grant: &Grant) -> String {
-    format!("{}.{}", ids::account(account), grant.name())
+/// Names an account and a credential in a signed address, behind the account of the message if that is another.
+pub fn holder(user: AccountId, grant: &Grant, account: &str) -> String {
+    let is_shared = ids::parse_account(account).is_some_and(|account| account != user);
+    let shared = if is_shared { format!("{account}~") } else { String::new() };
+    format!("{shared}{}.{}", ids::account(user), grant.name())
 }
 
 impl JmapService {
     pub(super) async fn signed_blob(&self, holder: &str, blob: &str) -> io::Result<Option<Content>> {
         // A node of an earlier release names no credential.
         let (account, credential) = holder.split_once('.').map_or((holder, None), |(id, name)| (id, Some(name)));
-        let found = ids::parse_account(account).and_then(|id| BlobId::parse(blob).map(|blob| (id, blob)));
+        let (shared, account) = account.split_once('~').unwrap_or((account, account));
+        let found = ids::parse_account(account).zip(ids::parse_account(shared).zip(BlobId::parse(blob)));
         let Some((id, blob)) = found else { return Ok(None) };
         let owner = match credential {
             Some(name) => self.backend.passwords.by_credential_name(id, name).await,
@@ -29,8 +32,13 @@ impl JmapService {
             Err(AuthError::Unavailable) => return Err(io::ErrorKind::NotConnected.into()),
             Err(_) => return Ok(None),
         };
-        let download =
-            self.backend.mailboxes.download(&owner, &self.backend.outbox, blob).await.map_err(io::Error::other)?;
-        Ok(download.map(|download| stream::try_unfold(download, crate::mailbox::Download::next).boxed()))
+        let download = self
+            .backend
+            .mailboxes
+            .download(&owner, &self.backend.outbox, blob.clone())
+            .await
+            .map_err(io::Error::other)?;
+        let content = download.map(|download| stream::try_unfold(download, crate::mailbox::Download::next).boxed());
+        Ok(content.map(|content| self.backend.while_shared(&owner, blob, content)))
     }
 }

@@ -1,12 +1,13 @@
 //! One authenticated account: its JMAP requests, uploads, downloads and state changes.
 
 use super::answers::{IntoAnswer, JSON, problem, unavailable};
-use super::{Backend, signed_urls, websocket};
+use super::{Backend, events, signed_urls, websocket};
 use crate::accounts::Account;
 use crate::auth::passwords::Grant;
 use crate::ids::SessionId;
 use crate::jmap::Uploading;
-use futures::future::BoxFuture;
+use crate::jmap::sharing::Freshness;
+use futures::future::{BoxFuture, join};
 use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt, stream};
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
@@ -33,10 +34,12 @@ impl UserMail {
     /// Carries out a parsed request.
     pub(super) async fn carry_out(&self, request: Request) -> Result<Value, StoreError> {
         let credential = self.grant.name();
-        let exchange =
-            self.backend.mailboxes.exchange(&self.owner, Some(&credential), &self.backend.outbox, request).await?;
+        let Backend { mailboxes, outbox, .. } = &*self.backend;
+        let exchange = mailboxes.exchange(&self.owner, Some(&credential), outbox, request);
+        let (exchange, shared) =
+            join(exchange, mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Local).boxed()).await;
         let (push_key, bytes_max) = (self.backend.keys.push_key(), self.backend.mailboxes.message_bytes_max());
-        Ok(exchange.response(&session::state(self.owner.id, push_key.as_deref(), bytes_max)))
+        Ok(exchange?.response(&session::state(self.owner.id, &shared, push_key.as_deref(), bytes_max)))
     }
 
     async fn keep(&self, content: Content) -> Result<(OperationId, u64), StoreError> {
@@ -44,9 +47,10 @@ impl UserMail {
     }
 
     async fn import_message(&self, account: &str, properties: &str, message: Content) -> Answer {
-        if account != ids::account(self.owner.id) {
-            return problem(404, "about:blank", "account not found or not accessible");
-        }
+        let owner = match self.writable_account(account).await {
+            Ok(owner) => owner,
+            Err(answer) => return answer,
+        };
         let Some(email) = NewEmail::parse(properties) else {
             return problem(400, "about:blank", "invalid import properties");
         };
@@ -54,12 +58,15 @@ impl UserMail {
             return RequestError::Limit("maxConcurrentUpload").into_answer();
         };
         let message = self.until_revoked(message);
-        let imported =
-            async { receive(message, self.backend.mailboxes.import(&self.owner)).await?.finish_as_email(email).await };
-        match imported.boxed().await {
-            Ok((id, result)) => {
-                Answer { status: 200, media_type: JSON, body: show_outcome(id, result).to_string().into_bytes() }
+        let imported = async {
+            let message = receive(message, self.backend.mailboxes.import(&owner)).await?;
+            if owner.id != self.owner.id {
+                return self.import_as_guest(owner.id, email, message).await;
             }
+            message.finish_as_email(email).await.map(|(id, result)| show_outcome(id, result))
+        };
+        match imported.boxed().await {
+            Ok(outcome) => Answer { status: 200, media_type: JSON, body: outcome.to_string().into_bytes() },
             Err(StoreError::Limit) => problem(413, "about:blank", "the message is too large"),
             Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
             Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),
@@ -68,10 +75,16 @@ impl UserMail {
 }
 
 impl MailAccount for UserMail {
-    fn session(&self, server: &str) -> Answer {
-        let (push_key, bytes_max) = (self.backend.keys.push_key(), self.backend.mailboxes.message_bytes_max());
-        let session = session::resource(server, self.owner.id, &self.owner.address, push_key.as_deref(), bytes_max);
-        Answer { status: 200, media_type: JSON, body: session.to_string().into_bytes() }
+    fn session<'a>(&'a self, server: &'a str) -> BoxFuture<'a, Answer> {
+        async move {
+            let Backend { mailboxes, outbox, .. } = &*self.backend;
+            let shared = mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Barrier).await;
+            let (push_key, bytes_max) = (self.backend.keys.push_key(), self.backend.mailboxes.message_bytes_max());
+            let session =
+                session::resource(server, self.owner.id, &self.owner.address, &shared, push_key.as_deref(), bytes_max);
+            Answer { status: 200, media_type: JSON, body: session.to_string().into_bytes() }
+        }
+        .boxed()
     }
 
     fn request(self: Arc<Self>, request: Vec<u8>) -> BoxFuture<'static, Answer> {
@@ -99,14 +112,14 @@ impl MailAccount for UserMail {
         self.backend.passwords.watch(&self.grant).revoked().map(|reason| reason.text()).boxed()
     }
 
-    fn link_holder(&self) -> String {
-        signed_urls::holder(self.owner.id, &self.grant)
+    fn link_holder(&self, account: &str) -> String {
+        signed_urls::holder(self.owner.id, &self.grant, account)
     }
 
     fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer> {
         async move {
-            if account != ids::account(self.owner.id) {
-                return problem(404, "about:blank", "account not found or not accessible");
+            if let Err(answer) = self.writable_account(&account).await {
+                return answer;
             }
             let Some(_place) = self.backend.uploads.begin(self.owner.id) else {
                 return RequestError::Limit("maxConcurrentUpload").into_answer();
@@ -132,19 +145,7 @@ impl MailAccount for UserMail {
     }
 
     fn events(self: Arc<Self>, last: Option<String>) -> BoxStream<'static, StateChange> {
-        let account = ids::account(self.owner.id);
-        let watch = self.backend.mailboxes.follow_states(&self.owner);
-        stream::unfold((watch, last), move |(mut watch, last)| {
-            let account = account.clone();
-            async move {
-                if let Some(last) = last {
-                    watch.since(&last).await;
-                }
-                let (before, now) = watch.next().await;
-                Some((StateChange { id: now.to_string(), account, changed: now.since(&before) }, (watch, None)))
-            }
-        })
-        .boxed()
+        events::follow(self, last).boxed().flatten_stream().boxed()
     }
 
     fn download(
@@ -154,18 +155,20 @@ impl MailAccount for UserMail {
         range: Option<ByteRange>,
     ) -> BoxFuture<'static, io::Result<Option<Blob>>> {
         async move {
-            let Some(blob) = BlobId::parse(&blob).filter(|_| account == ids::account(self.owner.id)) else {
+            let Some(blob) = ids::parse_account(&account).zip(BlobId::parse(&blob)) else {
                 return Ok(None);
             };
             let found = self
                 .backend
                 .mailboxes
-                .download(&self.owner, &self.backend.outbox, blob)
+                .download(&self.owner, &self.backend.outbox, blob.clone())
                 .await
                 .map_err(io::Error::other)?;
             let Some(download) = found else { return Ok(None) };
-            let pieces =
-                |download| self.until_revoked(stream::try_unfold(download, crate::mailbox::Download::next).boxed());
+            let pieces = |download| {
+                let content = stream::try_unfold(download, crate::mailbox::Download::next).boxed();
+                self.until_revoked(self.backend.while_shared(&self.owner, blob, content))
+            };
             let Some(range) = range else {
                 return Ok(Some(Blob { size: download.size(), range: None, content: pieces(download) }));
             };

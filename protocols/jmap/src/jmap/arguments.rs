@@ -3,7 +3,9 @@
 use super::error::MethodError;
 use super::ids;
 use super::store::Store;
+use crate::limits::jmap::OBJECTS_IN_SET_MAX;
 use chrono::DateTime;
+use model::AccountId;
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, Error};
 use serde_json::{Map, Value};
@@ -18,7 +20,25 @@ pub fn check_account(store: &dyn Store, account_id: &str) -> Result<(), MethodEr
     if account_id == ids::account(store.account()) {
         return Ok(());
     }
-    Err(MethodError::new("accountNotFound", "account not found or not accessible"))
+    Err(MethodError::no_account("accountNotFound"))
+}
+
+/// Checks the accounts of a /copy (RFC 8620 section 5.4), and returns the one to copy to.
+pub fn copy_target(from: &dyn Store, from_account_id: &str, account_id: &str) -> Result<AccountId, MethodError> {
+    check_account(from, from_account_id).map_err(|_| MethodError::no_account("fromAccountNotFound"))?;
+    if from_account_id == account_id {
+        return Err(MethodError::invalid_arguments("the two accounts must differ"));
+    }
+    ids::parse_account(account_id).ok_or_else(|| MethodError::no_account("accountNotFound"))
+}
+
+/// Checks the number of objects that a call changes.
+pub fn check_set_size(count: usize) -> Result<(), MethodError> {
+    if count > OBJECTS_IN_SET_MAX {
+        let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} changes");
+        return Err(MethodError::new("requestTooLarge", text));
+    }
+    Ok(())
 }
 
 /// A member that may be absent, and then says something else than when it is null.

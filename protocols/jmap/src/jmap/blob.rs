@@ -1,16 +1,14 @@
 //! Blobs: where their bytes are, and how they are read (RFC 8620 section 6).
 
-use super::arguments::read;
+use super::email::facts;
 use super::error::MethodError;
-use super::ids::{self, BlobId, BlobOf};
+use super::ids::{BlobId, BlobOf};
 use super::sieve_script;
 use super::store::Store;
 use crate::limits::jmap::ENCODED_MESSAGE_BYTES_MAX;
 use model::BodyHash;
 use model::mailbox::{lookup, upload};
 use protocols_base::mime::{Decoder, Digest, RangeReader, ReadAt, Scanner, TransferEncoding};
-use serde::Deserialize;
-use serde_json::{Map, Value};
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
@@ -32,6 +30,14 @@ pub struct Source {
 
 /// Finds a blob; `None` when the account has no such one.
 pub fn find(store: &dyn Store, id: &BlobId) -> Result<Option<Source>, MethodError> {
+    if store.guest().is_some() {
+        match id.of {
+            BlobOf::Email(email) if facts::find(store, email)?.is_some() => {}
+            // RFC 8620 section 6.1: only the uploader may read an upload, so it is kept in the uploader's account.
+            BlobOf::Upload(_) => return store.home().map_or(Ok(None), |home| find(home, id)),
+            _ => return Ok(None),
+        }
+    }
     let (mut digest, hash, size) = match id.of {
         BlobOf::Email(email) => match lookup::email(store.rows(), store.account(), email)? {
             Some(email) if id.parts.is_empty() => (None, email.hash, email.size),
@@ -142,21 +148,4 @@ impl ReadAt for Content<'_> {
             Content::Decoded(bytes) => bytes.as_slice().read_at(offset, buffer),
         }
     }
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct CopyArguments {
-    from_account_id: String,
-    account_id: String,
-}
-
-/// Blob/copy and Email/copy: an owner has one account, so there is nothing to copy from another (RFC 8620 section 5.4).
-pub fn copy(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: CopyArguments = read(arguments)?;
-    super::arguments::check_account(store, &arguments.account_id)?;
-    if arguments.from_account_id == ids::account(store.account()) {
-        return Err(MethodError::invalid_arguments("the two accounts must differ"));
-    }
-    Err(MethodError::new("fromAccountNotFound", "account not found or not accessible"))
 }

@@ -3,11 +3,12 @@
 use super::blob::Source;
 use super::store::Store;
 use protocols_base::limits::mime::READ_CHUNK_BYTES;
-use protocols_base::mime::Decoder;
 use protocols_base::mime::seven_bit::ContentEncoder;
 use protocols_base::mime::write::{field, parameter, with_parameters};
+use protocols_base::mime::{Decoder, TransferEncoding};
 use std::collections::VecDeque;
 use std::io;
+use std::ops::Range;
 
 /// The bytes of a new message, in order.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -27,6 +28,13 @@ pub enum Piece {
         source: Source,
         /// See above.
         is_encoded: bool,
+    },
+    /// Some of the decoded bytes of a blob.
+    Slice {
+        /// Where the blob is.
+        source: Source,
+        /// Within its decoded size.
+        range: Range<u64>,
     },
 }
 
@@ -136,6 +144,8 @@ struct Transfer {
     source: Source,
     decoder: Option<Decoder>,
     encoder: Option<ContentEncoder>,
+    /// The decoded bytes that are written, counted from the next one.
+    wanted: Range<u64>,
 }
 
 impl Composer {
@@ -164,7 +174,15 @@ impl Composer {
                 Some(Piece::Blob { source, is_encoded }) => {
                     let decoder = Decoder::new(source.encoding).ok();
                     let encoder = Some(if is_encoded { ContentEncoder::base64() } else { ContentEncoder::copied() });
-                    self.blob = Some(Transfer { source, decoder, encoder });
+                    self.blob = Some(Transfer { source, decoder, encoder, wanted: 0..u64::MAX });
+                }
+                Some(Piece::Slice { mut source, range: mut wanted }) => {
+                    if source.encoding == TransferEncoding::Identity {
+                        source.range = source.range.start + wanted.start..source.range.start + wanted.end;
+                        wanted = 0..u64::MAX;
+                    }
+                    let (decoder, encoder) = (Decoder::new(source.encoding).ok(), Some(ContentEncoder::copied()));
+                    self.blob = Some(Transfer { source, decoder, encoder, wanted });
                 }
             }
         }
@@ -195,7 +213,10 @@ impl Transfer {
             }
             None => content = read,
         }
-        self.encoder.iter_mut().for_each(|encoder| encoder.push(&content, &mut written));
+        let (Range { start, end }, length) = (self.wanted.clone(), content.len() as u64);
+        let content = content.get(start.min(length) as usize..end.min(length) as usize).unwrap_or_default();
+        self.wanted = start.saturating_sub(length)..end.saturating_sub(length);
+        self.encoder.iter_mut().for_each(|encoder| encoder.push(content, &mut written));
         if is_last {
             self.encoder.take().into_iter().for_each(|encoder| encoder.finish(&mut written));
         }

@@ -54,6 +54,10 @@ impl MethodError {
         MethodError::new("invalidArguments", description)
     }
 
+    pub(super) fn no_account(kind: &'static str) -> MethodError {
+        MethodError::new(kind, "account not found or not accessible")
+    }
+
     /// The arguments of the response named `error`.
     pub(super) fn to_json(&self) -> Value {
         json!({ "type": self.kind, "description": self.description })

@@ -1,19 +1,23 @@
 //! A request carried out: its calls in order, each with its response. Reads are answered at once. What methods cannot do themselves
 //! is handed out as work, and the exchange goes on with what became of it.
 
+use super::arguments::copy_target;
 use super::compose::Composition;
+use super::email::create::NewEmail;
 use super::error::MethodError;
 use super::reference::{Response, check_twice, resolve};
 use super::request::{Call, Capability, Request};
 use super::store::Store;
 use super::submission::Outgoing;
 use super::{
-    blob, contacts, email, identity, mailbox, push_subscription, quota, sieve_script, submission, thread, vacation,
+    blob_methods, contacts, email, identity, ids, mailbox, push_subscription, quota, sieve_script, submission, thread,
+    vacation,
 };
 use crate::limits::jmap::REFERENCED_BYTES_MAX;
 use model::mailbox::MailboxCommand;
+use model::mailbox::sharing::{Grantee, Rights};
 use model::queue::NewQueued;
-use model::{BodyRef, Reply};
+use model::{AccountId, BodyRef, FolderId, OperationId, Reply, UidSet};
 use protocols_base::store::StoreError;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, VecDeque};
@@ -27,6 +31,8 @@ pub enum Want {
     Nothing,
     /// This work, then [`Exchange::done`] with its results, then [`Exchange::advance`] with a state that has them.
     Work(Work),
+    /// [`Exchange::advance`] with this account, or else [`Exchange::refuse`].
+    Account(AccountId),
 }
 
 /// What a method cannot do itself.
@@ -37,6 +43,32 @@ pub enum Work {
     Changes(Vec<MailboxCommand>),
     /// Messages to be made ready for the queue.
     Outgoing(Vec<Outgoing>),
+    /// Blobs to be kept as uploads in the user's own account.
+    Uploads(Vec<Composition>),
+    /// Changes of what a guest has read. The result is [`Done::Changes`].
+    Seen(Vec<SeenChange>),
+    /// Changes of ACLs. The result is [`Done::Changes`].
+    Shares(Vec<Share>),
+}
+
+/// Messages that become read or unread for a guest.
+pub struct SeenChange {
+    /// Their folder.
+    pub folder: FolderId,
+    /// The messages.
+    pub uids: UidSet,
+    /// Whether they become read.
+    pub is_seen: bool,
+}
+
+/// A changed entry of an ACL.
+pub struct Share {
+    /// The folder of the ACL.
+    pub folder: FolderId,
+    /// Who gets the rights.
+    pub grantee: Grantee,
+    /// They replace those that were allowed before.
+    pub rights: Rights,
 }
 
 /// The results of some work, one for each thing that was asked for.
@@ -47,9 +79,16 @@ pub enum Done {
     Changes(Vec<Outcome>),
     /// Of [`Work::Outgoing`]; an error is what the client hears.
     Outgoing(Vec<Result<Vec<NewQueued>, submission::Refused>>),
+    /// Of [`Work::Uploads`]: id and size.
+    Uploads(Vec<Result<(OperationId, u64), StoreError>>),
 }
 
 impl Done {
+    /// Those of uploads.
+    pub fn uploads(self) -> Vec<Result<(OperationId, u64), StoreError>> {
+        if let Done::Uploads(uploads) = self { uploads } else { Vec::new() }
+    }
+
     /// Those of changes.
     pub fn changes(self) -> Vec<Outcome> {
         if let Done::Changes(outcomes) = self { outcomes } else { Vec::new() }
@@ -74,6 +113,29 @@ pub enum Step {
     AnswerAnd(Value, Call),
     /// It needs work done first.
     Do(Work, Next),
+    /// It goes on in this account, or fails with this error if the user has no access to it.
+    Enter(AccountId, &'static str, Next),
+}
+
+impl Step {
+    /// Goes on in the account that `accountId` names.
+    pub fn in_account(
+        account: AccountId,
+        next: impl FnOnce(&dyn Store, &mut Created) -> Result<Step, MethodError> + Send + 'static,
+    ) -> Step {
+        Step::Enter(account, "accountNotFound", Box::new(move |store, _, created| next(store, created)))
+    }
+
+    /// Goes on with the response that the work of this step leads to.
+    pub fn and_then(self, then: Box<dyn FnOnce(Value) -> Step + Send>) -> Step {
+        match self {
+            Step::Answer(answer) => then(answer),
+            Step::Do(work, next) => {
+                Step::Do(work, Box::new(move |store, done, created| Ok(next(store, done, created)?.and_then(then))))
+            }
+            other => other,
+        }
+    }
 }
 
 /// Goes on with the results, in a state that has them.
@@ -110,6 +172,8 @@ pub struct Exchange {
     created: Created,
     wants_created: bool,
     waiting: Option<(Call, Next)>,
+    /// From the [`Step::Enter`] of the waiting call.
+    entering: Option<(AccountId, &'static str)>,
     results: Option<Done>,
     /// Bytes that references may still copy.
     references_left: usize,
@@ -125,14 +189,33 @@ impl Exchange {
             wants_created: request.created.is_some(),
             created: request.created.unwrap_or_default(),
             waiting: None,
+            entering: None,
             results: None,
             references_left: REFERENCED_BYTES_MAX,
         }
     }
 
-    /// Answers calls until one needs work.
+    /// An Email/import of one message whose bytes are staged already. Its creation id is `message`.
+    pub fn importing(account: AccountId, new: NewEmail, body: BodyRef) -> Exchange {
+        let call = Call { method: "Email/import".into(), arguments: Map::new(), id: String::new() };
+        let step = Step::in_account(account, move |store, _| {
+            let answer = email::set::Answer { is_import: true, ..Default::default() };
+            Ok(answer.with_bodies(store, None, vec![(("message".into(), new), Ok(body))], Vec::new(), Vec::new()))
+        });
+        let empty = Exchange::new(Request { using: Vec::new(), calls: Vec::new(), created: None });
+        Exchange { waiting: Some((call, Box::new(move |_, _, _| Ok(step)))), ..empty }
+    }
+
+    /// Answers calls until one needs work or another account. Work is for the account of `store`.
     pub fn advance(&mut self, store: &dyn Store) -> Want {
         loop {
+            match self.entering {
+                Some((account, _)) if account != store.account() => return Want::Account(account),
+                Some(_) if store.guest().is_some_and(|guest| !guest.has_anywhere(Rights::LOOKUP)) => {
+                    self.refuse(StoreError::NonExistent);
+                }
+                _ => self.entering = None,
+            }
             let (call, step) = match self.waiting.take() {
                 Some((call, next)) => {
                     let results = self.results.take().unwrap_or(Done::Changes(Vec::new()));
@@ -156,8 +239,24 @@ impl Exchange {
                         return Want::Work(work);
                     }
                 }
+                Ok(Step::Enter(account, missing, next)) => {
+                    (self.waiting, self.entering) = (Some((call, next)), Some((account, missing)));
+                }
                 Err(error) => self.respond(call, Err(error)),
             }
+        }
+    }
+
+    /// Fails the current call, because its account does not exist or cannot be read.
+    pub fn refuse(&mut self, error: StoreError) {
+        let error = match (self.entering.take(), error) {
+            (Some((_, missing)), StoreError::NonExistent) => MethodError::no_account(missing),
+            (Some(_), _) => MethodError::new("serverUnavailable", "cannot read the account right now"),
+            (None, _) => MethodError::new("serverPartialFail", "the outcome is unknown: check before retrying"),
+        };
+        self.results = None;
+        if let Some((call, _)) = self.waiting.take() {
+            self.respond(call, Err(error));
         }
     }
 
@@ -186,26 +285,43 @@ impl Exchange {
     }
 
     fn call(&mut self, store: &dyn Store, call: &mut Call) -> Result<Step, MethodError> {
-        let Some((_, method)) = find(&call.method).filter(|(capability, _)| self.using.contains(capability)) else {
+        let Some((capability, method)) = find(&call.method).filter(|(capability, _)| self.using.contains(capability))
+        else {
             return Err(MethodError::new(
                 "unknownMethod",
                 format!("unknown method {} for the capabilities in using", call.method),
             ));
         };
         check_twice(&call.arguments)?;
-        let arguments = resolve(std::mem::take(&mut call.arguments), &self.responses, &mut self.references_left)?;
-        match method {
-            Method::Read(method) => method(store, arguments).map(Step::Answer),
-            Method::ReadKnown(method) => method(store, arguments, &self.using).map(Step::Answer),
-            Method::Change(method) => method(store, arguments, &self.created),
+        let mut arguments = resolve(std::mem::take(&mut call.arguments), &self.responses, &mut self.references_left)?;
+        let (argument, missing, unsupported) = match call.method.ends_with("/copy") {
+            true => ("fromAccountId", "fromAccountNotFound", "fromAccountNotSupportedByMethod"),
+            false => ("accountId", "accountNotFound", "accountNotSupportedByMethod"),
+        };
+        // Core/echo and push subscriptions are the user's, whatever the arguments say.
+        let has_account = capability != Capability::Core || call.method == "Blob/copy";
+        if has_account && !self.created.is_empty() {
+            blob_methods::resolve_created(&mut arguments, &self.created);
         }
+        let named = arguments.get(argument).and_then(Value::as_str).and_then(ids::parse_account);
+        let user = store.guest().map_or(store.account(), |guest| guest.user);
+        let using = self.using.clone();
+        let run = move |store: &dyn Store, _: Done, created: &mut Created| match method {
+            _ if store.guest().is_some() && !capability.is_shared() => Err(not_shared(unsupported)),
+            Method::Read(method) => method(store, arguments).map(Step::Answer),
+            Method::ReadKnown(method) => method(store, arguments, &using).map(Step::Answer),
+            Method::Change(method) => method(store, arguments, created),
+        };
+        Ok(Step::Enter(named.filter(|_| has_account).unwrap_or(user), missing, Box::new(run)))
     }
 }
 
 impl Work {
     fn is_empty(&self) -> bool {
         match self {
-            Work::Bodies(bodies) => bodies.is_empty(),
+            Work::Bodies(bodies) | Work::Uploads(bodies) => bodies.is_empty(),
+            Work::Seen(changes) => changes.is_empty(),
+            Work::Shares(shares) => shares.is_empty(),
             Work::Changes(commands) => commands.is_empty(),
             Work::Outgoing(messages) => messages.is_empty(),
         }
@@ -223,14 +339,28 @@ enum Method {
     Change(ChangeMethod),
 }
 
+fn not_shared(kind: &'static str) -> MethodError {
+    MethodError::new(kind, "only the mail of this account is shared")
+}
+
+/// No other account has contacts for the user.
+fn copy_contacts(from: &dyn Store, arguments: Map<String, Value>, _: &Created) -> Result<Step, MethodError> {
+    let text = |name: &str| arguments.get(name).and_then(Value::as_str).unwrap_or_default();
+    let target = copy_target(from, text("fromAccountId"), text("accountId"))?;
+    Ok(Step::in_account(target, |_, _| Err(not_shared("accountNotSupportedByMethod"))))
+}
+
 fn find(name: &str) -> Option<(Capability, Method)> {
-    use Capability::{Contacts, Core, Mail, Quota, Sieve, Submission, Vacation};
+    use Capability::{Blob, Contacts, Core, Mail, Quota, Sieve, Submission, Vacation};
     use Method::{Change, Read, ReadKnown};
     let no_changes_of_lists: ReadMethod =
         |_, _| Err(MethodError::new("cannotCalculateChanges", "cannot calculate changes for this query"));
     Some(match name {
         "Core/echo" => (Core, Read(|_, arguments| Ok(Value::Object(arguments)))),
-        "Blob/copy" => (Core, Read(blob::copy)),
+        "Blob/copy" => (Core, Change(blob_methods::copy::copy)),
+        "Blob/upload" => (Blob, Change(blob_methods::upload::upload)),
+        "Blob/get" => (Blob, Read(blob_methods::get::get)),
+        "Blob/lookup" => (Blob, ReadKnown(blob_methods::lookup::lookup)),
         "PushSubscription/get" => (Core, Read(push_subscription::get::get)),
         "PushSubscription/set" => (Core, Change(push_subscription::set::set)),
         "Mailbox/get" => (Mail, Read(mailbox::get::get)),
@@ -244,7 +374,7 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "Email/set" => (Mail, Change(email::set::set)),
         "Email/import" => (Mail, Change(email::import::import)),
         "Email/parse" => (Mail, Read(email::parse::parse)),
-        "Email/copy" => (Mail, Read(blob::copy)),
+        "Email/copy" => (Mail, Change(email::copy::copy)),
         "Email/changes" => (Mail, Read(email::changes::changes)),
         "Email/query" => (Mail, Read(email::query::query)),
         "Email/queryChanges" => (Mail, Read(email::query::changes)),
@@ -275,7 +405,7 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "ContactCard/get" => (Contacts, Read(contacts::get::get)),
         "ContactCard/changes" => (Contacts, Read(contacts::get::changes)),
         "ContactCard/set" => (Contacts, Change(contacts::set::set)),
-        "ContactCard/copy" => (Contacts, Read(blob::copy)),
+        "ContactCard/copy" => (Contacts, Change(copy_contacts)),
         "ContactCard/query" => (Contacts, Read(contacts::query::query)),
         "ContactCard/queryChanges" => (Contacts, Read(no_changes_of_lists)),
         _ => return None,

@@ -8,12 +8,14 @@
 
 mod arguments;
 pub mod blob;
+mod blob_methods;
 pub mod compose;
 pub mod contacts;
 mod email;
 mod error;
 mod exchange;
 mod filter;
+pub mod guest;
 mod identity;
 pub mod ids;
 mod mailbox;
@@ -38,7 +40,7 @@ pub use email::create::NewEmail;
 pub use email::index::EmailIndex;
 pub use email::set::show_outcome;
 pub use error::RequestError;
-pub use exchange::{Done, Exchange, Outcome, Want, Work};
+pub use exchange::{Done, Exchange, Outcome, SeenChange, Share, Want, Work};
 pub use request::{Capability, Request};
 pub use sieve_script::failure::{SieveFailure, failures, text_id};
 pub use store::{Owner, Store};

@@ -97,7 +97,7 @@ pub fn get_changes(store: &dyn Store, kind: Kind, arguments: Map<String, Value>)
     let arguments: GetChanges = read(arguments)?;
     let (since, most) = arguments.check(store)?;
     let changes = changes::objects(store.rows(), store.account(), kind, &since, most)?;
-    arguments.response(changes, |id| String::from_utf8_lossy(&id).into_owned()).map(Value::Object)
+    arguments.response(store, changes, |id| String::from_utf8_lossy(&id).into_owned()).map(Value::Object)
 }
 
 /// Arguments of a /set.

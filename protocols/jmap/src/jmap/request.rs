@@ -27,11 +27,13 @@ pub enum Capability {
     Contacts,
     /// RFC 9661 section 1.2.1.
     Sieve,
+    /// RFC 9404 section 3.1.
+    Blob,
 }
 
 impl Capability {
     /// All that are offered.
-    pub const ALL: [Capability; 9] = [
+    pub const ALL: [Capability; 10] = [
         Capability::Core,
         Capability::Mail,
         Capability::Submission,
@@ -41,7 +43,13 @@ impl Capability {
         Capability::WebPushVapid,
         Capability::Contacts,
         Capability::Sieve,
+        Capability::Blob,
     ];
+
+    /// Whether other users' accounts have it. Guests get at mail only, as in IMAP.
+    pub fn is_shared(self) -> bool {
+        matches!(self, Capability::Core | Capability::Mail | Capability::Blob)
+    }
 
     /// Its name.
     pub fn uri(self) -> &'static str {
@@ -55,6 +63,7 @@ impl Capability {
             Capability::WebPushVapid => "urn:ietf:params:jmap:webpush-vapid",
             Capability::Contacts => "urn:ietf:params:jmap:contacts",
             Capability::Sieve => "urn:ietf:params:jmap:sieve",
+            Capability::Blob => "urn:ietf:params:jmap:blob",
         }
     }
 }

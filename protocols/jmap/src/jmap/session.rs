@@ -1,10 +1,12 @@
 //! The session resource: what the server offers, and where (RFC 8620 section 2).
 
+use super::blob_methods::lookup::TYPES;
+use super::guest::fingerprint;
 use super::ids;
 use super::request::Capability;
 use crate::limits::jmap::{
-    CALLS_IN_REQUEST_MAX, HOLD_SECONDS_MAX, OBJECTS_IN_GET_MAX, OBJECTS_IN_SET_MAX, REQUEST_BYTES_MAX,
-    REQUESTS_AT_ONCE_MAX, SIEVE_SCRIPTS_MAX, UPLOAD_BYTES_MAX, UPLOADS_AT_ONCE_MAX,
+    CALLS_IN_REQUEST_MAX, DATA_SOURCES_MAX, HOLD_SECONDS_MAX, OBJECTS_IN_GET_MAX, OBJECTS_IN_SET_MAX,
+    REQUEST_BYTES_MAX, REQUESTS_AT_ONCE_MAX, SIEVE_SCRIPTS_MAX, UPLOAD_BYTES_MAX, UPLOADS_AT_ONCE_MAX,
 };
 use model::AccountId;
 use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
@@ -14,12 +16,24 @@ use protocols_sieve::sieve::extensions;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
+/// An account that shares folders with the user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SharedAccount {
+    /// The owner's.
+    pub id: AccountId,
+    /// The owner's.
+    pub address: String,
+    /// The user can change nothing, not even `$seen`.
+    pub is_read_only: bool,
+}
+
 /// The resource for the owner of an account. `server` is where the client reaches this server, `push_key` the public key with which it
 /// signs push messages, in base64url.
 pub fn resource(
     server: &str,
     account: AccountId,
     address: &str,
+    shared: &[SharedAccount],
     push_key: Option<&str>,
     message_bytes_max: u64,
 ) -> Value {
@@ -32,18 +46,27 @@ pub fn resource(
         .filter_map(|capability| Some((capability.uri(), permitted(capability, message_bytes_max)?)))
         .collect();
     let primary: BTreeMap<_, _> = of_account.keys().map(|name| (*name, id.as_str())).collect();
+    let of_shared = Capability::ALL.into_iter().filter(|capability| capability.is_shared()).map(Capability::uri);
+    let mut of_shared: Value = of_shared.filter_map(|uri| Some((uri, of_account.get(uri)?.clone()))).collect();
+    of_shared[Capability::Mail.uri()]["mayCreateTopLevelMailbox"] = json!(false);
+    let mut accounts = json!({ id.as_str(): {
+        "name": address, "isPersonal": true, "isReadOnly": false, "accountCapabilities": of_account,
+    } });
+    for SharedAccount { id, address, is_read_only } in shared {
+        accounts[ids::account(*id)] = json!({
+            "name": address, "isPersonal": false, "isReadOnly": is_read_only, "accountCapabilities": of_shared,
+        });
+    }
     json!({
         "capabilities": of_server,
-        "accounts": { id.as_str(): {
-            "name": address, "isPersonal": true, "isReadOnly": false, "accountCapabilities": of_account,
-        } },
+        "accounts": accounts,
         "primaryAccounts": primary,
         "username": address,
         "apiUrl": format!("{server}/jmap/api"),
         "downloadUrl": format!("{server}/jmap/download/{{accountId}}/{{blobId}}/{{name}}?type={{type}}"),
         "uploadUrl": format!("{server}/jmap/upload/{{accountId}}"),
         "eventSourceUrl": format!("{server}/jmap/events?types={{types}}&closeafter={{closeafter}}&ping={{ping}}"),
-        "state": state(account, push_key, message_bytes_max),
+        "state": state(account, shared, push_key, message_bytes_max),
     })
 }
 
@@ -66,7 +89,12 @@ fn offered(capability: Capability, server: &str, push_key: Option<&str>, message
         }
         Capability::WebPushVapid => json!({ "applicationServerKey": push_key? }),
         Capability::Sieve => json!({ "implementation": "mailnode" }),
-        Capability::Mail | Capability::Submission | Capability::Vacation | Capability::Quota | Capability::Contacts => {
+        Capability::Mail
+        | Capability::Submission
+        | Capability::Vacation
+        | Capability::Quota
+        | Capability::Contacts
+        | Capability::Blob => {
             json!({})
         }
     })
@@ -104,14 +132,22 @@ fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
             "notificationMethods": ["mailto"],
             "externalLists": ["urn"],
         }),
+        Capability::Blob => json!({
+            "maxSizeBlobSet": UPLOAD_BYTES_MAX.min(message_bytes_max),
+            "maxDataSources": DATA_SOURCES_MAX,
+            "supportedTypeNames": TYPES,
+            "supportedDigestAlgorithms": ["sha-256", "sha"],
+        }),
         Capability::Core | Capability::Vacation | Capability::Quota => json!({}),
         Capability::WebSocket | Capability::WebPushVapid => return None,
     })
 }
 
-/// The state of the resource. It changes with the size limit, and with the key (RFC 9749 section 5).
-pub fn state(account: AccountId, push_key: Option<&str>, message_bytes_max: u64) -> String {
+/// The state of the resource. It changes with the shared accounts, the size limit and the key (RFC 9749 section 5).
+pub fn state(account: AccountId, shared: &[SharedAccount], push_key: Option<&str>, message_bytes_max: u64) -> String {
     // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
     let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
-    format!("{}-6{key}-{message_bytes_max:x}", ids::account(account))
+    let shared: Vec<_> =
+        shared.iter().map(|one| format!("{} {} {}", one.id.0, one.is_read_only, one.address)).collect();
+    format!("{}-7{key}-{message_bytes_max:x}-{:x}", ids::account(account), fingerprint(&shared.join("\n")))
 }

@@ -68,6 +68,16 @@ pub fn got(account_id: &str, state: &str, list: Vec<Value>, not_found: Vec<Strin
     json!({ "accountId": account_id, "state": state, "list": list, "notFound": not_found })
 }
 
+/// The state of a type for the client, given the owner's. A guest has one of its own, which hidden folders do not change.
+pub fn state(store: &dyn Store, owners: impl std::fmt::Display) -> String {
+    store.guest().map_or_else(|| owners.to_string(), |guest| guest.state.to_string())
+}
+
+/// Reads what [`state`] has returned; `None` when changes since then cannot be calculated.
+pub fn parse_state(store: &dyn Store, text: &str) -> Option<Since> {
+    store.guest().map_or_else(|| Since::parse(text), |guest| guest.since(text))
+}
+
 /// Arguments of a /changes.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -86,13 +96,14 @@ impl GetChanges {
             return Err(MethodError::invalid_arguments("maxChanges must be greater than 0"));
         }
         let most = self.max_changes.and_then(|most| usize::try_from(most).ok()).unwrap_or(usize::MAX);
-        let since = Since::parse(&self.since_state).ok_or_else(|| unknown_state(&self.since_state))?;
+        let since = parse_state(store, &self.since_state).ok_or_else(|| unknown_state(&self.since_state))?;
         Ok((since, most.min(RESULTS_MAX)))
     }
 
     /// The response.
     pub fn response<I>(
         &self,
+        store: &dyn Store,
         changes: Option<Changes<I>>,
         name: impl Fn(I) -> String + Copy,
     ) -> Result<Map<String, Value>, MethodError> {
@@ -101,7 +112,7 @@ impl GetChanges {
         let mut response = Map::new();
         response.insert("accountId".into(), json!(self.account_id));
         response.insert("oldState".into(), json!(self.since_state));
-        response.insert("newState".into(), json!(changes.now.to_string()));
+        response.insert("newState".into(), json!(state(store, &changes.now)));
         response.insert("hasMoreChanges".into(), json!(changes.has_more));
         response.insert("created".into(), names(changes.created));
         response.insert("updated".into(), names(changes.updated));

@@ -1,9 +1,12 @@
 //! The contract between JMAP's methods and whatever holds the mail.
 
 use super::email::index::EmailIndex;
+use super::error::SetError;
+use super::guest::Guest;
 use model::directory::quota::Quota;
 use model::mailbox::lookup::Email;
-use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
+use model::mailbox::sharing::{Grantee, Rights};
+use model::{AccountId, BodyHash, FolderId, Read, ReadError, UnixMillis};
 use protocols_base::mime::{Digest, ReadAt, preview};
 use protocols_base::store::Indexed;
 use std::io;
@@ -17,6 +20,32 @@ pub trait Store {
 
     /// Who owns it, and where it is.
     fn owner(&self) -> &Owner;
+
+    /// The user's access, if the account is another's. [`Self::rows`] is not limited to it; [`Self::emails`] is.
+    fn guest(&self) -> Option<&Guest> {
+        None
+    }
+
+    /// The own account of a guest.
+    fn home(&self) -> Option<&dyn Store> {
+        None
+    }
+
+    /// The existing account or group that an identifier of an ACL names.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn grantee(&self, _identifier: &str) -> Result<Option<Grantee>, ReadError> {
+        Ok(None)
+    }
+
+    /// The reverse of [`Self::grantee`]; `None` for an account that was removed.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn identifier(&self, _grantee: &Grantee) -> Result<Option<String>, ReadError> {
+        Ok(None)
+    }
 
     /// The rows of its shard.
     fn rows(&self) -> &dyn Read;
@@ -68,6 +97,19 @@ pub trait Store {
 
     /// Random bytes, for ids.
     fn random(&self) -> [u8; 10];
+}
+
+/// The user's rights in a folder.
+pub fn rights_in(store: &dyn Store, folder: FolderId) -> Rights {
+    store.guest().map_or(Rights::ALL, |guest| guest.rights(folder))
+}
+
+/// Refuses an action on a mailbox for which rights are missing.
+pub fn require(rights: Rights, needed: Rights, action: &str) -> Result<(), SetError> {
+    if rights.contains(needed) {
+        return Ok(());
+    }
+    Err(SetError::new("forbidden", format!("you may not {action} this mailbox")))
 }
 
 /// The owner of an account.

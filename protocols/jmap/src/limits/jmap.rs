@@ -34,6 +34,12 @@ pub const ENCODED_MESSAGE_BYTES_MAX: usize = 10_000_000;
 pub const UPLOAD_BYTES_MAX: u64 = 60 * 1024 * 1024;
 /// Uploads of a client at a time, as it is told.
 pub const UPLOADS_AT_ONCE_MAX: usize = 4;
+/// Data sources of one blob in Blob/upload: the least that RFC 9404 section 3.1 allows.
+pub const DATA_SOURCES_MAX: usize = 64;
+/// Bytes of data in the response to one Blob/get. They are held in memory, for each call of a request.
+pub const BLOB_DATA_BYTES_MAX: u64 = 1024 * 1024;
+/// Bytes that one call decodes, hashes or copies: a few of the largest messages.
+pub const BLOB_READ_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// Parts of a message that a client composes.
 pub const NEW_PARTS_MAX: usize = 1_000;
 /// Levels of these parts.

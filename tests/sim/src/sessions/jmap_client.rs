@@ -30,13 +30,13 @@ pub struct JmapClient {
 }
 
 impl JmapClient {
-    /// Carries out calls, each with a name and arguments; `accountId` is added. Their ids are `0`, `1` and so on. `None` when no
+    /// Carries out calls, each with a name and arguments; `accountId` is optional. Their ids are `0`, `1` and so on. `None` when no
     /// response came in time: what became of the calls is not known.
     pub async fn request(&self, calls: &[(&str, Value)], patience: Duration) -> Option<Responses> {
         let account = ids::account(self.account);
         let call = |(id, (method, arguments)): (usize, &(&str, Value))| {
             let mut arguments = arguments.as_object().cloned().unwrap_or_default();
-            arguments.insert("accountId".into(), json!(account));
+            arguments.entry("accountId").or_insert(json!(account));
             json!([method, arguments, id.to_string()])
         };
         let calls: Vec<Value> = calls.iter().enumerate().map(call).collect();

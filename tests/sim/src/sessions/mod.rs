@@ -15,6 +15,7 @@ pub mod guest;
 mod imap;
 pub mod imap_client;
 pub mod jmap_client;
+mod jmap_guest;
 mod jmap_user;
 mod last;
 mod line;

@@ -2,11 +2,12 @@
 //! machine: what was acknowledged on one holds on all.
 
 use super::imap_client::ImapClient;
+use super::jmap_guest;
 use crate::client::Client;
 use crate::imap_responses::{Answer, Status};
 use crate::random::Random;
 use crate::world::World;
-use crate::world::application::name_of;
+use crate::world::application::{SHARING, name_of};
 use cluster::runtime::{sleep, timeout};
 use model::directory::{DirectoryCommand, groups};
 use model::{AccountId, Command, GroupId};
@@ -14,8 +15,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Whose mailbox it is. The other user's account is in another shard.
-pub(super) const OWNER: AccountId = AccountId(5_001);
-pub(super) const GUEST: AccountId = AccountId(5_002);
+pub(super) const OWNER: AccountId = SHARING[0];
+pub(super) const GUEST: AccountId = SHARING[1];
 /// How long an answer is waited for.
 pub(super) const PATIENCE: Duration = Duration::from_secs(5);
 
@@ -43,6 +44,9 @@ pub async fn run(world: Arc<World>, mut client: Client, changes: u64) {
         if !share(&world, &mut client, &current, is_shared).await {
             continue;
         }
+        if random.chance(25) {
+            jmap_guest::check(&world, &current.name, is_shared, change).await;
+        }
         check(&world, &current.name, is_shared).await;
         mailbox = Some(current);
     }
@@ -57,7 +61,7 @@ async fn make(world: &Arc<World>, random: &mut Random, change: u64) -> Option<Sh
 /// Whether the guest certainly has rights then, or none.
 async fn share(world: &Arc<World>, client: &mut Client, Shared { name, group }: &Shared, is_shared: bool) -> bool {
     let Some(group) = group else {
-        let (guest, rights) = (format!("{}@example.org", name_of(GUEST)), if is_shared { "lr" } else { "\"\"" });
+        let (guest, rights) = (format!("{}@example.org", name_of(GUEST)), if is_shared { "lrte" } else { "\"\"" });
         return is_done(exchange(world, OWNER, &format!("SETACL {name} {guest} {rights}")).await);
     };
     let value = is_shared.then(|| "yes".to_owned().into());
@@ -67,7 +71,7 @@ async fn share(world: &Arc<World>, client: &mut Client, Shared { name, group }: 
         cluster.propose(GroupId::DIRECTORY, operation, command).await
     });
     let is_changed = matches!(timeout(PATIENCE, asked).await, Ok(Some(Ok(_))));
-    is_changed && (!is_shared || is_done(exchange(world, OWNER, &format!("SETACL {name} ${group} lr")).await))
+    is_changed && (!is_shared || is_done(exchange(world, OWNER, &format!("SETACL {name} ${group} lrte")).await))
 }
 
 async fn check(world: &Arc<World>, name: &str, is_shared: bool) {

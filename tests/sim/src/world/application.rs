@@ -72,6 +72,9 @@ pub fn outbox(proposer: &Proposer) -> Outbox {
     }
 }
 
+/// The owner of shared mailboxes and a guest, in different shards.
+pub const SHARING: [AccountId; 2] = [AccountId(5_001), AccountId(5_002)];
+
 /// A directory with the accounts that are used through sessions.
 pub struct Owners;
 
@@ -79,7 +82,7 @@ impl DirectorySource for Owners {
     fn rows(&self) -> Result<Box<dyn model::Read + '_>, ReadError> {
         let mut rows = MemoryTxn::new();
         rows.put(&key::domain("example.org"), &codec::encode(&DomainRow { created_at: 0, catch_all: None }));
-        for account in accounts().map(owner) {
+        for account in accounts().into_iter().chain(SHARING).map(owner) {
             let row = AccountRow {
                 address: account.address.clone(),
                 shard: account.shard,

@@ -20,6 +20,8 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
+const USING: [&str; 2] = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"];
+
 pub fn routes() -> Router<Mail> {
     Router::new().route("/export/{account}/{mailbox}/{name}", get(export))
 }
@@ -98,7 +100,18 @@ impl Writing {
             if let Some(blob) = found {
                 return Ok(Some((message(&item, blob.content), self)));
             }
+            self.check_readable().await?;
         }
+    }
+
+    /// A message may have been deleted meanwhile. If the whole folder is no longer shared, the download must fail.
+    async fn check_readable(&self) -> io::Result<()> {
+        let get = json!({ "accountId": self.owner, "ids": [self.mailbox], "properties": ["myRights"] });
+        let request = json!({ "using": USING, "methodCalls": [["Mailbox/get", get, "folder"]] });
+        let answer = self.account.clone().request(request.to_string().into_bytes()).await;
+        let response: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
+        let is_readable = response["methodResponses"][0][1]["list"][0]["myRights"]["mayReadItems"] == true;
+        if is_readable { Ok(()) } else { Err(io::Error::other("the folder is no longer readable")) }
     }
 
     /// Reads the next page. It begins behind the last Email of this one that is still in the folder.
@@ -128,7 +141,7 @@ impl Writing {
         let ids = json!({ "resultOf": "query", "name": "Email/query", "path": "/ids" });
         let properties = ["id", "blobId", "receivedAt", "size", "keywords", "from"];
         let request = json!({
-            "using": ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"],
+            "using": USING,
             "methodCalls": [
                 ["Email/query", query, "query"],
                 ["Email/get", { "accountId": self.owner, "#ids": ids, "properties": properties }, "emails"],

@@ -4,10 +4,11 @@
 //! A place with `\Deleted` does not exist here (RFC 8621 section 4.1.1).
 
 use crate::jmap::error::MethodError;
+use crate::jmap::guest::Guest;
 use crate::jmap::store::Store;
-use model::mailbox::email::EmailId;
+use model::mailbox::email::{EmailId, Location};
 use model::mailbox::{lookup, row};
-use model::{Flags, FolderId};
+use model::{AccountId, Flags, FolderId, Read, ReadError};
 use std::collections::BTreeSet;
 
 /// Mailboxes and keywords of an Email.
@@ -51,19 +52,32 @@ impl Facts {
 
 /// An Email that clients can see.
 pub fn find(store: &dyn Store, id: EmailId) -> Result<Option<(lookup::Email, Facts)>, MethodError> {
-    let (rows, account) = (store.rows(), store.account());
-    let Some(email) = lookup::email(rows, account, id)? else { return Ok(None) };
+    Ok(read(store.rows(), store.account(), store.guest(), id)?)
+}
+
+/// The flags of a message for the user; `None` when the user cannot see it.
+pub fn visible_flags(guest: Option<&Guest>, at: &Location, flags: Flags) -> Option<Flags> {
+    guest.map_or(Some(flags), |guest| guest.flags(at, flags)).filter(|flags| !flags.contains(Flags::DELETED))
+}
+
+/// As [`find`]. The Email has only the places that the user can see.
+pub fn read(
+    rows: &dyn Read,
+    account: AccountId,
+    guest: Option<&Guest>,
+    id: EmailId,
+) -> Result<Option<(lookup::Email, Facts)>, ReadError> {
+    let Some(mut email) = lookup::email(rows, account, id)? else { return Ok(None) };
     let mut facts = Facts::default();
-    for at in &email.locations {
-        let Some(state) = row::state(rows, account, at.folder, at.uid)? else { continue };
-        if state.flags.contains(Flags::DELETED) {
-            continue;
-        }
-        let table = match state.flags.intersects(Flags::KEYWORDS) {
+    for at in std::mem::take(&mut email.locations) {
+        let state = row::state(rows, account, at.folder, at.uid)?;
+        let Some(flags) = state.and_then(|state| visible_flags(guest, &at, state.flags)) else { continue };
+        email.locations.push(at);
+        let table = match flags.intersects(Flags::KEYWORDS) {
             true => row::folder(rows, account, at.folder)?.map(|row| row.keywords).unwrap_or_default(),
             false => Vec::new(),
         };
-        facts.add(at.folder, keywords(state.flags, &table));
+        facts.add(at.folder, keywords(flags, &table));
     }
     Ok((!facts.mailboxes.is_empty()).then_some((email, facts)))
 }

@@ -137,7 +137,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
     let Some(ids) = arguments.ids else {
         return Err(MethodError::new("requestTooLarge", "ids is required; use Email/query to find them"));
     };
-    let state = index_of(store)?.emails.to_string();
+    let state = standard::state(store, index_of(store)?.emails);
     let (mut list, mut not_found, mut text_left) = (Vec::new(), Vec::new(), BODY_VALUES_BYTES_MAX);
     for id in standard::ids(ids)? {
         match EmailId::parse(&id).map(|id| facts::find(store, id)).transpose()?.flatten() {

@@ -1,8 +1,7 @@
 //! Email/import (RFC 8621 section 4.8): messages out of blobs that a client has uploaded.
 
 use super::create::NewEmail;
-use super::index_of;
-use super::set::{Answer, Of, changed};
+use super::set::{Answer, Of, check_state};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::blob;
 use crate::jmap::compose::Composition;
@@ -31,13 +30,8 @@ pub fn import(store: &dyn Store, arguments: Map<String, Value>, created: &Create
         let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} Emails");
         return Err(MethodError::new("requestTooLarge", text));
     }
-    let state = index_of(store)?.emails;
-    let if_in_state = match arguments.if_in_state {
-        None => None,
-        Some(wanted) => Some(wanted.parse().ok().filter(|wanted| *wanted == state).ok_or_else(changed)?),
-    };
-    let mut answer =
-        Answer { account_id: arguments.account_id, old_state: state, is_import: true, ..Answer::default() };
+    let (old_state, if_in_state) = check_state(store, arguments.if_in_state.as_deref())?;
+    let mut answer = Answer { account_id: arguments.account_id, old_state, is_import: true, ..Answer::default() };
     let mut new = Vec::new();
     for (name, properties) in arguments.emails {
         match one(store, properties, created) {
@@ -45,7 +39,7 @@ pub fn import(store: &dyn Store, arguments: Map<String, Value>, created: &Create
             Err(error) => drop(answer.not_created.insert(name, error.to_json())),
         }
     }
-    Ok(answer.carry_out(if_in_state, new, Vec::<Of>::new(), Vec::new()))
+    Ok(answer.carry_out(store, if_in_state, new, Vec::<Of>::new(), Vec::new()))
 }
 
 fn one(

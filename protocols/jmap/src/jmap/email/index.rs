@@ -1,16 +1,19 @@
 //! Every Email of an account in memory, newest first: what lists are made of. Derived from the rows and kept beside them (I13);
 //! it follows their changes in time proportional to these and a copy.
 
+use super::changes::changed;
 use super::facts::{self, Facts};
+use crate::jmap::guest::Guest;
 use crate::limits::jmap::INDEX_CHANGES_MAX;
-use model::mailbox::changes::{self, Since};
+use model::mailbox::changes::Since;
 use model::mailbox::email::{EmailId, Location};
 use model::mailbox::row::MessageState;
+use model::mailbox::sharing::Rights;
 use model::mailbox::thread::ThreadId;
-use model::mailbox::{lookup, row, view};
+use model::mailbox::{lookup, view};
 use model::{AccountId, Flags, FolderId, ModSeq, Read, ReadError, Uid};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// An Email in the index: 48 bytes.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -39,14 +42,18 @@ pub struct EmailIndex {
 }
 
 impl EmailIndex {
-    /// Reads an account that is indexed ([`lookup::index`]).
+    /// Reads an account that is indexed ([`lookup::index`]), or what a guest sees of it.
     ///
     /// # Errors
     /// When rows cannot be read.
-    pub fn read(from: &dyn Read, account: AccountId) -> Result<EmailIndex, ReadError> {
+    pub fn read(from: &dyn Read, account: AccountId, guest: Option<&Guest>) -> Result<EmailIndex, ReadError> {
         let state = lookup::index(from, account)?.map_or(0, |index| index.emails);
+        let state = guest.map_or(state, |guest| guest.state.modseq);
         let mut folders = BTreeMap::new();
         for folder in view::folders(from, account)? {
+            if guest.is_some_and(|guest| !guest.rights(folder.id).contains(Rights::READ)) {
+                continue;
+            }
             folders.insert(folder.id, (view::states(from, account, folder.id)?, folder.row.keywords));
         }
         let mut further = BTreeMap::<EmailId, Vec<Location>>::new();
@@ -57,7 +64,9 @@ impl EmailIndex {
         lookup::emails(from, account, &mut |email| {
             let mut facts = Facts::default();
             for at in email.location.iter().chain(further.get(&email.id).into_iter().flatten()) {
-                if let Some((flags, table)) = folders.get(&at.folder).and_then(|folder| flags_of(folder, at.uid)) {
+                if let Some((flags, table)) = folders.get(&at.folder).and_then(|folder| flags_of(folder, at.uid))
+                    && let Some(flags) = facts::visible_flags(guest, at, flags)
+                {
                     facts.add(at.folder, facts::keywords(flags, table));
                 }
             }
@@ -66,12 +75,17 @@ impl EmailIndex {
         Ok(building.finish(state))
     }
 
-    /// The same account in a later state; `None` when it has to be read anew.
+    /// The same account in a later state, and for a guest in the same scope; `None` when it has to be read anew.
     ///
     /// # Errors
     /// When rows cannot be read.
-    pub fn follow(&self, from: &dyn Read, account: AccountId) -> Result<Option<EmailIndex>, ReadError> {
-        let Some(changes) = changes::emails(from, account, &Since::state(self.state), INDEX_CHANGES_MAX)? else {
+    pub fn follow(
+        &self,
+        from: &dyn Read,
+        account: AccountId,
+        guest: Option<&Guest>,
+    ) -> Result<Option<EmailIndex>, ReadError> {
+        let Some(changes) = changed(from, account, guest, &Since::state(self.state), INDEX_CHANGES_MAX)? else {
             return Ok(None);
         };
         if changes.has_more {
@@ -81,15 +95,7 @@ impl EmailIndex {
             changes.created.iter().chain(&changes.updated).chain(&changes.destroyed).copied().collect();
         let mut building = Building::new(self.facts.clone());
         for id in changes.created.into_iter().chain(changes.updated) {
-            let Some(email) = lookup::email(from, account, id)? else { continue };
-            let mut facts = Facts::default();
-            for at in &email.locations {
-                let Some(state) = row::state(from, account, at.folder, at.uid)? else { continue };
-                let table = row::folder(from, account, at.folder)?.map(|row| row.keywords).unwrap_or_default();
-                if !state.flags.contains(Flags::DELETED) {
-                    facts.add(at.folder, facts::keywords(state.flags, &table));
-                }
-            }
+            let Some((email, facts)) = facts::read(from, account, guest, id)? else { continue };
             building.add((id, email.received, email.size, email.thread), facts);
         }
         let mut news = building.finish(changes.now.state);
@@ -136,6 +142,20 @@ impl EmailIndex {
         counts
     }
 
+    /// Threads and unread ones of each mailbox.
+    pub fn thread_counts(&self) -> HashMap<FolderId, (u64, u64)> {
+        let mut threads = HashMap::<FolderId, (HashSet<u64>, HashSet<u64>)>::new();
+        let is_unread = self.judge(Facts::is_unread);
+        for item in &self.items {
+            for mailbox in &self.facts(item).mailboxes {
+                let (all, unread) = threads.entry(*mailbox).or_default();
+                all.insert(item.thread);
+                unread.extend(Self::is_so(&is_unread, item).then_some(item.thread));
+            }
+        }
+        threads.into_iter().map(|(id, (all, unread))| (id, (all.len() as u64, unread.len() as u64))).collect()
+    }
+
     /// Whether another index has the same Emails in the same order, with the same mailboxes and keywords.
     pub fn is_as(&self, other: &EmailIndex) -> bool {
         let shown = |index: &EmailIndex, item: &Item| (Item { facts: 0, ..*item }, index.facts(item).clone());
@@ -150,11 +170,10 @@ impl EmailIndex {
     }
 }
 
-/// Flags of a message that is not marked as deleted, and the folder's keywords.
+/// Flags of a message, and the folder's keywords.
 fn flags_of((states, table): &(Vec<MessageState>, Vec<String>), uid: Uid) -> Option<(Flags, &[String])> {
     let at = states.binary_search_by_key(&uid, |state| state.uid).ok()?;
-    let flags = states.get(at)?.flags;
-    (!flags.contains(Flags::DELETED)).then_some((flags, table))
+    Some((states.get(at)?.flags, table))
 }
 
 fn order(item: &Item) -> (Reverse<i64>, EmailId) {

@@ -3,6 +3,7 @@
 mod attached;
 pub mod body;
 pub mod changes;
+pub mod copy;
 pub mod create;
 pub mod facts;
 pub mod filter;

@@ -1,15 +1,15 @@
 //! Email/query and Email/queryChanges (RFC 8621 sections 4.4 and 4.5).
 
+use super::changes::changed;
 use super::filter::{Filter, Looked, Reading};
 use super::index::{EmailIndex, Item};
 use super::index_of;
 use super::sort::{Comparator, Sort, is_by_thread, is_usual, without_idle};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::error::MethodError;
-use crate::jmap::standard::Window;
+use crate::jmap::standard::{self, Window};
 use crate::jmap::store::Store;
 use crate::limits::jmap::RESULTS_MAX;
-use model::mailbox::changes::{self, Since};
 use model::mailbox::email::EmailId;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -91,7 +91,7 @@ fn matching(
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let arguments: Arguments = read(arguments)?;
     check_account(store, &arguments.account_id)?;
-    let state = index_of(store)?.emails.to_string();
+    let state = standard::state(store, index_of(store)?.emails);
     let index = store.emails()?;
     let sort = arguments.sort.unwrap_or_default();
     let window = &arguments.window;
@@ -146,15 +146,15 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value
     let arguments: ChangesArguments = read(arguments)?;
     check_account(store, &arguments.account_id)?;
     let unknown = || MethodError::new("cannotCalculateChanges", "cannot calculate query changes since that state");
-    let since = Since::parse(&arguments.since_query_state).ok_or_else(unknown)?;
-    let changed = changes::emails(store.rows(), store.account(), &since, RESULTS_MAX)?.ok_or_else(unknown)?;
+    let since = standard::parse_state(store, &arguments.since_query_state).ok_or_else(unknown)?;
+    let changed = changed(store.rows(), store.account(), store.guest(), &since, RESULTS_MAX)?.ok_or_else(unknown)?;
     let sort = arguments.sort.unwrap_or_default();
     let question = Question { filter: arguments.filter, sort: &sort, collapse: arguments.collapse_threads, end: None };
     let list = List::new(store, &*store.emails()?, question)?;
     if list.by_thread || changed.has_more {
         return Err(unknown());
     }
-    let state = changed.now.to_string();
+    let state = standard::state(store, &changed.now);
     let removed: BTreeSet<EmailId> =
         [changed.created, changed.updated, changed.destroyed].concat().into_iter().collect();
     let up_to = arguments.up_to_id.as_deref().filter(|_| is_usual(&sort)).and_then(EmailId::parse);

@@ -2,8 +2,8 @@
 //! takes all changes of a call; the bytes of new Emails are staged before.
 
 use super::create::{NewEmail, create};
-use super::index_of;
-use crate::jmap::arguments::{check_account, read};
+use super::{facts, index_of};
+use crate::jmap::arguments::{check_account, check_set_size, read};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Outcome, Step, Work};
@@ -12,11 +12,11 @@ use crate::jmap::object::unknown;
 use crate::jmap::patch::unescape;
 use crate::jmap::snooze::Snoozes;
 use crate::jmap::store::Store;
-use crate::limits::jmap::OBJECTS_IN_SET_MAX;
+use crate::jmap::{guest, standard};
 use model::limits::KEYWORD_BYTES_MAX;
+use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult, FlagPatch, Patch};
-use model::mailbox::{MailboxCommand, lookup};
 use model::{BodyRef, Flags, FolderId, ModSeq, Reply};
 use protocols_base::store::StoreError;
 use serde::Deserialize;
@@ -49,18 +49,9 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     check_account(store, &arguments.account_id)?;
     let (new, update) = (arguments.create.unwrap_or_default(), arguments.update.unwrap_or_default());
     let destroy = arguments.destroy.unwrap_or_default();
-    if new.len() + update.len() + destroy.len() > OBJECTS_IN_SET_MAX {
-        return Err(MethodError::new(
-            "requestTooLarge",
-            format!("a request is limited to {OBJECTS_IN_SET_MAX} changes"),
-        ));
-    }
-    let state = index_of(store)?.emails;
-    let if_in_state = match arguments.if_in_state {
-        None => None,
-        Some(wanted) => Some(wanted.parse::<ModSeq>().ok().filter(|wanted| *wanted == state).ok_or_else(changed)?),
-    };
-    let mut answer = Answer { account_id: arguments.account_id, old_state: state, ..Answer::default() };
+    check_set_size(new.len() + update.len() + destroy.len())?;
+    let (old_state, if_in_state) = check_state(store, arguments.if_in_state.as_deref())?;
+    let mut answer = Answer { account_id: arguments.account_id, old_state, ..Answer::default() };
     let (mut written, mut of, mut changes) = (Vec::new(), Vec::new(), Vec::new());
     for (name, properties) in new {
         match create(store, properties, created) {
@@ -71,8 +62,10 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     let mut snoozes = Snoozes::default();
     for (id, mut patch) in update {
         let snoozed = patch.remove("snoozed");
-        let planned = update_of(&id, patch, created).and_then(|(email, change)| {
-            snoozed.map_or(Ok(()), |value| snoozes.add(store, &id, email, &value)).map(|()| change)
+        let planned = update_of(&id, patch, created).and_then(|(email, change)| match snoozed {
+            Some(value) if store.guest().is_none() => snoozes.add(store, &id, email, &value).map(|()| change),
+            None | Some(Value::Null) => Ok(change),
+            Some(_) => Err(SetError::new("forbidden", "only the owner may snooze an Email")),
         });
         match planned {
             Ok(change) => {
@@ -92,9 +85,9 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
         }
     }
     let Some(command) = snoozes.command(store) else {
-        return Ok(answer.carry_out(if_in_state, written, of, changes));
+        return Ok(answer.carry_out(store, if_in_state, written, of, changes));
     };
-    let with_times = move |_: &dyn Store, done: Done, _: &mut Created| {
+    let with_times = move |store: &dyn Store, done: Done, _: &mut Created| {
         let Some(Ok(Reply::Objects { results, .. })) = done.changes().into_iter().next() else {
             return Err(unknown());
         };
@@ -103,16 +96,26 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
         let is_wanted =
             |(of, _): &(Of, EmailChange)| !matches!(of, Of::Update(id) if answer.not_updated.contains_key(id));
         let (of, changes) = of.into_iter().zip(changes).filter(is_wanted).unzip();
-        Ok(answer.carry_out(if_in_state, written, of, changes))
+        Ok(answer.carry_out(store, if_in_state, written, of, changes))
     };
     Ok(Step::Do(Work::Changes(vec![command]), Box::new(with_times)))
 }
 
-pub fn changed() -> MethodError {
+/// Checks `ifInState`. Returns the state, and the condition for the owner's entry.
+pub fn check_state(store: &dyn Store, wanted: Option<&str>) -> Result<(String, Option<ModSeq>), MethodError> {
+    let modseq = index_of(store)?.emails;
+    let state = standard::state(store, modseq);
+    if wanted.is_some_and(|wanted| wanted != state) {
+        return Err(changed());
+    }
+    Ok((state, wanted.map(|_| modseq)))
+}
+
+fn changed() -> MethodError {
     MethodError::new("stateMismatch", "Emails have changed")
 }
 
-fn not_found() -> SetError {
+pub fn not_found() -> SetError {
     SetError::new("notFound", "no such Email")
 }
 
@@ -212,11 +215,14 @@ fn change<T>(patch: &mut Patch<T>, member: T, value: &Value) -> Option<()> {
     Some(())
 }
 
+/// A new Email with its creation id, and its body.
+type Staged = ((String, NewEmail), Result<BodyRef, StoreError>);
+
 /// The response as far as it is known.
 #[derive(Default)]
 pub struct Answer {
     pub account_id: String,
-    pub old_state: ModSeq,
+    pub old_state: String,
     /// The response is that of Email/import, which only creates.
     pub is_import: bool,
     pub not_created: Map<String, Value>,
@@ -228,6 +234,7 @@ impl Answer {
     /// Stages the bytes of new Emails, then makes all changes in one entry.
     pub fn carry_out(
         mut self,
+        store: &dyn Store,
         if_in_state: Option<ModSeq>,
         new: Vec<(String, NewEmail, Composition)>,
         of: Vec<Of>,
@@ -235,61 +242,100 @@ impl Answer {
     ) -> Step {
         let (mut emails, mut compositions) = (Vec::new(), Vec::new());
         for (name, email, composition) in new {
+            if let Some(Err(error)) = store.guest().map(|guest| guest::set::check_new(guest, &email)) {
+                self.not_created.insert(name, error.to_json());
+                continue;
+            }
             emails.push((name, email));
             compositions.push(composition);
         }
-        let with_bodies = move |store: &dyn Store, done: Done, _: &mut Created| {
-            let (mut all_of, mut all) = (Vec::new(), Vec::new());
-            for ((name, email), body) in emails.into_iter().zip(done.bodies()) {
-                match body {
-                    Ok(body) => {
-                        all_of.push(Of::Create(name, BodyRef { inline: None, ..body.clone() }));
-                        let mailboxes = email.mailboxes.clone();
-                        all.push(EmailChange::Create { message: email.message(body), mailboxes });
-                    }
-                    Err(error) => drop(self.not_created.insert(name, not_staged(error).to_json())),
-                }
-            }
-            all_of.extend(of);
-            all.extend(changes);
-            let changes = EmailChanges { if_in_state, changes: all };
-            let command = (!all_of.is_empty()).then(|| MailboxCommand::Emails { account: store.account(), changes });
-            let finish = move |store: &dyn Store, done: Done, created: &mut Created| {
-                self.finish(store, all_of, done.changes().into_iter().next(), created).map(Step::Answer)
-            };
-            Ok(Step::Do(Work::Changes(command.into_iter().collect()), Box::new(finish)))
+        let next = move |store: &dyn Store, done: Done, _: &mut Created| {
+            Ok(self.with_bodies(store, if_in_state, emails.into_iter().zip(done.bodies()).collect(), of, changes))
         };
-        Step::Do(Work::Bodies(compositions), Box::new(with_bodies))
+        Step::Do(Work::Bodies(compositions), Box::new(next))
+    }
+
+    /// The second half of [`Self::carry_out`].
+    pub fn with_bodies(
+        mut self,
+        store: &dyn Store,
+        if_in_state: Option<ModSeq>,
+        new: Vec<Staged>,
+        of: Vec<Of>,
+        changes: Vec<EmailChange>,
+    ) -> Step {
+        let (mut all_of, mut all) = (Vec::new(), Vec::new());
+        for ((name, email), body) in new {
+            match body {
+                Ok(body) => {
+                    all_of.push(Of::Create(name, BodyRef { inline: None, ..body.clone() }));
+                    let mailboxes = email.mailboxes.clone();
+                    all.push(EmailChange::Create { message: email.message(body), mailboxes });
+                }
+                Err(error) => drop(self.not_created.insert(name, not_staged(error).to_json())),
+            }
+        }
+        all_of.extend(of);
+        all.extend(changes);
+        if let Some(guest) = store.guest() {
+            return guest::set::start(store, guest, self, all_of, all);
+        }
+        let changes = EmailChanges { if_in_state, changes: all };
+        let command = (!all_of.is_empty()).then(|| MailboxCommand::Emails { account: store.account(), changes });
+        let finish = move |store: &dyn Store, done: Done, created: &mut Created| {
+            self.finish(store, all_of, done.changes().into_iter().next(), created).map(Step::Answer)
+        };
+        Step::Do(Work::Changes(command.into_iter().collect()), Box::new(finish))
     }
 
     fn finish(
-        mut self,
+        self,
         store: &dyn Store,
         of: Vec<Of>,
         outcome: Option<Outcome>,
         names: &mut Created,
     ) -> Result<Value, MethodError> {
         let (state, results) = match outcome {
-            None => (index_of(store)?.emails, Vec::new()),
-            Some(Ok(Reply::Emails { state, results })) => (state, results),
+            None => (None, Vec::new()),
+            Some(Ok(Reply::Emails { state, results })) => (Some(state), results),
             Some(Err(StoreError::Stale)) => return Err(changed()),
+            Some(Err(StoreError::OverQuota)) => {
+                let error = SetError::new("overQuota", "the account has reached its quota");
+                return self.respond(store, None, of.into_iter().map(|of| (of, Some(error.clone()))).collect(), names);
+            }
             Some(Err(StoreError::DiskFull)) => return Err(MethodError::new("serverFail", "the server's disk is full")),
             Some(_) => {
                 let text = "the outcome is unknown: check the Emails before retrying";
                 return Err(MethodError::new("serverUnavailable", text));
             }
         };
+        let outcomes = of.into_iter().zip(results).map(|(of, result)| {
+            let error = match (&of, result) {
+                (Of::Create(_, body), EmailResult::Exists) => Some(exists(EmailId::of(&body.hash))),
+                _ => refused(result),
+            };
+            (of, error)
+        });
+        self.respond(store, state, outcomes.collect(), names)
+    }
+
+    /// The response. `state` is the one right after the changes, if that is known.
+    pub fn respond(
+        mut self,
+        store: &dyn Store,
+        state: Option<ModSeq>,
+        outcomes: Vec<(Of, Option<SetError>)>,
+        names: &mut Created,
+    ) -> Result<Value, MethodError> {
+        let state = standard::state(store, state.unwrap_or(index_of(store)?.emails));
         let (mut created, mut updated, mut destroyed) = (Map::new(), Map::new(), Vec::new());
-        for (of, result) in of.into_iter().zip(results) {
-            match (of, refused(result)) {
+        for outcome in outcomes {
+            match outcome {
                 (Of::Create(name, body), None) => {
                     names.insert(name.clone(), EmailId::of(&body.hash).to_string());
                     created.insert(name, show_created(store, &body)?);
                 }
-                (Of::Create(name, body), Some(error)) => {
-                    let error = if result == EmailResult::Exists { exists(EmailId::of(&body.hash)) } else { error };
-                    self.not_created.insert(name, error.to_json());
-                }
+                (Of::Create(name, _), Some(error)) => drop(self.not_created.insert(name, error.to_json())),
                 (Of::Update(id), None) => drop(updated.insert(id, Value::Null)),
                 (Of::Destroy(id), None) => destroyed.push(id),
                 (Of::Update(id), Some(error)) => drop(self.not_updated.insert(id, error.to_json())),
@@ -300,16 +346,16 @@ impl Answer {
         if self.is_import {
             return Ok(json!({
                 "accountId": self.account_id,
-                "oldState": self.old_state.to_string(),
-                "newState": state.to_string(),
+                "oldState": self.old_state,
+                "newState": state,
                 "created": some(created),
                 "notCreated": some(self.not_created),
             }));
         }
         Ok(json!({
             "accountId": self.account_id,
-            "oldState": self.old_state.to_string(),
-            "newState": state.to_string(),
+            "oldState": self.old_state,
+            "newState": state,
             "created": some(created),
             "updated": some(updated),
             "destroyed": if destroyed.is_empty() { Value::Null } else { json!(destroyed) },
@@ -323,7 +369,7 @@ impl Answer {
 /// What the server has set of a new Email.
 fn show_created(store: &dyn Store, body: &BodyRef) -> Result<Value, MethodError> {
     let id = EmailId::of(&body.hash);
-    let thread = lookup::email(store.rows(), store.account(), id)?.map(|email| email.thread.to_string());
+    let thread = facts::find(store, id)?.map(|(email, _)| email.thread.to_string());
     let blob = BlobId::email(id).to_string();
     Ok(json!({ "id": id.to_string(), "blobId": blob, "threadId": thread, "size": body.size }))
 }
@@ -337,7 +383,7 @@ fn not_staged(error: StoreError) -> SetError {
 }
 
 /// RFC 8621 section 4.8.
-fn exists(id: EmailId) -> SetError {
+pub fn exists(id: EmailId) -> SetError {
     SetError::new("alreadyExists", "this Email already exists").with("existingId", json!(id.to_string()))
 }
 

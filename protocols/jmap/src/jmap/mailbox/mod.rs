@@ -2,16 +2,18 @@
 
 pub mod get;
 pub mod query;
+mod rights;
 pub mod set;
 
 use super::email::index_of;
 use super::error::MethodError;
 use super::ids;
-use super::store::Store;
+use super::store::{Store, rights_in};
 use model::FolderId;
 use model::mailbox::changes::{self, Changes, Since};
 use model::mailbox::name::{INBOX, SEPARATOR, SNOOZED, parents};
 use model::mailbox::row::{FolderRow, SpecialUse};
+use model::mailbox::sharing::Rights;
 use model::mailbox::{lookup, view};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -23,14 +25,17 @@ pub struct Mailbox {
     pub name: String,
     pub parent: Option<FolderId>,
     pub is_subscribed: bool,
+    /// The user's.
+    pub rights: Rights,
     pub row: FolderRow,
 }
 
-/// All mailboxes, by path.
+/// All mailboxes that the user may look up, by path.
 pub fn all(store: &dyn Store) -> Result<Vec<Mailbox>, MethodError> {
     let (rows, account) = (store.rows(), store.account());
     let subscribed: BTreeSet<String> = view::subscriptions(rows, account)?.into_iter().collect();
-    let folders = view::folders(rows, account)?;
+    let mut folders = view::folders(rows, account)?;
+    folders.retain(|folder| rights_in(store, folder.id).contains(Rights::LOOKUP));
     let by_path: BTreeMap<&str, FolderId> =
         folders.iter().map(|folder| (folder.row.name.as_str(), folder.id)).collect();
     let places = folders.iter().map(|folder| {
@@ -44,7 +49,8 @@ pub fn all(store: &dyn Store) -> Result<Vec<Mailbox>, MethodError> {
         id: folder.id,
         name: if name == INBOX { "Inbox".into() } else { name },
         parent,
-        is_subscribed: subscribed.contains(&folder.row.name),
+        rights: rights_in(store, folder.id),
+        is_subscribed: store.guest().is_some() || subscribed.contains(&folder.row.name),
         row: folder.row,
     });
     Ok(mailboxes.collect())
@@ -55,6 +61,9 @@ pub const SNOOZED_ROLE: &str = "snoozed";
 
 /// Changed mailboxes, `most` at most, and whether only counts changed; `None` when they cannot be calculated.
 fn changed(store: &dyn Store, since: &Since, most: usize) -> Result<Option<(Changes<FolderId>, bool)>, MethodError> {
+    if let Some(guest) = store.guest() {
+        return Ok(guest.changed_mailboxes(since, most).map(|changes| (changes, true)));
+    }
     let found = changes::mailboxes(store.rows(), store.account(), since, most)?;
     let Some((mut changes, only_counts)) = found else { return Ok(None) };
     if !changes.created.is_empty() || !changes.destroyed.is_empty() {
@@ -104,8 +113,7 @@ impl Mailbox {
     /// As clients see it.
     pub fn show(&self, counts: &Counts) -> Value {
         let (emails, unread) = counts.of(self);
-        let index = self.row.index.clone().unwrap_or_default();
-        let may = !self.is_inbox();
+        let (threads, unread_threads) = counts.threads_of(self);
         json!({
             "id": ids::mailbox(self.id),
             "name": self.name,
@@ -114,30 +122,42 @@ impl Mailbox {
             "sortOrder": self.sort_order(),
             "totalEmails": emails,
             "unreadEmails": unread,
-            "totalThreads": index.threads,
-            "unreadThreads": index.unread_threads,
+            "totalThreads": threads,
+            "unreadThreads": unread_threads,
             "isSubscribed": self.is_subscribed,
-            "myRights": {
-                "mayReadItems": true, "mayAddItems": true, "mayRemoveItems": true, "maySetSeen": true,
-                "maySetKeywords": true, "mayCreateChild": true, "mayRename": may, "mayDelete": may, "maySubmit": true,
-            },
+            "myRights": rights::show(if self.is_inbox() { self.rights & !Rights::DELETE } else { self.rights }),
         })
     }
 }
 
 /// Emails and unread ones per mailbox. Folders count messages; where one Email has several places, which is rare, the Emails
 /// themselves are counted.
-pub struct Counts(Option<HashMap<FolderId, (u64, u64)>>);
+pub struct Counts {
+    emails: Option<HashMap<FolderId, (u64, u64)>>,
+    /// For a guest, to whom the folders' counters do not apply.
+    threads: Option<HashMap<FolderId, (u64, u64)>>,
+}
 
 impl Counts {
     pub fn new(store: &dyn Store) -> Result<Counts, MethodError> {
         index_of(store)?;
+        if store.guest().is_some() {
+            let index = store.emails()?;
+            return Ok(Counts { emails: Some(index.counts()), threads: Some(index.thread_counts()) });
+        }
         let has_copies = lookup::has_further_locations(store.rows(), store.account())?;
-        Ok(Counts(if has_copies { Some(store.emails()?.counts()) } else { None }))
+        Ok(Counts { emails: if has_copies { Some(store.emails()?.counts()) } else { None }, threads: None })
+    }
+
+    fn threads_of(&self, mailbox: &Mailbox) -> (u64, u64) {
+        match &self.threads {
+            Some(counts) => counts.get(&mailbox.id).copied().unwrap_or_default(),
+            None => mailbox.row.index.as_ref().map_or((0, 0), |index| (index.threads, index.unread_threads)),
+        }
     }
 
     fn of(&self, mailbox: &Mailbox) -> (u64, u64) {
-        match &self.0 {
+        match &self.emails {
             Some(counts) => counts.get(&mailbox.id).copied().unwrap_or_default(),
             None => {
                 let unread = mailbox.row.index.as_ref().map_or(0, |index| index.unread);

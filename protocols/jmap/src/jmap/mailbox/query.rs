@@ -6,11 +6,10 @@ use crate::jmap::email::index_of;
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
 use crate::jmap::ids;
-use crate::jmap::standard::{Comparator, Query, QueryChanges};
+use crate::jmap::standard::{self, Comparator, Query, QueryChanges};
 use crate::jmap::store::Store;
 use crate::limits::jmap::{COMPARATORS_MAX, RESULTS_MAX};
 use model::FolderId;
-use model::mailbox::changes::Since;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::cmp::Ordering;
@@ -122,7 +121,7 @@ fn list(store: &dyn Store, question: Question) -> Result<Vec<String>, MethodErro
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let Arguments { sort_as_tree, filter_as_tree, mut query } = read(arguments)?;
     check_account(store, &query.account_id)?;
-    let state = index_of(store)?.mailboxes.to_string();
+    let state = standard::state(store, index_of(store)?.mailboxes);
     let (filter, sort) = (query.filter.take(), query.sort.take());
     let ids = list(store, Question { filter, sort, sort_as_tree, filter_as_tree })?;
     query.response(&state, !sort_as_tree && !filter_as_tree, &ids)
@@ -133,7 +132,7 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value
     let ChangesArguments { sort_as_tree, filter_as_tree, mut query } = read(arguments)?;
     check_account(store, &query.account_id)?;
     let unknown = || MethodError::new("cannotCalculateChanges", "cannot calculate query changes since that state");
-    let since = Since::parse(&query.since_query_state).filter(|_| !sort_as_tree && !filter_as_tree);
+    let since = standard::parse_state(store, &query.since_query_state).filter(|_| !sort_as_tree && !filter_as_tree);
     let since = since.ok_or_else(unknown)?;
     let changed = changed(store, &since, RESULTS_MAX)?;
     let (changed, _) = changed.filter(|(changed, _)| !changed.has_more).ok_or_else(unknown)?;
@@ -141,5 +140,5 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value
     let ids = list(store, Question { filter, sort, sort_as_tree, filter_as_tree })?;
     let removed = [changed.created, changed.updated, changed.destroyed].concat();
     let removed: Vec<String> = removed.into_iter().map(ids::mailbox).collect();
-    query.response(&changed.now.to_string(), &removed, &ids)
+    query.response(&standard::state(store, &changed.now), &removed, &ids)
 }

@@ -1,16 +1,18 @@
 //! Mailbox/set (RFC 8621 section 2.5): plans folders that come, change and go, one command each.
 
+use super::rights::take_shares;
 use super::{Mailbox, ROLES, SNOOZED_ROLE, all, path};
-use crate::jmap::arguments::{check_account, present, read};
+use crate::jmap::arguments::{check_account, check_set_size, present, read};
 use crate::jmap::email::index_of;
 use crate::jmap::error::{MethodError, SetError};
-use crate::jmap::exchange::{Outcome, Plan, Step};
+use crate::jmap::exchange::{Created, Done, Outcome, Plan, Step, Work};
 use crate::jmap::ids;
-use crate::jmap::store::Store;
-use crate::limits::jmap::OBJECTS_IN_SET_MAX;
+use crate::jmap::standard;
+use crate::jmap::store::{Store, require};
 use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::{SEPARATOR, SNOOZED, canonical, is_within};
+use model::mailbox::sharing::Rights;
 use model::{AccountId, FolderId, Reply};
 use protocols_base::store::StoreError;
 use serde::Deserialize;
@@ -57,10 +59,13 @@ enum Of {
 /// The tree as it will be when the commands so far are carried out.
 struct Tree {
     account: AccountId,
+    is_guest: bool,
     mailboxes: Vec<Mailbox>,
     /// Paths of mailboxes that do not exist yet, by the client's names.
     coming: BTreeMap<String, String>,
     commands: Vec<(Of, MailboxCommand)>,
+    /// Updates that need no command.
+    unchanged: Vec<Of>,
     failed: Vec<(Of, SetError)>,
 }
 
@@ -73,38 +78,56 @@ pub fn set(
     check_account(store, &arguments.account_id)?;
     let (create, update) = (arguments.create.unwrap_or_default(), arguments.update.unwrap_or_default());
     let destroy = arguments.destroy.unwrap_or_default();
-    if create.len() + update.len() + destroy.len() > OBJECTS_IN_SET_MAX {
-        return Err(MethodError::new(
-            "requestTooLarge",
-            format!("a request is limited to {OBJECTS_IN_SET_MAX} changes"),
-        ));
-    }
-    let old_state = index_of(store)?.mailboxes.to_string();
+    check_set_size(create.len() + update.len() + destroy.len())?;
+    let old_state = standard::state(store, index_of(store)?.mailboxes);
     if arguments.if_in_state.is_some_and(|state| state != old_state) {
         return Err(MethodError::new("stateMismatch", "the mailboxes have changed"));
     }
     let (mailboxes, coming) = (all(store)?, BTreeMap::new());
-    let mut tree = Tree { account: store.account(), mailboxes, coming, commands: Vec::new(), failed: Vec::new() };
+    let mut tree = Tree {
+        account: store.account(),
+        is_guest: store.guest().is_some(),
+        unchanged: Vec::new(),
+        mailboxes,
+        coming,
+        commands: Vec::new(),
+        failed: Vec::new(),
+    };
     for name in parents_first(&create) {
         let of = Of::Create(name.clone());
         let given = create.get(&name).cloned().unwrap_or_default();
         let planned = tree.create(&name, given, created);
         tree.note(of, planned);
     }
-    for (id, patch) in update {
-        let planned = tree.update(&id, patch, created);
+    let (mut shared, mut shares) = (Vec::new(), Vec::new());
+    for (id, mut patch) in update {
+        let folder = tree.find(&id, created).and_then(|at| tree.mailboxes.get(at)).map(|mailbox| mailbox.id);
+        let planned = folder.ok_or_else(not_found).and_then(|folder| {
+            let changed = take_shares(store, folder, &mut patch)?;
+            let commands = tree.update(&id, patch, created)?;
+            shares.extend(changed);
+            shared.resize(shares.len(), Of::Update(id.clone()));
+            Ok(commands)
+        });
         tree.note(Of::Update(id), planned);
     }
+    check_set_size(shares.len())?;
     for id in destroy {
         let planned = tree.destroy(&id, created, arguments.on_destroy_remove_emails);
         tree.note(Of::Destroy(id), planned);
     }
     let (of, commands): (Vec<Of>, Vec<MailboxCommand>) = tree.commands.into_iter().unzip();
-    let (account_id, failed) = (arguments.account_id, tree.failed);
-    let finish = move |store: &dyn Store, outcomes: Vec<Outcome>, created: &mut BTreeMap<String, String>| {
-        respond(store, (&account_id, &old_state), of.into_iter().zip(outcomes), failed, created)
+    let (account_id, failed, unchanged) = (arguments.account_id, tree.failed, tree.unchanged);
+    let after_shares = move |_: &dyn Store, done: Done, _: &mut Created| {
+        let earlier = unchanged.into_iter().map(|of| (of, Ok(Reply::Done)));
+        let earlier: Vec<(Of, Outcome)> = earlier.chain(shared.into_iter().zip(done.changes())).collect();
+        let finish = move |store: &dyn Store, outcomes: Vec<Outcome>, created: &mut Created| {
+            let outcomes = earlier.into_iter().chain(of.into_iter().zip(outcomes));
+            respond(store, (&account_id, &old_state), outcomes, failed, created)
+        };
+        Ok(Plan { commands, finish: Box::new(finish) }.into())
     };
-    Ok(Plan { commands, finish: Box::new(finish) }.into())
+    Ok(Step::Do(Work::Shares(shares), Box::new(after_shares)))
 }
 
 /// The client's names of new mailboxes, each behind the one it is to lie in.
@@ -124,6 +147,7 @@ fn parents_first(create: &BTreeMap<String, Value>) -> Vec<String> {
 impl Tree {
     fn note(&mut self, of: Of, planned: Result<Vec<MailboxCommand>, SetError>) {
         match planned {
+            Ok(commands) if commands.is_empty() => self.unchanged.push(of),
             Ok(commands) => self.commands.extend(commands.into_iter().map(|command| (of.clone(), command))),
             Err(error) => self.failed.push((of, error)),
         }
@@ -145,6 +169,16 @@ impl Tree {
         path.map(Some).ok_or_else(|| SetError::invalid_properties(["parentId"], "no such mailbox"))
     }
 
+    /// RFC 4314 section 4: a guest needs the right `k` in the parent. A parent that is being created inherits it.
+    fn check_parent(&self, path: &str) -> Result<(), SetError> {
+        let parent = path.rsplit_once(SEPARATOR).map_or("", |(parent, _)| parent);
+        if !self.is_guest || self.coming.values().any(|coming| coming == parent) {
+            return Ok(());
+        }
+        let parent = self.mailboxes.iter().find(|mailbox| mailbox.row.name == parent);
+        require(parent.map_or(Rights::NONE, |parent| parent.rights), Rights::CREATE, "add to the parent of")
+    }
+
     fn check_path(&self, path: &str, name: &str) -> Result<(), SetError> {
         let invalid = |text: &str| Err(SetError::invalid_properties(["name"], text));
         if name.contains(SEPARATOR) || canonical(path).is_none() {
@@ -153,6 +187,7 @@ impl Tree {
         if name.chars().count() > FOLDER_LEVEL_CHARACTERS_MAX {
             return invalid("the name is too long");
         }
+        self.check_parent(path)?;
         let is_same = |other: &str| canonical(other) == canonical(path);
         if self.mailboxes.iter().any(|mailbox| is_same(&mailbox.row.name))
             || self.coming.values().any(|other| is_same(other))
@@ -174,6 +209,7 @@ impl Tree {
         self.check_path(&path, &name)?;
         let role = match given.role.flatten() {
             None => None,
+            Some(_) if self.is_guest => return Err(SetError::new("forbidden", "only the owner may assign roles")),
             // Its name makes it that mailbox.
             Some(role) if role == SNOOZED_ROLE && path == SNOOZED => None,
             Some(role) => {
@@ -185,7 +221,7 @@ impl Tree {
         };
         let account = self.account;
         let mut commands = vec![MailboxCommand::CreateFolder { account, name: path.clone(), special_use: role }];
-        if given.is_subscribed != Some(false) {
+        if given.is_subscribed != Some(false) && !self.is_guest {
             commands.push(MailboxCommand::Subscribe { account, name: path.clone(), on: true });
         }
         self.coming.insert(client_name.to_owned(), path);
@@ -204,6 +240,7 @@ impl Tree {
         let (old, is_inbox) = (mailbox.row.name.clone(), mailbox.is_inbox());
         let fixed = [
             ("role", given.role.is_some_and(|role| role.as_deref() != mailbox.role())),
+            ("isSubscribed", self.is_guest && given.is_subscribed == Some(false)),
             ("sortOrder", given.sort_order.is_some_and(|order| order != mailbox.sort_order())),
         ];
         let changed: Vec<&str> =
@@ -224,6 +261,7 @@ impl Tree {
         };
         let mut commands = Vec::new();
         if new != old {
+            require(mailbox.rights, Rights::DELETE, "rename")?;
             if is_inbox {
                 return Err(SetError::new("forbidden", "the inbox cannot be renamed or moved"));
             }
@@ -238,7 +276,7 @@ impl Tree {
                 mailbox.row.name = format!("{new}{}", mailbox.row.name.get(old.len()..).unwrap_or_default());
             }
         }
-        if let Some(on) = given.is_subscribed.filter(|on| *on != subscribed || new != old) {
+        if let Some(on) = given.is_subscribed.filter(|on| !self.is_guest && (*on != subscribed || new != old)) {
             commands.push(MailboxCommand::Subscribe { account, name: new, on });
         }
         Ok(commands)
@@ -252,6 +290,7 @@ impl Tree {
     ) -> Result<Vec<MailboxCommand>, SetError> {
         let at = self.find(id, created).ok_or_else(not_found)?;
         let Some(mailbox) = self.mailboxes.get(at) else { return Err(not_found()) };
+        require(mailbox.rights, Rights::DELETE, "delete")?;
         if mailbox.is_inbox() {
             return Err(SetError::new("forbidden", "the inbox cannot be deleted"));
         }
@@ -281,7 +320,7 @@ fn refused(error: StoreError) -> Result<SetError, MethodError> {
     Ok(match error {
         StoreError::AlreadyExists => SetError::new("alreadyExists", "a mailbox with this name already exists"),
         StoreError::NonExistent => not_found(),
-        StoreError::Limit => SetError::new("overQuota", "the account has reached its mailbox limit"),
+        StoreError::Limit => SetError::new("overQuota", "the account has reached its limit of mailboxes or of shares"),
         StoreError::NameTooLong => SetError::invalid_properties(["name"], "the full path is too long"),
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
         StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal => {
@@ -307,6 +346,7 @@ fn respond(
         match (of, outcome) {
             (Of::Create(name), Ok(Reply::Folder { folder, .. })) => drop(created.insert(name, json!(folder.0))),
             (Of::Create(_), Ok(_)) => {}
+            (Of::Update(id), Ok(_)) if not_updated.contains_key(&id) => {}
             (Of::Update(id), Ok(_)) => drop(updated.entry(id).or_insert(Value::Null)),
             (Of::Destroy(id), Ok(_)) => destroyed.push(id),
             // The mailbox is there, though not as subscribed as it was wanted.
@@ -332,7 +372,7 @@ fn respond(
     Ok(json!({
         "accountId": account_id,
         "oldState": old_state,
-        "newState": index_of(store)?.mailboxes.to_string(),
+        "newState": standard::state(store, index_of(store)?.mailboxes),
         "created": some(created),
         "updated": some(updated),
         "destroyed": if destroyed.is_empty() { Value::Null } else { json!(destroyed) },

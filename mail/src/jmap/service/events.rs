@@ -1,0 +1,54 @@
+//! The state changes of a user's own and shared accounts as one stream. The id of an event has the states of all of
+//! them, so that a client can resume on any node: `own states~account:state~…`.
+
+use super::UserMail;
+use crate::jmap::shared_watch::{SharedStates, SharedWatch};
+use crate::limits::SHARED_ACCOUNTS_WATCHED_MAX;
+use futures::stream::BoxStream;
+use futures::{StreamExt, stream};
+use mail_api::mail::StateChange;
+use model::AccountId;
+use protocols::jmap::guest::GuestState;
+use protocols::jmap::ids;
+use protocols::jmap::push::States;
+use std::sync::Arc;
+
+enum Event {
+    Own(States),
+    Shared(AccountId, GuestState),
+}
+
+pub(super) async fn follow(user: Arc<UserMail>, last: Option<String>) -> BoxStream<'static, StateChange> {
+    let (mailboxes, directory) = (user.backend.mailboxes.clone(), user.backend.outbox.directory.clone());
+    let mut own = mailboxes.follow_states(&user.owner);
+    let mut own_states = match &last {
+        Some(last) => own.since(last.split('~').next().unwrap_or_default()).await,
+        None => own.now().await,
+    };
+    let shared = SharedWatch::start(mailboxes, directory, user.owner.clone(), last.as_deref().map(parse)).await;
+    let mut shared_states = shared.known.clone();
+    let own = stream::unfold(own, |mut watch| async move { Some((Event::Own(watch.next().await.1), watch)) });
+    let shared = stream::unfold(shared, |mut watch| async move {
+        let (account, state) = watch.next().await;
+        Some((Event::Shared(account, state), watch))
+    });
+    let changes = stream::select(own, shared).map(move |event| {
+        let (account, changed) = match event {
+            Event::Own(now) => (user.owner.id, now.since(&std::mem::replace(&mut own_states, now.clone()))),
+            Event::Shared(account, state) => {
+                shared_states.insert(account, state);
+                shared_states.retain(|_, state| *state != GuestState::default());
+                (account, ["Email", "Mailbox", "Thread"].map(|name| (name.to_owned(), state.to_string())).into())
+            }
+        };
+        let others = shared_states.iter().map(|(account, state)| format!("~{}:{state}", ids::account(*account)));
+        let id = std::iter::once(own_states.to_string()).chain(others).collect();
+        StateChange { id, account: ids::account(account), changed }
+    });
+    changes.boxed()
+}
+
+fn parse(id: &str) -> SharedStates {
+    let entries = id.split('~').filter_map(|entry| entry.split_once(':')).take(SHARED_ACCOUNTS_WATCHED_MAX);
+    entries.filter_map(|(account, state)| ids::parse_account(account).zip(GuestState::parse(state))).collect()
+}

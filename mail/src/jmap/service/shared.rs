@@ -1,0 +1,87 @@
+//! Uploads, imports and downloads whose URL names another user's account.
+
+use super::answers::{problem, unavailable};
+use super::{Backend, UserMail};
+use crate::accounts::Account;
+use crate::jmap::Uploading;
+use crate::jmap::sharing::find_account;
+use crate::limits::SHARED_DOWNLOAD_CHECK_INTERVAL;
+use cluster::runtime::Instant;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_api::mail::{Answer, Content};
+use model::AccountId;
+use model::mailbox::sharing::Rights;
+use protocols::imap::store::StoreError;
+use protocols::jmap::ids::{self, BlobId};
+use protocols::jmap::{Exchange, NewEmail};
+use serde_json::{Value, json};
+use std::io;
+use std::sync::Arc;
+
+impl UserMail {
+    /// The account with this id if the user may add messages to it, else the response.
+    pub(super) async fn writable_account(&self, account: &str) -> Result<Account, Answer> {
+        let id = ids::parse_account(account);
+        if id == Some(self.owner.id) {
+            return Ok(self.owner.clone());
+        }
+        let found = async {
+            let owner = find_account(&self.backend.outbox.directory, id.ok_or(StoreError::NonExistent)?)?;
+            Ok::<_, StoreError>((self.backend.mailboxes.guest(&owner, self.owner.id).await?, owner))
+        };
+        Err(match found.await {
+            Ok((guest, owner)) if guest.has_anywhere(Rights::INSERT) => return Ok(owner),
+            Ok((guest, _)) if guest.has_anywhere(Rights::LOOKUP) => {
+                problem(403, "about:blank", "you may not add messages to this account")
+            }
+            Ok(_) | Err(StoreError::NonExistent) => problem(404, "about:blank", "account not found or not accessible"),
+            Err(error) => unavailable(error),
+        })
+    }
+
+    /// Imports a message with the rights that hold after its last byte. Returns its id or a SetError.
+    pub(super) async fn import_as_guest(
+        &self,
+        account: AccountId,
+        email: NewEmail,
+        message: Uploading,
+    ) -> Result<Value, StoreError> {
+        let exchange = Exchange::importing(account, email, message.stage().await?);
+        let response =
+            self.backend.mailboxes.drive(&self.owner, None, &self.backend.outbox, exchange).await?.response("");
+        let result = &response["methodResponses"][0][1];
+        match (result["created"].get("message"), result["notCreated"].get("message")) {
+            (Some(created), _) => Ok(json!({ "id": created["id"] })),
+            (_, Some(error)) => Ok(error.clone()),
+            _ => Err(StoreError::Unavailable),
+        }
+    }
+}
+
+impl Backend {
+    /// Ends a guest's download with an error once the guest can no longer read the blob (I18).
+    pub(super) fn while_shared(
+        self: &Arc<Self>,
+        user: &Account,
+        blob: (AccountId, BlobId),
+        content: Content,
+    ) -> Content {
+        if blob.0 == user.id {
+            return content;
+        }
+        let start = (content, Instant::now(), (self.clone(), user.clone(), blob));
+        let pieces = stream::try_unfold(start, |(mut content, mut checked_at, context)| async move {
+            let Some(piece) = content.try_next().await? else { return Ok(None) };
+            if checked_at + SHARED_DOWNLOAD_CHECK_INTERVAL <= Instant::now() {
+                let (backend, user, blob) = &context;
+                let found = backend.mailboxes.download(user, &backend.outbox, blob.clone()).await;
+                if found.map_err(io::Error::other)?.is_none() {
+                    return Err(io::Error::new(io::ErrorKind::PermissionDenied, "the message is no longer shared"));
+                }
+                checked_at = Instant::now();
+            }
+            Ok(Some((piece, (content, checked_at, context))))
+        });
+        pieces.boxed()
+    }
+}

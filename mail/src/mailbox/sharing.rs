@@ -1,0 +1,165 @@
+//! Changes the access control lists of mailboxes, and keeps hints for those who are named there. The lists are the
+//! truth ([`model::mailbox::sharing`]); a hint only says where to look.
+
+use super::metadata::{id, orphans};
+use super::{Mailboxes, broken};
+use crate::accounts::Account;
+use crate::limits::{ACL_ENTRIES_MAX, PROPOSAL_DEADLINE};
+use crate::quota::read_directory;
+use crate::replication::propose::propose_until;
+use bytes::Bytes;
+use faults::Fault;
+use model::directory::row::key;
+use model::directory::{DirectoryCommand, groups};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{self, ObjectAction, ObjectChange};
+use model::mailbox::sharing::{Acl, Grantee, acls};
+use model::txn::scan_prefix;
+use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, codec};
+use protocols::imap::store::StoreError;
+use protocols::limits::jmap::TRIES_MAX;
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+/// Identifiers of RFC 4314 section 2 that stand for every account: there are no anonymous users.
+pub const EVERYBODY: [&str; 2] = ["anyone", "authenticated"];
+
+/// What the names of groups begin with: Dovecot's form, then that of Cyrus.
+pub const GROUP: [&str; 2] = ["$", "group:"];
+
+/// The setting that says that an account shares something with everybody; its id follows.
+const SHARED_WITH_ANYONE: &str = "shared-with-anyone/";
+
+/// The same for a group; its name, `/` and the account's id follow.
+const SHARED_WITH_GROUP: &str = "shared-with-group/";
+
+/// Who may be given rights.
+pub(crate) enum Other {
+    Account(Account),
+    Anyone,
+    Group(String),
+}
+
+impl Other {
+    pub fn grantee(&self) -> Grantee {
+        match self {
+            Other::Account(account) => Grantee::Account(account.id),
+            Other::Anyone => Grantee::Anyone,
+            Other::Group(name) => Grantee::Group(name.clone()),
+        }
+    }
+}
+
+impl Mailboxes {
+    /// Changes the access control list of a mailbox.
+    ///
+    /// # Errors
+    /// `Limit` when it has too many entries; else as [`Mailboxes::change`].
+    pub(crate) async fn change_acl(
+        &self,
+        owner: &Account,
+        folder: FolderId,
+        edit: impl Fn(&mut Acl),
+    ) -> Result<(), StoreError> {
+        for _ in 0..TRIES_MAX {
+            let account = owner.id;
+            let look = move |from: &dyn Read| {
+                let row = object::object(from, account, Kind::ACL, &id(folder))?;
+                Ok((row, orphans(from, account, Kind::ACL)?))
+            };
+            let (row, gone) = self.read(owner.shard, look).await?;
+            let changed = row.as_ref().map(|row| row.changed);
+            let mut acl: Acl =
+                row.map_or(Ok(Acl::default()), |row| codec::decode(&row.value)).map_err(|error| broken(&error))?;
+            edit(&mut acl);
+            if acl.0.len() > ACL_ENTRIES_MAX {
+                return Err(StoreError::Limit);
+            }
+            let value = Bytes::from(codec::encode(&acl));
+            let action = match changed {
+                None => ObjectAction::Create(value),
+                unchanged_since => ObjectAction::Update { value, unchanged_since },
+            };
+            let gone = gone.into_iter().map(|id| ObjectChange { id, action: ObjectAction::Destroy });
+            let changes = gone.chain([ObjectChange { id: id(folder), action }]).collect();
+            if self.change_objects(owner, Kind::ACL, changes).await? {
+                return Ok(());
+            }
+        }
+        Err(StoreError::Unavailable)
+    }
+
+    /// Notes whether an owner shares anything with a grantee. To be called after each change of a list, so that the
+    /// last one of several at a time finds the truth: what it removes in error it makes again.
+    ///
+    /// # Errors
+    /// As [`Mailboxes::change_acl`].
+    pub(crate) async fn note_sharing(&self, owner: &Account, other: &Other) -> Result<(), StoreError> {
+        if !self.shares_with(owner, other.grantee()).await? {
+            self.hint(owner, other, false).await?;
+        }
+        if self.shares_with(owner, other.grantee()).await? {
+            self.hint(owner, other, true).await?;
+        }
+        Ok(())
+    }
+
+    async fn shares_with(&self, owner: &Account, grantee: Grantee) -> Result<bool, StoreError> {
+        let account = owner.id;
+        let look = move |from: &dyn Read| Ok(acls(from, account)?.iter().any(|(_, acl)| acl.allows(&grantee)));
+        self.read(owner.shard, look).await
+    }
+
+    async fn hint(&self, owner: &Account, other: &Other, exists: bool) -> Result<(), StoreError> {
+        let start = match other {
+            Other::Account(account) => {
+                let action = if exists { ObjectAction::Create(Bytes::new()) } else { ObjectAction::Destroy };
+                let change = ObjectChange { id: owner.id.0.to_be_bytes().to_vec(), action };
+                // It may be as it should be already.
+                return self.change_objects(account, Kind::SHARED_BY, vec![change]).await.map(drop);
+            }
+            Other::Anyone => SHARED_WITH_ANYONE.to_owned(),
+            Other::Group(name) => format!("{SHARED_WITH_GROUP}{name}/"),
+        };
+        let (name, value) = (format!("{start}{}", owner.id.0), exists.then(|| "yes".to_owned().into()));
+        let command = Command::Directory(DirectoryCommand::SetSetting { name, value });
+        let (cluster, operation) = (&self.proposer.cluster, self.proposer.operation());
+        let noted = propose_until(cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await;
+        noted.map(drop).map_err(|error| {
+            tracing::warn!(%error, "failed to record mailbox sharing");
+            StoreError::Unavailable
+        })
+    }
+
+    /// Accounts that share something with everybody or with one of these groups, `count` at most of each. They may do so no more.
+    ///
+    /// # Errors
+    /// When the directory cannot be read here.
+    pub(crate) fn owners_for(&self, groups: &BTreeSet<String>, count: usize) -> Result<BTreeSet<AccountId>, ReadError> {
+        let directory = read_directory(&self.proposer.cluster)?;
+        let groups = groups.iter().map(|name| format!("{SHARED_WITH_GROUP}{name}/"));
+        let mut owners = BTreeSet::new();
+        for start in groups.chain([SHARED_WITH_ANYONE.to_owned()]) {
+            let (prefix, mut left) = (key::setting(&start), count);
+            scan_prefix(&directory, &prefix, &mut |key, _| {
+                let id = key.get(prefix.len()..).and_then(|id| std::str::from_utf8(id).ok()?.parse().ok());
+                owners.extend(id.map(AccountId));
+                left = left.saturating_sub(1);
+                if left > 0 { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            })?;
+        }
+        Ok(owners)
+    }
+
+    /// The groups of a user, with every change in them that was acknowledged before.
+    ///
+    /// # Errors
+    /// As [`Mailboxes::read`].
+    pub(crate) async fn groups_of(&self, user: AccountId) -> Result<BTreeSet<String>, StoreError> {
+        if faults::planted(Fault::GroupsFromHere) {
+            let directory = read_directory(&self.proposer.cluster).map_err(|error| broken(&error))?;
+            return groups::groups_of(&directory, user).map_err(|error| broken(&error));
+        }
+        self.look_up(GroupId::DIRECTORY, |from| groups::groups_of(from, user)).await
+    }
+}

@@ -1,0 +1,56 @@
+//! Blob/copy (RFC 8620 section 6.3).
+
+use super::{Budget, check_writable, find, not_stored, or_null};
+use crate::jmap::arguments::{check_set_size, copy_target, read};
+use crate::jmap::compose::Composition;
+use crate::jmap::error::{MethodError, SetError};
+use crate::jmap::exchange::{Created, Done, Step, Work};
+use crate::jmap::ids::BlobId;
+use crate::jmap::store::Store;
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct Arguments {
+    from_account_id: String,
+    account_id: String,
+    blob_ids: BTreeSet<String>,
+}
+
+/// Begins in the account of the originals.
+pub fn copy(from: &dyn Store, arguments: Map<String, Value>, _: &Created) -> Result<Step, MethodError> {
+    let Arguments { from_account_id, account_id, blob_ids } = read(arguments)?;
+    let target = copy_target(from, &from_account_id, &account_id)?;
+    check_set_size(blob_ids.len())?;
+    let (mut ids, mut blobs, mut failed, mut budget) = (Vec::new(), Vec::new(), Map::new(), Budget::default());
+    for id in blob_ids {
+        let Some(source) = find(from, &id)? else {
+            failed.insert(id, SetError::new("notFound", "no such blob").to_json());
+            continue;
+        };
+        budget.spend(source.range.end.saturating_sub(source.range.start))?;
+        ids.push(id);
+        blobs.push(Composition::of(source));
+    }
+    let finish = move |_: &dyn Store, done: Done, _: &mut Created| {
+        let mut copied = Map::new();
+        for (id, upload) in ids.into_iter().zip(done.uploads()) {
+            match upload {
+                Ok((upload, _)) => copied.insert(id, json!(BlobId::upload(upload).to_string())),
+                Err(error) => failed.insert(id, not_stored(error).to_json()),
+            };
+        }
+        Ok(Step::Answer(json!({
+            "fromAccountId": from_account_id,
+            "accountId": account_id,
+            "copied": or_null(copied),
+            "notCopied": or_null(failed),
+        })))
+    };
+    Ok(Step::in_account(target, move |store, _| {
+        check_writable(store)?;
+        Ok(Step::Do(Work::Uploads(blobs), Box::new(finish)))
+    }))
+}
