@@ -308,7 +308,7 @@ def share_with():
         equal(share(who, {"mayReadItems": True}), "invalidProperties")
     equal(share(stranger.address, {"mayFly": True}), "invalidProperties")
     equal(share(stranger.address, {"mayReadItems": True, "maySetSeen": True}), "ok")
-    assert stranger.imap.myrights(f'"Other Users/{owner.address}/Done"')[1][0].endswith(b" lrs")
+    assert stranger.imap.myrights(f'"Other Users/{owner.address}/Done"')[1][0].split()[-1].strip(b'"') == b"lrs"
     assert owner.id in stranger.session()["accounts"]
     setacl("Done", f"-{stranger.address}", "l")
     equal((outcome(stranger.call("Mailbox/get")), list(stranger.session()["accounts"])), ("accountNotFound", [stranger.id]))
