@@ -90,6 +90,7 @@ test("a message that was never opened is read offline, in a frame without an ori
   );
   await page.getByText("example.net does not confirm").waitFor();
   await inspect(page, "offline");
+  assert.equal(await page.getByText("1 attachment").count(), 0);
   await context.setOffline(false);
   await page.locator("article iframe:not([sandbox~=allow-same-origin])").waitFor();
   await untilEqual(

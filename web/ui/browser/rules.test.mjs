@@ -38,7 +38,7 @@ async function receive(subject, more) {
 }
 async function open(subject) {
   await go(`mail/inbox/${(await find(subject)).id}`);
-  await page.getByRole("heading", { name: subject }).waitFor();
+  await page.getByRole("heading", { name: subject, exact: true }).waitFor();
 }
 async function show(subject, rest) {
   await world.imap(["INBOX", `From: News <news@example.net>\r\nSubject: ${subject}\r\n${rest}\r\n`]);
@@ -70,9 +70,9 @@ test("a rule made from a message sorts old and new mail, and blocking goes befor
   await page.getByText("1 message matches.").waitFor();
   await inspect(page, "apply");
   await submit("Apply");
-  await receive("New", { headers });
-  await untilEqual(() => subjects({ inMailbox: folders.archive }), ["New", "Old"]);
+  assert.deepEqual(await subjects({ inMailbox: folders.archive }), ["Old"]);
   await press("Undo");
+  await receive("New", { headers });
   await untilEqual(() => subjects({ inMailbox: folders.archive }), ["New"]);
   await choose("Block sender");
   await page.getByText("New mail from eve@example.net goes to Junk").waitFor();

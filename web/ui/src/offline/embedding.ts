@@ -12,7 +12,8 @@ export async function withEmbeddedImages(html: string): Promise<string> {
   for (const [, path] of [...html.matchAll(SOURCE)].slice(0, IMAGES_MAX)) {
     const image = await download(path, left);
     left -= image?.bytes.length ?? 0;
-    urls.push(image && `data:${image.type};base64,${btoa(image.bytes)}`);
+    // The frame's script recognises the parts that it shows by their paths.
+    urls.push(image && `data:${image.type};base64,${btoa(image.bytes)}#${path}`);
   }
   return html.replace(SOURCE, (source) => {
     const url = urls.shift();

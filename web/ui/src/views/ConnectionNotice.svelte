@@ -21,7 +21,7 @@
 <p role="status" class:shown={isShown}>
   {#if isShown}
     <WifiOff size={15} />
-    {t(isOnline ? "connection.reconnecting" : "connection.offline")}
+    {t(isOnline ? "connection.reconnecting" : "device.isOffline")}
   {/if}
 </p>
 

@@ -32,5 +32,4 @@ export const ui = {
   "login.unavailable": "Der Maildienst antwortet nicht. Versuchen Sie es gleich noch einmal.",
   "login.ended": "Ihre Sitzung ist beendet. Melden Sie sich wieder an; Entwürfe bleiben erhalten.",
   "connection.reconnecting": "Verbindung wird wiederhergestellt…",
-  "connection.offline": "Sie sind offline. Geöffnetes bleibt lesbar.",
 };

@@ -3,6 +3,7 @@ export const device = {
   "device.title": "This device",
   "device.offline": "Keep mail for offline reading",
   "device.offlineHint": "The newest {count} conversations of the inbox. Logging out erases them.",
+  "device.isOffline": "You are offline. Only stored mail can be read.",
   "device.notStored": "This conversation is not available offline.",
   "device.needsConnection": "This needs a connection.",
   "push.label": "Notify me when this page is closed",

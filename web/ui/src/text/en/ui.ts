@@ -35,5 +35,4 @@ export const ui = {
   "login.unavailable": "The mail service is not responding. Try again in a moment.",
   "login.ended": "Your session has ended. Log in again; drafts are kept.",
   "connection.reconnecting": "Reconnecting…",
-  "connection.offline": "You are offline. What is open can still be read.",
 };
