@@ -232,7 +232,9 @@ def routes():
         rows += [(f"/message/{owner.id}/{email['id']}{end}", None, statuses) for end in ["", "/attachments.zip"]]
         rows += [(f"/jmap/download/{owner.id}/{email['blobId']}/x", None, statuses)]
     for blob in HIDDEN_BLOBS:
-        rows += [(path, None, [404] * 3) for path in [f"/jmap/download/{owner.id}/{blob}/x", f"/message/{owner.id}/{blob}"]]
+        rows += [
+            (path, None, [404] * 3) for path in [f"/jmap/download/{owner.id}/{blob}/x", f"/message/{owner.id}/{blob}"]
+        ]
     rows += [(f"/export/{owner.id}/{TEAM}/x", None, [404, 200, 200])]
     for path, body, statuses in rows:
         equal([user.http(path, body, RFC822).status for user in GUESTS], statuses, path)
@@ -303,7 +305,10 @@ def share_with():
         return outcome(owner.call("Mailbox/set", update={DONE: {f"shareWith/{who}": rights}}))
 
     shares = [user.folders(properties=["name", "shareWith"])["Done"]["shareWith"] for user in [owner, writer]]
-    equal(shares, [{reader.address: reader.folders()["Done"]["myRights"], "$staff": writer.folders()["Done"]["myRights"]}, None])
+    equal(
+        shares,
+        [{reader.address: reader.folders()["Done"]["myRights"], "$staff": writer.folders()["Done"]["myRights"]}, None],
+    )
     for who in ["nobody@example.org", "$nobody", owner.address, ""]:
         equal(share(who, {"mayReadItems": True}), "invalidProperties")
     equal(share(stranger.address, {"mayFly": True}), "invalidProperties")
@@ -311,7 +316,10 @@ def share_with():
     assert stranger.imap.myrights(f'"Other Users/{owner.address}/Done"')[1][0].split()[-1].strip(b'"') == b"lrs"
     assert owner.id in stranger.session()["accounts"]
     setacl("Done", f"-{stranger.address}", "l")
-    equal((outcome(stranger.call("Mailbox/get")), list(stranger.session()["accounts"])), ("accountNotFound", [stranger.id]))
+    equal(
+        (outcome(stranger.call("Mailbox/get")), list(stranger.session()["accounts"])),
+        ("accountNotFound", [stranger.id]),
+    )
     equal(share(stranger.address, None), "ok")
 
 
@@ -364,7 +372,9 @@ def push_and_revocation():
     pages = [user.http(f"/message/{owner.id}/{shown['id']}").read().decode() for user in [reader, writer]]
     images = [re.search(r'/inline/\d[^"]+', page)[0] for page in pages]
     equal([stranger.http(image).status for image in images], [200, 200])
-    owner.call("Mailbox/set", update={one["id"]: {f"shareWith/{reader.address}": None} for one in owner.folders().values()})
+    owner.call(
+        "Mailbox/set", update={one["id"]: {f"shareWith/{reader.address}": None} for one in owner.folders().values()}
+    )
     cli("group", "remove", "staff", writer.address)
     equal(by_socket(), ["accountNotFound"] * 3)
     equal([stranger.http(image).status for image in images], [404, 404])

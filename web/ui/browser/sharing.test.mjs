@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { inspect, watch } from "./console.mjs";
-import { caller, start, until, untilEqual } from "./harness.mjs";
+import { caller, IS_FULL, start, until, untilEqual } from "./harness.mjs";
 
 const READ = { mayReadItems: true, maySetSeen: true };
 const WRITE = { ...READ, mayAddItems: true, mayRemoveItems: true, maySetKeywords: true };
+const LONG = { skip: !IS_FULL && "long: .ci/full browser" };
 let world, page, bob, team;
 
 before(async () => {
@@ -38,7 +39,7 @@ async function find(user, filter) {
   return (await user(["Email/query", { filter }], ["Email/get", { "#ids": ids }]))[1].list[0];
 }
 
-test("a folder is shared and taken back", async () => {
+test("a folder is shared and taken back", LONG, async () => {
   const [{ accountId }] = await world.ann(["Mailbox/get", {}]);
   const seenByBob = async () => (await bob(["Mailbox/get", { accountId }]))[0].list?.map(({ name }) => name);
   const openDialog = () =>
@@ -100,13 +101,17 @@ test("a writer answers as the shared address, and moves mail to an own folder", 
   assert.equal((await find(world.ann, { from: "Customer" })).subject, "Order 17");
 });
 
-test("settings are the user's own, and the page leaves a mailbox that is no longer shared", async () => {
-  await page.setViewportSize({ width: 1280, height: 850 });
-  await page.evaluate(() => (location.hash = "#/settings/folders"));
-  await page.waitForURL(`${world.base}/#/settings/folders`);
-  await link("bob@example.org").click();
-  await link("My mail").waitFor();
-  await grant(null);
-  await page.getByText("no longer shared with you").waitFor();
-  assert.equal(page.url(), `${world.base}/#/mail/inbox`);
-});
+test(
+  "settings are the user's own, and the page leaves a mailbox that is no longer shared",
+  LONG,
+  async () => {
+    await page.setViewportSize({ width: 1280, height: 850 });
+    await page.evaluate(() => (location.hash = "#/settings/folders"));
+    await page.waitForURL(`${world.base}/#/settings/folders`);
+    await link("bob@example.org").click();
+    await link("My mail").waitFor();
+    await grant(null);
+    await page.getByText("no longer shared with you").waitFor();
+    assert.equal(page.url(), `${world.base}/#/mail/inbox`);
+  },
+);

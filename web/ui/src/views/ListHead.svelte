@@ -9,8 +9,8 @@
   import type { SortKey } from "../mail/list.svelte";
   import { route } from "../mail/route.svelte";
   import { view } from "../mail/view.svelte";
+  import { sharedAddress } from "../sharing/accounts.svelte";
   import { may } from "../sharing/rights";
-  import SharedAddress from "../sharing/SharedAddress.svelte";
   import { t, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
@@ -63,8 +63,10 @@
 <header>
   <div>
     <h2><bdi>{here.kind === "search" ? (name ?? t("search.results", { text: here.text })) : title}</bdi></h2>
-    <SharedAddress />
-    <p role="status">{view.list.phase === "ready" ? total : ""}</p>
+    <p role="status">
+      {#if jmap.isShared}<bdi>{sharedAddress()}</bdi> ·{/if}
+      {view.list.phase === "ready" ? total : ""}
+    </p>
   </div>
   {#if view.list.total > 0 && isBin && may("mayRemoveItems")}
     <Button onclick={emptyFolder}>{t("list.emptyFolder")}</Button>

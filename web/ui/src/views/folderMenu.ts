@@ -13,7 +13,7 @@ import { openDialog } from "./dialogs.svelte";
 export function folderMenu(mailbox: Mailbox): MenuItem[] {
   const { id, role, myRights } = mailbox;
   const items: (MenuItem | false)[] = [
-    myRights.maySetSeen && { label: t("folder.markRead"), icon: MailOpen, run: () => markFolderRead(id) },
+    { label: t("folder.markRead"), icon: MailOpen, run: () => markFolderRead(id) },
     myRights.mayCreateChild && {
       label: t("folder.createInside"),
       icon: FolderPlus,
