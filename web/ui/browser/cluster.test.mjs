@@ -89,6 +89,14 @@ const folder = (name) => page.getByRole("link", { name });
 const receive = (subject, index = 0, text = "Hello") =>
   deliver(cluster.port(index, "smtp"), { from: "carol@example.net", to: ANN, subject, text });
 
+async function drag(source, target) {
+  if (!IS_FIREFOX) return source.dragTo(target);
+  // Firefox's automated mouse drops nothing.
+  const dataTransfer = await page.evaluateHandle(() => new DataTransfer());
+  await source.getByRole("link").dispatchEvent("dragstart", { dataTransfer });
+  for (const type of ["dragover", "drop"]) await target.dispatchEvent(type, { dataTransfer });
+}
+
 async function write(subject, text) {
   await button("New message").click();
   await page.getByRole("combobox", { name: "To" }).fill(`${BOB},`);
@@ -145,7 +153,7 @@ test("mail is found, read, and dragged to a folder and back", async () => {
   await page.getByText("The harbour opens at nine.").last().waitFor();
   await folder("Inbox").click();
   await row("Through node 0").waitFor();
-  await row("Boat").dragTo(folder("Archive"));
+  await drag(row("Boat"), folder("Archive"));
   await row("Boat").waitFor({ state: "detached" });
   await button("Undo").click();
   await row("Boat").waitFor();
