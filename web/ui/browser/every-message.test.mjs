@@ -33,6 +33,9 @@ const isBodyText = (email, { partId, type }) =>
   type.startsWith("text/") && [...email.textBody, ...email.htmlBody].some((part) => part.partId === partId);
 const filesOf = (email) => email.leaves.filter((part) => !isBodyText(email, part));
 
+/** The reader shows a notice in its place. */
+const ARMOUR = /-----BEGIN PGP (SIGNED MESSAGE-----\s+Hash: .*|[^]*?-----END PGP .*)/g;
+
 /** The text of the richest alternative. */
 function textOf({ htmlBody, bodyValues }) {
   const markup = /<!--[^]*?-->|<(style|title|script)\b[^]*?<\/\1>|<[^>]*>|&#?\w+;/gi;
@@ -40,7 +43,7 @@ function textOf({ htmlBody, bodyValues }) {
     const text = bodyValues[partId]?.value ?? "";
     return type === "text/html" ? text.replace(markup, " ") : text;
   });
-  return texts.join(" ");
+  return texts.join(" ").replace(ARMOUR, "");
 }
 
 const missingWords = (email, text) =>
