@@ -7,6 +7,7 @@
   import type { Composer } from "./composer.svelte";
   import { addressesOf, suggest, type Person } from "./people";
   import type { Address } from "./types";
+  import { isForIme } from "../ui/ime";
 
   interface Props {
     label: string;
@@ -68,6 +69,7 @@
   }
 
   function press(event: KeyboardEvent) {
+    if (isForIme(event)) return;
     if (event.key === "Backspace" && text === "" && addresses.length > 0) edit(addresses.length - 1);
     else if (event.key === "Escape" && found.length > 0) isOpen = false;
     else if (found.length > 0 && (event.key === "ArrowDown" || event.key === "ArrowUp")) {

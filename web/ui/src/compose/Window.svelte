@@ -21,6 +21,7 @@
   import RichText from "./RichText.svelte";
   import { saveTemplate } from "./templates";
   import { sendChecked } from "./checks.svelte";
+  import { isForIme } from "../ui/ime";
 
   let { composer }: { composer: Composer } = $props();
   const id = $props.id();
@@ -77,7 +78,7 @@
     // The mailbox has shortcuts of its own.
     event.stopPropagation();
     const isInside = (event.target as Element).closest("dialog, [popover]") !== null;
-    if (event.defaultPrevented || isInside) return;
+    if (event.defaultPrevented || isInside || isForIme(event)) return;
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
       void (composer.content.template ? saveTemplate(composer) : sendChecked(composer, null));

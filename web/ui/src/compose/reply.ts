@@ -3,10 +3,8 @@
 import { isSame, unique } from "./address";
 import type { Email } from "../jmap/client";
 import type { Address, Identity, ReplyKind } from "./types";
+import { FORWARD_PREFIXES, REPLY_PREFIXES } from "../mail/subject";
 
-/** Prefixes of replies and forwards in the languages that mail programs write them in. */
-const REPLY = /^\s*(?:re|aw|antw|sv|vs|odp|rif)(?:\[\d+\]|\(\d+\))?\s*[:：]\s*/iu;
-const FORWARD = /^\s*(?:fwd?|wg|tr|vb|doorst)\s*[:：]\s*/iu;
 /** Ids that a References field keeps: the first, and the last ones. */
 const REFERENCES_MAX = 50;
 
@@ -34,18 +32,14 @@ export function usableIds(ids: string[] | null | undefined): string[] | null {
   return usable.length > 0 ? usable : null;
 }
 
-function without(prefix: RegExp, subject: string): string {
-  let rest = subject;
-  while (prefix.test(rest)) rest = rest.replace(prefix, "");
-  return shortened(rest.trim());
-}
+const without = (prefixes: RegExp, subject: string) => shortened(subject.replace(prefixes, "").trim());
 
 export function replySubject(subject: string | null): string {
-  return `Re: ${without(REPLY, subject ?? "")}`.trim();
+  return `Re: ${without(REPLY_PREFIXES, subject ?? "")}`.trim();
 }
 
 export function forwardSubject(subject: string | null): string {
-  return `Fwd: ${without(FORWARD, subject ?? "")}`.trim();
+  return `Fwd: ${without(FORWARD_PREFIXES, subject ?? "")}`.trim();
 }
 
 export interface Recipients {

@@ -2,17 +2,30 @@ import { expect, test } from "vitest";
 import { parseMailto } from "./mailto";
 import { firstTimeRecipients, mentionsAttachment } from "./warnings";
 
-test("an announced attachment is noticed in both languages", () => {
+test("an announced attachment is noticed in every language", () => {
   for (const text of [
     "I have attached the plan",
     "see the attachment",
     "Anbei die Rechnung",
     "Der Plan ist angehängt.",
     "im Anhang",
+    "Veuillez trouver ci-joint le devis",
+    "Voir la pièce jointe",
+    "Te adjunto la factura",
+    "In allegato il contratto",
+    "Segue em anexo",
+    "Zie de bijlage",
+    "資料を添付します",
   ]) {
     expect(mentionsAttachment("", text)).toBe(true);
   }
-  for (const text of ["Lunch at noon?", "> the attachment", "Ich hänge an dir"])
+  for (const text of [
+    "Lunch at noon?",
+    "> the attachment",
+    "Ich hänge an dir",
+    "A joint allegation",
+    "Je me joins à vous",
+  ])
     expect(mentionsAttachment("", text)).toBe(false);
 });
 

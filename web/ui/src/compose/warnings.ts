@@ -2,13 +2,19 @@
 
 import type { Address } from "./types";
 
-/** Words that announce an attachment, in English and German. */
+/** Words that announce an attachment, in the languages of the page. */
 const ATTACHMENT = new RegExp(
   [
     String.raw`\b(?:attach(?:ed|ing|ment|ments)?|enclosed)\b`,
     String.raw`\b(?:see|find) (?:the )?(?:enclosure|file)\b`,
     String.raw`\b(?:im|den|dem|mein(?:en|em)?) anhang\b|\banh(?:ang|änge|ängen)\b`,
     String.raw`\bangehängt(?:e|en|er|es)?\b|\bbeigefügt(?:e|en|er|es)?\b|\bbeiliegend(?:e|en|er|es)?\b|\banbei\b`,
+    String.raw`\bci-joint|\bpi[èe]ces? jointes?\b|\bfichiers? joints?\b|\bje (?:vous |te )?joins\b|\ben pj\b`,
+    String.raw`\badjunt(?:[oa]s?|ad[oa]s?|amos)\b`,
+    String.raw`\balleg(?:at[oaie]|o|hiamo)\b`,
+    String.raw`\banex(?:[oa]s?|ad[oa]s?|ei|amos)\b`,
+    String.raw`\bbij(?:lage[ns]?|gevoegde?|gaande?)\b`,
+    "添付|別添",
   ].join("|"),
   "iu",
 );

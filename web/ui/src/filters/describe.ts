@@ -7,7 +7,7 @@ import type { Action, Condition, Rule } from "./rules";
 const condition = ({ field, test, value }: Condition) =>
   field === "any"
     ? t("filters.field.any")
-    : `${t(`filters.field.${field}`)} ${t(`filters.test.${test}`)} ${field === "size" ? `${value} kB` : `“${value}”`}`;
+    : `${t(`filters.field.${field}`)} ${t(`filters.test.${test}`)} ${field === "size" ? `${value} kB` : t("filters.quoted", { value })}`;
 
 function action({ action, folder, value }: Action): string {
   const mailbox = mailboxes.get(folder);

@@ -1,6 +1,7 @@
 // Names and initials of correspondents.
 import { jmap, type EmailAddress, type EmailSummary } from "../jmap/client";
 import { visible } from "../text/foreign";
+import { PREFIXES } from "./subject";
 
 const clean = (text: string) => visible(text.replace(/[\t\n]/g, ""));
 
@@ -49,7 +50,7 @@ export function hueOf(person: EmailAddress | undefined): number {
 
 /** The subject without `Re:` and the like, for the head of a conversation. */
 export function bareSubject(subject: string | null): string {
-  return (subject ?? "").replace(/^(\s*(re|aw|sv|antw|fwd?|wg)(\[\d+\])?\s*:)+/i, "").trim();
+  return (subject ?? "").replace(PREFIXES, "").trim();
 }
 
 /** Everybody who wrote in a conversation, without repetitions, in the order of their first message. */

@@ -5,7 +5,7 @@ export type Period = [start: Date, end: Date];
 
 /** `locale` gives the names of months and days, and decides whether 3/4/2026 is in March or April. */
 export function parsePeriod(typed: string, locale: string, now: Date): Period | null {
-  const text = typed.normalize("NFKC").toLowerCase();
+  const text = typed.normalize("NFKC").toLowerCase().replace("'", "’");
   const locales = [locale, "en"];
   const offset = [0, -1].find((days) =>
     locales.some(

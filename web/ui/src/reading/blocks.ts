@@ -10,7 +10,8 @@ export interface Block {
 }
 
 const MARKS = /^(?:> ?)*/;
-const ATTRIBUTION = /(wrote|writes|schrieb|écrit|escribió|scritto|escreveu|schreef|@\S+>).{0,80}[:：]\s*$/;
+const ATTRIBUTION =
+  /(wrote|writes|schrieb|écrit|escribió|scritto|escreveu|schreef|のメッセージ|のメール|書きました|@\S+>).{0,80}[:：]\s*$/;
 /** The start of an attribution that Gmail has wrapped. */
 const ATTRIBUTION_START = /^(On|Am|Le|El|Il|Em|Op) .*\d{4}.*\d:\d\d/;
 const ATTRIBUTION_CHARACTERS_MAX = 300;

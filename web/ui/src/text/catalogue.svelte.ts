@@ -4,22 +4,39 @@ import { en } from "./en";
 export type Key = keyof typeof en;
 /** A text, or its forms by the plural category of the value `count`. */
 export type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
-export type Catalogue = Partial<Record<Key, Text>>;
+export type Catalogue = Record<Key, Text>;
 export type Values = Record<string, string | number>;
 
-export const LANGUAGES = { en: "English", de: "Deutsch" } as const;
+export const LANGUAGES = {
+  en: "English",
+  de: "Deutsch",
+  es: "Español",
+  fr: "Français",
+  it: "Italiano",
+  nl: "Nederlands",
+  pt: "Português",
+  ja: "日本語",
+} as const;
 export type Language = keyof typeof LANGUAGES;
 
-const catalogues: Record<Language, () => Promise<Catalogue>> = {
+export const catalogues: Record<Language, () => Promise<Catalogue>> = {
   en: async () => en,
   de: async () => (await import("./de")).de,
+  es: async () => (await import("./es")).es,
+  fr: async () => (await import("./fr")).fr,
+  it: async () => (await import("./it")).it,
+  nl: async () => (await import("./nl")).nl,
+  pt: async () => (await import("./pt")).pt,
+  ja: async () => (await import("./ja")).ja,
 };
 
 const current = $state<{ language: Language; texts: Catalogue }>({ language: "en", texts: en });
+/** The latest choice wins, whichever catalogue arrives last. */
+let chosen: Language = "en";
 
 /** The text of `key` in the present language, with `{name}` replaced by values. Components render again when the language changes. */
 export function t(key: Key, values: Values = {}): string {
-  const text = current.texts[key] ?? en[key];
+  const text = current.texts[key];
   return choose(text, values).replace(/\{(\w+)\}/g, (whole, name) => format(values[name] ?? whole));
 }
 
@@ -28,7 +45,9 @@ export function language(): Language {
 }
 
 export async function setLanguage(language: Language): Promise<void> {
+  chosen = language;
   const texts = await catalogues[language]();
+  if (chosen !== language) return;
   Object.assign(current, { language, texts });
   document.documentElement.lang = language;
 }
@@ -38,9 +57,9 @@ export function locale(): string {
   return navigator.languages.find((name) => name.startsWith(current.language)) ?? current.language;
 }
 
-/** The first language of the browser that the catalogue has. */
-export function browserLanguage(): Language {
-  const known = navigator.languages.map((name) => name.slice(0, 2)).find((name) => name in LANGUAGES);
+/** The first language of the browser that is offered. */
+export function browserLanguage(offered: string[]): Language {
+  const known = navigator.languages.map((name) => name.split("-")[0]).find((name) => offered.includes(name));
   return (known ?? "en") as Language;
 }
 

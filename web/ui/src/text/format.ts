@@ -1,5 +1,5 @@
 // Dates, sizes and lists in the present language and the browser's time zone.
-import { locale } from "./catalogue.svelte";
+import { language, locale } from "./catalogue.svelte";
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 
@@ -81,7 +81,9 @@ const listFormats = new Map<string, Intl.ListFormat>();
 export function listOf(names: string[]): string {
   let format = listFormats.get(locale());
   if (!format) {
-    format = new Intl.ListFormat(locale(), { style: "short", type: "unit" });
+    // Japanese puts only spaces between units, and names have spaces of their own.
+    const type = language() === "ja" ? "conjunction" : "unit";
+    format = new Intl.ListFormat(locale(), { style: "short", type });
     listFormats.set(locale(), format);
   }
   return format.format(names);

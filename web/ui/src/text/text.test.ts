@@ -1,6 +1,15 @@
-import { afterEach, expect, test } from "vitest";
-import { fileSize, setLanguage, shortDate, t } from ".";
-import { de } from "./de";
+import { afterEach, expect, test, vi } from "vitest";
+import {
+  browserLanguage,
+  catalogues,
+  fileSize,
+  type Key,
+  listOf,
+  type Text,
+  setLanguage,
+  shortDate,
+  t,
+} from ".";
 import { en } from "./en";
 
 afterEach(() => setLanguage("en"));
@@ -13,11 +22,41 @@ test("values and plurals", async () => {
   expect(document.documentElement.lang).toBe("de");
 });
 
-test("both languages have the same values in every text", () => {
-  const values = (text: unknown) => [...new Set(JSON.stringify(text).match(/\{\w+\}/g) ?? [])].sort();
-  expect(Object.keys(de).sort()).toEqual(Object.keys(en).sort());
-  for (const [key, text] of Object.entries(en))
-    expect([key, values(de[key as keyof typeof de])]).toEqual([key, values(text)]);
+const forms = (text: Text) => (typeof text === "string" ? { other: text } : text);
+/** Placeholders and search operators. */
+const untranslated = (text = "") => [...new Set(text.match(/\{\w+\}|\b(?:in|is|has):\w+/g))].sort();
+
+test.each(Object.entries(catalogues))("%s has the keys and placeholders of English", async (code, load) => {
+  const texts = await load();
+  const { pluralCategories } = new Intl.PluralRules(code).resolvedOptions();
+  expect(Object.keys(texts).sort()).toEqual(Object.keys(en).sort());
+  for (const key of Object.keys(en) as Key[]) {
+    const { other, ...rest } = forms(texts[key]);
+    const expected = untranslated(forms(en[key]).other);
+    expect(other, key).toBeTypeOf("string");
+    expect(untranslated(other), key).toEqual(expected);
+    for (const [category, text] of Object.entries(rest)) {
+      expect(pluralCategories, key).toContain(category);
+      // A singular may leave the number out.
+      expect(untranslated(`${text} {count}`), key).toEqual(untranslated(`${other} {count}`));
+    }
+  }
+});
+
+test("the latest choice wins over a catalogue that is still loading", async () => {
+  await Promise.all([setLanguage("fr"), setLanguage("en")]);
+  expect(t("compose.send")).toBe("Send");
+});
+
+test("the browser's first language that is offered is taken", () => {
+  const languages = vi.spyOn(navigator, "languages", "get").mockReturnValue(["sv", "fr-CH", "de"]);
+  expect([Object.keys(catalogues), ["en", "de"], ["en"]].map(browserLanguage)).toEqual(["fr", "de", "en"]);
+  languages.mockRestore();
+});
+
+test("Japanese names are kept apart", async () => {
+  await setLanguage("ja");
+  expect(listOf(["山田 太郎", "佐藤 花子"])).toBe("山田 太郎、佐藤 花子");
 });
 
 test("dates are short where they are near", () => {

@@ -139,7 +139,7 @@ async function apply(): Promise<void> {
   root.theme = scheme.dark ? "dark" : "light";
   root.contrast = isHigh ? "high" : "normal";
   root.density = preferences.density;
-  const language = preferences.language === "system" ? browserLanguage() : preferences.language;
+  const language = preferences.language === "system" ? browserLanguage(languages) : preferences.language;
   // Offline, a catalogue may be missing.
   await setLanguage(languages.includes(language) ? language : "en").catch(() => undefined);
 }

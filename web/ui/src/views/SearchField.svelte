@@ -6,6 +6,7 @@
   import { t } from "../text";
   import IconButton from "../ui/IconButton.svelte";
   import SearchHints from "./SearchHints.svelte";
+  import { isForIme } from "../ui/ime";
 
   const PAUSE_MS = 250;
   let text = $state("");
@@ -60,7 +61,7 @@
       bind:this={input}
       bind:value={text}
       oninput={searchSoon}
-      onkeydown={(event) => event.key === "Escape" && input.blur()}
+      onkeydown={(event) => event.key === "Escape" && !isForIme(event) && input.blur()}
       type="text"
       enterkeyhint="search"
       autocomplete="off"

@@ -107,7 +107,6 @@ export const mail = {
   "scheduled.waits": "Wird am {date} gesendet. Löschen bricht den Versand ab.",
   "scheduled.deleted": "Diese Nachricht wird nur gesendet, wenn sie vor dem {date} den Papierkorb verlässt.",
   "scheduled.edit": "Bearbeiten",
-
   "reader.label": "Nachricht",
   "reader.empty": "Keine Nachricht ausgewählt",
   "reader.gone": "Diese Nachricht gibt es nicht mehr.",

@@ -17,7 +17,6 @@ export const settings = {
   "settings.copied": "Kopiert",
   "settings.name": "Name",
   "settings.notLoaded": "Das konnte nicht geladen werden.",
-
   "settings.deleted": "Gelöschte E-Mails",
   "settings.error.over-quota": "Dafür ist in Ihrem Postfach nicht genug Platz.",
   "opening.title": "Zugriffe von Administratoren",
@@ -47,7 +46,6 @@ export const settings = {
     one: "{count} Nachricht wiederhergestellt",
     other: "{count} Nachrichten wiederhergestellt",
   },
-
   "settings.appearance": "Darstellung",
   "settings.theme": "Farben",
   "settings.system": "Wie das System",
@@ -72,7 +70,6 @@ export const settings = {
   "settings.plainTextHint": "Neue Nachrichten und Antworten haben keine Formatierung.",
   "settings.shortcuts": "Tastenkürzel",
   "settings.shortcutsHint": "Drücken Sie im Postfach ?, um sie zu sehen.",
-
   "settings.folder": "Ordner",
   "settings.newFolder": "Neuer Ordner",
   "settings.parent": "Übergeordneter Ordner",
@@ -85,7 +82,6 @@ export const settings = {
     other: "Der Ordner und seine {count} Nachrichten werden gelöscht.",
   },
   "settings.deleteEmptyFolder": "Der Ordner ist leer.",
-
   "settings.identitiesHint": "Namen und Adressen, von denen Sie senden können, jeweils mit Signatur.",
   "settings.identity": "Absender",
   "settings.newIdentity": "Neuer Absender",
@@ -97,13 +93,11 @@ export const settings = {
   "settings.replyTo": "Antworten gehen an",
   "settings.replyToHint": "Leer lassen, um sie an die Adresse oben zu bekommen.",
   "settings.signature": "Signatur",
-
   "settings.vacationHint": "Antwortet denen, die Ihnen während Ihrer Abwesenheit schreiben.",
   "settings.vacationOn": "Automatisch antworten",
   "settings.firstDay": "Erster Tag",
   "settings.lastDay": "Letzter Tag",
   "settings.vacationSubjectHint": "Leer lassen, um den Betreff der beantworteten Nachricht zu verwenden.",
-
   "settings.login": "Anmeldung",
   "settings.password": "Passwort",
   "settings.changePassword": "Passwort ändern",
@@ -131,7 +125,6 @@ export const settings = {
   "settings.qr": "QR-Code mit dem Schlüssel darunter",
   "settings.recoveryCodes":
     "Bewahren Sie diese Codes sicher auf. Jeder meldet Sie einmal an, falls Sie Ihr Telefon verlieren. Sie werden nicht noch einmal angezeigt.",
-
   "settings.passkeys": "Passkeys",
   "settings.passkeysHint":
     "Melden Sie sich mit Fingerabdruck, Gesicht oder PIN eines Geräts an statt mit Passwort und Code.",
@@ -139,7 +132,6 @@ export const settings = {
   "settings.newPasskeyHint": "Ihr Browser fragt, wo der Passkey aufbewahrt werden soll.",
   "settings.passkeyNotMade": "Es wurde kein Passkey erstellt. Vielleicht hat dieses Gerät schon einen.",
   "settings.removePasskey": "Passkey {name} entfernen",
-
   "settings.appPasswords": "App-Passwörter",
   "settings.appPasswordsHint":
     "Mailprogramme melden sich mit eigenen Passwörtern an, die Sie einzeln widerrufen können.",
@@ -148,7 +140,6 @@ export const settings = {
   "settings.appPasswordMade":
     "Geben Sie dieses Passwort in „{name}“ ein. Es wird nicht noch einmal angezeigt.",
   "settings.revoke": "{name} widerrufen",
-
   "settings.sessions": "Angemeldete Browser",
   "settings.sessionsHint": "Melden Sie ab, was Sie nicht kennen, und ändern Sie dann Ihr Passwort.",
   "settings.thisBrowser": "Dieser Browser",
@@ -157,7 +148,6 @@ export const settings = {
   "settings.madeOn": "Seit {date}",
   "settings.usedOn": "zuletzt benutzt: {date}",
   "settings.neverUsed": "nie benutzt",
-
   "settings.error.wrong": "Das aktuelle Passwort ist falsch.",
   "settings.error.wrong-code": "Der Code ist falsch oder abgelaufen.",
   "settings.error.passkey": "Der Server nimmt diesen Passkey nicht an.",

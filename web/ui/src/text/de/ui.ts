@@ -1,5 +1,8 @@
 // Texts of the login, of shared components and of the state of the connection.
 export const ui = {
+  "preferences.notSaved": "Die Einstellung konnte nicht in Ihrem Konto gespeichert werden.",
+  "preferences.tooLarge":
+    "Nicht gespeichert: Ihre Einstellungen dürfen bis zu {size} kB belegen. Entfernen Sie Labels, gespeicherte Suchen oder erlaubte Absender.",
   "app.name": "Mail",
   "ui.close": "Schließen",
   "ui.cancel": "Abbrechen",

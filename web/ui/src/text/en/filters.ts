@@ -17,6 +17,7 @@ export const filters = {
   "filters.match": "Applies to messages that meet",
   "filters.all": "all conditions",
   "filters.any": "any of the conditions",
+  "filters.quoted": "“{value}”",
   "filters.and": "and",
   "filters.or": "or",
   "filters.conditions": "Conditions",

@@ -1,0 +1,8 @@
+// Texts of how messages are shown and printed.
+export const reading = {
+  "reading.quoteHide": "Zitierten Text ausblenden",
+  "reading.fixedFont": "In Festbreitenschrift anzeigen",
+  "reading.normalFont": "In normaler Schrift anzeigen",
+  "reading.originalColours": "Originalfarben anzeigen",
+  "reading.darkColours": "Dunkle Farben anzeigen",
+};

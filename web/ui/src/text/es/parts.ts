@@ -1,0 +1,2 @@
+// Texts of attached messages, bounces, signatures and the file viewer.
+export const parts = {};

@@ -1,0 +1,33 @@
+// Texts of shared folders.
+export const sharing = {
+  "sharing.loggedIn": "Session de {address}",
+  "sharing.accounts": "Partagé avec vous",
+  "sharing.ownMail": "Ma messagerie",
+  "sharing.ended": "Cette boîte n’est plus partagée avec vous ou est indisponible.",
+  "sharing.forbidden": "Vous n’avez pas ce droit dans ce dossier partagé.",
+  "sharing.notAsSender":
+    "Vous ne pouvez pas envoyer en tant que {address} ; ce message part donc en votre nom.",
+  "sharing.share": "Partager…",
+  "sharing.title": "Partager « {folder} »",
+  "sharing.who": "Partager avec",
+  "sharing.whoHint":
+    "Une adresse de ce serveur, $nom pour un groupe ou « anyone » pour tous les utilisateurs.",
+  "sharing.access": "Accès",
+  "sharing.everybody": "Tous les utilisateurs",
+  "sharing.subfolders": "Les nouveaux sous-dossiers héritent de cet accès. Les autres gardent le leur.",
+  "sharing.unknown": "{name} n’est ni un autre compte ni un groupe de ce serveur.",
+  "sharing.level.read": "Lire",
+  "sharing.level.write": "Lire, modifier et supprimer",
+  "sharing.level.manage": "Tout, y compris partager",
+  "sharing.level.custom": "Droits personnalisés",
+  "sharing.level.none": "Aucun accès",
+  "sharing.copy": "Copier dans ma messagerie",
+  "sharing.folder": "Dossier",
+  "sharing.original": "Original",
+  "sharing.keep": "Garder dans le dossier partagé",
+  "sharing.remove": "Retirer du dossier partagé",
+  "sharing.copyButton": "Copier",
+  "sharing.moveButton": "Déplacer",
+  "sharing.copied": { one: "Message copié dans {folder}", other: "{count} messages copiés dans {folder}" },
+  "sharing.moved": { one: "Message déplacé vers {folder}", other: "{count} messages déplacés vers {folder}" },
+};

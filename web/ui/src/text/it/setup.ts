@@ -1,0 +1,35 @@
+// Setting up an account: the page of a password link, and the details for mail programs.
+export const setup = {
+  "passwordLink.title": "Scegli una password",
+  "passwordLink.hint": "Almeno 8 caratteri, meglio se più parole.",
+  "passwordLink.submit": "Salva password",
+  "passwordLink.short": "Questa password è troppo corta.",
+  "passwordLink.common": "Questa password è troppo comune.",
+  "passwordLink.name": "Questa password è troppo simile al tuo indirizzo.",
+  "passwordLink.sequence": "Questa password è una ripetizione o una sequenza semplice.",
+  "passwordLink.unusable": "Questa password è troppo lunga o contiene caratteri non consentiti.",
+  "passwordLink.unavailable": "Al momento non è possibile verificare il link. Riprova tra qualche minuto.",
+  "passwordLink.invalidTitle": "Questo link non è valido",
+  "passwordLink.invalid":
+    "È già stato usato, è scaduto o è incompleto. Chiedine uno nuovo all’amministratore.",
+  "passwordLink.doneTitle": "Password salvata",
+  "passwordLink.done":
+    "Ora puoi accedere come {name}. Ai programmi che usavano la vecchia password serve quella nuova.",
+  "passwordLink.toLogin": "Vai all’accesso",
+  "programs.title": "Programmi di posta",
+  "programs.hint":
+    "A quasi tutti i programmi bastano indirizzo e password. Se il tuo chiede altro, inserisci questi dati.",
+  "programs.server": "Server",
+  "programs.user": "Nome utente",
+  "programs.appPassword": "Una password per app",
+  "programs.anyPassword": "Una password per app o la tua",
+  "programs.imap": "In arrivo (IMAP)",
+  "programs.smtp": "In uscita (SMTP)",
+  "programs.pop3": "POP3",
+  "programs.port": "Porta {port} con {tls}",
+  "programs.otherPort": "o porta {port} con {tls}",
+  "programs.apple": "iPhone, iPad e Mac",
+  "programs.appleHint": "Scarica il profilo in Safari, poi installalo dalle impostazioni del dispositivo.",
+  "programs.profile": "Profilo",
+  "programs.download": "Scarica profilo",
+};

@@ -1,0 +1,31 @@
+// The Dutch catalogue, one file per area. It addresses the user as "je".
+import type { Catalogue } from "../catalogue.svelte";
+import { compose } from "./compose";
+import { contacts } from "./contacts";
+import { device } from "./device";
+import { filters } from "./filters";
+import { mail } from "./mail";
+import { organising } from "./organising";
+import { parts } from "./parts";
+import { reading } from "./reading";
+import { settings } from "./settings";
+import { setup } from "./setup";
+import { sharing } from "./sharing";
+import { transfer } from "./transfer";
+import { ui } from "./ui";
+
+export const nl: Catalogue = {
+  ...compose,
+  ...contacts,
+  ...device,
+  ...filters,
+  ...mail,
+  ...organising,
+  ...parts,
+  ...reading,
+  ...settings,
+  ...setup,
+  ...sharing,
+  ...transfer,
+  ...ui,
+};

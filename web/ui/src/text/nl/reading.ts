@@ -1,0 +1,8 @@
+// Texts of how messages are shown and printed.
+export const reading = {
+  "reading.quoteHide": "Geciteerde tekst verbergen",
+  "reading.fixedFont": "Lettertype met vaste breedte",
+  "reading.normalFont": "Normaal lettertype",
+  "reading.originalColours": "Originele kleuren tonen",
+  "reading.darkColours": "Donkere kleuren tonen",
+};
