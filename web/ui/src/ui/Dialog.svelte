@@ -76,6 +76,7 @@
   }
   footer {
     display: flex;
+    flex-wrap: wrap;
     justify-content: flex-end;
     gap: var(--space-2);
     padding: var(--space-3) var(--space-5);

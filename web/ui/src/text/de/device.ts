@@ -4,6 +4,7 @@ export const device = {
   "device.offline": "Mail zum Offline-Lesen speichern",
   "device.offlineHint":
     "Die neuesten {count} Unterhaltungen des Posteingangs. Beim Abmelden werden sie vom Gerät gelöscht.",
+  "device.isOffline": "Sie sind offline. Nur gespeicherte Mail ist lesbar.",
   "device.notStored": "Diese Unterhaltung ist offline nicht verfügbar.",
   "device.needsConnection": "Dafür ist eine Verbindung nötig.",
   "push.label": "Auch bei geschlossener Seite benachrichtigen",

@@ -3,6 +3,7 @@ export const device = {
   "device.title": "Este dispositivo",
   "device.offline": "Guardar correo para leer sin conexión",
   "device.offlineHint": "Las {count} conversaciones más recientes de Recibidos. Se borran al cerrar sesión.",
+  "device.isOffline": "Sin conexión. Solo puedes leer el correo guardado.",
   "device.notStored": "Esta conversación no está disponible sin conexión.",
   "device.needsConnection": "Se necesita conexión.",
   "push.label": "Avisarme con esta página cerrada",

@@ -36,5 +36,4 @@ export const ui = {
   "login.unavailable": "El servicio de correo no responde. Inténtalo en un momento.",
   "login.ended": "Tu sesión ha terminado. Vuelve a iniciarla; los borradores se conservan.",
   "connection.reconnecting": "Reconectando…",
-  "connection.offline": "Sin conexión. Puedes seguir leyendo lo que está abierto.",
 };

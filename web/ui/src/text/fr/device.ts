@@ -4,6 +4,7 @@ export const device = {
   "device.offline": "Garder les messages pour les lire hors ligne",
   "device.offlineHint":
     "Les {count} dernières conversations de la boîte de réception. La déconnexion les efface.",
+  "device.isOffline": "Vous êtes hors ligne. Seuls les messages stockés sont lisibles.",
   "device.notStored": "Cette conversation n’est pas disponible hors ligne.",
   "device.needsConnection": "Une connexion est nécessaire.",
   "push.label": "M’avertir même si cette page est fermée",

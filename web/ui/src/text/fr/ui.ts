@@ -36,5 +36,4 @@ export const ui = {
   "login.unavailable": "Le service de messagerie ne répond pas. Réessayez dans un instant.",
   "login.ended": "Votre session a pris fin. Reconnectez-vous ; les brouillons sont conservés.",
   "connection.reconnecting": "Reconnexion…",
-  "connection.offline": "Vous êtes hors ligne. Ce qui est ouvert reste lisible.",
 };

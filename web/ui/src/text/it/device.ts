@@ -3,6 +3,7 @@ export const device = {
   "device.title": "Questo dispositivo",
   "device.offline": "Conserva la posta per leggerla offline",
   "device.offlineHint": "Le ultime {count} conversazioni di Posta in arrivo. Vengono cancellate quando esci.",
+  "device.isOffline": "Sei offline. Puoi leggere solo la posta salvata.",
   "device.notStored": "Questa conversazione non è disponibile offline.",
   "device.needsConnection": "Serve una connessione.",
   "push.label": "Avvisami anche a pagina chiusa",

@@ -36,5 +36,4 @@ export const ui = {
   "login.unavailable": "Il servizio di posta non risponde. Riprova tra poco.",
   "login.ended": "La sessione è terminata. Accedi di nuovo; le bozze sono conservate.",
   "connection.reconnecting": "Riconnessione…",
-  "connection.offline": "Sei offline. Puoi ancora leggere ciò che è aperto.",
 };

@@ -3,6 +3,7 @@ export const device = {
   "device.title": "この端末",
   "device.offline": "オフライン用にメールを保存",
   "device.offlineHint": "受信トレイの最新{count}件のスレッドです。ログアウトすると消去されます。",
+  "device.isOffline": "オフラインです。保存済みのメールのみ読めます。",
   "device.notStored": "このスレッドはオフラインでは読めません。",
   "device.needsConnection": "接続が必要です。",
   "push.label": "ページを閉じていても通知",

@@ -35,5 +35,4 @@ export const ui = {
   "login.unavailable": "メールサービスが応答しません。しばらくしてからお試しください。",
   "login.ended": "セッションが終了しました。再度ログインしてください。下書きは残っています。",
   "connection.reconnecting": "再接続中…",
-  "connection.offline": "オフラインです。開いている内容は引き続き読めます。",
 };

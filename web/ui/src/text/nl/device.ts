@@ -3,6 +3,7 @@ export const device = {
   "device.title": "Dit apparaat",
   "device.offline": "E-mail bewaren om offline te lezen",
   "device.offlineHint": "De nieuwste {count} gesprekken uit de inbox. Bij uitloggen worden ze gewist.",
+  "device.isOffline": "Je bent offline. Je kunt alleen bewaarde e-mail lezen.",
   "device.notStored": "Dit gesprek is offline niet beschikbaar.",
   "device.needsConnection": "Hiervoor is een verbinding nodig.",
   "push.label": "Ook melden als deze pagina gesloten is",

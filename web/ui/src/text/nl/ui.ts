@@ -36,5 +36,4 @@ export const ui = {
   "login.unavailable": "De maildienst reageert niet. Probeer het zo opnieuw.",
   "login.ended": "Je sessie is beëindigd. Log opnieuw in; concepten blijven bewaard.",
   "connection.reconnecting": "Opnieuw verbinden…",
-  "connection.offline": "Je bent offline. Wat openstaat, kun je nog lezen.",
 };

@@ -3,6 +3,7 @@ export const device = {
   "device.title": "Este dispositivo",
   "device.offline": "Guardar e-mails para ler offline",
   "device.offlineHint": "As {count} conversas mais recentes da caixa de entrada. São apagadas ao sair.",
+  "device.isOffline": "Você está offline. Só é possível ler os e-mails guardados.",
   "device.notStored": "Esta conversa não está disponível offline.",
   "device.needsConnection": "É necessária uma conexão.",
   "push.label": "Notificar com esta página fechada",

@@ -35,5 +35,4 @@ export const ui = {
   "login.unavailable": "O serviço de e-mail não responde. Tente novamente em instantes.",
   "login.ended": "Sua sessão terminou. Entre novamente; os rascunhos foram mantidos.",
   "connection.reconnecting": "Reconectando…",
-  "connection.offline": "Você está offline. Ainda é possível ler o que está aberto.",
 };
