@@ -242,7 +242,7 @@
   }
   .date {
     display: grid;
-    grid-template-columns: 80px 150px 100px;
+    grid-template-columns: minmax(0, 80px) minmax(0, 150px) minmax(0, 100px);
     gap: var(--space-3);
   }
   @media (width < 760px) {

@@ -12,6 +12,9 @@ import {
 } from ".";
 import { en } from "./en";
 
+// Compiling them must not count towards the time limit of a test.
+await Promise.all(Object.values(catalogues).map((load) => load()));
+
 afterEach(() => setLanguage("en"));
 
 test("values and plurals", async () => {
