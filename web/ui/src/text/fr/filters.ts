@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "Déplacer vers",
   "filters.action.copy": "Copier dans",
   "filters.action.seen": "Marquer comme lu",
-  "filters.action.flag": "Ajouter une étoile",
+  "filters.action.flag": "Marquer comme suivi",
   "filters.action.forward": "Transférer à",
   "filters.action.delete": "Supprimer définitivement",
   "filters.action.label": "Ajouter le libellé",

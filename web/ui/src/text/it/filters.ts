@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "Sposta in",
   "filters.action.copy": "Copia in",
   "filters.action.seen": "Segna come letto",
-  "filters.action.flag": "Aggiungi una stella",
+  "filters.action.flag": "Contrassegna",
   "filters.action.forward": "Inoltra a",
   "filters.action.delete": "Elimina definitivamente",
   "filters.action.label": "Aggiungi l’etichetta",

@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "次へ移動",
   "filters.action.copy": "次へコピー",
   "filters.action.seen": "既読にする",
-  "filters.action.flag": "スターを付ける",
+  "filters.action.flag": "フラグを付ける",
   "filters.action.forward": "次へ転送",
   "filters.action.delete": "完全に削除",
   "filters.action.label": "ラベルを付ける",

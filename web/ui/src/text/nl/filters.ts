@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "Verplaatsen naar",
   "filters.action.copy": "Kopiëren naar",
   "filters.action.seen": "Markeren als gelezen",
-  "filters.action.flag": "Ster toevoegen",
+  "filters.action.flag": "Vlag toevoegen",
   "filters.action.forward": "Doorsturen naar",
   "filters.action.delete": "Definitief verwijderen",
   "filters.action.label": "Label toevoegen",

@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "Mover para",
   "filters.action.copy": "Copiar para",
   "filters.action.seen": "Marcar como lida",
-  "filters.action.flag": "Marcar com estrela",
+  "filters.action.flag": "Sinalizar",
   "filters.action.forward": "Encaminhar para",
   "filters.action.delete": "Excluir definitivamente",
   "filters.action.label": "Adicionar a etiqueta",
