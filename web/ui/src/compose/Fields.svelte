@@ -83,6 +83,7 @@
   label {
     flex: none;
     min-width: 76px;
+    padding-inline-end: var(--space-2);
     color: var(--ink-3);
   }
   input,

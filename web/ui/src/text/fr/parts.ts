@@ -1,2 +1,55 @@
 // Texts of attached messages, bounces, signatures and the file viewer.
-export const parts = {};
+export const parts = {
+  "parts.failed":
+    "Certaines parties du message n’ont pas pu être ouvertes. Elles figurent parmi les fichiers.",
+  "parts.packed":
+    "Impossible d’extraire entièrement {name}. Téléchargez-le pour voir le reste dans un autre logiciel.",
+  "attached.message": "Message joint",
+  "attached.returned": "Message d’origine",
+  "attached.headerOnly": "Seul l’en-tête de ce message est inclus.",
+  "protection.signed": "Ce message porte une signature {format}.",
+  "protection.signedPart": "Une partie de ce message porte une signature {format}.",
+  "protection.unchecked": "Elle n’a pas été vérifiée et ne prouve donc pas qui en est l’auteur.",
+  "protection.signature": "Télécharger la signature",
+  "protection.encrypted": "Ce message est chiffré avec {format}.",
+  "protection.encryptedPart": "Une partie de ce message est chiffrée avec {format}.",
+  "protection.noKey":
+    "Le webmail ne peut pas déchiffrer ce contenu. Ouvrez-le dans un logiciel qui possède votre clé.",
+  "bounce.failed": "{address} n’a pas reçu le message.",
+  "bounce.delayed": "{address} n’a pas encore reçu le message. Le serveur réessaie ; ne le renvoyez pas.",
+  "bounce.delivered": "Le message a été remis à {address}.",
+  "bounce.relayed": "Le message pour {address} a été relayé. Sa remise n’est pas confirmée.",
+  "bounce.other": "Le rapport n’indique pas si {address} a reçu le message.",
+  "bounce.original": "Il était adressé à {address}.",
+  "bounce.reason.address": "Cette adresse n’existe pas. Vérifiez son orthographe.",
+  "bounce.reason.domain": "Le domaine après le @ n’existe pas ou n’accepte pas de messages.",
+  "bounce.reason.disabled": "La boîte aux lettres est désactivée.",
+  "bounce.reason.full": "La boîte aux lettres est pleine.",
+  "bounce.reason.size": "Le message est trop volumineux. Réduisez le nombre ou la taille des pièces jointes.",
+  "bounce.reason.network": "Le serveur du destinataire est injoignable.",
+  "bounce.reason.expired": "Le serveur a abandonné après plusieurs tentatives.",
+  "bounce.reason.loop": "Le message a été transféré en boucle.",
+  "bounce.reason.sender":
+    "Le serveur du destinataire n’a pas pu vérifier l’expéditeur. Prévenez votre administrateur.",
+  "bounce.reason.spam": "Le serveur du destinataire a jugé le message indésirable ou bloque votre serveur.",
+  "bounce.reason.content": "Le serveur du destinataire refuse le contenu ou une pièce jointe.",
+  "bounce.reason.policy": "Les règles du serveur du destinataire interdisent ce message.",
+  "bounce.diagnostic": "Réponse du serveur :",
+  "bounce.more": "Le rapport mentionne d’autres destinataires.",
+  "bounce.download": "Télécharger le rapport",
+  "viewer.previous": "Fichier précédent",
+  "viewer.next": "Fichier suivant",
+  "viewer.zoomIn": "Zoom avant",
+  "viewer.zoomOut": "Zoom arrière",
+  "viewer.tab": "Ouvrir dans un nouvel onglet",
+  "viewer.page": "Page {number} sur {total}",
+  "viewer.loading": "Ouverture du fichier…",
+  "viewer.failed":
+    "Impossible d’afficher ce fichier ici. Téléchargez-le pour l’ouvrir dans un autre logiciel.",
+  "viewer.locked":
+    "Ce fichier est protégé par mot de passe. Téléchargez-le pour l’ouvrir dans un autre logiciel.",
+  "viewer.cut": "Seules les {number} premières pages sont affichées. Téléchargez le fichier pour tout voir.",
+  "invitation.unknownZone":
+    "Le fuseau horaire « {zone} » est inconnu. L’heure est celle de l’organisateur, sans conversion.",
+  "invitation.repeats": "récurrent",
+};

@@ -1,2 +1,54 @@
 // Texts of attached messages, bounces, signatures and the file viewer.
-export const parts = {};
+export const parts = {
+  "parts.failed": "Sommige delen van dit bericht konden niet worden geopend. Ze staan bij de bestanden.",
+  "parts.packed":
+    "Kan {name} niet volledig uitpakken. Download het om de rest in een ander programma te bekijken.",
+  "attached.message": "Bijgevoegd bericht",
+  "attached.returned": "Oorspronkelijk bericht",
+  "attached.headerOnly": "Alleen de header van dit bericht is meegestuurd.",
+  "protection.signed": "Dit bericht heeft een {format}-handtekening.",
+  "protection.signedPart": "Een deel van dit bericht heeft een {format}-handtekening.",
+  "protection.unchecked": "Die is niet gecontroleerd en bewijst dus niet wie dit schreef.",
+  "protection.signature": "Handtekening downloaden",
+  "protection.encrypted": "Dit bericht is versleuteld met {format}.",
+  "protection.encryptedPart": "Een deel van dit bericht is versleuteld met {format}.",
+  "protection.noKey":
+    "Webmail kan het niet ontsleutelen. Open het in een e-mailprogramma dat je sleutel heeft.",
+  "bounce.failed": "{address} heeft het bericht niet ontvangen.",
+  "bounce.delayed":
+    "{address} heeft het bericht nog niet ontvangen. De server blijft het proberen; verzend het niet opnieuw.",
+  "bounce.delivered": "Het bericht is bezorgd bij {address}.",
+  "bounce.relayed": "Het bericht aan {address} is doorgegeven. De bezorging is niet bevestigd.",
+  "bounce.other": "Het rapport vermeldt niet of {address} het bericht heeft ontvangen.",
+  "bounce.original": "Het was gericht aan {address}.",
+  "bounce.reason.address": "Dit adres bestaat niet. Controleer het op typefouten.",
+  "bounce.reason.domain": "Het domein na de @ bestaat niet of accepteert geen e-mail.",
+  "bounce.reason.disabled": "De mailbox is uitgeschakeld.",
+  "bounce.reason.full": "De mailbox is vol.",
+  "bounce.reason.size": "Het bericht is te groot. Stuur minder of kleinere bijlagen.",
+  "bounce.reason.network": "De server van de ontvanger was onbereikbaar.",
+  "bounce.reason.expired": "De server heeft het een tijd geprobeerd en daarna opgegeven.",
+  "bounce.reason.loop": "Het bericht is in een lus doorgestuurd.",
+  "bounce.reason.sender":
+    "De server van de ontvanger kon de afzender niet verifiëren. Meld dit aan je beheerder.",
+  "bounce.reason.spam": "De server van de ontvanger zag het bericht als spam of blokkeert jouw server.",
+  "bounce.reason.content": "De server van de ontvanger weigert de inhoud of een bijlage.",
+  "bounce.reason.policy": "De regels van de ontvangende server staan het bericht niet toe.",
+  "bounce.diagnostic": "Antwoord van de server:",
+  "bounce.more": "Het rapport noemt meer ontvangers.",
+  "bounce.download": "Rapport downloaden",
+  "viewer.previous": "Vorig bestand",
+  "viewer.next": "Volgend bestand",
+  "viewer.zoomIn": "Inzoomen",
+  "viewer.zoomOut": "Uitzoomen",
+  "viewer.tab": "Openen in nieuw tabblad",
+  "viewer.page": "Pagina {number} van {total}",
+  "viewer.loading": "Bestand openen…",
+  "viewer.failed":
+    "Dit bestand kan hier niet worden getoond. Download het om het in een ander programma te openen.",
+  "viewer.locked": "Dit bestand heeft een wachtwoord. Download het om het in een ander programma te openen.",
+  "viewer.cut": "Alleen de eerste {number} pagina’s worden getoond. Download het bestand om alles te zien.",
+  "invitation.unknownZone":
+    "De tijdzone ‘{zone}’ is onbekend. Dit is de tijd van de organisator, niet omgerekend.",
+  "invitation.repeats": "terugkerend",
+};
