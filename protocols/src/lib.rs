@@ -6,7 +6,7 @@ pub use protocols_auth::{authentication, dkim, mta_sts, reports, tlsa};
 pub use protocols_base::store::{Indexed, StoreError};
 pub use protocols_base::{address, mbox, mime, passkey, sasl, script_name, x509};
 pub use protocols_imap::{imap, managesieve, pop3};
-pub use protocols_jmap::{jmap, vcard};
+pub use protocols_jmap::{invitation, jmap, unpack, vcard};
 pub use protocols_sieve::sieve;
 pub use protocols_smtp::{milter, smtp};
 

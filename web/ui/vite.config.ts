@@ -3,6 +3,7 @@
 import { svelte } from "@sveltejs/vite-plugin-svelte";
 import { defineConfig, type Plugin } from "vite";
 import { contentSecurityPolicy, nodeProxy } from "./dev/node.ts";
+import { pdfFiles } from "./dev/pdfFiles.ts";
 import { serviceWorker } from "./dev/serviceWorker.ts";
 
 const node = process.env.MAILNODE ?? "https://127.0.0.1:10443";
@@ -23,10 +24,12 @@ const findModulesAtStart: Plugin = {
 };
 
 export default defineConfig({
-  plugins: [svelte(), serviceWorker, findModulesAtStart],
+  plugins: [svelte(), pdfFiles, serviceWorker, findModulesAtStart],
   build: {
     target: "es2023",
     assetsDir: "a",
+    // PDF.js, which is loaded on demand, has just over the default of 500 kB.
+    chunkSizeWarningLimit: 600,
     license: { fileName: "licenses.txt" },
     // Inlined assets would have to be allowed by the Content-Security-Policy one by one.
     assetsInlineLimit: 0,
@@ -37,7 +40,7 @@ export default defineConfig({
       output: {
         // The first load lists every file that can be loaded later, so their names count.
         assetFileNames: "a/[hash][extname]",
-        chunkFileNames: "a/[hash].js",
+        chunkFileNames: ({ name }) => (name === "PdfDocument" ? "a/pdf-[hash].js" : "a/[hash].js"),
         codeSplitting: { groups: [{ debugName: "start", name: (id) => (atStart.has(id) ? "start" : null) }] },
       },
     },

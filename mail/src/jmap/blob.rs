@@ -27,6 +27,7 @@ impl Mailboxes {
         on_blocking_thread(move || {
             let found = blob::find(&store, &blob).map_err(|_| StoreError::Unavailable)?;
             let Some(source) = found else { return Ok(None) };
+            let view = source.view(&store).map_err(|_| StoreError::Unavailable)?;
             let whole = match source.held {
                 Some(bytes) => Download::shared(bytes),
                 None => Download::whole(store.bodies.open_whole(&source.hash, source.size).map_err(|error| {
@@ -34,7 +35,7 @@ impl Mailboxes {
                     StoreError::Unavailable
                 })?),
             };
-            Ok(Some(whole.decoding(source.range, source.encoding)))
+            Ok(Some(whole.decoding(view, source.range, source.encoding)))
         })
         .await
     }

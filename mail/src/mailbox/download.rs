@@ -4,7 +4,8 @@
 use super::blocking_io;
 use crate::limits::BODY_PIECE_BYTES;
 use cluster::BodyReader;
-use protocols::mime::{Decoder, ReadAt as _, TransferEncoding};
+use protocols::mime::{Decoder, ReadAt, TransferEncoding};
+use protocols::unpack::{Reader, View};
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
@@ -15,10 +16,20 @@ enum Held {
     Bytes(Arc<Vec<u8>>),
 }
 
+impl ReadAt for Held {
+    fn read_at(&mut self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
+        match self {
+            Held::Body(body) => body.read_at(offset, buffer),
+            Held::Bytes(bytes) => bytes.as_slice().read_at(offset, buffer),
+        }
+    }
+}
+
 /// A blob on its way.
 pub struct Download {
     body: Held,
-    /// Bytes of the body that were not read yet.
+    view: View,
+    /// Bytes of the view that were not read yet.
     left: Range<u64>,
     encoding: TransferEncoding,
     decoder: Option<Decoder>,
@@ -30,7 +41,14 @@ impl Download {
     /// All bytes of a body, as they are.
     pub(crate) fn whole(body: BodyReader) -> Download {
         let (left, encoding) = (0..body.len(), TransferEncoding::Identity);
-        Download { body: Held::Body(body), left, encoding, decoder: None, wanted: 0..u64::MAX }
+        Download {
+            body: Held::Body(body),
+            view: View::body(left.end),
+            left,
+            encoding,
+            decoder: None,
+            wanted: 0..u64::MAX,
+        }
     }
 
     /// These bytes.
@@ -42,12 +60,12 @@ impl Download {
     pub(crate) fn shared(bytes: Arc<Vec<u8>>) -> Download {
         let left = 0..bytes.len() as u64;
         let (body, encoding) = (Held::Bytes(bytes), TransferEncoding::Identity);
-        Download { body, left, encoding, decoder: None, wanted: 0..u64::MAX }
+        Download { body, view: View::body(left.end), left, encoding, decoder: None, wanted: 0..u64::MAX }
     }
 
-    /// The decoded content of a range of the body.
-    pub(crate) fn decoding(self, range: Range<u64>, encoding: TransferEncoding) -> Download {
-        Download { left: range, encoding, decoder: decoder(encoding), ..self }
+    /// The decoded content of a range of a view of the body.
+    pub(crate) fn decoding(self, view: View, range: Range<u64>, encoding: TransferEncoding) -> Download {
+        Download { view, left: range, encoding, decoder: decoder(encoding), ..self }
     }
 
     /// Bytes of the blob, if they are not encoded.
@@ -113,10 +131,7 @@ impl Download {
             return Ok(Some(last));
         }
         let mut piece = vec![0; wanted];
-        let length = match &mut self.body {
-            Held::Body(body) => body.read_at(self.left.start, &mut piece)?,
-            Held::Bytes(bytes) => bytes.as_slice().read_at(self.left.start, &mut piece)?,
-        };
+        let length = Reader(&self.view, &mut self.body).read_at(self.left.start, &mut piece)?;
         if length == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }

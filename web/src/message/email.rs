@@ -57,16 +57,21 @@ struct Texts {
     body_values: HashMap<String, Text>,
 }
 
-/// Properties of one Email, or the response when there is none.
+/// Properties of one Email or of the message in a blob, or the response when there is none.
 async fn get<T: DeserializeOwned>(
     account: Arc<dyn MailAccount>,
     (owner, email): (&str, &str),
     more: Value,
 ) -> Result<T, Response> {
-    let mut arguments = Map::from_iter([("accountId".to_owned(), json!(owner)), ("ids".to_owned(), json!([email]))]);
+    // The ids of an Email's blobs begin with this letter, and no id of an Email does.
+    let (method, ids, result) = match email.starts_with('B') {
+        true => ("Email/parse", "blobIds", format!("/1/parsed/{email}")),
+        false => ("Email/get", "ids", "/1/list/0".to_owned()),
+    };
+    let mut arguments = Map::from_iter([("accountId".to_owned(), json!(owner)), (ids.to_owned(), json!([email]))]);
     arguments.extend(more.as_object().cloned().unwrap_or_default());
     let using = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"];
-    let request = json!({ "using": using, "methodCalls": [["Email/get", arguments, "e"]] });
+    let request = json!({ "using": using, "methodCalls": [[method, arguments, "e"]] });
     let answer = account.request(request.to_string().into_bytes()).await;
     if answer.status != 200 {
         return Err(crate::handler::respond(answer));
@@ -78,7 +83,7 @@ async fn get<T: DeserializeOwned>(
     if call.get(0).is_some_and(|name| name == "error") && call.pointer("/1/type").is_none_or(is_trouble) {
         return Err((StatusCode::SERVICE_UNAVAILABLE, "cannot read the message right now\n").into_response());
     }
-    let found = call.pointer("/1/list/0").cloned().and_then(|email| serde_json::from_value(email).ok());
+    let found = call.pointer(&result).cloned().and_then(|email| serde_json::from_value(email).ok());
     found.ok_or_else(|| (StatusCode::NOT_FOUND, "message not found\n").into_response())
 }
 

@@ -32,7 +32,7 @@ pub const HAS_PAGE: bool = built::MISSING.is_empty();
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; \
     img-src 'self' data: blob:; font-src 'self'; frame-src 'self'; connect-src 'self'; manifest-src 'self'; worker-src 'self'; \
     form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
-    trusted-types svelte-trusted-html dompurify service-worker 'allow-duplicates'";
+    trusted-types svelte-trusted-html dompurify service-worker pdf-worker 'allow-duplicates'";
 /// Their names have a hash of their content.
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
 

@@ -34,7 +34,7 @@ export const contentSecurityPolicy = [
   "base-uri 'none'",
   "frame-ancestors 'none'",
   "require-trusted-types-for 'script'",
-  "trusted-types svelte-trusted-html dompurify service-worker 'allow-duplicates'",
+  "trusted-types svelte-trusted-html dompurify service-worker pdf-worker 'allow-duplicates'",
 ].join("; ");
 
 /**

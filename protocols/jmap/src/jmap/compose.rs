@@ -65,7 +65,7 @@ pub enum Content {
 impl Composition {
     /// The bytes of a blob as a message.
     pub fn of(source: Source) -> Composition {
-        Composition { pieces: vec![Piece::Blob { source, is_encoded: false }] }
+        Composition { pieces: vec![Piece::Blob { source: source.parked(), is_encoded: false }] }
     }
 
     /// A message with these fields. `boundary` must be in no text of it: random letters and digits.

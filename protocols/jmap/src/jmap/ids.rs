@@ -26,6 +26,9 @@ pub fn parse_mailbox(text: &str) -> Option<FolderId> {
     (mailbox(folder) == text).then_some(folder)
 }
 
+/// In [`BlobId::parts`], written as `u`: not a part, but the message with its containers [unpacked](crate::unpack).
+pub const UNPACKED: u32 = u32::MAX;
+
 /// Bytes that can be downloaded: a message or an upload, or the decoded content of a part within.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlobId {
@@ -73,7 +76,9 @@ impl BlobId {
             "S" => BlobOf::Script(hex::decode(id)?),
             _ => return None,
         };
-        let parts = tokens.map(|part| part.parse().ok()).collect::<Option<Vec<u32>>>()?;
+        let parts = tokens
+            .map(|part| if part == "u" { Some(UNPACKED) } else { part.parse().ok() })
+            .collect::<Option<Vec<u32>>>()?;
         let blob = BlobId { of, parts };
         (blob.parts.len() <= BLOB_DEPTH_MAX && blob.to_string() == text).then_some(blob)
     }
@@ -86,7 +91,9 @@ impl std::fmt::Display for BlobId {
             BlobOf::Upload(upload) => write!(out, "U{upload}")?,
             BlobOf::Script(hash) => write!(out, "S{}", hex::encode(&hash))?,
         }
-        self.parts.iter().try_for_each(|part| write!(out, "-{part}"))
+        self.parts
+            .iter()
+            .try_for_each(|part| if *part == UNPACKED { write!(out, "-u") } else { write!(out, "-{part}") })
     }
 }
 

@@ -11,6 +11,7 @@ pub mod blob;
 mod blob_methods;
 pub mod compose;
 pub mod contacts;
+mod derived;
 mod email;
 mod error;
 mod exchange;

@@ -28,8 +28,6 @@ pub const INDEX_CHANGES_MAX: usize = 5_000;
 pub const BODY_VALUE_BYTES_MAX: usize = 5_000_000;
 /// Messages within messages that a blob's id leads through.
 pub const BLOB_DEPTH_MAX: usize = 8;
-/// Bytes of an encoded message that are decoded to look into it; rare, since RFC 2046 section 5.2.1 forbids the encoding.
-pub const ENCODED_MESSAGE_BYTES_MAX: usize = 10_000_000;
 /// Bytes of an upload: an attachment that still fits a message in base64.
 pub const UPLOAD_BYTES_MAX: u64 = 60 * 1024 * 1024;
 /// Uploads of a client at a time, as it is told.

@@ -2,3 +2,4 @@
 
 pub mod contacts;
 pub mod jmap;
+pub mod parts;

@@ -1,5 +1,6 @@
 // The first content of a composer: a new message, an answer, a forward, a saved draft or a `mailto:` link.
 import { jmap, type Email, type Id } from "../jmap/client";
+import { withContent } from "../parts/content";
 import { mediumDate, t } from "../text";
 import type { Account } from "./account";
 import { keptFields, withWritableAddresses, type EmailWithHeader } from "./header";
@@ -65,7 +66,7 @@ export async function start(intent: Intent, account: Account, isRich: boolean): 
     return { content: { ...content, inReplyTo: null, references: null, template }, versions: noVersions() };
   }
   if (intent.email)
-    return answer(await read(intent.email, QUOTE_BYTES_MAX), intent.kind as ReplyKind, account, isRich);
+    return answer(await readOriginal(intent.email), intent.kind as ReplyKind, account, isRich);
   const link = parseMailto(intent.href ?? "");
   const identity = account.identities[0];
   const body = emptyBody(identity, isRich, link.body);
@@ -93,6 +94,8 @@ async function read(id: Id, maxBodyValueBytes: number): Promise<EmailWithHeader>
   if (!list[0]) throw new Error("the Email is gone");
   return withWritableAddresses(list[0]);
 }
+
+const readOriginal = async (id: Id) => withContent(await read(id, QUOTE_BYTES_MAX), QUOTE_BYTES_MAX);
 
 function quoteWords(): QuoteWords {
   return {

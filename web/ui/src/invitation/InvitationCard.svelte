@@ -2,22 +2,22 @@
 <script lang="ts">
   import CalendarDays from "@lucide/svelte/icons/calendar-days";
   import { whileSending } from "../compose/outgoing";
-  import { jmap, JmapError, type BodyPart, type EmailSummary } from "../jmap/client";
-  import { request } from "../jmap/transport";
+  import { JmapError, type EmailSummary } from "../jmap/client";
   import { emails } from "../mail/emails.svelte";
   import { isMe, nameOf } from "../mail/people";
   import { listOf, t, timeRange, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import { showToast } from "../ui/toasts.svelte";
-  import { CHARACTERS_MAX } from "./ical";
-  import { readInvitation, type Answer, type Invitation, type Person } from "./invitation";
+  import { dateOf, isDay, type Answer, type Invitation, type Person } from "./invitation";
   import { answerOf, respond } from "./respond";
 
   interface Props {
     email: EmailSummary;
-    part: BodyPart;
+    invitation: Invitation;
+    /** It is in an attached message, which cannot keep an answer. */
+    isAttached: boolean;
   }
-  let { email, part }: Props = $props();
+  let { email, invitation, isAttached }: Props = $props();
   const PEOPLE_MAX = 12;
   const BUTTONS: [Answer, Key][] = [
     ["ACCEPTED", "invitation.accept"],
@@ -26,12 +26,11 @@
   ];
   const answer = $derived(answerOf(emails.get(email.id) ?? email));
   let isSending = $state(false);
-
-  async function load(): Promise<Invitation | null> {
-    if (!part.blobId || part.size > CHARACTERS_MAX) return null;
-    const response = await request(jmap.blobUrl(part.blobId, "", part.type), {}, { repeatable: true });
-    return response.ok ? readInvitation(await response.text()) : null;
-  }
+  const { summary, location, start, end, repeats, organizer, unknownZone } = $derived(invitation);
+  const FREQUENCIES = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"] as const;
+  const rhythm = $derived(
+    FREQUENCIES.find((each) => each === repeats?.frequency && repeats.interval === 1) ?? "repeats",
+  );
 
   /** What the message is about, in words. */
   function notice({ method, people }: Invitation): string {
@@ -51,7 +50,7 @@
   }
 
   const mayAnswer = ({ method, organizer }: Invitation) =>
-    method === "REQUEST" && organizer !== null && !isMe(organizer);
+    !isAttached && method === "REQUEST" && organizer !== null && !isMe(organizer);
 
   async function send(invitation: Invitation, chosen: Answer) {
     isSending = true;
@@ -66,37 +65,33 @@
   }
 </script>
 
-{#await load().catch(() => null) then invitation}
-  {#if invitation}
-    {@const { summary, location, start, end, repeats, organizer } = invitation}
-    <section aria-label={t("invitation.label")}>
-      <CalendarDays size={22} />
-      <div>
-        {#if notice(invitation)}<p class="notice">{notice(invitation)}</p>{/if}
-        <h3 class:cancelled={invitation.method === "CANCEL"} dir="auto">{summary || t("mail.noSubject")}</h3>
-        <p>
-          {timeRange(start.date, end, start.isDay)}{repeats ? ` · ${t(`invitation.${repeats}` as Key)}` : ""}
-        </p>
-        {#if location}<p dir="auto">{location}</p>{/if}
-        {#if organizer && invitation.method !== "REPLY"}
-          <p class="people" dir="auto">{peopleOf(invitation, organizer)}</p>
-        {/if}
-        {#if mayAnswer(invitation)}
-          <div class="answers" role="group" aria-label={t("invitation.label")}>
-            {#each BUTTONS as [chosen, label] (chosen)}
-              <Button
-                kind={answer === chosen ? "primary" : "plain"}
-                aria-pressed={answer === chosen}
-                disabled={isSending}
-                onclick={() => send(invitation, chosen)}>{t(label)}</Button
-              >
-            {/each}
-          </div>
-        {/if}
+<section aria-label={t("invitation.label")}>
+  <CalendarDays size={22} />
+  <div>
+    {#if notice(invitation)}<p class="notice">{notice(invitation)}</p>{/if}
+    <h3 class:cancelled={invitation.method === "CANCEL"} dir="auto">{summary || t("mail.noSubject")}</h3>
+    <p>
+      {timeRange(dateOf(start), dateOf(end), isDay(start))}{repeats ? ` · ${t(`invitation.${rhythm}`)}` : ""}
+    </p>
+    {#if unknownZone}<p class="zone" role="note">{t("invitation.unknownZone", { zone: unknownZone })}</p>{/if}
+    {#if location}<p dir="auto">{location}</p>{/if}
+    {#if organizer && invitation.method !== "REPLY"}
+      <p class="people" dir="auto">{peopleOf(invitation, organizer)}</p>
+    {/if}
+    {#if mayAnswer(invitation)}
+      <div class="answers" role="group" aria-label={t("invitation.label")}>
+        {#each BUTTONS as [chosen, label] (chosen)}
+          <Button
+            kind={answer === chosen ? "primary" : "plain"}
+            aria-pressed={answer === chosen}
+            disabled={isSending}
+            onclick={() => send(invitation, chosen)}>{t(label)}</Button
+          >
+        {/each}
       </div>
-    </section>
-  {/if}
-{/await}
+    {/if}
+  </div>
+</section>
 
 <style>
   section {
@@ -129,6 +124,14 @@
   }
   .notice {
     font-weight: 600;
+  }
+  .zone {
+    margin-block: var(--space-1);
+    padding: var(--space-1) var(--space-2);
+    border-radius: var(--radius-s);
+    background: var(--notice-back);
+    color: var(--notice-ink);
+    font-size: var(--text-s);
   }
   .people {
     color: var(--ink-2);

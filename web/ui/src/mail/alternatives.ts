@@ -37,12 +37,20 @@ export async function isHtmlEmpty(email: Email & Pick<FullEmail, "offline">): Pr
   if (email.offline) return email.offline.isHtmlEmpty;
   const html = onlyIn(email.htmlBody, email.textBody);
   if (html.length === 0 || html.some(({ size }) => size > EMPTY_BYTES_MAX)) return false;
-  const { list } = await jmap.call<{ list: Email[] }>("Email/get", {
-    ids: [email.id],
+  const asked = {
     properties: ["bodyValues"],
     fetchHTMLBodyValues: true,
     maxBodyValueBytes: EMPTY_BYTES_MAX,
-  });
-  const bodyValues = { ...list[0]?.bodyValues, ...email.bodyValues };
+  };
+  // Attached and unpacked messages have a blob id as their id.
+  const read = email.id.startsWith(email.blobId)
+    ? (
+        await jmap.call<{ parsed: Record<string, Email> | null }>("Email/parse", {
+          blobIds: [email.id],
+          ...asked,
+        })
+      ).parsed?.[email.id]
+    : (await jmap.call<{ list: Email[] }>("Email/get", { ids: [email.id], ...asked })).list[0];
+  const bodyValues = { ...read?.bodyValues, ...email.bodyValues };
   return emptyAlternative({ ...email, bodyValues }) === "html";
 }

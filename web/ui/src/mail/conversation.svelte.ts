@@ -27,7 +27,7 @@ const PROPERTIES = [
   "header:List-Unsubscribe:asURLs",
   "header:Authentication-Results:asRaw",
 ];
-const BODY = {
+export const BODY = {
   properties: PROPERTIES,
   bodyProperties: PART_PROPERTIES,
   fetchTextBodyValues: true,

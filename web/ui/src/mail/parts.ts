@@ -26,3 +26,41 @@ export function filesOf(email: Pick<Email, "textBody" | "htmlBody" | "attachment
 export function charsetOf({ charset }: BodyPart): string | undefined {
   return charset && /^(?!us-ascii$)[\w.:+-]{1,40}$/i.test(charset) ? charset : undefined;
 }
+
+export const PDF = "application/pdf";
+
+/** The type as which the viewer shows a part. Many programs label every file as octet-stream, so the name counts too. */
+export function viewedType({ type, name }: BodyPart): string | undefined {
+  const known = (word = "") =>
+    [...IMAGES, PDF].find((each) =>
+      each.endsWith(`/${word.replace(/^x-/, "").replace(/^(jpg|pjpeg)$/, "jpeg")}`),
+    );
+  return (
+    known(type.split("/")[1]) ??
+    known(
+      name
+        ?.trim()
+        .toLowerCase()
+        .match(/\.(\w+)$/)?.[1],
+    )
+  );
+}
+
+export const isMessage = ({ type, name }: BodyPart): boolean =>
+  /^(message|text)\/(rfc822|global)(-headers)?$/.test(type) || /\.eml$/i.test(name ?? "");
+
+/** A part that wraps the message's own text and files. */
+export const isContainer = ({ type, name }: BodyPart): boolean =>
+  type.endsWith("ms-tnef") ||
+  (name ? /^(winmail\.dat|smime\.p7m)$/i.test(name) : type.endsWith("pkcs7-mime"));
+
+/** Whether a message may have more than texts and files, which takes a further request. */
+export function hasStructuredParts({ attachments, bodyValues, from }: Email): boolean {
+  const isRead = ({ type, name }: BodyPart) =>
+    /(\/calendar|\/ics|delivery-status|-signature|pgp-encrypted)$/.test(type) || /\.ics$/i.test(name ?? "");
+  return (
+    attachments.some((part) => isMessage(part) || isContainer(part) || isRead(part)) ||
+    Object.values(bodyValues).some(({ value }) => /^-----BEGIN PGP /m.test(value)) ||
+    /^(mailer-daemon|postmaster)(@|$)/i.test(from?.[0]?.email ?? "")
+  );
+}

@@ -4,7 +4,7 @@ const DELAY_MS = 3_000;
 const PATH = "/sw.js";
 
 /** Not in TypeScript's library yet. */
-interface TrustedTypes {
+export interface TrustedTypes {
   createPolicy(name: string, rules: object): { createScriptURL(path: string): string };
 }
 

@@ -1,57 +1,57 @@
-<!-- Attachments of a message. Types that the browser shows safely open in a new tab, pictures are previewed. -->
+<!-- Attachments of a message. Pictures and PDF files open in the viewer, plain text in a new tab. -->
 <script lang="ts">
   import Download from "@lucide/svelte/icons/download";
   import FileText from "@lucide/svelte/icons/file-text";
   import Paperclip from "@lucide/svelte/icons/paperclip";
   import { jmap, type BodyPart } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
-  import { charsetOf, hasPreview, IMAGES, isRest } from "../mail/parts";
+  import { hasPreview, isRest, viewedType } from "../mail/parts";
+  import { fileName, fileUrl } from "../parts/files";
   import { fileSize, t } from "../text";
   import Button from "../ui/Button.svelte";
 
   let { email, attachments }: { email: FullEmail; attachments: BodyPart[] } = $props();
-  /** What the node gives to the browser as `inline`. */
-  const SHOWN = [...IMAGES, "application/pdf", "text/plain"];
   /** A message may have thousands; the rest is listed on request. */
   const FIRST_MAX = 100;
   let isWhole = $state(false);
   const listed = $derived(isWhole ? attachments : attachments.slice(0, FIRST_MAX));
   const rest = $derived(attachments.find(isRest));
-
-  const nameOf = (part: BodyPart) =>
-    part.name?.trim() || t("attachments.unnamed") + (part.type === "text/calendar" ? ".ics" : "");
-  const typeOf = (part: BodyPart) =>
-    charsetOf(part) ? `${part.type};charset=${charsetOf(part)}` : part.type;
-  const url = (part: BodyPart, inline: boolean) =>
-    jmap.blobUrl(part.blobId!, nameOf(part), typeOf(part), inline);
+  let viewed = $state.raw<BodyPart | null>(null);
   const all = $derived(
     `/message/${[jmap.account, email.id].map(encodeURIComponent).join("/")}/attachments.zip`,
   );
+
+  function view(event: MouseEvent, part: BodyPart) {
+    if (!viewedType(part) || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    viewed = part;
+  }
 </script>
 
-<section aria-label={t("attachments.label", { count: attachments.length })}>
+<section role="group" aria-label={t("attachments.label", { count: attachments.length })}>
   <header>
     <h3>{t("attachments.label", { count: attachments.length })}</h3>
     {#if attachments.length > 1}<a href={all} download><Download size={15} />{t("attachments.all")}</a>{/if}
   </header>
-  {#if rest}<p role="note">{t("attachments.rest", { name: nameOf(rest) })}</p>{/if}
+  {#if rest}<p role="note">{t("attachments.rest", { name: fileName(rest) })}</p>{/if}
   <ul>
     {#each listed as part, index (index)}
-      {@const name = nameOf(part)}
-      {@const canShow = SHOWN.includes(part.type)}
-      <li>
+      {@const name = fileName(part)}
+      {@const canShow = viewedType(part) !== undefined || part.type === "text/plain"}
+      <li data-blobs={part.blobId}>
         <a
           class="open"
-          href={url(part, canShow)}
+          href={fileUrl(part, canShow)}
           target={canShow ? "_blank" : undefined}
           rel="noopener noreferrer"
           download={canShow ? undefined : name}
           title={name}
+          onclick={(event) => view(event, part)}
         >
           <span class="picture">
-            {#if hasPreview(part)}
+            {#if hasPreview({ ...part, type: viewedType(part) ?? "" })}
               <img
-                src={url(part, true)}
+                src={fileUrl(part, true)}
                 alt=""
                 loading="lazy"
                 onerror={(event) => ((event.currentTarget as HTMLElement).hidden = true)}
@@ -64,7 +64,7 @@
         {#if canShow}
           <a
             class="save"
-            href={url(part, false)}
+            href={fileUrl(part)}
             download={name}
             aria-label={t("attachments.download", { name })}
           >
@@ -82,6 +82,11 @@
     </footer>
   {/if}
 </section>
+{#if viewed}
+  {#await import("../parts/Viewer.svelte") then { default: Viewer }}
+    <Viewer files={attachments.filter(viewedType)} first={viewed} close={() => (viewed = null)} />
+  {/await}
+{/if}
 
 <style>
   section {
@@ -119,7 +124,7 @@
   }
   ul {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(220px, 1fr));
+    grid-template-columns: repeat(auto-fill, minmax(min(220px, 100%), 1fr));
     gap: var(--space-2);
   }
   li {
@@ -180,8 +185,19 @@
     color: var(--ink-2);
   }
   @media print {
-    section {
+    header a,
+    footer,
+    .picture,
+    .save {
       display: none;
+    }
+    li {
+      border: 0;
+      break-inside: avoid;
+    }
+    bdi {
+      overflow-wrap: anywhere;
+      white-space: normal;
     }
   }
 </style>

@@ -4,7 +4,7 @@ use super::attached::has_attachment;
 use super::body::{Message, PartProperties, Shown};
 use super::facts::{self, Facts};
 use super::header::{self, HeaderProperty, people, utc_date};
-use super::index_of;
+use super::{delivery_report, index_of, invitation, protection};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::blob::Source;
 use crate::jmap::error::MethodError;
@@ -82,6 +82,8 @@ const OF_ROWS: [&str; 7] = ["id", "blobId", "threadId", "mailboxIds", "keywords"
 const SNOOZED: &str = "snoozed";
 const OF_DIGEST: [&str; 8] = ["sender", "from", "to", "cc", "bcc", "replyTo", "subject", "hasAttachment"];
 const OF_BODY: [&str; 7] = ["preview", "bodyValues", "textBody", "htmlBody", "attachments", "bodyStructure", "headers"];
+/// Extensions, which are only returned on request.
+const OF_CONTENT: [&str; 3] = ["deliveryReport", "invitation", "protection"];
 
 /// What is wanted of each Email.
 pub struct Wanted {
@@ -109,7 +111,7 @@ impl Wanted {
                 Property::Row(SNOOZED)
             } else if let Some(known) = known(&OF_DIGEST) {
                 Property::Digest(known)
-            } else if let Some(known) = known(&OF_BODY) {
+            } else if let Some(known) = known(&OF_BODY).or_else(|| known(&OF_CONTENT)) {
                 Property::Body(known)
             } else {
                 let unknown = || Err(MethodError::invalid_arguments(format!("unknown Email property {name}")));
@@ -279,6 +281,9 @@ fn of_body(
     let shown = Shown::of(structure);
     let list = match name {
         "bodyValues" => return values(digest, &shown, source, wanted, text_left),
+        "deliveryReport" => return Ok(delivery_report::property(structure, source)?),
+        "invitation" => return Ok(invitation::property(structure, source)?),
+        "protection" => return Ok(protection::property(structure, source)?),
         "headers" => {
             let range = structure.root().map_or(0..0, |root| root.header.clone());
             return Ok(header::all(&read_range(source, range, HEADER_SECTION_BYTES_MAX)?));

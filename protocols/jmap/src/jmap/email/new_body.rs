@@ -108,7 +108,7 @@ impl Reading<'_> {
                 return Err(invalid(of, "a part with a partId must not have a charset"));
             }
             (None, Some(id), None) => Content::Text(self.value(&id)?),
-            (None, None, Some(id)) => Content::Blob(self.blob(&id)?),
+            (None, None, Some(id)) => Content::Blob(self.blob(&id)?.parked()),
             _ => return Err(invalid(of, "a part must have exactly one of partId, blobId and subParts")),
         };
         let usual = match content {

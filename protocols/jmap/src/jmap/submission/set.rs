@@ -196,7 +196,7 @@ fn create(
         IS_SCHEDULED: is_scheduled,
     });
     let (encoding, held) = (TransferEncoding::Identity, None);
-    let content = Source { hash: email.hash, size: email.size, range: content, encoding, held };
+    let content = Source { hash: email.hash, size: email.size, range: content, encoding, held, derived: None };
     let outgoing = Outgoing { header, content, mail, recipients, send_at };
     Ok((kept.as_object().cloned().unwrap_or_default(), outgoing))
 }
