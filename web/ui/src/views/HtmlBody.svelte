@@ -6,7 +6,7 @@
   import { authorOf, nameOf } from "../mail/people";
   import { frameAttributes } from "../offline/reading";
   import { isForward } from "../reading/blocks";
-  import { inOriginalColours } from "../reading/looks";
+  import { inOriginalColours, outerBlob } from "../reading/looks";
   import { showCopy } from "../reading/paper";
   import { printing } from "../reading/printing.svelte";
   import QuoteToggle from "../reading/QuoteToggle.svelte";
@@ -41,7 +41,7 @@
   let isAsked = $state(false);
   const hasImages = $derived(isAsked || mayShowImages(email));
   const path = $derived([jmap.account, email.id].map(encodeURIComponent).join("/"));
-  const isDarkened = $derived(isDark() && !inOriginalColours.has(email.blobId));
+  const isDarkened = $derived(isDark() && !inOriginalColours.has(outerBlob(email)));
   const src = $derived(
     `/message/${path}?images=${+hasImages}&dark=${+isDarkened}&fold=${+!isForward(email.subject)}`,
   );

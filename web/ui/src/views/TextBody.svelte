@@ -7,7 +7,7 @@
   import { hasPreview } from "../mail/parts";
   import { links } from "../mail/plainText";
   import { isForward, structure, type Block } from "../reading/blocks";
-  import { inFixedWidth, toggle } from "../reading/looks";
+  import { inFixedWidth, outerBlob, toggle } from "../reading/looks";
   import { printing } from "../reading/printing.svelte";
   import QuoteToggle from "../reading/QuoteToggle.svelte";
   import { t } from "../text";
@@ -57,7 +57,7 @@
   {/each}
 {/snippet}
 
-<div class="text" class:mono={inFixedWidth.has(email.blobId)}>
+<div class="text" class:mono={inFixedWidth.has(outerBlob(email))}>
   {#each parts as { part, blocks: [above, quote, below] }, index}
     {#if hasPreview(part)}
       <!-- One that cannot be shown is among the attachments like the others. -->
