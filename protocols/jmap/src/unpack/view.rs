@@ -12,7 +12,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// Bytes of content in a line of base64, and bytes of that line with its CRLF (RFC 2045 section 6.8).
 const LINE_CONTENT: u64 = 57;
 const LINE: u64 = 78;
-const CHUNK: u64 = READ_CHUNK_BYTES as u64;
 
 /// Derived bytes. Every method that reads takes the body from which they are derived.
 #[derive(Clone)]
@@ -31,9 +30,9 @@ enum Node {
 }
 
 struct Decoded {
-    encoded: View,
-    /// For each chunk of `encoded`, the decoded offset and the decoder's state at its start.
-    checkpoints: Vec<(u64, Decoder)>,
+    encoding: TransferEncoding,
+    /// Encoded chunks that can be decoded on their own, each with its decoded offset.
+    chunks: Vec<(u64, View)>,
     /// Index and content of the chunk that was read last.
     cache: Mutex<Option<(usize, Vec<u8>)>>,
 }
@@ -102,23 +101,20 @@ impl View {
 
     /// Without a transfer encoding; an unknown one is left as it is. Reads all of the view once.
     pub(crate) fn decoded(&self, body: &mut dyn ReadAt, encoding: TransferEncoding) -> io::Result<View> {
-        let decoder = Decoder::new(encoding).ok().filter(|_| encoding != TransferEncoding::Identity);
-        let Some(mut decoder) = decoder else { return Ok(self.clone()) };
-        let (mut checkpoints, mut length) = (Vec::new(), 0);
-        for index in 0..self.length().div_ceil(CHUNK) {
-            checkpoints.push((length, decoder.clone()));
-            length += self.decode_chunk(body, index, &mut decoder)?.len() as u64;
+        if matches!(encoding, TransferEncoding::Identity | TransferEncoding::Unknown) {
+            return Ok(self.clone());
         }
-        Ok(View::new(Node::Decoded(Decoded { encoded: self.clone(), checkpoints, cache: Mutex::default() }), length))
-    }
-
-    fn decode_chunk(&self, body: &mut dyn ReadAt, index: u64, decoder: &mut Decoder) -> io::Result<Vec<u8>> {
-        let (rest, mut content) = (self.slice(index * CHUNK..u64::MAX), Vec::new());
-        decoder.push(&rest.head(body, READ_CHUNK_BYTES)?, &mut content);
-        if rest.length() <= CHUNK {
-            decoder.finish(&mut content);
+        let (mut rest, mut chunks, mut length) = (self.clone(), Vec::new(), 0);
+        while rest.length() > 0 {
+            let mut chunk = rest.head(body, READ_CHUNK_BYTES)?;
+            if rest.length() > chunk.len() as u64 {
+                chunk.truncate(last_break(&chunk, encoding).unwrap_or(chunk.len()));
+            }
+            chunks.push((length, rest.slice(0..chunk.len() as u64)));
+            length += decode(&chunk, encoding)?.len() as u64;
+            rest = rest.slice(chunk.len() as u64..u64::MAX);
         }
-        Ok(content)
+        Ok(View::new(Node::Decoded(Decoded { encoding, chunks, cache: Mutex::default() }), length))
     }
 
     /// Its first bytes.
@@ -165,16 +161,43 @@ impl View {
 
 impl Decoded {
     fn read_some(&self, body: &mut dyn ReadAt, at: u64, buffer: &mut [u8]) -> io::Result<usize> {
-        let index = self.checkpoints.partition_point(|(start, _)| *start <= at) - 1;
-        let (start, decoder) = &self.checkpoints[index];
+        let index = self.chunks.partition_point(|(start, _)| *start <= at) - 1;
+        let (start, encoded) = &self.chunks[index];
         let cache = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         let cached = cache().take();
         let chunk = match cached {
             Some((cached, chunk)) if cached == index => chunk,
-            _ => self.encoded.decode_chunk(body, index as u64, &mut decoder.clone())?,
+            _ => decode(&encoded.head(body, READ_CHUNK_BYTES)?, self.encoding)?,
         };
         let count = chunk.as_slice().read_at(at - start, buffer);
         *cache() = Some((index, chunk));
         count
     }
+}
+
+fn decode(chunk: &[u8], encoding: TransferEncoding) -> io::Result<Vec<u8>> {
+    let (mut decoder, mut content) = (Decoder::new(encoding).map_err(io::Error::other)?, Vec::new());
+    decoder.push(chunk, &mut content);
+    decoder.finish(&mut content);
+    Ok(content)
+}
+
+/// The last offset above 0 at which a decoder holds nothing back: after a group of base64, or outside an escape.
+fn last_break(chunk: &[u8], encoding: TransferEncoding) -> Option<usize> {
+    if encoding != TransferEncoding::Base64 {
+        let is_break = |pair: &[u8]| pair[1] == b'\n' || !pair.contains(&b'=') && !pair[1].is_ascii_whitespace();
+        return chunk.windows(2).rposition(is_break).map(|at| at + 2);
+    }
+    let (mut held, mut found) = (0, None);
+    for (at, octet) in chunk.iter().enumerate() {
+        match octet {
+            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'+' | b'/' => held = (held + 1) % 4,
+            b'=' => held = 0,
+            _ => {}
+        }
+        if held == 0 {
+            found = Some(at + 1);
+        }
+    }
+    found
 }
