@@ -40,7 +40,7 @@ export default defineConfig({
       output: {
         // The first load lists every file that can be loaded later, so their names count.
         assetFileNames: "a/[hash][extname]",
-        chunkFileNames: ({ name }) => (name === "PdfDocument" ? "a/pdf-[hash].js" : "a/[hash].js"),
+        chunkFileNames: "a/[hash].js",
         codeSplitting: { groups: [{ debugName: "start", name: (id) => (atStart.has(id) ? "start" : null) }] },
       },
     },

@@ -188,6 +188,19 @@ proptest! {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(12))]
     #[test]
+    fn long_messages_are_decoded_alike_across_chunks(piece in "[aä= \t]{1,9}") {
+        let text = format!("{piece}.").repeat(70_000 / (piece.len() + 1));
+        for (name, mut encoder) in [("base64", ContentEncoder::base64()), ("quoted-printable", ContentEncoder::quoted_printable())] {
+            let mut outer = format!("Content-Transfer-Encoding: {name}\r\n\r\n").into_bytes();
+            encoder.push(format!("Subject: a\r\n\r\n{text}").as_bytes(), &mut outer);
+            encoder.finish(&mut outer);
+            let mut account = Account::new();
+            let blob = account.upload(&outer) + "-0-0";
+            prop_assert!(account.download(&blob).trim_ascii_end() == text.as_bytes(), "{}", name);
+        }
+    }
+
+    #[test]
     fn files_of_any_length_come_out_of_winmail_unchanged(short in 0..120_u32, long in 0..90_000_u32) {
         let [short, long] = [short, long].map(|length| (0..length).map(|at| (at % 251) as u8).collect::<Vec<_>>());
         let (account, email) = unpacked(winmail(&[("long", &long), ("short", &short)]));

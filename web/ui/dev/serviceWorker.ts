@@ -3,7 +3,8 @@ import { fileURLToPath } from "node:url";
 import { build, type Plugin, type Rolldown } from "vite";
 
 /** Translations, libraries that are loaded on demand, and screens that are useless without a node. */
-const NOT_PREFETCHED = /\/node_modules\/|\/src\/(text|settings|contacts|filters|transfer|passkeys|sharing)\//;
+const NOT_PREFETCHED =
+  /\/node_modules\/|\/src\/(text|settings|contacts|filters|transfer|passkeys|sharing|parts)\//;
 
 /** The files that reading and writing need. */
 function prefetched(bundle: Rolldown.OutputBundle): string[] {

@@ -107,7 +107,10 @@ impl View {
         let (mut rest, mut chunks, mut length) = (self.clone(), Vec::new(), 0);
         while rest.length() > 0 {
             let mut chunk = rest.head(body, READ_CHUNK_BYTES)?;
-            if rest.length() > chunk.len() as u64 {
+            // Padding ends base64; lists append plain text behind it.
+            if encoding == TransferEncoding::Base64 && chunk.contains(&b'=') {
+                rest = rest.slice(0..chunk.len() as u64);
+            } else if rest.length() > chunk.len() as u64 {
                 chunk.truncate(last_break(&chunk, encoding).unwrap_or(chunk.len()));
             }
             chunks.push((length, rest.slice(0..chunk.len() as u64)));
@@ -188,16 +191,8 @@ fn last_break(chunk: &[u8], encoding: TransferEncoding) -> Option<usize> {
         let is_break = |pair: &[u8]| pair[1] == b'\n' || !pair.contains(&b'=') && !pair[1].is_ascii_whitespace();
         return chunk.windows(2).rposition(is_break).map(|at| at + 2);
     }
-    let (mut held, mut found) = (0, None);
-    for (at, octet) in chunk.iter().enumerate() {
-        match octet {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'+' | b'/' => held = (held + 1) % 4,
-            b'=' => held = 0,
-            _ => {}
-        }
-        if held == 0 {
-            found = Some(at + 1);
-        }
-    }
-    found
+    let is_digit = |at: &usize| matches!(chunk[*at], b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'+' | b'/');
+    let mut digits = (0..chunk.len()).filter(is_digit);
+    let held = digits.clone().count() % 4;
+    digits.nth_back(held).map(|at| at + 1)
 }

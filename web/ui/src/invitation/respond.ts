@@ -1,5 +1,6 @@
 // Sends the answer to an invitation to its organiser (RFC 6047), with the time for "Undo" that other messages have.
 import { account } from "../compose/account";
+import { localDate } from "../compose/date";
 import { cancel, submit, UNDO_SECONDS, type Submission } from "../compose/submission";
 import { jmap, JmapError, type EmailSummary, type SetResponse } from "../jmap/client";
 import { applyEdit } from "../mail/apply";
@@ -26,13 +27,13 @@ export function answerOf({ keywords }: Pick<EmailSummary, "keywords">): Answer |
 /** Throws when the answer was refused or no node can be reached. */
 export async function respond(email: EmailSummary, invitation: Invitation, answer: Answer): Promise<void> {
   const submission = await write(invitation, answer);
-  const id = await submit(jmap, submission);
+  const id = await submit(jmap.own, submission);
   const before = answerOf(email);
   await applyEdit([email], marked(answer));
   const undo = async () => {
-    if (!(await cancel(jmap, id, submission).catch(() => false)))
+    if (!(await cancel(jmap.own, id, submission).catch(() => false)))
       return void showToast(t("compose.alreadySent"), { kind: "error" });
-    await jmap.call("Email/set", { destroy: [submission.emailId] }, undefined, { repeatable: true });
+    await jmap.own.call("Email/set", { destroy: [submission.emailId] }, undefined, { repeatable: true });
     await applyEdit(
       [{ ...email, keywords: { ...email.keywords, [KEYWORDS[answer]]: true } }],
       marked(before),
@@ -59,6 +60,7 @@ async function write(invitation: Invitation, answer: Answer): Promise<Submission
       from: [me],
       to: [{ name, email }],
       subject: subject.replace(/\s+/g, " "),
+      sentAt: localDate(new Date()),
       bodyStructure: {
         type: "multipart/alternative",
         subParts: [
@@ -72,7 +74,7 @@ async function write(invitation: Invitation, answer: Answer): Promise<Submission
       },
     },
   };
-  const { created, notCreated } = await jmap.call<SetResponse>("Email/set", { create });
+  const { created, notCreated } = await jmap.own.call<SetResponse>("Email/set", { create });
   const error = notCreated?.reply;
   if (!created?.reply) throw new JmapError(error?.type ?? "serverFail", error?.description ?? "");
   const of = { emailId: created.reply.id, identityId: identity.id, from: identity.email };

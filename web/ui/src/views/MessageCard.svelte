@@ -20,7 +20,7 @@
   {#if isOpen}
     <ScheduledNotice {email} />
     <ForgeryNotice {email} />
-    {#if hasStructuredParts(email)}
+    {#if !email.offline && hasStructuredParts(email)}
       {#await import("../parts/StructuredBody.svelte")}
         <div aria-busy="true"></div>
       {:then { default: StructuredBody }}
