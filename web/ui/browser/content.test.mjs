@@ -19,7 +19,8 @@ afterEach(() => assert.deepEqual(errors.splice(0), []));
 after(() => world?.stop());
 
 const button = (name) => page.getByRole("button", { name, exact: true }).last();
-const shows = (text) => page.locator("article").getByText(text).first().waitFor();
+const card = () => page.locator("article:not(.list-pane *)");
+const shows = (text) => card().getByText(text).first().waitFor();
 const hasFiles = (...names) =>
   untilEqual(() => page.locator("article li[data-blobs] bdi").allTextContents(), names);
 const frame = () => page.frameLocator("article iframe");
@@ -28,7 +29,7 @@ const isLoaded = (image) =>
 
 async function read(name, edit = (message) => message) {
   await world.clear("Email");
-  await page.locator("article").waitFor({ state: "detached" });
+  await card().waitFor({ state: "detached" });
   await world.imap([
     "INBOX",
     edit(readFileSync(new URL(`../../../tests/mail/${name}.eml`, import.meta.url), "utf8")),
