@@ -58,7 +58,10 @@ impl Budget {
     /// The decoded size of a blob.
     fn measure(&mut self, store: &dyn Store, source: &Source) -> Result<u64, MethodError> {
         let stored = source.range.end.saturating_sub(source.range.start);
-        if source.held.is_some() || source.encoding != TransferEncoding::Identity {
+        if source.derived.is_some() {
+            // Finding it has read the whole body.
+            self.spend(source.size)?;
+        } else if source.held.is_some() || source.encoding != TransferEncoding::Identity {
             self.spend(stored)?;
         }
         if source.encoding == TransferEncoding::Identity {

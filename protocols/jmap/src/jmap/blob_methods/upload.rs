@@ -139,7 +139,7 @@ fn compose(
                 if start.max(end) > whole {
                     return Err(invalid(format!("the range exceeds the {whole} octets of {id}")));
                 }
-                (end - start, Piece::Slice { source, range: start..end })
+                (end - start, Piece::Slice { source: source.parked(), range: start..end })
             }
             _ => return Err(invalid("a data source must have exactly one of data:asText, data:asBase64 and blobId")),
         };
