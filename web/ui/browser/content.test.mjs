@@ -29,7 +29,7 @@ const isLoaded = (image) =>
 
 async function read(name, edit = (message) => message) {
   await world.clear("Email");
-  await card().waitFor({ state: "detached" });
+  await card().first().waitFor({ state: "detached" });
   await world.imap([
     "INBOX",
     edit(readFileSync(new URL(`../../../tests/mail/${name}.eml`, import.meta.url), "utf8")),
