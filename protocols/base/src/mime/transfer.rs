@@ -38,12 +38,12 @@ impl TransferEncoding {
 }
 
 /// A streaming decoder. Any chunking of the input gives the same output.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Decoder {
     state: State,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 enum State {
     Identity,
     Base64(Base64),
@@ -145,7 +145,7 @@ const BASE64_VALUES: [u8; 256] = {
     values
 };
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 struct Base64 {
     bits: u32,
     digits: u8,
@@ -212,7 +212,7 @@ fn decode_quads<'a>(chunk: &'a [u8], into: &mut Vec<u8>) -> &'a [u8] {
 
 /// Octets that cannot be passed on before the next ones are seen: an escape begun, or white space that is dropped
 /// if the line ends behind it (RFC 2045 section 6.7 rule 3).
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 struct QuotedPrintable {
     held: Vec<u8>,
 }
