@@ -5,6 +5,7 @@ import { cancel, submit, UNDO_SECONDS, type Submission } from "../compose/submis
 import { jmap, JmapError, type EmailSummary, type SetResponse } from "../jmap/client";
 import { applyEdit } from "../mail/apply";
 import { mark } from "../mail/edits";
+import { may } from "../sharing/rights";
 import { t } from "../text";
 import { showToast } from "../ui/toasts.svelte";
 import { answerTo, type Answer, type Invitation } from "./invitation";
@@ -29,11 +30,14 @@ export async function respond(email: EmailSummary, invitation: Invitation, answe
   const submission = await write(invitation, answer);
   const id = await submit(jmap.own, submission);
   const before = answerOf(email);
-  await applyEdit([email], marked(answer));
+  // In a shared folder the user may lack the right; the answer is sent all the same.
+  const mayMark = may("maySetKeywords");
+  if (mayMark) await applyEdit([email], marked(answer));
   const undo = async () => {
     if (!(await cancel(jmap.own, id, submission).catch(() => false)))
       return void showToast(t("compose.alreadySent"), { kind: "error" });
     await jmap.own.call("Email/set", { destroy: [submission.emailId] }, undefined, { repeatable: true });
+    if (!mayMark) return;
     await applyEdit(
       [{ ...email, keywords: { ...email.keywords, [KEYWORDS[answer]]: true } }],
       marked(before),
