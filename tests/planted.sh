@@ -14,10 +14,10 @@ control="${CONTROL:-200}"
 failed=0
 
 # violations FAULT: those of the first seed that has any. Replicas whose logs a fault has forked can resend entries for
-# many minutes, so a seed that does not end soon is passed over.
+# many minutes, so a seed that takes more than 20 s of processor time is passed over.
 violations() {
     for seed in $(seq 0 $((seeds - 1))); do
-        timeout 20 "$sim" --seed "$seed" --plant "$1" 2>&1 | grep '^seed [0-9]*:' && return
+        prlimit --cpu=20 "$sim" --seed "$seed" --plant "$1" 2>&1 | grep '^seed [0-9]*:' && return
     done
 }
 
