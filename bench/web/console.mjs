@@ -32,6 +32,8 @@ const SESSIONS = 20;
 const ROUNDS = 200;
 // Each window has several polls, but few have a burst of the node's background work.
 const WINDOW_SECONDS = 10;
+// An SMTP client waits five minutes for a reply (RFC 5321 section 4.5.3.2).
+const STALL_MS = 280_000;
 const NAMES = ["ada.berg", "jonas.weber", "sofia.ruiz", "tom.baker", "yuki"];
 const agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
 const directory = mkdtempSync(join(tmpdir(), "mailnode-console-"));
@@ -57,10 +59,19 @@ function command(node, ...words) {
   return stdout.trim();
 }
 
-/** A name server and a relay that never answer, so that the queue stands still. */
+/** Replies just before the node would time out: deferring the whole queue would hide the console's work. */
+function stall(socket) {
+  const reply = (line) =>
+    setTimeout(() => socket.write(line), STALL_MS).unref();
+  reply("220 relay.test\r\n");
+  socket.on("data", () => reply("250 OK\r\n"));
+  socket.on("error", () => {}).unref();
+}
+
+/** A name server and a relay that keep the queue still. */
 async function silentHosts() {
   const dns = createSocket("udp4").bind(0, "127.0.0.1").unref();
-  const relay = createServer((socket) => socket.on("error", () => {}).unref());
+  const relay = createServer(stall);
   relay.listen(0, "127.0.0.1").unref();
   await Promise.all([once(dns, "listening"), once(relay, "listening")]);
   return {
