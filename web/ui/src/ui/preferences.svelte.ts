@@ -81,22 +81,36 @@ export async function setPreferences(changed: Partial<Preferences>): Promise<boo
 async function save(changed: Partial<Preferences>, known: Preferences): Promise<boolean> {
   const saved = await fetchSaved().catch(() => null);
   const merged = { ...saved, ...changed };
+  for (const name of ["labels", "searches", "imagesFrom"] as const)
+    if (changed[name])
+      Object.assign(merged, { [name]: mergeList(known[name], changed[name], saved?.[name] ?? []) });
   const init = {
     method: "PUT",
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify(merged),
   };
-  // A list that was edited from an outdated copy would drop entries.
-  const isStale = (Object.keys(changed) as (keyof Preferences)[]).some(
-    (name) => typeof saved?.[name] === "object" && !isEqual(saved[name], known[name]),
-  );
-  const response = saved && !isStale ? await ask(init).catch(() => null) : null;
+  const response = saved ? await ask(init).catch(() => null) : null;
   unsaved.shift();
   if (saved) await adopt(response?.ok ? merged : saved);
   if (response?.ok) return true;
   const key = response?.status === 413 ? "preferences.tooLarge" : "preferences.notSaved";
   showToast(t(key, { size: KILOBYTES_MAX }), { kind: "error", key: KEY });
   return false;
+}
+
+type Entry = string | { keyword?: string; name?: string };
+
+/** Applies the change from `known` to `wanted` to the list that another browser may have `saved` since. */
+function mergeList(known: Entry[], wanted: Entry[], saved: Entry[]): Entry[] {
+  if (isEqual(known, saved)) return wanted;
+  const byKey = (list: Entry[]) =>
+    new Map(list.map((entry) => [typeof entry === "string" ? entry : (entry.keyword ?? entry.name), entry]));
+  const [before, after, merged] = [known, wanted, saved].map(byKey);
+  for (const key of before.keys()) if (!after.has(key)) merged.delete(key);
+  for (const [key, entry] of after)
+    if (!isEqual(entry, before.get(key)))
+      merged.set(key, typeof entry === "string" ? entry : Object.assign({}, merged.get(key), entry));
+  return [...merged.values()];
 }
 
 function inTurn<T>(work: () => Promise<T>): Promise<T> {

@@ -15,7 +15,10 @@ beforeEach(() => {
     return new Response(null, { status: 204 });
   });
 });
-afterEach(() => {
+afterEach(async () => {
+  // Test files share their modules.
+  node = { saved: {}, isDead: false };
+  await loadPreferences();
   vi.restoreAllMocks();
   vi.useRealTimers();
 });
@@ -53,10 +56,17 @@ test("a refusal names the limit and takes the change back", async () => {
   expect(toasts.at(-1)?.text).toContain("16 kB");
 });
 
-test("an outdated list does not replace the stored one", async () => {
+test("changes of an outdated list are merged with those of another browser", async () => {
+  node.saved = { imagesFrom: ["removed here", "removed there"] };
   await loadPreferences();
-  node.saved = { imagesFrom: ["a@x.test"] };
-  const allow = () => setPreferences({ imagesFrom: [...preferences.imagesFrom, "b@x.test"] });
-  expect([await allow(), await allow()]).toEqual([false, true]);
-  expect(node.saved).toEqual({ imagesFrom: ["a@x.test", "b@x.test"] });
+  const tax = { keyword: "tax", name: "Tax", colour: "teal" };
+  node.saved = { imagesFrom: ["removed here", "added there"], labels: [tax] };
+  await setPreferences({
+    imagesFrom: ["removed there", "added here"],
+    labels: [{ keyword: "tax" }, { keyword: "new" }],
+  });
+  expect(node.saved).toEqual({
+    imagesFrom: ["added there", "added here"],
+    labels: [tax, { keyword: "new" }],
+  });
 });
