@@ -4,6 +4,7 @@ import { act } from "../mail/actions";
 import { applyEdit, findAll } from "../mail/apply";
 import { mark } from "../mail/edits";
 import { emails } from "../mail/emails.svelte";
+import { renameInSearches } from "../mail/renaming";
 import { isSameName } from "../mail/searchSyntax";
 import { t } from "../text";
 import { preferences, setPreferences } from "../ui/preferences.svelte";
@@ -33,6 +34,8 @@ export function saveLabel(label: Label): string | null {
   if (!label.name) return t("name.empty");
   if (labelsInUse().some(isRival)) return t("name.taken", { name: label.name });
   if (others(label.keyword).length >= LABELS_MAX) return t("label.tooMany", { max: LABELS_MAX });
+  const before = labels().find(({ keyword }) => keyword === label.keyword);
+  if (before) renameInSearches("label", [[before.name, label.name]]);
   void setPreferences({ labels: [...others(label.keyword), label] });
   return null;
 }

@@ -47,6 +47,8 @@ const STATES = new Map<string, Filter>([
 ]);
 /** `10:30`, `Re:` and URLs are words. */
 const UNKNOWN_OPERATOR = /^(?!mailto:)\p{L}[\p{L}\d_-]+:(?=[^/:])/u;
+/** `25 Dec`, `December 25th, 2026`. */
+const DATE_IN_WORDS = /^(\d\d?\D{0,2} (de )?)?\p{L}{3,}\.?( \d\d?[a-z]{0,2},?)?( (de )?\d{4})?$/u;
 
 export function compileSearch(text: string, context: SearchContext): Search {
   if (text.length > SEARCH_CHARACTERS_MAX)
@@ -76,7 +78,7 @@ export function compileSearch(text: string, context: SearchContext): Search {
     return filter;
   }
 
-  const expression = parseSearch(text);
+  const expression = parseSearch(text, (name, words) => isOneValue(name, words, context));
   const whole = expression ? compile(expression, false) : {};
   // With a mistyped term left out or negated, "Select all" would act on more mail than was meant.
   if (problems.some(({ kind }) => kind !== "operator" && kind !== "label"))
@@ -89,6 +91,19 @@ export function compileSearch(text: string, context: SearchContext): Search {
     problems,
     folder,
   };
+}
+
+/** People leave out the quotes in `in:Old mail`, `before:Dec 25` and `larger:5 MB`. */
+function isOneValue(name: string, words: string[], context: SearchContext): boolean {
+  const value = words.join(" ");
+  if (name === "in" || name === "label") {
+    const find = name === "in" ? context.folder : context.label;
+    return !find(words[0]) && Boolean(find(value));
+  }
+  if (name === "larger" || name === "smaller") return size(name, value) !== "size";
+  if (!/^(before|after|on|older|newer)/.test(name)) return false;
+  const { locale, now } = context;
+  return Boolean(parseAge(value, now) ?? (DATE_IN_WORDS.test(value) && parsePeriod(value, locale, now)));
 }
 
 function condition({ name, value, isQuoted }: Term, context: SearchContext): Filter | Problem["kind"] {

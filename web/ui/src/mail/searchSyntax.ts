@@ -18,8 +18,19 @@ const TOKEN = new RegExp(`[(){}]|-\\s?|(?:${NAMES}):|"[^"]*"?|[^\\s(){}"]+`, "gi
 /** What phones and word processors type instead of `"`. */
 const QUOTES = /["“”„«»「」]/g;
 
-/** `null` if the text has no term yet. */
-export function parseSearch(text: string): Expression | null {
+/** As in `25 de diciembre de 2026`. */
+const VALUE_WORDS_MAX = 5;
+
+/** `null` if the text has no term yet. `isOneValue` says whether words after an operator belong together. */
+export function parseSearch(
+  typed: string,
+  isOneValue: (name: string, words: string[]) => boolean,
+): Expression | null {
+  // Japanese keyboards type full-width letters and colons.
+  const text = typed.replace(
+    /[a-zａ-ｚ_＿]+[:：]/gi,
+    (word) => NAME.exec(word.normalize("NFKC"))?.[0] ?? word,
+  );
   const tokens: string[] = text.replace(QUOTES, '"').replace(/\s/g, " ").match(TOKEN) ?? [];
   const take = (...wanted: string[]) => wanted.includes(tokens[0]) && tokens.shift();
   const isAtEnd = () => [undefined, ")", "}"].includes(tokens[0]);
@@ -28,7 +39,7 @@ export function parseSearch(text: string): Expression | null {
     const found = [];
     while (!isAtEnd()) {
       const any = [one(name)];
-      while (take("OR", "|")) any.push(one(name));
+      while (take("OR", "|") || (NAME.test(tokens[1]) && take("or"))) any.push(one(name));
       found.push(join("OR", any));
     }
     tokens.shift();
@@ -37,6 +48,7 @@ export function parseSearch(text: string): Expression | null {
   function one(name: string): Expression | null {
     // A dash between words, as in a pasted subject, does not negate.
     if (isAtEnd() || (!name && take("OR")) || take("AND", "- ", "–")) return null;
+    if (!name && NAME.test(tokens[1]) && take("and")) return null;
     if (take("(")) return all(name, "AND");
     if (take("{")) return all(name, "OR");
     if (take("-", "NOT")) {
@@ -45,6 +57,9 @@ export function parseSearch(text: string): Expression | null {
     }
     const token = tokens.shift()!;
     if (NAME.test(token)) return one(token.slice(0, -1).toLowerCase());
+    for (let more = Math.min(tokens.length, VALUE_WORDS_MAX - 1); more > 0; more--)
+      if (!token.startsWith('"') && isOneValue(name, [token, ...tokens.slice(0, more)]))
+        return { name, value: [token, ...tokens.splice(0, more)].join(" "), isQuoted: true };
     const value = token.replaceAll('"', "").trim();
     return value ? { name, value, isQuoted: token.startsWith('"') } : null;
   }
