@@ -93,6 +93,14 @@ test("searches find what was meant, name folders and mistakes, and can be saved"
   await page.reload();
   await link("Reading").click();
   await listed("liegt Straße");
+  for (const [before, after] of [
+    ["Lists", "Letters"],
+    ["Letters", "Lists"],
+  ]) {
+    await choose(link(before), "Rename or move");
+    await saveAs(after);
+    await untilEqual(async () => (await preferences()).searches[0].text, `in:${after}/news`);
+  }
   await choose(link("Reading"), "Delete");
   await link("Reading").waitFor({ state: "detached" });
 });
@@ -108,8 +116,10 @@ test("a selection of everything survives unticking a row", async () => {
   );
   await page.getByText(`${total.toLocaleString("en")} conversations`).waitFor();
   await button("Select all").click();
-  await button(`Select all ${total.toLocaleString("en")}`).click();
-  await row("Keep").getByRole("checkbox").click();
+  const box = row("Keep").getByRole("checkbox");
+  await box.hover();
+  assert.match(await box.evaluate((input) => getComputedStyle(input).backgroundImage), /^url/, "the tick");
+  await box.click();
   await page.getByText(`${(total - 1).toLocaleString("en")} selected`).waitFor();
   await choose(row("Bulk").first(), "Archive");
   await page.getByText(/\d archived/).waitFor();
@@ -125,7 +135,9 @@ test("archiving a search result leaves Sent alone, and Undo leaves what was move
   );
   await search("from:me");
   await row("Plan").getByText("Inbox, Sent").waitFor();
-  await choose(row("Plan"), "Archive");
+  await row("Plan").click({ button: "right" });
+  await item("Block sender").waitFor();
+  await item("Archive").click();
   await untilEqual(stored, { Plan: "archive", "Re: Plan": "sent" });
   await world.imap("SELECT Archive", "MOVE 1 Lists/news");
   await button("Undo").click();
@@ -226,7 +238,9 @@ test("on a phone, a long touch opens the menu and the list has a compose button"
   await world.imap(["INBOX ($label4)", message("Touched")]);
   await page.setViewportSize({ width: 390, height: 844 });
   await page.emulateMedia({ colorScheme: "dark" });
-  await page.getByRole("navigation").waitFor({ state: "hidden" });
+  await page.reload();
+  await row("Touched").waitFor();
+  assert.equal(await page.locator(":focus-visible").count(), 0);
   const device = await context.newCDPSession(page);
   await device.send("Emulation.setTouchEmulationEnabled", { enabled: true });
   await row("Touched").hover();

@@ -121,7 +121,7 @@ test("an action concerns all that a search found, also what was never loaded", a
   page = await world.open(context);
   await page.getByLabel("Search mail").fill("subject:invoice");
   await page.getByText("150 conversations").waitFor();
-  await page.getByRole("button", { name: "Select all", exact: true }).click();
+  await page.locator(".list-pane").getByRole("checkbox").first().click();
   await page.getByRole("button", { name: "Select all 150" }).click();
   await page.getByRole("toolbar").getByRole("button", { name: "Delete" }).click();
   await page.getByText("150 moved to Trash").waitFor();

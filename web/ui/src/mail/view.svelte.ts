@@ -134,8 +134,11 @@ class View {
     this.cursor = index;
   }
 
-  selectLoaded(): void {
-    for (const id of this.list.ids) if (id) this.#select(id);
+  /** Selects every row: by id if all are loaded, so that actions need no query. */
+  selectList(): void {
+    const loaded = this.list.ids.filter((id) => id !== undefined);
+    for (const id of loaded) this.#select(id);
+    if (loaded.length < this.list.total) this.selectAll();
   }
 
   clearSelection(): void {

@@ -80,7 +80,7 @@
     </IconButton>
   {/if}
   {#if view.list.total > 0}
-    <IconButton label={t("list.selectAll")} shortcut="*" onclick={() => view.selectLoaded()}>
+    <IconButton label={t("list.selectAll")} shortcut="*" onclick={() => view.selectList()}>
       <ListChecks size={19} />
     </IconButton>
   {/if}

@@ -27,10 +27,12 @@
     untrack(() => rows?.reveal(row, focus));
   });
   // Back from a message that filled the screen.
+  let wasReading = false;
   $effect(() => {
     const { emailId } = route() as { emailId?: string };
     const isLost = document.activeElement === document.body && matchMedia("(width < 760px)").matches;
-    if (!emailId && isLost) untrack(() => rows?.reveal(view.cursor, true));
+    if (wasReading && !emailId && isLost) untrack(() => rows?.reveal(view.cursor, true));
+    wasReading = Boolean(emailId);
   });
 </script>
 

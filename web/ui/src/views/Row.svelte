@@ -155,7 +155,7 @@
     border: 2px solid var(--accent-ink);
     background: var(--surface);
   }
-  input:checked {
+  .mark input:checked {
     background: var(--accent) url("../ui/check.svg") center / 18px no-repeat;
   }
   a {

@@ -103,7 +103,10 @@ function moves(rows?: Id[]): Entry[] {
   ];
 }
 
-function forSender(email: EmailSummary): Entry[] {
+function forSender(row: EmailSummary): Entry[] {
+  // A row may stand for the user's own reply.
+  const isReceived = ({ from }: EmailSummary) => from?.[0] && !isMe(from[0]);
+  const email = [row, ...view.emailsOf(row.id).reverse()].find(isReceived) ?? row;
   const author = authorOf(email);
   if (!author?.email) return [];
   const mayFilter = !jmap.isShared && !isMe(author);

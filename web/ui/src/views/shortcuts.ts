@@ -78,7 +78,7 @@ export const SHORTCUTS: Shortcut[] = [
   { keys: ["s", "."], label: "action.flag", group: "act", run: () => toggleFlag() },
   { keys: ["U"], label: "action.markUnread", group: "act", run: toggleRead },
   { keys: ["x"], label: "shortcuts.select", group: "act", run: selectAtCursor },
-  { keys: ["*"], label: "shortcuts.selectAll", group: "act", run: () => view.selectLoaded() },
+  { keys: ["*"], label: "list.selectAll", group: "act", run: () => view.selectList() },
   {
     keys: ["z"],
     label: "shortcuts.undo",

@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "Verschieben nach",
   "filters.action.copy": "Kopieren nach",
   "filters.action.seen": "Als gelesen markieren",
-  "filters.action.flag": "Stern hinzufügen",
+  "filters.action.flag": "Markieren",
   "filters.action.forward": "Weiterleiten an",
   "filters.action.delete": "Endgültig löschen",
   "filters.action.label": "Label hinzufügen",

@@ -186,7 +186,6 @@ export const mail = {
   "shortcuts.open": "Öffnen",
   "shortcuts.close": "Zurück zur Liste",
   "shortcuts.select": "Auswählen",
-  "shortcuts.selectAll": "Alle geladenen auswählen",
   "shortcuts.search": "Suchen",
   "shortcuts.help": "Diese Übersicht",
   "shortcuts.undo": "Rückgängig",

@@ -47,7 +47,7 @@ export const filters = {
   "filters.action.move": "Move to",
   "filters.action.copy": "Copy to",
   "filters.action.seen": "Mark as read",
-  "filters.action.flag": "Add a star",
+  "filters.action.flag": "Flag",
   "filters.action.forward": "Forward to",
   "filters.action.delete": "Delete permanently",
   "filters.action.label": "Add the label",

@@ -184,7 +184,6 @@ export const mail = {
   "shortcuts.open": "Open",
   "shortcuts.close": "Back to the list",
   "shortcuts.select": "Select",
-  "shortcuts.selectAll": "Select all loaded",
   "shortcuts.search": "Search",
   "shortcuts.help": "This list",
   "shortcuts.undo": "Undo",

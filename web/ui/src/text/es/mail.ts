@@ -184,7 +184,6 @@ export const mail = {
   "shortcuts.open": "Abrir",
   "shortcuts.close": "Volver a la lista",
   "shortcuts.select": "Seleccionar",
-  "shortcuts.selectAll": "Seleccionar todos los cargados",
   "shortcuts.search": "Búsqueda",
   "shortcuts.help": "Esta lista",
   "shortcuts.undo": "Deshacer",

@@ -192,7 +192,6 @@ export const mail = {
   "shortcuts.open": "Ouvrir",
   "shortcuts.close": "Retour à la liste",
   "shortcuts.select": "Sélectionner",
-  "shortcuts.selectAll": "Sélectionner les messages chargés",
   "shortcuts.search": "Recherche",
   "shortcuts.help": "Cette liste",
   "shortcuts.undo": "Annuler",

@@ -184,7 +184,6 @@ export const mail = {
   "shortcuts.open": "Apri",
   "shortcuts.close": "Torna all’elenco",
   "shortcuts.select": "Seleziona",
-  "shortcuts.selectAll": "Seleziona tutti quelli caricati",
   "shortcuts.search": "Ricerca",
   "shortcuts.help": "Questo elenco",
   "shortcuts.undo": "Annulla",

@@ -177,7 +177,6 @@ export const mail = {
   "shortcuts.open": "開く",
   "shortcuts.close": "一覧に戻る",
   "shortcuts.select": "選択",
-  "shortcuts.selectAll": "読み込み済みをすべて選択",
   "shortcuts.search": "検索",
   "shortcuts.help": "この一覧",
   "shortcuts.undo": "元に戻す",

@@ -184,7 +184,6 @@ export const mail = {
   "shortcuts.open": "Openen",
   "shortcuts.close": "Terug naar de lijst",
   "shortcuts.select": "Selecteren",
-  "shortcuts.selectAll": "Alle geladen berichten selecteren",
   "shortcuts.search": "Zoeken",
   "shortcuts.help": "Deze lijst",
   "shortcuts.undo": "Ongedaan maken",

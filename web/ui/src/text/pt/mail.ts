@@ -185,7 +185,6 @@ export const mail = {
   "shortcuts.open": "Abrir",
   "shortcuts.close": "Voltar à lista",
   "shortcuts.select": "Selecionar",
-  "shortcuts.selectAll": "Selecionar todas as carregadas",
   "shortcuts.search": "Pesquisa",
   "shortcuts.help": "Esta lista",
   "shortcuts.undo": "Desfazer",
