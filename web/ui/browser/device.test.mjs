@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { inspect } from "./console.mjs";
 import { IS_FULL, PASSWORD, start, until, untilEqual } from "./harness.mjs";
+import { MESSAGES } from "./messages.mjs";
 import { ENVIRONMENT } from "./process.mjs";
 import { pushService } from "./pushService.mjs";
 
@@ -99,6 +100,29 @@ test("a message that was never opened is read offline, in a frame without an ori
   );
 });
 
+test("signed text, invitations, bounces and winmail.dat are read offline", async (t) => {
+  t.after(() => context.setOffline(false));
+  const cases = [
+    ["openssl-smime-opaque", "opaque signature", "The contract is ready."],
+    ["outlook-invitation", "Budget meeting", "Room 4"],
+    ["postfix-bounce", "Undelivered", "did not get the message"],
+    ["outlook-winmail", "Figures of", "Büro.pdf"],
+  ];
+  await world.imap(...cases.map(([name]) => ["INBOX (\\Seen)", MESSAGES.get(name)]));
+  const copies = async () => (await stored("mail:")).filter((path) => path.includes("/email/")).length;
+  await untilEqual(copies, 1 + cases.length);
+  await context.setOffline(true);
+  await page.reload();
+  for (const [, hasText, text] of cases) {
+    await page.locator(".list-pane li", { hasText }).getByRole("link").click();
+    await page.locator("[data-reader] article").getByText(text).waitFor();
+  }
+  const chart = page.frameLocator("article iframe").getByAltText("Chart");
+  await until("the picture is shown", () => chart.evaluate(({ naturalWidth }) => naturalWidth > 0));
+  await context.setOffline(false);
+  await page.locator("details.attached").getByText("Café").waitFor();
+});
+
 test("with the page closed, new mail is announced and the subscription extended; a click opens the mail", async () => {
   const tools = await context.newCDPSession(page);
   const registered = new Promise((resolve) =>
@@ -158,6 +182,23 @@ test("logging out erases the mail and ends the subscription", async () => {
   await Promise.all([page.waitForEvent("load"), page.getByRole("menuitem", { name: "Log out" }).click()]);
   assert.deepEqual([await stored("mail:"), await stored("push:")], [[], []]);
   assert.equal(await page.evaluate(() => localStorage.getItem("subscribed")), null);
+});
+
+test("a logout without a connection erases at once, and ends the login later", async (t) => {
+  t.after(() => context.setOffline(false));
+  await logIn("ann");
+  await page.reload();
+  await until("mail is copied", hasCopies);
+  await context.setOffline(true);
+  await page.getByRole("button", { name: "Account" }).click();
+  await Promise.all([page.waitForEvent("load"), page.getByRole("menuitem", { name: "Log out" }).click()]);
+  assert.deepEqual(
+    [await stored("mail:"), await page.evaluate(() => localStorage.getItem("last-seen"))],
+    [[], null],
+  );
+  await context.setOffline(false);
+  await page.reload();
+  await page.locator("input[type=password]").waitFor();
 });
 
 for (const [name, end] of [

@@ -4,7 +4,7 @@ import { build, type Plugin, type Rolldown } from "vite";
 
 /** Translations, libraries that are loaded on demand, and screens that are useless without a node. */
 const NOT_PREFETCHED =
-  /\/node_modules\/|\/src\/(text|settings|contacts|filters|transfer|passkeys|sharing|parts)\//;
+  /\/node_modules\/|\/src\/(text|settings|contacts|filters|transfer|passkeys|sharing)\/|\/src\/parts\/Pdf/;
 
 /** The files that reading and writing need. */
 function prefetched(bundle: Rolldown.OutputBundle): string[] {

@@ -1,6 +1,7 @@
 // The Emails that the reader shows: a conversation or one message.
 import { jmap, JmapError, type Email, type Id } from "../jmap/client";
 import { isStalled, readCopies } from "../offline/reading";
+import type { Content } from "../parts/content";
 import { emails } from "./emails.svelte";
 import type { MergedChanges } from "./changes";
 import type { Verdict } from "./verdict";
@@ -39,7 +40,7 @@ export type FullEmail = Email & {
   "header:List-Unsubscribe:asURLs": string[] | null;
   "header:Authentication-Results:asRaw": string | null;
   /** Only in an offline copy: what would otherwise take a request. */
-  offline?: { verdict: Verdict | null; isHtmlEmpty: boolean };
+  offline?: { verdict: Verdict | null; isHtmlEmpty: boolean; content?: Content };
 };
 
 export async function readEmails(ids: Id[]): Promise<FullEmail[]> {

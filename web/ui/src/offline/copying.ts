@@ -5,7 +5,9 @@ import { isHtmlEmpty } from "../mail/alternatives";
 import { readEmails, type FullEmail } from "../mail/conversation.svelte";
 import { summaryCalls, summaryProperties } from "../mail/emails.svelte";
 import { mailboxes } from "../mail/mailboxes.svelte";
+import { hasStructuredParts } from "../mail/parts";
 import { readVerdict } from "../mail/verdict";
+import { readContent } from "../parts/content";
 import { isDark } from "../ui/preferences.svelte";
 import { withEmbeddedImages } from "./embedding";
 import { emailPath, INDEX_PATH, type Index } from "./reading";
@@ -72,13 +74,26 @@ async function readIndex(inbox: Id): Promise<Index> {
 
 const framePath = (id: Id) => `/message/${[jmap.ownAccount, id].map(encodeURIComponent).join("/")}`;
 
+/** What a node cannot unpack is copied as it is. */
+async function contentOf(email: FullEmail) {
+  try {
+    return hasStructuredParts(email) ? await readContent(email) : undefined;
+  } catch (error) {
+    if (error instanceof JmapError && ["notFound", "invalidArguments"].includes(error.type)) return undefined;
+    throw error;
+  }
+}
+
 async function copy(cache: Cache, id: Id): Promise<void> {
   const known: FullEmail | undefined = await (await cache.match(emailPath(id)))?.json();
   const email = known ?? (await readEmails([id]))[0];
   if (!email) return;
-  const url = `${framePath(id)}?images=0&dark=${isDark() ? 1 : 0}`;
-  if (email.htmlBody.some(({ type }) => type === "text/html") && !(await cache.match(url))) {
-    const response = await fetch(url, { priority: "low" });
+  const content = known ? known.offline?.content : await contentOf(email);
+  const shown = { ...email, ...content };
+  const query = `?images=0&dark=${isDark() ? 1 : 0}`;
+  const url = framePath(id) + query;
+  if (shown.htmlBody.some(({ type }) => type === "text/html") && !(await cache.match(url))) {
+    const response = await fetch(framePath(shown.id) + query, { priority: "low" });
     if (!response.ok) throw new JmapError("serverFail");
     const headers = [...response.headers].filter(
       ([name]) => !/^(content-(length|encoding)|vary)$/.test(name),
@@ -86,6 +101,6 @@ async function copy(cache: Cache, id: Id): Promise<void> {
     await cache.put(url, new Response(await withEmbeddedImages(await response.text()), { headers }));
   }
   if (known) return;
-  const offline = { verdict: await readVerdict(email), isHtmlEmpty: await isHtmlEmpty(email) };
+  const offline = { verdict: await readVerdict(email), isHtmlEmpty: await isHtmlEmpty(shown), content };
   await writeJson(cache, emailPath(id), { ...email, offline });
 }

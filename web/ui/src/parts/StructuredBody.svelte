@@ -36,19 +36,28 @@
   const isEncrypted = $derived(protections.some(({ kind }) => kind === "encrypted"));
   const packed = $derived(isEncrypted ? undefined : content?.attachments.find(isContainer));
   const messages = $derived(
-    (content?.attachments ?? [])
+    (content && !email.offline ? content.attachments : [])
       .filter((part) => isMessage(part) && (part.blobId ?? "").split("-").length - 1 <= BLOB_STEPS_MAX)
       .slice(0, MESSAGES_MAX),
   );
+  /** Google sends an invitation twice: as an alternative to the text, and as a file. */
+  const repeated = $derived(
+    shown.attachments.filter(
+      ({ type, name, size }) =>
+        type === "text/calendar" &&
+        !name &&
+        shown.attachments.some((file) => file.size === size && file.name?.endsWith(".ics")),
+    ),
+  );
   const explained = $derived([
-    ...messages.map(({ partId }) => partId),
+    ...[...messages, ...repeated].map(({ partId }) => partId),
     ...protections.map(({ controlPartId }) => controlPartId),
     report?.partId ?? null,
   ]);
   const isBusy = $derived(!content && !hasFailed);
 </script>
 
-<div aria-busy={isBusy} data-blobs={containers.map(({ blobId }) => blobId).join(" ")}>
+<div aria-busy={isBusy} data-blobs={[...containers, ...repeated].map(({ blobId }) => blobId).join(" ")}>
   {#if hasFailed}<Notice Icon={Info} isWarning>{t("parts.failed")}</Notice>{/if}
   {#if packed}<Notice Icon={Info} isWarning>{t("parts.packed", { name: fileName(packed) })}</Notice>{/if}
   {#each protections as protection, index (index)}

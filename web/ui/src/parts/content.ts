@@ -37,7 +37,9 @@ async function parse<T>(blobId: Id, asked: object): Promise<T> {
 
 const unpackedBlob = (email: Email) => (email.attachments.some(isContainer) ? `${email.blobId}-u` : null);
 
-export async function readContent(email: Email): Promise<Content> {
+export async function readContent(email: FullEmail): Promise<Content> {
+  // An offline copy has the unpacked HTML under the message's own id.
+  if (email.offline?.content) return { ...email.offline.content, id: email.id };
   const unpacked = unpackedBlob(email);
   const properties = [...OF_BODY, "protection", "invitation", "deliveryReport"];
   const content = await parse<Omit<Content, "id">>(unpacked ?? email.blobId, { ...BODY, properties });

@@ -20,11 +20,11 @@
   {#if isOpen}
     <ScheduledNotice {email} />
     <ForgeryNotice {email} />
-    {#if !email.offline && hasStructuredParts(email)}
+    {#if email.offline ? email.offline.content : hasStructuredParts(email)}
       {#await import("../parts/StructuredBody.svelte")}
         <div aria-busy="true"></div>
       {:then { default: StructuredBody }}
-        {#key email.id}<StructuredBody {email} />{/key}
+        {#key `${email.id} ${!email.offline}`}<StructuredBody {email} />{/key}
       {:catch}
         <MessageBody {email} />
       {/await}

@@ -10,7 +10,7 @@ import { eraseAccounts } from "../offline/storage";
 import { leaveUnsharedAccount } from "../sharing/accounts.svelte";
 import { loadPreferences } from "../ui/preferences.svelte";
 
-export type Phase = "starting" | "login" | "open" | "unreachable";
+export type Phase = "starting" | "login" | "open" | "leaving" | "unreachable";
 
 export const session = $state<{ phase: Phase; connection: Connection; hasEnded: boolean }>({
   phase: "starting",
@@ -40,8 +40,26 @@ function forgetMail(): Promise<void> {
 /** Between attempts while the list seen last is shown: a node may answer with an error at once. */
 const RETRY_MS = 5_000;
 
+/** Set until a node has heard of a logout: only a node can remove the cookie. */
+const LOGOUT_KEY = "logging-out";
+
+/** Returns whether a node answered. */
+async function endSession(): Promise<boolean> {
+  try {
+    await request("/logout", { method: "POST" }, { repeatable: navigator.onLine });
+  } catch (error) {
+    if (!(error instanceof JmapError && error.type === "signedOut")) return false;
+  }
+  localStorage.removeItem(LOGOUT_KEY);
+  return true;
+}
+
 /** Opens the account of the session cookie, or asks for a login. */
 export async function openSession(): Promise<void> {
+  if (localStorage.getItem(LOGOUT_KEY) && !(await endSession())) {
+    session.phase = "unreachable";
+    return;
+  }
   // The node's answer takes longer than the rest of the start.
   if (session.phase === "starting" && showLastSeen()) session.phase = "open";
   const before = jmap.ownAccount + jmap.account;
@@ -84,10 +102,15 @@ export const beforeLogOut = new Set<() => Promise<unknown>>();
 
 export async function logOut(): Promise<void> {
   await Promise.allSettled([...beforeLogOut].map((run) => run()));
-  // Without a connection the next step takes long, and the user may close the page.
-  await eraseAccounts();
-  // Until a node has ended the session, this browser is logged in.
-  await request("/logout", { method: "POST" }, { repeatable: true }).catch(() => null);
+  // Reaching a node may take long, and the user may walk away or close the page.
+  session.phase = "leaving";
+  await forgetMail();
+  try {
+    localStorage.setItem(LOGOUT_KEY, "1");
+  } catch {
+    // Full storage must not prevent the logout.
+  }
+  await endSession();
   jmap.disconnect();
   // What was on screen is not kept when this document ends.
   session.phase = "login";
