@@ -45,6 +45,17 @@ test("a template keeps its hidden text, the size of blocked images, and its pict
   assert.equal(await styleOf(light.locator("h1"), "color"), "rgb(17, 17, 17)");
 });
 
+test("a narrowed picture keeps its proportions", async () => {
+  const frame = await open(html('<img src="cid:a" width=1920 height=960 style="width:20in;height:10in">'));
+  const { width, height } = await frame.locator("img").boundingBox();
+  assert.equal((width / height).toFixed(1), "2.0");
+});
+
+test("an invitation that comes twice is one file", async () => {
+  await open(MESSAGES.get("calendar-invitation"));
+  await untilEqual(() => page.locator("[data-reader] article li bdi").allTextContents(), ["invite.ics"]);
+});
+
 test("a message can hide neither the warning of a link nor one of its parts", async () => {
   const link = '<a href="https://evil.example/">bank.example</a>';
   const hostile = `<div style="width:90px;overflow:hidden!important;white-space:nowrap">${link}</div>

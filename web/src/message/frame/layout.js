@@ -6,12 +6,21 @@ const SCALE_MIN = 0.4;
 const LONG_RUN = /[!-~]{30}(?=[!-~]{10})/g;
 const RIGHT_TO_LEFT = /[\u0590-\u08ff]/;
 
+/** Outlook fixes both sides of a picture in its style. When the picture is narrowed, its height has to follow. */
+function freeHeight({ style }) {
+  const [width, height] = [style.width, style.height].map((side) => /^([\d.]+)(px|pt|in|cm)$/.exec(side));
+  if (!width || width[2] !== height?.[2] || width[1] * height[1] === 0) return;
+  style.aspectRatio = `${width[1]} / ${height[1]}`;
+  style.height = "auto";
+}
+
 /** Gives images the proportions that the message states, also when they are blocked. */
 export function sizeImages() {
   for (const image of document.querySelectorAll("img")) {
     const [width, height] = ["width", "height"].map((name) =>
       Number(/^(\d+)(px)?$/.exec(image.getAttribute(name))?.[1] ?? 0),
     );
+    if (!image.closest("table")) freeHeight(image);
     const isMissing = !image.hasAttribute("src");
     if (width && height && (isMissing || image.style.height !== "auto"))
       image.style.aspectRatio ||= `${width} / ${height}`;

@@ -91,7 +91,9 @@
           <p role="alert">{t("viewer.failed")}</p>
         {/await}
       {:else}
-        <img src={fileUrl(part, true)} alt={name} onerror={() => (problem = "viewer.failed")} />
+        <div class="picture">
+          <img src={fileUrl(part, true)} alt={name} onerror={() => (problem = "viewer.failed")} />
+        </div>
       {/if}
     {/key}
   </div>
@@ -163,10 +165,16 @@
     text-align: center;
   }
   img {
-    display: block;
-    width: 100%;
+    max-width: 100%;
+    max-height: 100%;
+    /* Transparent drawings are made for paper. */
+    background: #fff;
+  }
+  .picture {
+    display: grid;
+    grid-template: 100% / 100%;
+    place-items: center;
     height: 100%;
-    object-fit: scale-down;
     scale: var(--zoom);
     transform-origin: 0 0;
   }

@@ -21,13 +21,16 @@ test("Outlook's quote folds from its header on", () => {
   expect(folded(`Yes.\n\n${quote}`)).toEqual([quote]);
 });
 
-test.each(["Hi\n> Really?\nYes.", "Ann wrote:\n> Really?", "Hi\n>From here on", "Changed:\n1a2\n> root"])(
-  "nothing folds in %j",
-  (text) => expect(folded(text)).toEqual([]),
-);
+test.each([
+  "Hi\n> Really?\nYes.",
+  "Ann wrote:\n> Really?",
+  "Hi\n>From here on",
+  "Run this:\n\n> npm test",
+  "Changed:\n1a2\n> root",
+])("nothing folds in %j", (text) => expect(folded(text)).toEqual([]));
 
 test("only the last quote of an interleaved reply folds, and none of a forward", () => {
-  expect(folded("> One?\nYes:\n> Bye")).toEqual(["Bye"]);
+  expect(folded("> One?\nYes.\n> Bye")).toEqual(["Bye"]);
   expect(structure("See\n> this", false)[1]).toEqual([]);
   expect(["[list] Fwd: a", "TR : a", "Re: Fwd: a", null].map(isForward)).toEqual([true, true, false, false]);
 });

@@ -14,6 +14,8 @@ const ATTRIBUTION =
   /(wrote|writes|schrieb|écrit|escribió|scritto|escreveu|schreef|のメッセージ|のメール|書きました|@\S+>).{0,80}[:：]\s*$/;
 /** The start of an attribution that Gmail has wrapped. */
 const ATTRIBUTION_START = /^(On|Am|Le|El|Il|Em|Op) .*\d{4}.*\d:\d\d/;
+/** Without a date or an address, as in "Run this:", it introduces what the sender wants to be read. */
+const INTRODUCTION = /[:：] ?$/;
 const ATTRIBUTION_CHARACTERS_MAX = 300;
 /** Outlook repeats the header, and does not mark the text below it. */
 const FROM = /^(From|Von|De|Da|Van|差出人)\s?: /;
@@ -41,7 +43,8 @@ function closingQuote(lines: string[]): [number, number] | null {
   if (end === 0 || (below && !FOOTER.test(below))) return null;
   const above = lines.slice(0, end).findLastIndex((line) => hasText(line) && !isQuoted(line));
   const [previous, line] = [lines[above - 1] ?? "", lines[above] ?? ""];
-  if (line.length > ATTRIBUTION_CHARACTERS_MAX || !ATTRIBUTION.test(line)) return [above + 1, end];
+  if (line.length > ATTRIBUTION_CHARACTERS_MAX || !ATTRIBUTION.test(line))
+    return INTRODUCTION.test(line) && !/[\d@]/.test(previous + line) ? null : [above + 1, end];
   const starts = (text: string) => ATTRIBUTION_START.test(text.slice(0, ATTRIBUTION_CHARACTERS_MAX));
   return [previous.endsWith("<") || (starts(previous) && !starts(line)) ? above - 1 : above, end];
 }

@@ -161,6 +161,7 @@
   img {
     width: 100%;
     height: 100%;
+    background: #fff;
     object-fit: cover;
   }
   .name {
