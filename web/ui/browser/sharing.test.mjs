@@ -101,6 +101,57 @@ test("a writer answers as the shared address, and moves mail to an own folder", 
   assert.equal((await find(world.ann, { from: "Customer" })).subject, "Order 17");
 });
 
+async function store(user, mailbox, subject, more) {
+  const body = {
+    bodyValues: { text: { value: subject } },
+    textBody: [{ partId: "text", type: "text/plain" }],
+  };
+  await user([
+    "Email/set",
+    { create: { email: { mailboxIds: { [mailbox]: true }, subject, ...body, ...more } } },
+  ]);
+}
+
+test("a shared draft takes an own template, and is gone once it is sent", async () => {
+  await page.setViewportSize({ width: 1280, height: 850 });
+  const [{ created }] = await world.ann(["Mailbox/set", { create: { folder: { name: "Templates" } } }]);
+  await store(world.ann, created.folder.id, "With kind regards");
+  await store(bob, team, "Offer 18", { keywords: { $draft: true }, to: [{ email: "bob@example.org" }] });
+  await page.getByRole("link", { name: "Offer 18" }).click();
+  await button("Continue writing").click();
+  await page.locator(".window").getByRole("button", { name: "More" }).click();
+  await choose("Insert a template");
+  await button(/kind regards/).click();
+  await until("the template", async () =>
+    /kind regards/.test(await page.getByLabel("Message text").inputValue()),
+  );
+  await button("Send").click();
+  await untilEqual(() => find(bob, { inMailbox: team }), undefined);
+  assert.ok(await find(world.ann, { subject: "Offer", body: "kind", notKeyword: "$draft" }));
+});
+
+test(
+  "an answer that is finished in the own mail marks the shared original, until it is undone",
+  LONG,
+  async () => {
+    await store(bob, team, "Order 19", { from: [{ email: "bob+customer@example.org" }] });
+    const marked = async () => (await find(bob, { inMailbox: team, hasKeyword: "$answered" }))?.subject;
+    await page.getByRole("link", { name: "Order 19" }).click();
+    await button("Reply").last().click();
+    await page.getByLabel("Message text").pressSequentially("Tomorrow");
+    await link("My mail").click();
+    await page.waitForURL(`${world.base}/#/mail/inbox`);
+    await button("Re: Order 19").click();
+    await button("Send").click();
+    await untilEqual(marked, "Order 19");
+    await button("Undo").click();
+    await untilEqual(marked, undefined);
+    await button("Discard draft").click();
+    await link("bob@example.org").click();
+    await link("My mail").waitFor();
+  },
+);
+
 test(
   "settings are the user's own, and the page leaves a mailbox that is no longer shared",
   LONG,

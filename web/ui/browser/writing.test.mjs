@@ -143,6 +143,27 @@ test("an Arabic reply has a direction and a signature separator, and its notice 
   }
 });
 
+test("writing goes on below a pasted table, and its cells take typed and pasted lines", async () => {
+  await write();
+  await paste({ "text/html": '<table><tr><td>A</td><td width="50"></td><td>C</td></tr></table>' });
+  const cells = text().locator("td");
+  await cells.first().waitFor();
+  await page.keyboard.type("Below\n");
+  await paste({ "text/html": '<ol start="3"><li>Third</li></ol>' });
+  await cells.first().click();
+  await page.keyboard.press("End");
+  await page.keyboard.type("\na");
+  await cells.nth(1).click();
+  await paste({ "text/html": "<p>B</p><p>b</p>" });
+  await paste({ "text/plain": "1\n2" });
+  await page.keyboard.type("!");
+  assert.deepEqual(
+    (await cells.allInnerTexts()).map((cell) => cell.trim()),
+    ["A\na", "B\nb1\n2!", "C"],
+  );
+  assert.match(body(await send(), "text"), /C\nBelow\n3\. Third$/);
+});
+
 test("pasted tables keep their cells and looks, and pasted images become parts", async () => {
   await write();
   for (const [index, [program, html]] of Object.entries(TABLES).entries()) {

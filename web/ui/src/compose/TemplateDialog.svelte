@@ -1,17 +1,16 @@
 <!-- Chooses the template that is inserted into a message. -->
 <script lang="ts">
-  import type { Id } from "../jmap/client";
   import { t } from "../text";
   import Dialog from "../ui/Dialog.svelte";
   import { showToast } from "../ui/toasts.svelte";
   import type { Composer } from "./composer.svelte";
-  import { insertTemplate, listTemplates, TEMPLATES_MAX } from "./templates";
+  import { insertTemplate, listTemplates, TEMPLATES_MAX, type Template } from "./templates";
 
   let { composer, close }: { composer: Composer; close: () => void } = $props();
   const listed = listTemplates();
 
-  function choose(id: Id) {
-    insertTemplate(composer, id).catch(() => showToast(t("compose.notOpened"), { kind: "error" }));
+  function choose(template: Template) {
+    insertTemplate(composer, template).catch(() => showToast(t("compose.notOpened"), { kind: "error" }));
     close();
   }
 </script>
@@ -20,10 +19,10 @@
   {#await listed}
     <p>{t("ui.loading")}</p>
   {:then templates}
-    {#each templates as { id, subject, preview } (id)}
-      <button onclick={() => choose(id)}>
-        <bdi>{subject || t("mail.noSubject")}</bdi>
-        <small dir="auto">{preview}</small>
+    {#each templates as template (template)}
+      <button onclick={() => choose(template)}>
+        <bdi>{template.subject || t("mail.noSubject")}</bdi>
+        <small dir="auto">{template.preview}</small>
       </button>
     {:else}
       <p>{t("compose.noTemplates")}</p>

@@ -34,9 +34,9 @@ export function show(composer: Composer): void {
 
 /** Shows the composer that exists for this draft or reply; false if there is none. */
 function resume({ kind, email }: Intent): boolean {
-  const opened = composers.find(({ versions, answered, openedAs, view }) =>
+  const opened = composers.find(({ content, versions, answered, openedAs, view }) =>
     kind === "draft"
-      ? versions.emailId === email
+      ? versions.emailId === email || content.shared?.draft === email
       : view !== "hidden" && email && answered === email && openedAs === kind,
   );
   if (!opened) return false;

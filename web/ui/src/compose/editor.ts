@@ -2,6 +2,7 @@
 import Squire from "squire-rte";
 import { pastedHtml } from "./clipboard";
 import { toFragment, toTrustedHistory, type ImageSource } from "./sanitize";
+import { cellAround, endsWithTable, insertInCell, keepLineOpen } from "./tables";
 
 export class Editor extends Squire {
   constructor(root: HTMLElement, images: ImageSource) {
@@ -14,7 +15,31 @@ export class Editor extends Squire {
   }
 
   override insertHTML(html: string, isPaste?: boolean): this {
+    let cursor: Range | undefined;
+    const place = (event: Event) => {
+      const { fragment } = (event as CustomEvent<{ fragment: DocumentFragment }>).detail;
+      if (cellAround(this.getSelection())) {
+        event.preventDefault();
+        cursor = this.getSelection().cloneRange();
+        insertInCell(cursor, fragment);
+      } else if (endsWithTable(fragment)) fragment.append(this.createDefaultBlock());
+    };
+    // It must be the last listener, since the others change the fragment.
+    this.addEventListener("willPaste", place);
     super.insertHTML(isPaste ? pastedHtml(html) : html, isPaste);
+    this.removeEventListener("willPaste", place);
+    if (cursor) this.setSelection(cursor);
+    return this;
+  }
+
+  override splitBlock(lineBreakOnly: boolean, range?: Range): this {
+    super.splitBlock(lineBreakOnly, range);
+    const cursor = this.getSelection();
+    const cell = cellAround(cursor);
+    if (cell) {
+      keepLineOpen(cursor, cell);
+      this.setSelection(cursor);
+    }
     return this;
   }
 

@@ -6,6 +6,7 @@ import { account } from "./account";
 import { unique } from "./address";
 import type { Composer } from "./composer.svelte";
 import { finish, reopen, show } from "./composers.svelte";
+import { markOriginal, removeSharedDraft } from "./original";
 import { whileSending } from "./outgoing";
 import { forgetPeople } from "./people";
 import { cancel, InvalidRecipients, submit, UNDO_SECONDS, type Submission } from "./submission";
@@ -56,13 +57,14 @@ async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<v
     const content = composer.snapshot();
     const sent = await submission(composer, content, sendAt);
     const id = await submit(jmap.own, sent);
-    markOriginal(content);
+    const unmark = markOriginal(content);
+    await removeSharedDraft(content);
     forgetPeople();
     // Before "Undo" brings it back to the drafts.
     await composer.removeCopies();
     const { versions, spares } = composer;
     finish(composer);
-    offerUndo(id, sent, () => reopen({ content, versions, spares }));
+    offerUndo(id, sent, () => Promise.all([reopen({ content, versions, spares }), unmark()]));
   } catch (error) {
     composer.sending = null;
     composer.refusal = error instanceof JmapError ? error.type : "serverFail";
@@ -70,12 +72,6 @@ async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<v
     composer.keepHere();
     show(composer);
   }
-}
-
-function markOriginal({ original }: Content): void {
-  if (!original) return;
-  const update = { [original.id]: { [`keywords/${original.keyword}`]: true } };
-  jmap.call("Email/set", { update }, [], { repeatable: true }).catch(() => undefined);
 }
 
 function offerUndo(id: Id, sent: Submission, reopenIt: () => Promise<unknown>): void {

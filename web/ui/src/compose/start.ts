@@ -21,6 +21,8 @@ export interface Intent {
   emails?: Id[];
   /** The message that a draft answers. */
   answered?: Id;
+  /** The template is in the user's own account, whichever is shown. */
+  isOwn?: boolean;
   href?: string;
 }
 
@@ -59,7 +61,7 @@ const noVersions = (): Versions => ({ emailId: null, messageIds: [] });
 export async function start(intent: Intent, account: Account, isRich: boolean): Promise<Start> {
   if (intent.emails) return withAttached(intent.emails, account, isRich);
   if (intent.email && ["draft", "template", "editTemplate"].includes(intent.kind)) {
-    const { content, versions } = fromDraft(await read(intent.email, DRAFT_BYTES_MAX), account);
+    const { content, versions } = fromDraft(await read(intent.email, DRAFT_BYTES_MAX, intent.isOwn), account);
     if (intent.answered) content.original = { id: intent.answered, keyword: "$answered" };
     if (intent.kind === "draft") return { content, versions };
     const template = intent.kind === "editTemplate" ? versions.emailId : null;
@@ -84,9 +86,9 @@ function blank(identityId: Id, isRich: boolean): Content {
   };
 }
 
-async function read(id: Id, maxBodyValueBytes: number): Promise<EmailWithHeader> {
+async function read(id: Id, maxBodyValueBytes: number, isOwn = false): Promise<EmailWithHeader> {
   const fetch = { fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes };
-  const { list } = await jmap.call<{ list: EmailWithHeader[] }>("Email/get", {
+  const { list } = await (isOwn ? jmap.own : jmap).call<{ list: EmailWithHeader[] }>("Email/get", {
     ids: [id],
     properties: PROPERTIES,
     ...fetch,

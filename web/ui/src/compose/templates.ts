@@ -2,6 +2,7 @@
 import { jmap, JmapError, type EmailSummary, type Id } from "../jmap/client";
 import { TEMPLATES, templatesFolder } from "../mail/templates";
 import { startInAccount } from "../sharing/composing";
+import { ownFolders } from "../sharing/copying";
 import { t } from "../text";
 import { showToast } from "../ui/toasts.svelte";
 import { account, folder } from "./account";
@@ -10,16 +11,25 @@ import { finish, show } from "./composers.svelte";
 import { removeCopies, saveDraft } from "./drafts";
 import { toPlain, toRich } from "./message";
 import { withoutSignature } from "./signature";
+import { start } from "./start";
 import type { Content } from "./types";
 
 /** More do not fit a dialog; their folder lists all. */
 export const TEMPLATES_MAX = 200;
 
-export async function listTemplates(): Promise<Pick<EmailSummary, "id" | "subject" | "preview">[]> {
-  const inMailbox = templatesFolder()?.id;
+export type Template = Pick<EmailSummary, "id" | "subject" | "preview"> & { isOwn: boolean };
+
+/** Those of the shown shared account, then the user's own. */
+export async function listTemplates(): Promise<Template[]> {
+  const shown = await listFolder(templatesFolder()?.id, !jmap.isShared);
+  const own = jmap.isShared ? await listFolder(templatesFolder(await ownFolders())?.id, true) : [];
+  return [...shown, ...own].slice(0, TEMPLATES_MAX);
+}
+
+async function listFolder(inMailbox: Id | undefined, isOwn: boolean): Promise<Template[]> {
   if (!inMailbox) return [];
   const ids = { resultOf: "query", name: "Email/query", path: "/ids" };
-  const [, [name, result]] = await jmap.batch([
+  const [, [name, result]] = await (isOwn ? jmap.own : jmap).batch([
     [
       "Email/query",
       { filter: { inMailbox }, sort: [{ property: "subject" }], limit: TEMPLATES_MAX },
@@ -28,7 +38,7 @@ export async function listTemplates(): Promise<Pick<EmailSummary, "id" | "subjec
     ["Email/get", { "#ids": ids, properties: ["subject", "preview"] }, "get"],
   ]);
   if (name === "error") throw new JmapError(result.type);
-  return result.list;
+  return result.list.map((email: EmailSummary) => ({ ...email, isOwn }));
 }
 
 /** The quote and the recipients of a reply must not reach the next person who gets the template. */
@@ -69,8 +79,9 @@ export async function saveTemplate(composer: Composer): Promise<void> {
 }
 
 /** Inserts the text at the cursor and adds the files. Subject and recipients are taken only if there are none. */
-export async function insertTemplate(composer: Composer, email: Id): Promise<void> {
-  let { content: template } = await startInAccount({ kind: "template", email }, await account(), true);
+export async function insertTemplate(composer: Composer, { id, isOwn }: Template): Promise<void> {
+  const read = isOwn ? start : startInAccount;
+  let { content: template } = await read({ kind: "template", email: id, isOwn }, await account(), true);
   const { content } = composer;
   template.body = withoutSignature(template.body, template.isRich);
   if (template.isRich !== content.isRich) template = content.isRich ? toRich(template) : toPlain(template);

@@ -123,7 +123,7 @@ function isAlone(element: Element): boolean {
 function bullet(item: Element): string {
   const list = item.parentElement;
   if (list?.nodeName !== "OL") return "* ";
-  return `${[...list.children].indexOf(item) + 1}. `;
+  return `${[...list.children].indexOf(item) + (list as HTMLOListElement).start}. `;
 }
 
 /** The text alternative of an HTML body. */

@@ -52,6 +52,8 @@ export interface Content {
   fields?: Record<string, string[]>;
   /** The template that is being edited, and is replaced on saving. */
   template?: Id | null;
+  /** The shared account in which it was started, and the draft there that it continues. */
+  shared?: { account: Id; draft: Id | null };
   /** The Email that is answered or forwarded: it gets a keyword once this one is sent. */
   original: { id: Id; keyword: "$answered" | "$forwarded" } | null;
 }

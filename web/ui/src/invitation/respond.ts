@@ -5,6 +5,7 @@ import { cancel, submit, UNDO_SECONDS, type Submission } from "../compose/submis
 import { jmap, JmapError, type EmailSummary, type SetResponse } from "../jmap/client";
 import { applyEdit } from "../mail/apply";
 import { mark } from "../mail/edits";
+import { withSharedSender } from "../sharing/composing";
 import { may } from "../sharing/rights";
 import { t } from "../text";
 import { showToast } from "../ui/toasts.svelte";
@@ -49,7 +50,7 @@ export async function respond(email: EmailSummary, invitation: Invitation, answe
 
 /** Saves the answer as a draft. */
 async function write(invitation: Invitation, answer: Answer): Promise<Submission> {
-  const { identities, drafts, sent } = await account();
+  const { identities, drafts, sent } = await withSharedSender(await account());
   const isInvited = (address: string) =>
     invitation.people.some(({ email }) => email.toLowerCase() === address.toLowerCase());
   // Who was invited through a list answers as themselves.

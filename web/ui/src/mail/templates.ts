@@ -4,8 +4,8 @@ import { mailboxes } from "./mailboxes.svelte";
 
 export const TEMPLATES = "Templates";
 
-export const templatesFolder = (): Mailbox | undefined =>
-  mailboxes.all.find(({ name, parentId }) => parentId === null && name === TEMPLATES);
+export const templatesFolder = (all = mailboxes.all): Mailbox | undefined =>
+  all.find(({ name, parentId }) => parentId === null && name === TEMPLATES);
 
 export const isTemplate = ({ mailboxIds }: EmailSummary): boolean =>
   (templatesFolder()?.id ?? "") in mailboxIds;

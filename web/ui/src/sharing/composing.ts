@@ -12,27 +12,32 @@ let creating: Promise<Identity | undefined> | undefined;
 
 export async function startInAccount(intent: Intent, account: Account, isRich: boolean): Promise<Start> {
   if (!jmap.isShared) return start(intent, account, isRich);
-  // A double click must not create two identities.
-  const shared = await (creating ??= sharedIdentity().finally(() => (creating = undefined)));
-  const others = account.identities.filter(({ id }) => id !== shared?.id);
-  const { content } = await start(
-    intent,
-    { ...account, identities: shared ? [shared, ...others] : others },
-    isRich,
-  );
-  if (!shared) showToast(t("sharing.notAsSender", { address: sharedAddress() }), { key: "sender" });
-  // A draft or template of the shared account is left as it is.
+  const senders = await withSharedSender(account);
+  const { content, versions } = await start(intent, senders, isRich);
+  if (!senders.identities.some(isSharedSender))
+    showToast(t("sharing.notAsSender", { address: sharedAddress() }), { key: "sender" });
+  const shared = { account: jmap.account, draft: versions.emailId };
   return {
-    content: { ...content, template: null, attachments: await copied(content.attachments) },
+    content: { ...content, shared, template: null, attachments: await copied(content.attachments) },
     versions: { emailId: null, messageIds: [] },
   };
 }
 
+/** Puts the address of the shown shared account first, if the user may send as that. */
+export async function withSharedSender(account: Account): Promise<Account> {
+  if (!jmap.isShared) return account;
+  // A double click must not create two identities.
+  const shared = await (creating ??= sharedIdentity().finally(() => (creating = undefined)));
+  if (!shared) return account;
+  return { ...account, identities: [shared, ...account.identities.filter(({ id }) => id !== shared.id)] };
+}
+
+const isSharedSender = ({ email }: Identity) => email.toLowerCase() === sharedAddress().toLowerCase();
+
 /** The server creates an identity only for an address that the user may send as. */
 async function sharedIdentity(): Promise<Identity | undefined> {
   const email = sharedAddress();
-  const find = async () =>
-    (await identities()).find((each) => each.email.toLowerCase() === email.toLowerCase());
+  const find = async () => (await identities()).find(isSharedSender);
   if (!(await find())) {
     const create = { shared: { email, name: "" } };
     if ((await jmap.call<SetResponse>("Identity/set", { create })).created) forgetIdentities();

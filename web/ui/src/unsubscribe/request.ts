@@ -4,6 +4,7 @@ import { localDate } from "../compose/date";
 import { identityFor } from "../compose/reply";
 import { submit } from "../compose/submission";
 import { jmap, JmapError, type Email, type SetResponse } from "../jmap/client";
+import { withSharedSender } from "../sharing/composing";
 import type { Method } from "./methods";
 
 /** Throws if the request was not accepted. */
@@ -16,7 +17,7 @@ export async function unsubscribe(email: Email, method: Method): Promise<void> {
 }
 
 async function sendMail(email: Email, { target, subject, body }: Method & { kind: "mail" }): Promise<void> {
-  const { identities, drafts, sent } = await account();
+  const { identities, drafts, sent } = await withSharedSender(await account());
   const identity = identityFor(email, identities);
   if (!identity) throw new JmapError("forbiddenFrom");
   const recipients = [{ name: null, email: target }];

@@ -4,7 +4,7 @@
   import PenLine from "@lucide/svelte/icons/pen-line";
   import Reply from "@lucide/svelte/icons/reply";
   import ReplyAll from "@lucide/svelte/icons/reply-all";
-  import type { Email, Id } from "../jmap/client";
+  import { jmap, type Email, type Id } from "../jmap/client";
   import { isMe } from "../mail/people";
   import { isTemplate } from "../mail/templates";
   import { t } from "../text";
@@ -21,9 +21,11 @@
     <Button kind="primary" onclick={() => compose({ kind: "template", email: email.id })}>
       <PenLine size={17} />{t("compose.useTemplate")}
     </Button>
-    <Button onclick={() => compose({ kind: "editTemplate", email: email.id })}
-      >{t("compose.editTemplate")}</Button
-    >
+    {#if !jmap.isShared}
+      <Button onclick={() => compose({ kind: "editTemplate", email: email.id })}
+        >{t("compose.editTemplate")}</Button
+      >
+    {/if}
   {:else if email.keywords.$draft}
     <Button kind="primary" onclick={() => compose({ kind: "draft", email: email.id, answered })}>
       <PenLine size={17} />{t("action.editDraft")}

@@ -1,8 +1,10 @@
 // Keyboard shortcuts: one table for the keys and for the list that `?` shows.
 import { replyTargets } from "../compose/inline.svelte";
+import { jmap } from "../jmap/client";
 import { archive, reportJunk, toggleFlag, toggleRead } from "../mail/actions";
 import { go, isMail, openEmail, route } from "../mail/route.svelte";
 import { view } from "../mail/view.svelte";
+import { may } from "../sharing/rights";
 import type { Key } from "../text";
 import { toasts } from "../ui/toasts.svelte";
 import { print } from "../reading/printing.svelte";
@@ -72,9 +74,24 @@ export const SHORTCUTS: Shortcut[] = [
   { keys: ["y", "e"], label: "action.archive", group: "act", run: archive },
   { keys: ["d", "#", "Delete"], label: "action.delete", group: "act", run: deleteTargets },
   { keys: ["!"], label: "action.junk", group: "act", run: reportJunk },
-  { keys: ["m", "v"], label: "action.move", group: "act", run: () => openDialog({ kind: "move" }) },
-  { keys: ["l"], label: "label.all", group: "act", run: () => openDialog({ kind: "labels" }) },
-  { keys: ["b"], label: "action.snooze", group: "act", run: () => openDialog({ kind: "snooze" }) },
+  {
+    keys: ["m", "v"],
+    label: "action.move",
+    group: "act",
+    run: () => may("mayRemoveItems") && openDialog({ kind: "move" }),
+  },
+  {
+    keys: ["l"],
+    label: "label.all",
+    group: "act",
+    run: () => may("maySetKeywords") && openDialog({ kind: "labels" }),
+  },
+  {
+    keys: ["b"],
+    label: "action.snooze",
+    group: "act",
+    run: () => !jmap.isShared && openDialog({ kind: "snooze" }),
+  },
   { keys: ["s", "."], label: "action.flag", group: "act", run: () => toggleFlag() },
   { keys: ["U"], label: "action.markUnread", group: "act", run: toggleRead },
   { keys: ["x"], label: "shortcuts.select", group: "act", run: selectAtCursor },
