@@ -39,12 +39,9 @@ const ARMOUR = /-----BEGIN PGP (SIGNED MESSAGE-----\s+Hash: .*|[^]*?-----END PGP
 /** The text of the richest alternative. */
 function textOf({ htmlBody, bodyValues }) {
   const markup = /<!--[^]*?-->|<(style|title|script)\b[^]*?<\/\1>|<[^>]*>|&#?\w+;/gi;
-  // A notice stands for the frame of an inline signature.
-  const armor =
-    /^-----BEGIN PGP SIGNED MESSAGE-----\nHash: .*|-----BEGIN PGP SIGNATURE-----[^]*?SIGNATURE-----/g;
   const texts = htmlBody.map(({ partId, type }) => {
     const text = bodyValues[partId]?.value ?? "";
-    return type === "text/html" ? text.replace(markup, " ") : text.replace(armor, "");
+    return type === "text/html" ? text.replace(markup, " ") : text;
   });
   return texts.join(" ").replace(ARMOUR, "");
 }
