@@ -42,7 +42,8 @@ def answer_and_forward(client, letter):
     jmap.call("EmailSubmission/set", create=submissions)
 
 
-check_each([letter for letter in load("letters") if not letter["name"].startswith("own/")], answer_and_forward, connect)
+others = [letter for letter in load("letters") if not letter["name"].startswith("own/") or letter["number"] % 4]
+check_each(others, answer_and_forward, connect)
 
 with smtplib.SMTP(*address(1, "submission"), "laptop.example.org", PATIENCE_SECONDS) as session:
     session.login(ANN, PASSWORD)

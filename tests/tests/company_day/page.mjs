@@ -1,4 +1,4 @@
-// Ann opens every message in the webmail page, in Chromium, and answers and forwards those of the project's own set there.
+// Ann opens every message in the webmail page, in Chromium, and answers and forwards a quarter of our own set there.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -74,7 +74,7 @@ async function work(browser, node, pending) {
   for (let letter; failures.length <= FAILURES_MAX && (letter = pending.shift());) {
     try {
       await open(page, letter);
-      if (!letter.name.startsWith("own/")) continue;
+      if (!letter.name.startsWith("own/") || letter.number % 4) continue;
       await send(page, "Reply", `answer-to-${letter.number} `);
       await send(page, "Forward", `forward-of-${letter.number} `);
     } catch (error) {
