@@ -29,6 +29,13 @@ async function logIn(browser, node) {
   return page;
 }
 
+/** Runs in the page, and unfolds quotes. Signed and packed mail appears after a further request. */
+function hasFrameOrWord(word) {
+  const reader = document.querySelector("[data-reader]");
+  reader.querySelectorAll("[aria-label='Show quoted text']").forEach((button) => button.click());
+  return reader.querySelector("iframe") !== null || reader.textContent.includes(word);
+}
+
 async function open(page, letter) {
   const reader = page.locator("[data-reader]");
   await page.evaluate(() => (location.hash = "#/mail/inbox"));
@@ -36,7 +43,6 @@ async function open(page, letter) {
   await page.evaluate((id) => (location.hash = `#/mail/inbox/${id}`), letter.id);
   await reader.getByRole("button", { name: "Forward", exact: true }).last().waitFor();
   const squeezed = (text) => text.replace(/[\s\p{C}]/gu, "");
-  const shown = await reader.textContent();
   // The heading is without "Re:" and "Fwd:".
   const heading = await reader.locator("#subject").textContent();
   const isBare = /^\s*(\S+:\s*)*$/.test(letter.subject ?? "");
@@ -44,13 +50,15 @@ async function open(page, letter) {
     isBare || squeezed(letter.subject).endsWith(squeezed(heading)),
     `its subject is shown as ${heading}`,
   );
+  await page.waitForFunction(hasFrameOrWord, letter.word ?? "");
   const frame = reader.locator("iframe");
   if (await frame.count()) {
     await frame
+      .first()
       .contentFrame()
       .locator("html[data-blocked]", { hasText: letter.word ?? "" })
       .waitFor({ state: "attached" });
-  } else assert.ok(shown.includes(letter.word ?? ""), `${letter.word} is not shown`);
+  }
 }
 
 async function send(page, action, text) {
