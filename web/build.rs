@@ -19,6 +19,8 @@ use std::process::Command;
 const NODE_MIN: (u32, u32) = (20, 19);
 /// What npm and the page's own tests write into `ui/`.
 const GENERATED: [&str; 5] = ["node_modules", "dist", "coverage", "test-results", ".svelte-kit"];
+/// Only the PDF viewer has larger files, for which the best quality would slow down every build.
+const BEST_BROTLI_BYTES_MAX: usize = 400_000;
 const BUILT_ELSEWHERE: &str = "MAILNODE_PAGE_DIST";
 
 type Result<T> = std::result::Result<T, String>;
@@ -195,7 +197,8 @@ fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
 
 fn brotli(bytes: &[u8]) -> io::Result<Vec<u8>> {
     let mut packed = Vec::new();
-    let parameters = brotli::enc::BrotliEncoderParams::default();
+    let quality = if bytes.len() > BEST_BROTLI_BYTES_MAX { 5 } else { 11 };
+    let parameters = brotli::enc::BrotliEncoderParams { quality, ..Default::default() };
     brotli::BrotliCompress(&mut io::Cursor::new(bytes), &mut packed, &parameters)?;
     Ok(packed)
 }
