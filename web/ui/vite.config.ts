@@ -51,5 +51,6 @@ export default defineConfig({
   // Tests run the browser's build of Svelte.
   resolve: process.env.VITEST ? { conditions: ["browser"] } : undefined,
   // A context for each file isolates as well as a process, and starts far sooner.
-  test: { pool: "vmThreads", environment: "happy-dom", include: ["src/**/*.test.ts"] },
+  // With only one worker, all files would share a context.
+  test: { pool: "vmThreads", maxWorkers: 2, environment: "happy-dom", include: ["src/**/*.test.ts"] },
 });
