@@ -85,7 +85,7 @@ const textOf = (email) => email.bodyValues[email.textBody[0].partId].value;
 const portsOf = (index) => ({ https: cluster.port(index, "https"), http: cluster.port(index, "http") });
 const button = (name, on = page) => on.getByRole("button", { name, exact: true });
 const row = (subject, on = page) => on.locator(".list-pane li", { hasText: subject });
-const folder = (name) => page.getByRole("link", { name });
+const folder = (name) => page.getByRole("link", { name: new RegExp(`^${name}`) });
 const receive = (subject, index = 0, text = "Hello") =>
   deliver(cluster.port(index, "smtp"), { from: "carol@example.net", to: ANN, subject, text });
 
