@@ -25,7 +25,7 @@ impl Mailboxes {
 }
 
 impl StateWatch {
-    /// What the client heard last: what changed since is told at once. Returns the states of that event.
+    /// Resumes after an event, so that later changes are reported at once. Returns the states of that event.
     pub async fn since(&mut self, event: &str) -> States {
         let now = self.read().await;
         let known = now.parse(event).unwrap_or(now);

@@ -22,7 +22,7 @@ struct Arguments {
     ids: Vec<String>,
 }
 
-/// A blob that is hidden or does not exist matches nothing, so that the two cannot be told apart.
+/// A blob that is hidden or does not exist matches nothing, so that a client cannot distinguish them.
 pub fn lookup(store: &dyn Store, arguments: Map<String, Value>, using: &[Capability]) -> Result<Value, MethodError> {
     let Arguments { account_id, type_names, ids } = read(arguments)?;
     check_account(store, &account_id)?;

@@ -134,7 +134,7 @@ impl Mailbox {
 /// themselves are counted.
 pub struct Counts {
     emails: Option<HashMap<FolderId, (u64, u64)>>,
-    /// For a guest, to whom the folders' counters do not apply.
+    /// The folders' counters do not apply to a guest.
     threads: Option<HashMap<FolderId, (u64, u64)>>,
 }
 
