@@ -1,0 +1,1 @@
+//! The pure part of the spam filter: features, model, rules and the verdict.
