@@ -83,10 +83,12 @@ pub enum Fault {
     TokenReadsStale = 35,
     /// A synchronisation overwrites accounts that changed after its listing began.
     StaleListingApplied = 36,
+    /// A running node keeps removed samples in its spam model (I13).
+    RemovedSamplesKept = 37,
 }
 
 /// All of them.
-pub const ALL: [Fault; 36] = [
+pub const ALL: [Fault; 37] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -123,6 +125,7 @@ pub const ALL: [Fault; 36] = [
     Fault::IdempotencyKeyForgotten,
     Fault::TokenReadsStale,
     Fault::StaleListingApplied,
+    Fault::RemovedSamplesKept,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -184,6 +187,7 @@ impl Fault {
             Fault::IdempotencyKeyForgotten => "idempotency-key-forgotten",
             Fault::TokenReadsStale => "token-reads-stale",
             Fault::StaleListingApplied => "stale-listing-applied",
+            Fault::RemovedSamplesKept => "removed-samples-kept",
         }
     }
 

@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 16;
+pub const FORMAT: u32 = 17;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +86,8 @@ pub enum Feature {
     Console,
     /// Accounts from PAM, LDAP and OpenID Connect.
     LoginSources,
+    /// The built-in spam filter: its samples, senders, lists and settings.
+    SpamFilter,
 }
 
 impl Feature {
@@ -108,6 +110,7 @@ impl Feature {
             SettingSwaps | PasswordLinks | Rename | Forwarding | Lists | DomainAliases => 14,
             Audit | Console => 15,
             LoginSources => 16,
+            SpamFilter => 17,
         }
     }
 

@@ -38,6 +38,7 @@
 //! | `$` | idempotency key | key of its audit record |
 //! | `&` | account, inverted id | key of an audit record that opened the account's mail |
 //! | `(`, `)`, `*` | see [`crate::directory::links`] | links to login sources (format 16) |
+//! | `+` | see [`crate::directory::spam`] | rows of the spam filter (format 17) |
 //! | `%` and the other lower-case letters | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};

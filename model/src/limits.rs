@@ -172,3 +172,23 @@ pub const LINK_ID_BYTES_MAX: usize = 768;
 pub const ALIASES_PER_LINK_MAX: usize = 300;
 /// The same for groups: Active Directory allows a user 1,015.
 pub const GROUPS_PER_LINK_MAX: usize = 1_024;
+/// Samples of the spam filter in a cluster: every node trains on all of them, in memory.
+pub const SPAM_SAMPLES_MAX: u64 = 10_000;
+/// Samples of one owner with one label: a cluster with a single account can use all the room.
+pub const SPAM_SAMPLES_PER_POOL_MAX: u64 = SPAM_SAMPLES_MAX / 2;
+/// Samples evicted at once, because each eviction makes every node train its model again.
+pub const SPAM_SAMPLES_EVICTED: usize = 250;
+/// Samples that one entry stores or forgets: at most 500 KiB.
+pub const SPAM_SAMPLES_PER_ENTRY_MAX: usize = 100;
+/// Hashes in one sample; more than are extracted today, so that this can change without a new format.
+pub const SPAM_FEATURES_MAX: usize = 1_000;
+/// Rows that hold an account's correspondents, and as many for its marked senders.
+pub const SENDER_BUCKETS: u64 = 64;
+/// Addresses in one such row: under 1 KiB, and about 2,000 for an account.
+pub const SENDERS_PER_BUCKET_MAX: usize = 32;
+/// Correspondents that one entry records: a row each.
+pub const CORRESPONDENTS_PER_ENTRY_MAX: usize = 100;
+/// Allow and block entries of the cluster or of a domain. Adding one counts them, which takes milliseconds.
+pub const SPAM_LIST_ENTRIES_MAX: usize = 10_000;
+/// Allow and block entries of an account: every node stores them.
+pub const SPAM_LIST_ENTRIES_PER_ACCOUNT_MAX: usize = 1_000;

@@ -96,7 +96,7 @@ pub enum Reply {
     },
     /// A session or an app password was made (format 6).
     Access(AccessId),
-    /// Retained items were restored or purged (format 13).
+    /// Retained items were restored or purged (format 13), or spam samples stored or removed (format 17).
     Counted {
         /// The messages among them.
         messages: u64,

@@ -2,7 +2,7 @@
 
 use super::links::{self, LinkKind};
 use super::row::{AccountRow, Credentials, key};
-use super::{access, domain_of, is_address, is_over_bounds, next_account, refused, view};
+use super::{access, domain_of, is_address, is_over_bounds, next_account, refused, spam, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -83,5 +83,6 @@ pub(super) fn remove(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadErro
     txn.delete(&key::password_link(account));
     links::remove_all(txn, account)?;
     access::remove_all(txn, account)?;
+    spam::remove_account(txn, account)?;
     Ok(Reply::Account(account))
 }

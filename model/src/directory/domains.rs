@@ -1,7 +1,7 @@
 //! Local domains and their catch-all addresses.
 
 use super::row::{DomainRow, key};
-use super::{domain_aliases, has_bounds, is_address, is_over_bounds, put, refused, view};
+use super::{domain_aliases, has_bounds, is_address, is_over_bounds, put, refused, spam, view};
 use crate::ids::UnixMillis;
 use crate::limits::{ADDRESS_BYTES_MAX, DOMAIN_BYTES_MAX};
 use crate::reply::{Refusal, Reply};
@@ -30,6 +30,7 @@ pub(super) fn remove(txn: &mut dyn Txn, name: &str) -> Result<Reply, ReadError> 
     }
     txn.delete(&key::domain(name));
     txn.delete(&key::domain_alias(name));
+    spam::remove_domain(txn, name)?;
     Ok(Reply::Done)
 }
 

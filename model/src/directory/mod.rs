@@ -21,6 +21,7 @@ pub mod send_as;
 pub mod sending;
 pub mod settings;
 pub mod shared;
+pub mod spam;
 pub mod sync;
 pub mod undelete;
 pub mod view;
@@ -258,6 +259,8 @@ pub enum DirectoryCommand {
     },
     /// Changes the accounts of a login source, all or none.
     Sync(sync::Batch),
+    /// About the samples, senders and lists of the spam filter.
+    Spam(spam::SpamCommand),
 }
 
 impl DirectoryCommand {
@@ -283,6 +286,7 @@ impl DirectoryCommand {
             SetDomainAlias { .. } => Some(Feature::DomainAliases),
             SetRole { .. } => Some(Feature::Console),
             Sync(_) => Some(Feature::LoginSources),
+            Spam(_) => Some(Feature::SpamFilter),
         }
     }
 }
@@ -335,6 +339,8 @@ pub fn apply(
         SetDomainAlias { domain, target } => domain_aliases::set(txn, domain, target.as_deref())?,
         SetRole { account, role } => roles::set(txn, *account, role.as_ref())?,
         Sync(batch) => sync::apply(txn, now, batch)?,
+        // Too frequent to wake the watchers of the directory and to empty its caches.
+        Spam(command) => return spam::apply(txn, now, command),
     };
     if !matches!(reply, Reply::Refused(_)) {
         outcome.changes.push(Change::Directory);
