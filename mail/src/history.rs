@@ -19,6 +19,10 @@ pub struct Step {
     sent: u64,
     refused: u64,
     junk: u64,
+    judged_spam: u64,
+    judged_ham: u64,
+    corrected_to_spam: u64,
+    corrected_to_ham: u64,
     latency_count: u64,
     latency_micros: u64,
     samples: u64,
@@ -89,6 +93,10 @@ impl Step {
             sent: metrics.deliveries_outside.get(),
             refused: metrics.smtp_refusals.get(),
             junk: metrics.messages_junk.get(),
+            judged_spam: metrics.spam.judged_spam.get(),
+            judged_ham: metrics.spam.judged_ham.get(),
+            corrected_to_spam: metrics.spam.corrected_to_spam.get(),
+            corrected_to_ham: metrics.spam.corrected_to_ham.get(),
             latency_count: accept.counts.iter().sum(),
             latency_micros: accept.sum.as_micros() as u64,
             samples: 1,
@@ -102,6 +110,10 @@ impl Step {
         self.sent += current.sent - before.sent;
         self.refused += current.refused - before.refused;
         self.junk += current.junk - before.junk;
+        self.judged_spam += current.judged_spam - before.judged_spam;
+        self.judged_ham += current.judged_ham - before.judged_ham;
+        self.corrected_to_spam += current.corrected_to_spam - before.corrected_to_spam;
+        self.corrected_to_ham += current.corrected_to_ham - before.corrected_to_ham;
         self.latency_count += current.latency_count - before.latency_count;
         self.latency_micros += current.latency_micros.saturating_sub(before.latency_micros);
         self.samples += current.samples;
@@ -122,6 +134,10 @@ pub fn merge(span: HistorySpan, now: UnixMillis, rings: &[Ring]) -> History {
         history.sent.push(sum(|step| step.sent));
         history.refused.push(sum(|step| step.refused));
         history.junk.push(sum(|step| step.junk));
+        history.judged_spam.push(sum(|step| step.judged_spam));
+        history.judged_ham.push(sum(|step| step.judged_ham));
+        history.corrected_to_spam.push(sum(|step| step.corrected_to_spam));
+        history.corrected_to_ham.push(sum(|step| step.corrected_to_ham));
         // One divisor for all nodes, so that a shard counts once when its leader stops within the step.
         let samples = steps().map(|step| step.samples).fold(1, u64::max);
         history.queued.push(sum(|step| step.queued).map(|queued| queued.div_ceil(samples)));

@@ -58,6 +58,45 @@ impl SourceCounters {
     }
 }
 
+/// Counters by labels from a fixed set.
+#[derive(Debug, Default)]
+pub struct Labelled<K>(Mutex<BTreeMap<K, u64>>);
+
+impl<K: Ord + Clone> Labelled<K> {
+    /// Adds one.
+    pub fn increment(&self, labels: K) {
+        *self.0.lock().entry(labels).or_default() += 1;
+    }
+
+    /// The sums so far.
+    pub fn get(&self) -> BTreeMap<K, u64> {
+        self.0.lock().clone()
+    }
+}
+
+/// What the spam filter counts.
+#[derive(Debug, Default)]
+pub struct SpamCounters {
+    /// Verdicts for Junk, one for each message and account.
+    pub judged_spam: Counter,
+    /// Verdicts for the inbox.
+    pub judged_ham: Counter,
+    /// Times that the filter failed and a message was delivered without it.
+    pub failures: Counter,
+    /// The reasons in verdicts, by name without a zone.
+    pub reasons: Labelled<&'static str>,
+    /// Samples that this node has stored, by label and origin.
+    pub samples: Labelled<(&'static str, &'static str)>,
+    /// Messages that users marked as spam.
+    pub corrected_to_spam: Counter,
+    /// Messages that users marked as not spam.
+    pub corrected_to_ham: Counter,
+    /// Times that an account was put on hold.
+    pub holds: Counter,
+    /// Messages removed from Junk for their age.
+    pub expired: Counter,
+}
+
 /// By which policy a client or its mail was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
@@ -118,6 +157,8 @@ pub struct Metrics {
     pub messages_refused: Counter,
     /// Accepted messages that were marked as junk or quarantined.
     pub messages_junk: Counter,
+    /// The built-in spam filter.
+    pub spam: SpamCounters,
     /// Connections, senders, recipients and messages refused over SMTP, for any reason.
     pub smtp_refusals: Counter,
     /// What was refused by policy, by [`Refusal`].

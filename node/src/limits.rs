@@ -200,6 +200,8 @@ pub const PUSH_KEY_WAIT: Duration = Duration::from_millis(500);
 pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail::limits::admin::ADMIN_PAGE_BYTES_MAX as u32;
 /// Bytes of a file of contacts or identities that the command line reads: as many as an account can store.
 pub const PERSONAL_FILE_BYTES_MAX: u64 = model::limits::OBJECT_BYTES_PER_KIND_MAX;
+/// Messages in one request of `spam learn`. Each takes a log entry, and all must fit into [`CLI_CHANGE_PATIENCE`].
+pub const SPAM_BATCH_MESSAGES_MAX: usize = 100;
 /// Admin connections at a time; each serves one command after another.
 pub const ADMIN_CONNECTIONS_MAX: usize = 16;
 /// How long an admin connection may be silent.

@@ -5,5 +5,6 @@ mod exposition;
 mod legacy;
 mod page;
 mod process;
+mod spam;
 
 pub use page::Page;

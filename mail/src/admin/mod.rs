@@ -40,6 +40,7 @@ mod service;
 mod settings;
 pub mod setup;
 mod sieve;
+mod spam;
 mod undelete;
 mod vacation;
 

@@ -21,6 +21,7 @@ use crate::mailbox::Mailboxes;
 use crate::replication::propose::propose_until;
 use crate::settings::Settings;
 use crate::sources::Sources;
+use crate::spam::SpamFilter;
 use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -43,6 +44,8 @@ pub struct Services {
     pub passwords: Passwords,
     /// PAM, LDAP and OpenID providers.
     pub sources: Sources,
+    /// The built-in spam filter.
+    pub spam: SpamFilter,
     /// Passkeys of accounts, which are in their shards.
     pub passkeys: Passkeys,
     /// Takes restored mail.
@@ -174,6 +177,7 @@ impl Admin {
             AccountRole { address, role } => roles::set(self, caller, &address, role).await,
             ApiToken(command) => api_tokens::execute(self, caller, command).await,
             Auth(command) => super::auth::execute(self, command).boxed().await,
+            Spam(command) => super::spam::execute(self, caller, command).boxed().await.map(AdminReply::Spam),
             Audit(query) => audit::list(self, caller, query).await.map(AdminReply::Audit),
             AccountShow { address } => accounts::show(self, &address),
             AccountSendAs { address, senders, add } => send_as::change(self, &address, &senders, add).await,

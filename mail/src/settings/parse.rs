@@ -179,12 +179,17 @@ pub(super) fn public_hostname(text: &str) -> Result<String, String> {
     is_valid.then_some(name).ok_or_else(|| "expected a host name such as mail.example.org".to_owned())
 }
 
-/// Adds an item to those before it.
-pub(super) fn alert_to(all: &mut AlertTo, text: &str) -> Result<(), String> {
+/// Several addresses, or one with a name, would pass for one with an odd local part.
+pub(super) fn plain_address(text: &str) -> Result<String, String> {
     if text.contains(|letter: char| letter.is_whitespace() || ",;<>".contains(letter)) {
         return Err("expected one plain address such as ops@example.org".to_owned());
     }
-    let address = (text != "none").then(|| mail_address(text)).transpose()?;
+    mail_address(text)
+}
+
+/// Adds an item to those before it.
+pub(super) fn alert_to(all: &mut AlertTo, text: &str) -> Result<(), String> {
+    let address = (text != "none").then(|| plain_address(text)).transpose()?;
     match (&mut *all, address) {
         (AlertTo::Administrators, address) => *all = AlertTo::Addresses(Vec::from_iter(address)),
         (AlertTo::Addresses(others), Some(address)) if !others.is_empty() => others.push(address),

@@ -36,6 +36,13 @@ pub struct Values {
     pub greeting_delay: Duration,
     pub dmarc_observe_only: bool,
     pub trusted_forwarders: Vec<String>,
+    pub spam_filter: bool,
+    /// Zero keeps the mail.
+    pub junk_retention: Duration,
+    pub uribl: Vec<BlockList>,
+    /// Normalised.
+    pub spam_traps: Vec<String>,
+    pub spam_hold_outgoing: bool,
     pub junk_score: Option<u32>,
     pub quarantine_score: Option<u32>,
     pub reject_score: Option<u32>,
@@ -110,16 +117,17 @@ impl Values {
     fn contradiction(&self) -> Option<String> {
         let is_used = |host: &HostPort| self.routes.iter().any(|route| route.relay.address == *host);
         let mut domains = BTreeSet::new();
+        let is_scoring = self.spam_filter || self.junk_score.is_some();
         Some(if let Some((host, _)) = self.route_logins.iter().find(|(host, _)| !is_used(host)) {
             format!("route-login: no route uses {host}")
         } else if self.relay_login.is_some() && self.relay.is_none() {
             "relay-login requires relay".to_owned()
         } else if let Some(twice) = self.routes.iter().find(|route| !domains.insert(&route.domains)) {
             format!("route: duplicate route for {}", twice.domains)
-        } else if self.junk_score.is_none() && self.dnsbl.iter().any(|list| list.points.is_some()) {
-            "dnsbl with points requires junk-score".to_owned()
-        } else if self.junk_score.is_none() && self.quarantine_score.or(self.reject_score).is_some() {
-            "quarantine-score and reject-score require junk-score".to_owned()
+        } else if !is_scoring && self.dnsbl.iter().any(|list| list.points.is_some()) {
+            "dnsbl with points requires junk-score or spam-filter".to_owned()
+        } else if !is_scoring && self.quarantine_score.or(self.reject_score).is_some() {
+            "quarantine-score and reject-score require junk-score or spam-filter".to_owned()
         } else {
             return None;
         })

@@ -86,6 +86,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         scrubbing: scrub.position.is_some(),
         certificate_warnings: services.tls.warnings().await?,
         backup,
+        spam_filter: services.settings.current().spam_filter,
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),
         unavailable_listeners: admin.facts.unavailable_listeners.clone(),

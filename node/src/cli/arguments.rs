@@ -17,6 +17,7 @@ mod send_as;
 mod settings;
 mod setup;
 mod sieve;
+pub mod spam;
 mod undelete;
 
 pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
@@ -240,6 +241,9 @@ pub enum Command {
     /// Check, test and manage Sieve scripts
     #[command(subcommand)]
     Sieve(SieveCommand),
+    /// Inspect and train the spam filter, and manage its lists
+    #[command(subcommand)]
+    Spam(spam::SpamCommand),
     /// Show DMARC and TLS reports received from other servers
     #[command(subcommand)]
     Reports(ReportsCommand),

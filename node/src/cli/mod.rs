@@ -37,6 +37,7 @@ mod settings;
 mod setup;
 mod sieve;
 mod sieve_global;
+mod spam;
 mod status;
 mod systemd;
 mod time;

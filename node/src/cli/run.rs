@@ -33,6 +33,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Import(ImportKind::Personal(command)) => return super::personal::import(data, command),
         Command::Auth(command) => return super::auth::run(data, command),
         Command::Settings(command) => return super::settings::run(data, command),
+        Command::Spam(command) => return super::spam::run(data, command),
         Command::Export(arguments) => return mail::export(data, arguments),
         Command::Backup(command) => return super::backup::run(data, command),
         Command::Restore(arguments) => return super::restore::run(data, arguments),
@@ -73,6 +74,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Import(_)
         | Command::Auth(_)
         | Command::Settings(_)
+        | Command::Spam(_)
         | Command::Export(_)
         | Command::Backup(_)
         | Command::Restore(_)

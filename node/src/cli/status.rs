@@ -39,6 +39,7 @@ fn text(report: &StatusReport) -> String {
     let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
     let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
     let _ = writeln!(text, "backup    {}", report.backup.as_ref().map_or("off".to_owned(), backup));
+    let _ = writeln!(text, "spam      filter {}", spam_filter(report.spam_filter));
     let _ = writeln!(text, "sessions  {}", report.sessions);
     let _ = writeln!(text, "authority {}", report.cluster);
     for listener in &report.listeners {
@@ -56,6 +57,10 @@ fn backup(BackupStatus { target, paused, age_seconds, .. }: &BackupStatus) -> St
         Some(age) => format!("{target}, last good backup {} ago", duration(*age)),
         None => format!("{target}, the first backup is not complete"),
     }
+}
+
+pub(super) fn spam_filter(is_on: bool) -> &'static str {
+    if is_on { "on" } else { "off; switch it on with: mailnode settings set spam-filter true" }
 }
 
 pub(super) fn count(number: u64, singular: &str, plural: &str) -> String {

@@ -2,7 +2,7 @@
 //! few of the nodes. docs/reference/metrics.md explains every name.
 
 use super::exposition::Exposition;
-use super::{damage, legacy, process};
+use super::{damage, legacy, process, spam};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
 use crate::tls;
@@ -44,6 +44,7 @@ impl Page {
         self.log(&mut out);
         self.rows(&mut out);
         damage::write(&mut out, &self.services.cluster);
+        spam::write(&mut out, &self.services.metrics.spam);
         self.disk(&mut out);
         self.certificates(&mut out);
         self.backup(&mut out);

@@ -124,6 +124,8 @@ pub enum AdminCommand {
     },
     /// About login sources.
     Auth(super::AuthCommand),
+    /// About the spam filter.
+    Spam(super::SpamCommand),
     /// About tokens for the HTTP API.
     ApiToken(super::ApiTokenCommand),
     /// A page of the audit log.
@@ -384,6 +386,9 @@ impl AdminCommand {
     pub fn changes(&self) -> bool {
         use AdminCommand::*;
         if let Settings(command) = self {
+            return command.changes();
+        }
+        if let Spam(command) = self {
             return command.changes();
         }
         if let Auth(command) = self {

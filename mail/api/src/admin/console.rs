@@ -44,7 +44,7 @@ pub enum ConsoleCommand {
 pub enum ConsoleReply {
     Overview(Overview),
     Cluster(ClusterMap),
-    History(History),
+    History(Box<History>),
     Domains(DomainPage),
     Accounts(AccountPage),
     Aliases(AliasPage),

@@ -37,6 +37,7 @@ impl AdminCommand {
                     | UndeleteAccount { .. }
                     | UndeleteRetention { seconds: Some(_) }
                     | SieveSet { .. }
+                    | Spam(super::SpamCommand::Forget { .. } | super::SpamCommand::Release { discard: true, .. })
                     | QueueChange { change: super::QueueChange::Remove | super::QueueChange::Redirect { .. }, .. }
                     | ApiToken(ApiTokenCommand::Create { .. })
                     | Backup(

@@ -10,6 +10,7 @@ impl Display for AdminCommand {
         match self {
             Status => write!(out, "status"),
             Certificate(command) => write!(out, "{command}"),
+            Spam(command) => write!(out, "{command}"),
             Auth(command) => write!(out, "{command}"),
             Backup(command) => write!(out, "{command}"),
             DomainAdd { name } => write!(out, "domain add {name}"),

@@ -31,6 +31,14 @@ pub struct History {
     pub refused: Vec<Option<u64>>,
     /// Accepted messages that were marked as junk or quarantined.
     pub junk: Vec<Option<u64>>,
+    /// Verdicts of the spam filter for Junk, one for each message and account.
+    pub judged_spam: Vec<Option<u64>>,
+    /// Its verdicts for the inbox.
+    pub judged_ham: Vec<Option<u64>>,
+    /// Messages that users marked as spam.
+    pub corrected_to_spam: Vec<Option<u64>>,
+    /// Messages that users marked as not spam.
+    pub corrected_to_ham: Vec<Option<u64>>,
     /// The mean length of the queue, rounded up.
     pub queued: Vec<Option<u64>>,
     /// The mean time from the end of a message's data to the reply.

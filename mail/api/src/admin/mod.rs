@@ -31,6 +31,7 @@ mod search;
 mod settings;
 mod setup;
 mod sieve;
+mod spam;
 mod trace;
 mod transfer;
 mod verify;
@@ -82,6 +83,7 @@ pub use setup::{
     HostnameChange, PendingCertificate, SetupCommand, SetupProgress, SetupReply, SetupStatus, TestMessage,
 };
 pub use sieve::SieveFailureItem;
+pub use spam::*;
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{Adopt, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest};
 pub use verify::{DamagedMessage, VerifyItem};

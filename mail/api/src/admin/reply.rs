@@ -32,6 +32,8 @@ pub enum AdminReply {
     Replayed,
     /// About login sources.
     Auth(super::AuthReply),
+    /// About the spam filter.
+    Spam(super::SpamReply),
     /// API tokens.
     ApiTokens(Vec<super::ApiTokenItem>),
     /// A page of the audit log.
@@ -215,6 +217,9 @@ pub struct StatusReport {
     /// `None` when no backup is set.
     #[serde(default)]
     pub backup: Option<BackupStatus>,
+    /// Whether the spam filter is on.
+    #[serde(default)]
+    pub spam_filter: bool,
     /// Fingerprint of the cluster's authority.
     pub cluster: String,
     /// Where it listens.

@@ -5,6 +5,7 @@ use crate::ids;
 use crate::limits::admin::AUDIT_ACTION_CHARACTERS_MAX;
 use mail_api::admin::{
     AccessChange, AddressCommand, AdminCommand, AdminError, AuthCommand, BackupCommand, Caller, SetupCommand,
+    SpamCommand,
 };
 use mail_api::password_link::LinkCommand;
 use model::audit::{IdempotencyKey, Record};
@@ -25,6 +26,7 @@ impl Shape {
         use AdminCommand::*;
         match command {
             AccountImport { .. } | Undelete { .. } | Auth(AuthCommand::Sync { .. }) => Shape::Batch,
+            Spam(SpamCommand::SetEntry { .. }) => Shape::Atomic,
             DomainAdd { .. }
             | AccountRemove { .. }
             | AccountRole { role: Some(_), .. }
@@ -41,6 +43,7 @@ impl Shape {
                 | SetupCommand::FirstAddress { .. }
                 | SetupCommand::Finish,
             )
+            | Spam(_)
             | NodeReplace { .. }
             | ShardRebalance { .. } => Shape::Steps,
             _ => Shape::Atomic,

@@ -2,7 +2,7 @@
 
 mod attention;
 mod directory_search;
-mod history;
+pub(super) mod history;
 pub(super) mod jobs;
 mod overview;
 mod page;
@@ -54,7 +54,7 @@ pub(super) async fn execute(
     Ok(match command {
         Overview => ConsoleReply::Overview(overview::overview(admin).await?),
         Cluster => ConsoleReply::Cluster(overview::cluster_map(admin).await?),
-        History(span) => ConsoleReply::History(history::of_cluster(admin, span).await?),
+        History(span) => ConsoleReply::History(history::of_cluster(admin, span).await?.into()),
         Domains(search) => ConsoleReply::Domains(directory_search::domains(admin, caller, search).await?),
         Accounts(search) => ConsoleReply::Accounts(directory_search::accounts(admin, caller, search).await?),
         Aliases(search) => ConsoleReply::Aliases(directory_search::aliases(admin, caller, search).await?),

@@ -2,7 +2,7 @@
 
 use super::{domain_of, trace};
 use crate::admin::Admin;
-use mail_api::admin::{AdminReply, Caller, ConsoleReply, RoleName};
+use mail_api::admin::{AdminReply, Caller, ConsoleReply, RoleName, SpamReply};
 
 /// `traced` is what a trace has searched for.
 pub fn redact(admin: &Admin, caller: &Caller, traced: &str, mut reply: AdminReply) -> AdminReply {
@@ -36,6 +36,7 @@ impl Tenant<'_> {
                 received.reports.retain(|report| self.owns(&report.domain));
                 received.unreadable.retain(|report| self.owns(&report.domain));
             }
+            AdminReply::Spam(SpamReply::Held(holds)) => holds.retain(|hold| self.owns(&hold.account)),
             AdminReply::Trace(report) => trace::confine(self, traced, &mut report.events),
             AdminReply::Console(ConsoleReply::Aliases(page)) => {
                 page.items.iter_mut().for_each(|alias| drop_others(&mut alias.dead_ends))

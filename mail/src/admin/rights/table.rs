@@ -3,7 +3,7 @@
 use mail_api::admin::RoleName::{self, DomainAdmin, HelpDesk, ReadOnly};
 use mail_api::admin::{
     AccessChange, AddressCommand, AdminCommand, AuthCommand, BackupCommand, ConsoleCommand, DkimChange, ImportItem,
-    QuotaChange,
+    QuotaChange, SpamCommand, SpamScope,
 };
 use mail_api::password_link::LinkCommand;
 use mail_api::undelete::UndeleteAction;
@@ -66,6 +66,7 @@ pub fn rule(command: &AdminCommand) -> Rule<'_> {
         AccountCheck { accounts } | AccountImport { accounts } => import(accounts),
         Console(command) => allow(console(command), []),
         Address(command) => address(command),
+        Spam(command) => spam(command),
         Undelete { address, removed, action, .. } => match action {
             UndeleteAction::List => allow(ALL, [address]),
             UndeleteAction::Restore(into) if removed.is_none() => {
@@ -132,6 +133,25 @@ fn address(command: &AddressCommand) -> Rule<'_> {
         }
         Members { address, .. } | Senders { address, .. } => allow(&[DomainAdmin], [address]),
         DomainAlias { .. } => Rule::default(),
+    }
+}
+
+fn spam(command: &SpamCommand) -> Rule<'_> {
+    use SpamCommand::*;
+    match command {
+        Status => allow(&[ReadOnly], []),
+        Held => allow(ALL, []),
+        Lists { scope, .. } => allow(ALL, scope.as_ref().and_then(SpamScope::owner)),
+        // The reasons reveal an account's contacts.
+        Test { account, .. } => allow_on_users(&[DomainAdmin], account),
+        SetEntry { scope: SpamScope::Domain(domain), .. } => allow(&[DomainAdmin], [domain]),
+        LearnAccount { account }
+        | Learn { account: Some(account), .. }
+        | Unlearn { account: Some(account), .. }
+        | Forget { account: Some(account) }
+        | SetEntry { scope: SpamScope::Account(account), .. }
+        | Release { account, .. } => allow_on_users(&[DomainAdmin], [account]),
+        Learn { .. } | Unlearn { .. } | Forget { .. } | SetEntry { .. } => Rule::default(),
     }
 }
 

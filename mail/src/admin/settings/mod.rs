@@ -79,6 +79,9 @@ async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, Ad
     if !edit.dry_run {
         admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
     }
+    if edit.values.get("spam-filter").is_some_and(|value| *value == ["true"]) {
+        admin.needs_format(Feature::SpamFilter, "switching the spam filter on").await?;
+    }
     for _ in 0..CHANGE_ATTEMPTS_MAX {
         let (outcome, swaps) = prepare(admin, edit.clone()).await?;
         if swaps.is_empty() {

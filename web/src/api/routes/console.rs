@@ -34,7 +34,7 @@ pub fn routes() -> Vec<Route> {
         }),
         get("/cluster", "getCluster", "Show nodes, shards and moves", async |call, _: Nothing| console!(call, Cluster)),
         get("/history", "getHistory", "Show figures over time", async |call, query: HistoryQuery| {
-            console!(call, History(query.span.unwrap_or_default()))
+            console!(call, History(query.span.unwrap_or_default())).map(|history| *history)
         }),
         get("/domains", "listDomains", "List or search domains", async |call, query| console!(call, Domains(query))),
         get("/accounts", "listAccounts", "List or search accounts", async |call, query| {

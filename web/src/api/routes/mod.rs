@@ -18,6 +18,7 @@ mod settings;
 mod setup;
 mod shared;
 mod sources;
+mod spam;
 mod undelete;
 
 use super::route::Route;
@@ -41,6 +42,7 @@ pub fn all() -> Vec<Route> {
         settings::routes(),
         setup::routes(),
         sources::routes(),
+        spam::routes(),
         undelete::routes(),
     ];
     resources.into_iter().flatten().collect()

@@ -1,0 +1,12 @@
+//! Administration of the built-in spam filter.
+
+mod command;
+mod message;
+mod reply;
+
+pub use command::{SpamCommand, SpamLabel, SpamList, SpamScope};
+pub use message::SpamMessage;
+pub use reply::{
+    SpamFigures, SpamForgotten, SpamHold, SpamLearned, SpamListEntry, SpamListPage, SpamReason, SpamReleased,
+    SpamReply, SpamSamples, SpamStatus, SpamVerdict,
+};

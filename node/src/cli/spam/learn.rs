@@ -1,0 +1,97 @@
+//! `spam learn` and `spam forget`. A file that cannot be used is reported, and the others are still processed.
+
+use super::messages::Messages;
+use super::{call, output};
+use crate::admin::{AdminCommand, AdminReply, Client};
+use crate::cli::arguments::spam::{Forget, Learn};
+use crate::cli::consent;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::listing::{json, print};
+use crate::cli::run::unexpected;
+use crate::cli::status::count;
+use crate::limits::SPAM_BATCH_MESSAGES_MAX;
+use mail_api::admin::{SpamCommand, SpamForgotten, SpamLabel, SpamLearned, SpamMessage, SpamReply};
+use std::path::{Path, PathBuf};
+
+pub fn learn(data: &Path, arguments: &Learn) -> Result<Exit, Failure> {
+    let (mut total, mut exit) = (SpamLearned::default(), Exit::Done);
+    let mut send = |request| {
+        let SpamReply::Learned(learned) = call(data, request)? else { return Err(unexpected()) };
+        total.spam += learned.spam;
+        total.ham += learned.ham;
+        for (reason, number) in &learned.skipped {
+            *total.skipped.entry(reason.clone()).or_default() += number;
+        }
+        Ok(learned)
+    };
+    if arguments.spam || arguments.ham {
+        let label = if arguments.spam { SpamLabel::Spam } else { SpamLabel::Ham };
+        let request = |messages| SpamCommand::Learn { label, messages, account: arguments.account.clone() };
+        exit = in_batches(&arguments.sources, |messages| send(request(messages)).map(drop))?;
+    } else {
+        let accounts = accounts(data, arguments)?;
+        for account in &accounts {
+            let learned = send(SpamCommand::LearnAccount { account: account.clone() })?;
+            if accounts.len() > 1 && !arguments.listing.json {
+                print(&format!("{account}: {} spam, {} ham\n", learned.spam, learned.ham))?;
+            }
+        }
+    }
+    let shown = if arguments.listing.json { json(&total) } else { print(&output::learned(&total)) };
+    shown.map(|_| exit)
+}
+
+pub fn forget(data: &Path, Forget { files, account, all: _, consent, listing }: &Forget) -> Result<Exit, Failure> {
+    let (mut total, mut exit) = (SpamForgotten::default(), Exit::Done);
+    let mut send = |request| {
+        let SpamReply::Forgotten(forgotten) = call(data, request)? else { return Err(unexpected()) };
+        total.samples += forgotten.samples;
+        Ok(())
+    };
+    if files.is_empty() {
+        let source = account.as_deref().unwrap_or("all accounts, traps and files");
+        consent::ask(*consent, &format!("The spam filter will forget what it has learned from {source}."))?;
+        send(SpamCommand::Forget { account: account.clone() })?;
+    } else {
+        exit = in_batches(files, |messages| send(SpamCommand::Unlearn { messages, account: account.clone() }))?;
+    }
+    let text = format!("forgot {}\n", count(total.samples, "sample", "samples"));
+    let shown = if listing.json { json(&total) } else { print(&text) };
+    shown.map(|_| exit)
+}
+
+fn accounts(data: &Path, arguments: &Learn) -> Result<Vec<String>, Failure> {
+    if arguments.all {
+        let take = |reply| if let AdminReply::Accounts(items) = reply { Some(items) } else { None };
+        let items = Client::connect(data)?.list(AdminCommand::AccountList, take, |item| item.address.clone())?;
+        return Ok(items.into_iter().map(|item| item.address).collect());
+    }
+    let names = Vec::from_iter(arguments.sources.iter().map(|name| name.to_string_lossy().into_owned()));
+    if let Some(name) = names.iter().find(|name| !name.contains('@')) {
+        return Err(std::io::Error::other(format!("{name}: not an address; for a file, add --spam or --ham")).into());
+    }
+    Ok(names)
+}
+
+fn in_batches(
+    files: &[PathBuf],
+    mut send: impl FnMut(Vec<SpamMessage>) -> Result<(), Failure>,
+) -> Result<Exit, Failure> {
+    let (mut batch, mut exit) = (Vec::<SpamMessage>::new(), Exit::Done);
+    for message in files.iter().flat_map(|file| Messages::of(file)) {
+        match message {
+            Ok(message) => {
+                let bytes: usize = batch.iter().chain([&message]).map(|message| message.as_bytes().len()).sum();
+                if bytes > SpamMessage::BYTES_MAX || batch.len() == SPAM_BATCH_MESSAGES_MAX {
+                    send(std::mem::take(&mut batch))?;
+                }
+                batch.push(message);
+            }
+            Err(error) => exit = Failure::Local(error).tell(),
+        }
+    }
+    if !batch.is_empty() {
+        send(batch)?;
+    }
+    Ok(exit)
+}
