@@ -3,11 +3,14 @@
 mod account_upgrade;
 mod daily_reports;
 mod dkim_rotation;
+mod junk_expiry;
+mod kept_mail;
 mod missing_dkim_keys;
 mod reaper;
 mod removed_accounts;
 mod retention;
 pub mod snooze;
+mod timestamp;
 
 pub use daily_reports::{ReportPoster, Reporter};
 pub use dkim_rotation::Rotation;
@@ -19,7 +22,10 @@ use crate::dkim::KeyManager;
 use crate::limits::jobs::{DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL};
 use crate::limits::reports::REPORTS_LOOK_INTERVAL;
 use crate::mailbox::Mailboxes;
+use crate::spam::SpamFilter;
+use cluster::Cluster;
 use cluster::runtime::spawn;
+use model::GroupId;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
@@ -84,4 +90,16 @@ pub fn start(mailboxes: &Mailboxes) {
     mailboxes.spawn(snooze::run(proposer.clone()));
     mailboxes.spawn(reaper::resume(proposer.clone()));
     mailboxes.spawn(retention::run(proposer.clone()));
+}
+
+/// Starts learning and Junk expiry. They idle while the filter is off, and end when `stop` is cancelled.
+pub fn start_spam(filter: &SpamFilter, stop: &CancellationToken) {
+    spawn(stop.clone().run_until_cancelled_owned(filter.clone().learn_from_backlog()));
+    spawn(stop.clone().run_until_cancelled_owned(kept_mail::run(filter.clone())));
+    spawn(stop.clone().run_until_cancelled_owned(junk_expiry::record_start(filter.clone())));
+    spawn(stop.clone().run_until_cancelled_owned(junk_expiry::run(filter.clone())));
+}
+
+fn led_shards(cluster: &Cluster) -> Vec<GroupId> {
+    cluster.shards().filter(|shard| cluster.leads(*shard)).collect()
 }

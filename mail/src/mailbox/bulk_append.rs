@@ -120,7 +120,8 @@ impl Filling {
                 true => MailboxCommand::Append { account, folder, messages },
                 false => MailboxCommand::AppendAt { account, folder, uids, messages },
             };
-            match mailboxes.change_unordered(&owner, command).await? {
+            // Not observed: an import would teach the spam filter its Junk and none of its good mail.
+            match mailboxes.apply_unordered(&owner, command).await? {
                 Reply::Appended { .. } => Ok(count),
                 _ => Err(StoreError::Internal),
             }

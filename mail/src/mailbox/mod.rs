@@ -22,6 +22,7 @@ pub(crate) mod reaper;
 pub(crate) mod sample;
 pub(crate) mod seen;
 pub(crate) mod sharing;
+pub mod signals;
 pub mod snapshots;
 pub(crate) mod sort_cache;
 pub(crate) mod source;
@@ -52,6 +53,7 @@ use lookup::Lookup;
 use model::mailbox::{MailboxCommand, row};
 use model::{AccountId, FolderId, GroupId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
+use signals::Observer;
 use snapshots::Snapshots;
 use sort_cache::Orders;
 use std::cell::RefCell;
@@ -74,6 +76,7 @@ pub struct Mailboxes {
     pub(crate) orders: Orders,
     pub(crate) full_text: Option<Arc<dyn FullText>>,
     trainer: Option<Arc<dyn Trainer>>,
+    observer: Option<Arc<dyn Observer>>,
     message_bytes_max: Live<u64>,
     /// What runs in the background ends with the last handle.
     _running: Arc<DropGuard>,
@@ -97,6 +100,7 @@ impl Mailboxes {
             orders: Orders::default(),
             full_text: None,
             trainer: None,
+            observer: None,
             message_bytes_max: crate::limits::MESSAGE_BYTES_MAX.into(),
             proposer: proposer.clone(),
         };
@@ -131,11 +135,24 @@ impl Mailboxes {
         Mailboxes { trainer, ..self }
     }
 
+    /// Reports what users do with their mail to the built-in spam filter.
+    pub fn observed_by(self, observer: Arc<dyn Observer>) -> Mailboxes {
+        Mailboxes { observer: Some(observer), ..self }
+    }
+
     /// Carries out a change behind those that were asked for before.
     ///
     /// # Errors
     /// `OverQuota`; see [`Proposer::carry_out`].
     pub async fn change(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
+        let apply = |command| self.apply_ordered(owner, command);
+        match self.active_observer() {
+            Some(observer) => self.observing(observer, owner, command, apply).boxed().await,
+            None => apply(command).await,
+        }
+    }
+
+    async fn apply_ordered(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
         if let Some(quota) = self.limit(owner)? {
             self.check_quota(owner, quota, &command).boxed().await?;
         }
@@ -173,6 +190,14 @@ impl Mailboxes {
     /// # Errors
     /// `OverQuota`; see [`Proposer::carry_out`].
     pub(crate) async fn change_unordered(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
+        let apply = |command| self.apply_unordered(owner, command);
+        match self.active_observer() {
+            Some(observer) => self.observing(observer, owner, command, apply).boxed().await,
+            None => apply(command).await,
+        }
+    }
+
+    async fn apply_unordered(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
         if let Some(quota) = self.limit(owner)? {
             self.check_quota(owner, quota, &command).boxed().await?;
         }

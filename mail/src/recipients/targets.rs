@@ -28,6 +28,8 @@ pub struct LocalTarget {
     pub recipient: Address,
     /// Its own copy of the message, when it does not get the shared body.
     pub body: Option<BodyRef>,
+    /// What the spam filter decided for it, if the message was judged.
+    pub verdict: Option<spam::Verdict>,
 }
 
 /// The mailboxes among `targets`, each with the address that leads there: each account once, the first folder named for it; `None` when
@@ -40,7 +42,14 @@ pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)
             Target::Account { account, .. } if unique.iter().any(|known| known.account == *account) => {}
             Target::Account { account, address, folder } => {
                 let (recipient, folder) = (recipient.clone(), folder.clone());
-                unique.push(LocalTarget { account: *account, address: address.clone(), folder, recipient, body: None });
+                unique.push(LocalTarget {
+                    account: *account,
+                    address: address.clone(),
+                    folder,
+                    recipient,
+                    body: None,
+                    verdict: None,
+                });
             }
         }
     }

@@ -1,0 +1,183 @@
+//! Removes mail that has been in Junk for `junk-retention`. The time counts from a message's SAVEDATE, and never from
+//! before expiry was switched on, which the directory's leader records. What is removed is retained for undelete.
+
+use super::timestamp;
+use crate::accounts::Proposer;
+use crate::limits::FILES_PER_ENTRY;
+use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JUNK_EXPIRY_BATCHES_MAX, JUNK_EXPIRY_INTERVAL};
+use crate::mailbox::throttle::Pace;
+use crate::spam::SpamFilter;
+use cluster::runtime::sleep;
+use model::mailbox::email::EmailId;
+use model::mailbox::email_set::{EmailChange, EmailChanges};
+use model::mailbox::row::{self, MessageRow, SpecialUse};
+use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
+use model::txn::scan_prefix;
+use model::{AccountId, Flags, FolderId, GroupId, Read, ReadError, Reply, Uid, UidSet, codec, key};
+use protocols::imap::store::StoreError;
+use std::ops::ControlFlow;
+use std::time::Duration;
+
+/// The timestamp since which Junk expires; absent while it does not.
+const SINCE: &str = "spam junk-since";
+
+/// On the directory's leader, keeps [`SINCE`] in step with the settings. Never ends.
+pub(super) async fn record_start(filter: SpamFilter) {
+    loop {
+        sleep(JOB_POLL_INTERVAL).await;
+        let is_on = retention(&filter).is_some();
+        if filter.cluster.leads(GroupId::DIRECTORY)
+            && let Ok(since) = timestamp::read(&filter, SINCE)
+            && since.is_some() != is_on
+        {
+            timestamp::swap(&filter, SINCE, since, is_on.then(|| filter.clock.now())).await;
+        }
+    }
+}
+
+/// Never ends. What fails in one round is found again in the next.
+pub(super) async fn run(filter: SpamFilter) {
+    let mut last_round = 0;
+    loop {
+        sleep(JOB_POLL_INTERVAL).await;
+        let Some(retention) = retention(&filter) else { continue };
+        let now = filter.clock.now();
+        let is_due = Duration::from_millis(now.abs_diff(last_round)) >= JUNK_EXPIRY_INTERVAL.min(retention / 2);
+        // A stale copy of the directory may have a shorter retention.
+        if !is_due || horizon(&filter).is_none() || !filter.directory.catch_up().await {
+            continue;
+        }
+        last_round = now;
+        for shard in super::led_shards(&filter.cluster) {
+            if let Err(error) = expire_shard(&filter, shard).await {
+                tracing::warn!(%shard, ?error, "failed to remove expired mail from Junk, will retry");
+            }
+        }
+    }
+}
+
+fn retention(filter: &SpamFilter) -> Option<Duration> {
+    Some(filter.settings.current().junk_retention).filter(|retention| filter.is_on() && !retention.is_zero())
+}
+
+/// What entered Junk before this time, in UTC seconds, has expired.
+fn horizon(filter: &SpamFilter) -> Option<i64> {
+    let before = filter.clock.now().checked_sub(retention(filter)?.as_millis().try_into().ok()?)?;
+    (timestamp::read(filter, SINCE).ok()?? <= before).then(|| row::seconds(before))
+}
+
+async fn expire_shard(filter: &SpamFilter, shard: GroupId) -> Result<(), StoreError> {
+    let Some(before) = horizon(filter) else { return Ok(()) };
+    let due = filter.read_shard(shard, move |from| {
+        let mut due = Vec::new();
+        for (account, _) in lookup::accounts(from, None, usize::MAX)? {
+            if !plan(from, account, before)?.is_empty() {
+                due.push(account);
+            }
+        }
+        Ok(due)
+    });
+    for account in due.await? {
+        expire_account(filter, shard, account).await?;
+    }
+    Ok(())
+}
+
+async fn expire_account(filter: &SpamFilter, shard: GroupId, account: AccountId) -> Result<(), StoreError> {
+    let proposer = Proposer { cluster: filter.cluster.clone(), clock: filter.clock.clone() };
+    let mut pace = Pace::new(&filter.cluster, shard);
+    for _ in 0..JUNK_EXPIRY_BATCHES_MAX {
+        pace.next().await;
+        let Some(before) = horizon(filter) else { break };
+        let commands = filter.read_shard(shard, move |from| plan(from, account, before)).await?;
+        if commands.is_empty() {
+            break;
+        }
+        for command in commands {
+            match proposer.propose(shard, command).await {
+                Ok(Reply::Emails { results, .. }) => filter.metrics.spam.expired.add(results.len() as u64),
+                Ok(Reply::Expunged { uids, .. }) => filter.metrics.spam.expired.add(uids.len()),
+                Ok(_) => {}
+                Err(StoreError::Stale | StoreError::NonExistent | StoreError::NotPermitted) => break,
+                Err(error) => return Err(error),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The commands that remove one batch. A message's only copy goes in one conditional entry: after STORE and before
+/// EXPUNGE, its owner could rescue it with `\Deleted` set, and lose it later.
+fn plan(from: &dyn Read, account: AccountId, before: i64) -> Result<Vec<MailboxCommand>, ReadError> {
+    let junk = view::special(from, account, Some(SpecialUse::Junk))?.map(|junk| junk.id);
+    let (Some(folder), Some(index)) = (junk, lookup::index(from, account)?) else { return Ok(Vec::new()) };
+    let (mut changes, mut uids, mut commands) = (Vec::new(), UidSet::new(), Vec::new());
+    for (uid, id) in oldest(from, account, folder, before)? {
+        let is_only_copy = lookup::email(from, account, id)?.is_some_and(|email| email.locations.len() == 1);
+        let is_deleted = row::state(from, account, folder, uid)?.is_some_and(|it| it.flags.contains(Flags::DELETED));
+        if is_only_copy && !is_deleted {
+            changes.push(EmailChange::Destroy(id));
+        } else {
+            uids.append(uid, uid);
+        }
+    }
+    if !changes.is_empty() {
+        let changes = EmailChanges { if_in_state: Some(index.emails), changes };
+        commands.push(MailboxCommand::Emails { account, changes });
+    }
+    if !uids.is_empty() {
+        let expunge = MailboxCommand::Expunge { account, folder, uids: Some(uids.clone()) };
+        let (mode, flags, keywords) = (StoreMode::Add, Flags::DELETED, Vec::new());
+        let store = MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None };
+        commands.extend([store, expunge]);
+    }
+    Ok(commands)
+}
+
+/// A batch of messages saved before a time. UIDs rise with that time, so the scan ends at the first newer one.
+fn oldest(
+    from: &dyn Read,
+    account: AccountId,
+    folder: FolderId,
+    before: i64,
+) -> Result<Vec<(Uid, EmailId)>, ReadError> {
+    let mut found = Vec::new();
+    scan_prefix(from, &key::in_folder(b'M', account, folder), &mut |key, value| {
+        let row = codec::decode::<MessageRow>(value);
+        if found.len() == FILES_PER_ENTRY || row.as_ref().is_ok_and(|row| row.saved_at >= before) {
+            return ControlFlow::Break(());
+        }
+        found.extend(key::trailing_uid(key).map(|uid| row.map(|row| (uid, EmailId::of(&row.hash)))));
+        ControlFlow::Continue(())
+    })?;
+    found.into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::mailbox::sample::Sample;
+    use model::mailbox::Rules;
+
+    #[test]
+    fn copies_elsewhere_and_a_message_rescued_meanwhile_stay() {
+        let mut sample = Sample::by(Rules::Format5);
+        sample.append("Junk", &["rescued", "copied", "expired"]);
+        sample.append("INBOX", &["copied"]);
+        let account = sample.account;
+        let folder = |sample: &Sample, name| view::folder_by_name(sample.rows(), account, name).unwrap().unwrap();
+        let (source, destination) = (folder(&sample, "Junk").id, folder(&sample, "INBOX").id);
+        let saved_at = row::message(sample.rows(), account, source, 1).unwrap().unwrap().saved_at;
+        assert_eq!(plan(sample.rows(), account, saved_at).unwrap(), []);
+        let outdated = plan(sample.rows(), account, saved_at + 1).unwrap();
+        sample.apply(MailboxCommand::Copy { account, source, destination, uids: UidSet::range(1, 1), remove: true });
+        for command in outdated {
+            sample.apply(command);
+        }
+        for command in plan(sample.rows(), account, saved_at + 1).unwrap() {
+            sample.apply(command);
+        }
+        let inbox = folder(&sample, "INBOX").row;
+        assert_eq!((folder(&sample, "Junk").row.messages, inbox.messages, inbox.deleted), (0, 2, 0));
+    }
+}

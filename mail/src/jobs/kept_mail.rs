@@ -1,0 +1,78 @@
+//! Once a day, a shard's leader picks a few messages that were read and kept as samples of good mail. Each search
+//! continues where the last one ended, so a sample that was forgotten does not come back.
+
+use super::timestamp;
+use crate::limits::spam::learning::{
+    JOB_POLL_INTERVAL, JOB_RETRY_WAIT, KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MAX, KEPT_SCAN_MAX, KEPT_WINDOW_MAX,
+};
+use crate::mailbox::signals::state::JUNK;
+use crate::mailbox::signals::{Observation, Observer, Signal};
+use crate::spam::SpamFilter;
+use crate::spam::learning::newest;
+use cluster::runtime::sleep;
+use model::mailbox::row::{SpecialUse, seconds};
+use model::mailbox::{lookup, view};
+use model::{AccountId, Flags, GroupId, Read, ReadError, UnixMillis};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// Never ends.
+pub(super) async fn run(filter: SpamFilter) {
+    let mut due_at = BTreeMap::new();
+    loop {
+        sleep(JOB_POLL_INTERVAL).await;
+        if !filter.is_on() {
+            continue;
+        }
+        for shard in super::led_shards(&filter.cluster) {
+            let now = filter.clock.now();
+            if due_at.get(&shard).is_none_or(|due| *due <= now) {
+                let next = search(&filter, shard, now).await;
+                due_at.insert(shard, next.unwrap_or(now + JOB_RETRY_WAIT.as_millis() as u64));
+            }
+        }
+    }
+}
+
+/// Returns when the next search is due; `None` after a failure.
+async fn search(filter: &SpamFilter, shard: GroupId, now: UnixMillis) -> Option<UnixMillis> {
+    let [after, interval, window] = [KEPT_AFTER, KEPT_INTERVAL, KEPT_WINDOW_MAX].map(|time| time.as_millis() as u64);
+    let name = format!("spam kept-until {}", shard.0);
+    let (previous, end) = (timestamp::read(filter, &name).ok()?, now.saturating_sub(after));
+    let start = previous.unwrap_or(0).max(end.saturating_sub(window));
+    if end < start + interval {
+        return Some(start + interval + after);
+    }
+    let picked = filter.read_shard(shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await.ok()?;
+    if !picked.is_empty() && !timestamp::swap(filter, &name, previous, Some(end)).await {
+        return None;
+    }
+    for (account, observation) in picked {
+        filter.observe(account, vec![observation]);
+    }
+    Some(now + interval)
+}
+
+/// Takes one message of each account before a second of any. Their hashes stand in for a random choice.
+fn pick(from: &dyn Read, saved: &Range<i64>) -> Result<Vec<(AccountId, Observation)>, ReadError> {
+    let mut picked = Vec::new();
+    for (account, _) in lookup::accounts(from, None, usize::MAX)? {
+        let mut kept = BTreeMap::new();
+        for folder in view::folders(from, account)? {
+            if folder.row.name != "INBOX" && folder.row.special_use != Some(SpecialUse::Archive) {
+                continue;
+            }
+            for (row, flags) in newest(from, account, &folder, KEPT_SCAN_MAX, saved.start)? {
+                let is_kept = flags.contains(Flags::SEEN) && !flags.intersects(Flags::DELETED | Flags::DRAFT | JUNK);
+                if is_kept && saved.contains(&row.saved_at) {
+                    kept.insert(row.hash, row.size);
+                }
+            }
+        }
+        picked.extend(kept.into_iter().enumerate().map(|(rank, (body, size))| (rank, body, size, account)));
+        picked.sort_unstable();
+        picked.truncate(KEPT_PER_SHARD_MAX);
+    }
+    let signal = Signal::Kept;
+    Ok(picked.into_iter().map(|(_, body, size, account)| (account, Observation { body, size, signal })).collect())
+}

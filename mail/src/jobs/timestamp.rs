@@ -1,0 +1,20 @@
+//! Times that the spam filter's jobs keep in the directory for the next leader: setting rows of UTC milliseconds.
+
+use crate::ids;
+use crate::spam::SpamFilter;
+use model::directory::DirectoryCommand;
+use model::directory::settings::Swap;
+use model::{Command, GroupId, ReadError, Reply, UnixMillis};
+
+pub(super) fn read(filter: &SpamFilter, name: &str) -> Result<Option<UnixMillis>, ReadError> {
+    let parse = |text: String| text.parse().map_err(|_| ReadError(format!("the row {name:?} is not a time")));
+    filter.directory.setting(name)?.map(parse).transpose()
+}
+
+/// Returns whether `old` is known to have been replaced.
+pub(super) async fn swap(filter: &SpamFilter, name: &str, old: Option<UnixMillis>, new: Option<UnixMillis>) -> bool {
+    let [old, new] = [old, new].map(|time| time.as_ref().map(UnixMillis::to_string));
+    let command = Command::Directory(DirectoryCommand::SwapSettings { swaps: vec![Swap::new(name, old, new)] });
+    let reply = filter.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.clock.now()), command).await;
+    matches!(reply, Ok(Reply::Done))
+}

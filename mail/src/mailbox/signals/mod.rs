@@ -1,0 +1,92 @@
+//! Reports what users' changes say about messages to the built-in spam filter. A session reads only rows for it, never
+//! a body, and its change does not depend on the result.
+
+mod command;
+pub(crate) mod state;
+
+pub use state::Signal;
+
+use super::Mailboxes;
+use crate::accounts::Account;
+use command::{AccountRows, added_to_junk, may_signal};
+use model::mailbox::MailboxCommand;
+use model::mailbox::email_set::EmailResult;
+use model::{AccountId, BodyHash, FolderId, Read, Reply};
+use protocols::imap::store::StoreError;
+use state::Role;
+
+/// A signal about one message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Observation {
+    /// The message's body.
+    pub body: BodyHash,
+    /// Its length in bytes.
+    pub size: u64,
+    /// What the user did.
+    pub signal: Signal,
+}
+
+/// Receives the signals of applied changes.
+pub trait Observer: Send + Sync {
+    /// Whether it wants signals now.
+    fn is_observing(&self) -> bool;
+
+    /// Must not block.
+    fn observe(&self, account: AccountId, observations: Vec<Observation>);
+}
+
+impl Mailboxes {
+    pub(super) fn active_observer(&self) -> Option<&dyn Observer> {
+        self.observer.as_deref().filter(|observer| observer.is_observing())
+    }
+
+    /// Runs `apply`, and reports the signals of what succeeded.
+    pub(super) async fn observing<F: Future<Output = Result<Reply, StoreError>>>(
+        &self,
+        observer: &dyn Observer,
+        owner: &Account,
+        command: MailboxCommand,
+        apply: impl FnOnce(MailboxCommand) -> F,
+    ) -> Result<Reply, StoreError> {
+        let mut expected = self.expected_signals(owner, &command).await;
+        let reply = apply(command).await?;
+        match &reply {
+            Reply::Appended { folder, .. } if !self.is_junk(owner, *folder).await => expected.clear(),
+            Reply::Emails { results, .. } => {
+                let mut results = results.iter();
+                expected.retain(|_| results.next() == Some(&EmailResult::Done));
+            }
+            _ => {}
+        }
+        let observations: Vec<_> = expected.into_iter().flatten().collect();
+        if !observations.is_empty() {
+            observer.observe(owner.id, observations);
+        }
+        Ok(reply)
+    }
+
+    async fn expected_signals(&self, owner: &Account, command: &MailboxCommand) -> Vec<Option<Observation>> {
+        match command {
+            // The reply names the folder, which spares APPEND a read barrier.
+            MailboxCommand::Append { messages, .. }
+            | MailboxCommand::AppendPart { messages, .. }
+            | MailboxCommand::AppendByName { messages, .. } => messages.iter().map(added_to_junk).collect(),
+            _ if may_signal(command) => {
+                let (account, command) = (owner.id, command.clone());
+                let read = self.read(owner.shard, move |from| AccountRows { from, account }.observe(&command));
+                read.await.unwrap_or_default()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    async fn is_junk(&self, owner: &Account, folder: FolderId) -> bool {
+        let row = |from: &dyn Read| model::mailbox::row::folder(from, owner.id, folder);
+        let local = self.proposer.cluster.read_stale(owner.shard).ok().and_then(|rows| row(&rows).ok().flatten());
+        let found = match local {
+            None => self.look_up(owner.shard, row).await.ok().flatten(),
+            local => local,
+        };
+        found.is_some_and(|row| Role::of(&row) == Role::Junk)
+    }
+}

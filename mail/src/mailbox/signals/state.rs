@@ -1,0 +1,142 @@
+//! What a message's folder and flags say about it, and what a change of them means. Pure.
+
+use model::Flags;
+use model::mailbox::row::{FolderRow, SpecialUse};
+
+/// What a user's action says about a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Signal {
+    /// Moved into Junk or marked as junk.
+    Junk,
+    /// Moved out of Junk, or marked as not junk when it was.
+    NotJunk,
+    /// Taken out of Trash, or its junk keyword removed. It only reverses an earlier [`Signal::Junk`].
+    Withdrawn,
+    /// Answered.
+    Answered,
+    /// Read and kept.
+    Kept,
+}
+
+/// What a folder is for. For a message in several folders, the greatest counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Role {
+    #[default]
+    Trash,
+    Ordinary,
+    Junk,
+    /// Sent and Drafts.
+    Own,
+}
+
+impl Role {
+    pub fn of(folder: &FolderRow) -> Role {
+        match folder.special_use {
+            Some(SpecialUse::Junk) => Role::Junk,
+            Some(SpecialUse::Trash) => Role::Trash,
+            Some(SpecialUse::Sent | SpecialUse::Drafts) => Role::Own,
+            Some(SpecialUse::Archive) => Role::Ordinary,
+            None => Role::quirk_by_name(&folder.name),
+        }
+    }
+
+    /// Clients that ignore RFC 6154 create folders of their own. Deleting spam there must not count as a rescue.
+    fn quirk_by_name(name: &str) -> Role {
+        let top = name.strip_prefix("INBOX/").unwrap_or(name).split('/').next().unwrap_or_default();
+        match top.to_ascii_lowercase().as_str() {
+            "junk" | "spam" | "junk e-mail" | "junk email" => Role::Junk,
+            "trash" | "deleted items" | "deleted messages" => Role::Trash,
+            "sent" | "sent items" | "sent messages" | "drafts" => Role::Own,
+            _ => Role::Ordinary,
+        }
+    }
+}
+
+/// Stands for all spellings of `$Junk` in a [`State`].
+pub(crate) const JUNK: Flags = Flags(1 << 8);
+/// Stands for all spellings of `$NotJunk`.
+pub(crate) const NOT_JUNK: Flags = Flags(1 << 9);
+
+/// [`JUNK`] and [`NOT_JUNK`] as far as they are among these keywords (RFC 9051 section 2.3.2, and older spellings).
+pub(super) fn junk_flags<'a>(keywords: impl IntoIterator<Item = &'a String>) -> Flags {
+    let flag = |name: &String| match name.trim_start_matches('$').to_ascii_lowercase().as_str() {
+        "junk" => JUNK,
+        "notjunk" | "nonjunk" => NOT_JUNK,
+        _ => Flags::NONE,
+    };
+    keywords.into_iter().map(flag).collect()
+}
+
+/// A message's place and flags, independent of any folder's keyword table.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct State {
+    pub role: Role,
+    /// System flags, [`JUNK`] and [`NOT_JUNK`].
+    pub flags: Flags,
+}
+
+impl State {
+    pub fn of(folder: &FolderRow, flags: Flags) -> State {
+        let keywords = folder.keywords.iter().enumerate().filter(|(bit, _)| flags.has_keyword(*bit));
+        State { role: Role::of(folder), flags: flags & Flags::SYSTEM | junk_flags(keywords.map(|(_, name)| name)) }
+    }
+
+    /// What the change to `after` means.
+    pub(super) fn signal(self, after: State) -> Option<Signal> {
+        let (gained, lost) = (after.flags & !self.flags, self.flags & !after.flags);
+        match (self.role, after.role) {
+            (Role::Own, _) | (_, Role::Own) => None,
+            _ if after.flags.contains(Flags::DRAFT) => None,
+            (Role::Ordinary | Role::Trash, Role::Junk) => Some(Signal::Junk),
+            _ if gained.contains(JUNK) => Some(Signal::Junk),
+            (_, Role::Trash) => None,
+            (Role::Junk, Role::Ordinary) => Some(Signal::NotJunk),
+            // What a client without MOVE leaves behind.
+            _ if after.flags.contains(Flags::DELETED) => None,
+            (_, Role::Junk) => gained.contains(NOT_JUNK).then_some(Signal::NotJunk),
+            _ if gained.contains(NOT_JUNK) && self.flags.contains(JUNK) => Some(Signal::NotJunk),
+            (Role::Trash, _) => Some(Signal::Withdrawn),
+            _ if lost.contains(JUNK) => Some(Signal::Withdrawn),
+            _ if after.flags.contains(JUNK) => None,
+            _ if gained.contains(Flags::ANSWERED) => Some(Signal::Answered),
+            // On unread mail, the keyword may be the guess of a client's own filter.
+            _ => (gained.contains(NOT_JUNK) && after.flags.contains(Flags::SEEN)).then_some(Signal::Kept),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Role::{Junk, Ordinary, Own, Trash};
+    use super::*;
+
+    #[test]
+    fn changes_of_folder_and_flags_have_their_signals() {
+        let none = Flags::NONE;
+        for (before, after, signal) in [
+            ((Ordinary, none), (Junk, none), Some(Signal::Junk)),
+            ((Ordinary, none), (Trash, JUNK), Some(Signal::Junk)),
+            ((Junk, JUNK), (Ordinary, JUNK), Some(Signal::NotJunk)),
+            ((Junk, none), (Junk, NOT_JUNK), Some(Signal::NotJunk)),
+            ((Junk, JUNK), (Trash, none), None),
+            ((Junk, none), (Junk, Flags::ANSWERED), None),
+            ((Own, none), (Junk, JUNK), None),
+            ((Ordinary, Flags::DRAFT), (Junk, Flags::DRAFT), None),
+            ((Trash, none), (Ordinary, none), Some(Signal::Withdrawn)),
+            ((Ordinary, JUNK), (Ordinary, none), Some(Signal::Withdrawn)),
+            ((Ordinary, JUNK), (Ordinary, Flags::DELETED), None),
+            ((Ordinary, none), (Ordinary, Flags::ANSWERED), Some(Signal::Answered)),
+            ((Ordinary, none), (Ordinary, NOT_JUNK), None),
+            ((Ordinary, Flags::SEEN), (Ordinary, Flags::SEEN | NOT_JUNK), Some(Signal::Kept)),
+        ] {
+            let [before, after] = [before, after].map(|(role, flags)| State { role, flags });
+            assert_eq!(before.signal(after), signal, "{before:?} to {after:?}");
+        }
+    }
+
+    #[test]
+    fn folders_without_special_use_go_by_their_top_level_name() {
+        let names = ["Deleted Items", "INBOX/Spam", "Junk/2025", "Lists/spam", "INBOX"];
+        assert_eq!(names.map(Role::quirk_by_name), [Trash, Junk, Junk, Ordinary, Ordinary]);
+    }
+}

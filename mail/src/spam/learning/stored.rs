@@ -1,0 +1,136 @@
+//! Reads the messages in an account's folders as samples.
+
+use crate::body::beginning;
+use crate::limits::READ_PATIENCE;
+use crate::limits::spam::learning::HEAD_BYTES_MAX;
+use crate::mailbox::signals::state::State;
+use crate::mailbox::{on_blocking_thread, unread};
+use crate::optional::Step;
+use crate::replication::reading::read_until;
+use crate::spam::sender::Sender;
+use crate::spam::{SpamFilter, address_hash, sample};
+use cluster::BodyReader;
+use model::directory::spam::{Label, Origin, Sample};
+use model::directory::view::{Target, resolve};
+use model::mailbox::row::MessageRow;
+use model::mailbox::view::{self, FolderView};
+use model::{AccountId, BodyHash, Flags, GroupId, Read, ReadError, UidSet};
+use protocols::imap::store::StoreError;
+use protocols::mime::{ReadAt, fields};
+use protocols::smtp::received::is_from_owner;
+use spam::{Excerpt, Verdict};
+use std::io;
+
+/// A message of an account.
+pub(super) struct Stored {
+    pub sample: Sample,
+    /// The account wrote it.
+    pub is_own: bool,
+    /// The filter put it in Junk.
+    pub was_judged_spam: bool,
+}
+
+struct Body(BodyReader);
+
+impl ReadAt for Body {
+    fn read_at(&mut self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
+        self.0.read_at(offset, buffer)
+    }
+}
+
+impl SpamFilter {
+    /// Reads a shard's rows behind a read barrier, on a blocking thread.
+    pub(crate) async fn read_shard<T: Send + 'static>(
+        &self,
+        shard: GroupId,
+        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let view = read_until(&self.cluster, shard, READ_PATIENCE).await.map_err(|_| StoreError::Unavailable)?;
+        on_blocking_thread(move || read(&view).map_err(|error| unread(&view, &error))).await
+    }
+
+    /// `None` when the body cannot be read, as after it was erased. Blocks.
+    pub(super) fn read_stored(
+        &self,
+        account: AccountId,
+        (hash, size): (BodyHash, u64),
+        label: Label,
+        origin: Origin,
+    ) -> Option<Stored> {
+        let read = || -> io::Result<Stored> {
+            let body = self.cluster.bodies().open_whole(&hash, size)?;
+            let head = beginning(&body, HEAD_BYTES_MAX)?;
+            let excerpt = Excerpt::read(&mut Body(body))?;
+            let sender = Sender::of_stored(&excerpt, &head);
+            // Spam often forges its recipient's address.
+            let may_be_forged = !sender.is_authenticated && came_from_outside(&head);
+            Ok(Stored {
+                sample: sample(&excerpt, Some(account), label, origin, sender.authenticated().map(address_hash)),
+                is_own: !may_be_forged && sender.address.is_some_and(|author| self.leads_only_to(&author, account)),
+                was_judged_spam: Verdict::read(&head).is_some_and(|verdict| verdict.is_spam),
+            })
+        };
+        let read = Step::Score.run(hash.to_hex(), read)?;
+        read.inspect_err(|error| tracing::info!(%error, hash = hash.to_hex(), "failed to read a spam sample")).ok()
+    }
+
+    fn leads_only_to(&self, address: &str, owner: AccountId) -> bool {
+        let Ok(Ok(targets)) = self.directory.with_rows(|rows| resolve(rows, address)) else { return false };
+        matches!(targets.as_slice(), [Target::Account { account, .. }] if *account == owner)
+    }
+}
+
+fn came_from_outside(head: &[u8]) -> bool {
+    fields(head).any(|field| field.is("Received")) && !is_from_owner(head)
+}
+
+/// The last `count` messages that entered a folder since `saved_since` (UTC seconds), the latest first, with the flags
+/// of their [`State`].
+pub(crate) fn newest(
+    from: &dyn Read,
+    account: AccountId,
+    folder: &FolderView,
+    count: usize,
+    saved_since: i64,
+) -> Result<Vec<(MessageRow, Flags)>, ReadError> {
+    let (mut found, mut end, mut span) = (Vec::new(), folder.row.uidnext, 1_u32);
+    // Rows are scanned only forwards, and UIDs have gaps of any size: so in spans that double.
+    while end > 1 {
+        let start = end.saturating_sub(span).max(1);
+        let mut states = view::states_of(from, account, folder.id, &UidSet::range(start, end - 1))?;
+        states.drain(..states.len().saturating_sub(count - found.len()));
+        let (mut rows, first) = (Vec::new(), states.first().map_or(start, |state| state.uid));
+        view::messages_of(from, account, folder.id, &UidSet::range(first, end - 1), &mut |_, row| {
+            rows.push(row);
+            Ok(())
+        })?;
+        let flags = states.iter().map(|state| State::of(&folder.row, state.flags).flags);
+        found.extend(rows.into_iter().zip(flags).rev());
+        if found.len() == count || found.last().is_some_and(|(row, _)| row.saved_at < saved_since) {
+            break;
+        }
+        (end, span) = (start, span.saturating_mul(2));
+    }
+    found.retain(|(row, _)| row.saved_at >= saved_since);
+    Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_newest_are_found_across_a_gap_in_the_uids() {
+        let mut mailbox = crate::mailbox::sample::Sample::new();
+        mailbox.append("INBOX", &["1", "22", "333", "4444"]);
+        let mut folder = view::folder_by_name(mailbox.rows(), mailbox.account, "INBOX").unwrap().unwrap();
+        for uidnext in [5, u32::MAX] {
+            folder.row.uidnext = uidnext;
+            let sizes = |count, since| {
+                let found = newest(mailbox.rows(), mailbox.account, &folder, count, since).unwrap();
+                Vec::from_iter(found.iter().map(|(row, _)| row.size))
+            };
+            assert_eq!((sizes(2, 0), sizes(9, 0), sizes(9, i64::MAX)), (vec![4, 3], vec![4, 3, 2, 1], vec![]));
+        }
+    }
+}
