@@ -63,6 +63,15 @@ pub enum AccountCommand {
     ListDeleted(Selection),
     /// Restores a page of deleted mail.
     Undelete(Selection),
+    /// The spam filter's state and the account's lists.
+    ShowSpam,
+    /// Puts a sender on one of the account's lists, and takes it off the other.
+    ListSender {
+        /// An address or a domain.
+        sender: String,
+        /// `None` takes it off both.
+        list: Option<SenderList>,
+    },
 }
 
 /// Shows which command, never a password.
@@ -84,6 +93,8 @@ impl fmt::Debug for AccountCommand {
             AccountCommand::SetPreferences(_) => "SetPreferences",
             AccountCommand::ListDeleted(_) => "ListDeleted",
             AccountCommand::Undelete(_) => "Undelete",
+            AccountCommand::ShowSpam => "ShowSpam",
+            AccountCommand::ListSender { .. } => "ListSender",
         })
     }
 }
@@ -109,6 +120,32 @@ pub enum AccountReply {
     Preferences(Vec<u8>),
     /// A page of deleted mail.
     Deleted(DeletedPage),
+    /// The spam filter's state and the account's lists.
+    Spam(OwnSpamFilter),
+}
+
+/// One of an account's two lists in the spam filter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SenderList {
+    /// Authenticated mail of these senders stays out of Junk.
+    Allowed,
+    /// Mail of these senders goes to Junk.
+    Blocked,
+}
+
+/// The spam filter as the owner of an account sees it, without the lists of the domain and the cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct OwnSpamFilter {
+    /// Whether the filter is on. The lists have no effect otherwise.
+    pub enabled: bool,
+    /// How long mail stays in Junk; `None` if it does not expire.
+    pub junk_retention_seconds: Option<u64>,
+    /// Allowed addresses and domains.
+    pub allowed: Vec<String>,
+    /// Blocked addresses and domains.
+    pub blocked: Vec<String>,
 }
 
 /// What a browser needs to create a passkey (WebAuthn section 5.4).
@@ -249,6 +286,12 @@ pub enum AccountError {
     /// An id or cursor is malformed.
     #[error("not a valid id")]
     Invalid,
+    /// The text cannot be an entry of a sender list.
+    #[error("{0}")]
+    InvalidSender(String),
+    /// The account's sender lists are full, or the cluster does not support them yet.
+    #[error("{0}")]
+    NotListed(String),
 }
 
 /// Why the login failed.

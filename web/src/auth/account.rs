@@ -10,9 +10,9 @@ use axum::body::Bytes;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{delete, get, post};
+use axum::routing::{delete, get, post, put};
 use axum::{Json, Router};
-use mail_api::account::{AccountCommand, AccountError, AccountReply};
+use mail_api::account::{AccountCommand, AccountError, AccountReply, SenderList};
 use mail_api::undelete::Selection;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -28,6 +28,8 @@ pub fn routes() -> Router<Mail> {
         .route("/account/sessions/{id}", delete(end_session))
         .route("/account/second-factor", second_factor)
         .route("/account/deleted", get(list_deleted).post(undelete))
+        .route("/account/spam", get(show_spam))
+        .route("/account/spam/senders/{sender}", put(list_sender).delete(unlist_sender))
         .merge(passkey::account_routes())
         .layer(DefaultBodyLimit::max(ACCOUNT_REQUEST_BYTES_MAX))
         .merge(
@@ -64,6 +66,11 @@ struct Code {
     code: String,
 }
 
+#[derive(Deserialize)]
+struct Listing {
+    list: SenderList,
+}
+
 pub async fn carry_out(Owner(account): Owner, ConnectInfo(Peer(peer)): From, command: AccountCommand) -> Response {
     match account.manage(peer, command).await {
         Ok(AccountReply::Done) => StatusCode::NO_CONTENT.into_response(),
@@ -77,6 +84,8 @@ pub async fn carry_out(Owner(account): Owner, ConnectInfo(Peer(peer)): From, com
         Ok(AccountReply::RecoveryCodes(codes)) => fresh(json!({ "recoveryCodes": codes })),
         Ok(AccountReply::Preferences(value)) => fresh(serde_json::from_slice(&value).unwrap_or_else(|_| json!({}))),
         Ok(AccountReply::Deleted(page)) => fresh(json!(page)),
+        Ok(AccountReply::Spam(filter)) => fresh(json!(filter)),
+        Err(error @ AccountError::InvalidSender(_)) => refused(StatusCode::BAD_REQUEST, "sender", &error),
         Err(error @ AccountError::OverQuota) => refused(StatusCode::UNPROCESSABLE_ENTITY, "over-quota", &error),
         Err(error @ AccountError::ExternalPassword) => refused(StatusCode::CONFLICT, "external-password", &error),
         Err(error @ AccountError::Invalid) => refused(StatusCode::BAD_REQUEST, "invalid", &error),
@@ -86,7 +95,9 @@ pub async fn carry_out(Owner(account): Owner, ConnectInfo(Peer(peer)): From, com
         }
         Err(error @ AccountError::Passkey(_)) => refused(StatusCode::UNPROCESSABLE_ENTITY, "passkey", &error),
         Err(error @ AccountError::NotFound) => refused(StatusCode::NOT_FOUND, "not-found", &error),
-        Err(error @ AccountError::Limit) => refused(StatusCode::UNPROCESSABLE_ENTITY, "limit", &error),
+        Err(error @ (AccountError::Limit | AccountError::NotListed(_))) => {
+            refused(StatusCode::UNPROCESSABLE_ENTITY, "limit", &error)
+        }
     }
 }
 
@@ -140,6 +151,18 @@ async fn list_deleted(owner: Owner, from: From, Query(selection): Query<Selectio
 
 async fn undelete(owner: Owner, from: From, Json(selection): Json<Selection>) -> Response {
     carry_out(owner, from, AccountCommand::Undelete(selection)).await
+}
+
+async fn show_spam(owner: Owner, from: From) -> Response {
+    carry_out(owner, from, AccountCommand::ShowSpam).await
+}
+
+async fn list_sender(owner: Owner, from: From, Path(sender): Path<String>, Json(form): Json<Listing>) -> Response {
+    carry_out(owner, from, AccountCommand::ListSender { sender, list: Some(form.list) }).await
+}
+
+async fn unlist_sender(owner: Owner, from: From, Path(sender): Path<String>) -> Response {
+    carry_out(owner, from, AccountCommand::ListSender { sender, list: None }).await
 }
 
 async fn preferences(owner: Owner, from: From) -> Response {

@@ -70,6 +70,10 @@ impl UserMail {
             AccountCommand::Undelete(selection) => {
                 AccountReply::Deleted(deleted().restore(&selection, &self.owner).await.map_err(not_undeleted)?)
             }
+            AccountCommand::ShowSpam => AccountReply::Spam(self.own_spam_filter().await?),
+            AccountCommand::ListSender { sender, list } => {
+                self.list_sender(&sender, list).await.map(|()| AccountReply::Done)?
+            }
             AccountCommand::Preferences => {
                 let value = self.backend.mailboxes.preferences(&self.owner).await.map_err(not_stored)?;
                 AccountReply::Preferences(value.unwrap_or_else(|| b"{}".to_vec()))

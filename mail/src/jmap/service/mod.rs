@@ -9,6 +9,7 @@ mod passkeys;
 mod revocation;
 mod shared;
 mod signed_urls;
+mod spam_lists;
 mod upload_limit;
 mod user;
 mod websocket;
