@@ -16,6 +16,8 @@ pub enum Broadcast {
     SendingRate = 4,
     /// The progress of the backup.
     Backup = 5,
+    /// How much of accounts' outgoing mail was spam or bounced.
+    OutgoingSpam = 6,
 }
 
 /// A request for the state of one node.
@@ -39,7 +41,8 @@ pub enum Query {
 impl Broadcast {
     /// The kind of a message; `None` when it is empty or from a later release.
     pub fn of(message: &[u8]) -> Option<Broadcast> {
-        let all = [Self::Logins, Self::MtaStsPolicies, Self::Greylist, Self::SendingRate, Self::Backup];
+        let all =
+            [Self::Logins, Self::MtaStsPolicies, Self::Greylist, Self::SendingRate, Self::Backup, Self::OutgoingSpam];
         all.into_iter().find(|kind| message.first() == Some(&kind.tag()))
     }
 
@@ -72,11 +75,11 @@ mod tests {
 
     #[test]
     fn released_tags_keep_their_meaning() {
-        use Broadcast::{Backup, Greylist, Logins, MtaStsPolicies, SendingRate};
+        use Broadcast::{Backup, Greylist, Logins, MtaStsPolicies, OutgoingSpam, SendingRate};
         use Query::{Console, Health, Reports, SourceAddresses, Tlsa, Trace};
         assert_eq!(
             known(Broadcast::of),
-            [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate), (5, Backup)]
+            [(1, Logins), (2, MtaStsPolicies), (3, Greylist), (4, SendingRate), (5, Backup), (6, OutgoingSpam)]
         );
         assert_eq!(
             known(Query::of),

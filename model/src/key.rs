@@ -30,6 +30,7 @@
 //! | `q` | due ms, message id | schedule (empty) |
 //! | `D` | message id | until when a queue message is to be delivered (format 8) |
 //! | `Z` | message id | body of a small queue message (format 9) |
+//! | `@` | message id | the account that submitted a queue message (format 17) |
 //! | `u` | account, retained id | deleted item ([`crate::mailbox::retained`]; rows `u` to `v`: format 13) |
 //! | `j` | retained id | whose |
 //! | `b` | | log index of the latest urgent erasure |
@@ -324,6 +325,11 @@ pub fn deliver_by(message: MessageId) -> Vec<u8> {
 /// `Z`: the body of a small queue message.
 pub fn small_body(message: MessageId) -> Vec<u8> {
     Key::table(b'Z').bytes(&message.0).done()
+}
+
+/// `@`: the account that submitted a queue message.
+pub fn submitter(message: MessageId) -> Vec<u8> {
+    Key::table(b'@').bytes(&message.0).done()
 }
 
 /// The last four bytes of a key as a UID.

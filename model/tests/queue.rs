@@ -4,8 +4,8 @@ use crate::common::{Group, body};
 use model::held_body::body_of;
 use model::queue::deliver_by::{self, ByMode, DeliverBy};
 use model::queue::row::{Content, DsnEnvelope, Lease, Notify, Progress, QueueRecipient, QueueRow};
-use model::queue::{Attempt, HELD, NewQueued, QueueCommand, small_body, view};
-use model::{BodyHash, Command, GroupId, MessageId, NodeId, OperationId, Refusal, Reply};
+use model::queue::{Attempt, HELD, NewQueued, QueueCommand, small_body, submitter, view};
+use model::{AccountId, BodyHash, Command, GroupId, MessageId, NodeId, OperationId, Refusal, Reply};
 
 const ID: MessageId = OperationId([1; 16]);
 
@@ -214,6 +214,20 @@ fn a_small_body_is_a_row_as_long_as_its_message_is_and_no_file() {
     claim(&mut shard, 1, 1_900_000_000_000);
     report(&mut shard, 1, vec![(1, Progress::Delivered)]);
     assert_eq!(small_body::of(&shard.rows, ID).unwrap(), None);
+}
+
+#[test]
+fn the_submitter_is_a_row_as_long_as_its_message_is() {
+    for small in [false, true] {
+        let (mut shard, account) = (Group::new(GroupId(1)), AccountId(7));
+        let command = QueueCommand::EnqueueFrom { account, small, messages: vec![queued(ID, &["a@x"])] };
+        assert_eq!(command.bodies().is_empty(), small);
+        assert_eq!(queue(&mut shard, command), Reply::Done);
+        assert_eq!(submitter::of(&shard.rows, ID).unwrap(), Some(account));
+        assert_eq!(small_body::of(&shard.rows, ID).unwrap().is_some(), small);
+        queue(&mut shard, QueueCommand::Remove { message: ID });
+        assert_eq!(submitter::of(&shard.rows, ID).unwrap(), None);
+    }
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! The sensor for what `status` and `verify` know: nodes, margin, disks, certificates, backup, queue, damage and
-//! login sources.
+//! The sensor for what `status` and `verify` know: nodes, margin, disks, certificates, backup, queue, damage,
+//! login sources and held accounts.
 
 use super::{Alerts, Kind, Observation, Problem, Sensor};
 use crate::acme::Acme;
@@ -8,6 +8,7 @@ use crate::admin::{Admin, ClusterOverview, cluster_overview, queue_summary, sync
 use crate::backup::Backup;
 use crate::limits::alerts::QUEUE_SCANNED_MAX;
 use crate::peer_messages::Query;
+use crate::spam::outgoing::HeldAccount;
 use crate::time::rfc3339;
 use bytes::Bytes;
 use cluster::runtime::blocking_with;
@@ -54,6 +55,7 @@ impl Sensor for HealthSensor {
             Kind::Queue,
             Kind::Damage,
             Kind::LoginSource,
+            Kind::AccountHeld,
         ]
     }
 
@@ -75,6 +77,9 @@ impl Sensor for HealthSensor {
             seen.add(Kind::Queue, CLUSTER, self.queue(alerts).await);
             for (source, problem) in sync_problems(&self.admin).map_err(|error| error.to_string())? {
                 seen.add(Kind::LoginSource, &source, Some(problem));
+            }
+            if let Some(spam) = alerts.delivery.spam() {
+                seen.problems.extend(spam.held_accounts().map_err(|error| error.to_string())?.iter().map(held));
             }
             Ok(seen)
         })
@@ -142,6 +147,15 @@ impl HealthSensor {
             None => (summary.count < QUEUE_SCANNED_MAX && alerts.cluster.lost_quorums().is_empty()).then_some(None),
         }
     }
+}
+
+fn held(account: &HeldAccount) -> Problem {
+    let (address, cause) = (&account.address, account.detail());
+    let detail = format!(
+        "outgoing mail of {address} is held: {cause}; if its password was stolen, change it; \
+         then: mailnode spam release {address} [--discard]"
+    );
+    Problem::new(Kind::AccountHeld, address, &detail)
 }
 
 fn joined(problems: &[String]) -> Option<String> {

@@ -27,6 +27,7 @@ pub enum Kind {
     Dns,
     BlockList,
     LoginSource,
+    AccountHeld,
     WritesBlocked,
     Test,
 }
@@ -81,6 +82,7 @@ impl Kind {
             Kind::Dns => "dns",
             Kind::BlockList => "block-list",
             Kind::LoginSource => "login-source",
+            Kind::AccountHeld => "account-held",
             Kind::WritesBlocked => "writes-blocked",
             Kind::Test => "test",
         }

@@ -73,11 +73,15 @@ impl Mailboxes {
         }
     }
 
-    async fn run_command(&self, owner: &Account, command: MailboxCommand) -> Outcome {
+    async fn run_command(&self, owner: &Account, outbox: &Outbox, mut command: MailboxCommand) -> Outcome {
         let submitted = Submitted::of(&command);
+        let spam = outbox.delivery.spam();
+        if let Some(spam) = spam {
+            spam.record_submitter(&mut command).await;
+        }
         let is_new_child = matches!(&command, MailboxCommand::CreateFolder { name, .. } if name.contains(SEPARATOR));
         let reply = self.change(owner, command).await?;
-        submitted.record(owner, &reply);
+        submitted.record(owner, &reply, spam);
         if is_new_child && let Reply::Folder { folder, .. } = &reply {
             self.inherit_acl(owner, *folder).await?;
         }
@@ -90,7 +94,7 @@ impl Mailboxes {
             Work::Changes(commands) => {
                 let mut outcomes = Vec::with_capacity(commands.len());
                 for command in commands {
-                    outcomes.push(self.run_command(owner, command).await);
+                    outcomes.push(self.run_command(owner, &store.outbox, command).await);
                 }
                 Done::Changes(outcomes)
             }

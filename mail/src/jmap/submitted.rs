@@ -3,6 +3,7 @@
 
 use crate::accounts::Account;
 use crate::delivery::listed;
+use crate::spam::SpamFilter;
 use model::Reply;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
@@ -17,18 +18,22 @@ impl Submitted {
     pub(super) fn of(command: &MailboxCommand) -> Submitted {
         let MailboxCommand::Submissions { changes, .. } = command else { return Submitted(Vec::new()) };
         let sent = changes.changes.iter().enumerate().filter_map(|(place, change)| match &change.effect {
-            Effect::Send(new) => Some(new.iter().map(move |new| (place, new.clone()))),
+            Effect::Send(new) | Effect::SendFrom(new) => Some(new.iter().map(move |new| (place, new.clone()))),
             Effect::Nothing | Effect::Cancel(_) => None,
         });
         Submitted(sent.flatten().collect())
     }
 
-    /// Records those that the reply says were queued.
-    pub(super) fn record(self, owner: &Account, reply: &Reply) {
+    /// Records those that the reply says were queued, and their recipients as correspondents.
+    pub(super) fn record(self, owner: &Account, reply: &Reply, spam: Option<&SpamFilter>) {
         let Reply::Objects { results, .. } = reply else { return };
         for (place, NewQueued { message: id, row, .. }) in self.0 {
             if results.get(place) != Some(&ObjectResult::Done) {
                 continue;
+            }
+            if let Some(spam) = spam {
+                let named = row.recipients.iter().filter(|to| to.original.is_none());
+                spam.record_correspondents(owner.id, named.map(|to| to.address.clone()));
             }
             let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());
             let to = listed(row.recipients.iter().map(|to| &to.address));

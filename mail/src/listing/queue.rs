@@ -1,11 +1,11 @@
 //! The index of one shard's queue.
 
 use super::TextIndex;
-use super::follower::Index;
 use crate::delivery::QUARANTINED;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use crate::limits::console::ID_DIGITS_MIN;
 use crate::queue::relay_fault;
+use crate::replication::index::Index;
 use mail_api::admin::QueueState;
 use model::mailbox::MailboxCommand;
 use model::mailbox::submission::Effect;
@@ -87,7 +87,9 @@ fn named_by(command: &Command) -> Vec<MessageId> {
     let ids = |new: &[NewQueued]| Vec::from_iter(new.iter().map(|new| new.message));
     match command {
         Command::Queue(command) => match command {
-            Enqueue(new) | EnqueueSmall(new) | EnqueueBy { messages: new, .. } => ids(new),
+            Enqueue(new) | EnqueueSmall(new) | EnqueueBy { messages: new, .. } | EnqueueFrom { messages: new, .. } => {
+                ids(new)
+            }
             Claim { messages, .. } => messages.clone(),
             Report { message, notices, .. } | Note { message, notices, .. } => [vec![*message], ids(notices)].concat(),
             Retry { message } | Remove { message } | Schedule { message, .. } | Redirect { message, .. } => {
@@ -97,7 +99,7 @@ fn named_by(command: &Command) -> Vec<MessageId> {
         Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
             let MailboxCommand::Submissions { changes, .. } = command else { return Vec::new() };
             let named = changes.changes.iter().flat_map(|change| match &change.effect {
-                Effect::Send(new) => ids(new),
+                Effect::Send(new) | Effect::SendFrom(new) => ids(new),
                 Effect::Cancel(messages) => messages.clone(),
                 Effect::Nothing => Vec::new(),
             });

@@ -23,7 +23,7 @@ use crate::limits::queue::{
 use crate::replication::propose::propose_through;
 use cluster::ProposeError;
 use cluster::runtime::{Instant, sleep, sleep_until, timeout};
-use futures::future::{BoxFuture, FutureExt as _};
+use futures::future::{BoxFuture, FutureExt as _, join};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use model::queue::QueueCommand;
 use model::{Command, Feature, GroupId, OperationId, Refusal, Reply as Applied};
@@ -67,12 +67,18 @@ struct Known {
     delivered_at: Option<Instant>,
     /// When the first fresh recipient was refused.
     refused_at: Option<Instant>,
+    /// Recipients that other servers have accepted.
+    relayed: u32,
+    /// Recipients that were refused.
+    refused: u32,
 }
 
 impl Known {
     fn add(&mut self, results: Vec<RecipientResult>) {
         for result in &results {
             let now = Instant::now();
+            self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
+            self.refused += u32::from(result.verdict == Verdict::Refused);
             match result.verdict {
                 Verdict::Delivered | Verdict::Relayed { .. } => self.delivered_at = self.delivered_at.or(Some(now)),
                 Verdict::Refused => self.refused_at = self.refused_at.or(Some(now)),
@@ -114,6 +120,8 @@ enum Ending {
     Cut,
     /// The log refused a note: the message, or the claim on it, is gone.
     Gone,
+    /// Nothing was sent: the outgoing mail of its account is held.
+    Held,
 }
 
 /// What became of a note: false when it was refused.
@@ -132,7 +140,7 @@ impl Worker {
     pub async fn attempt(&self, mut job: Job, cut: &Cut) {
         let turn = job.turn.take();
         if job.by.and_then(|by| by.returned_at()).is_none() {
-            job.row.expires_at = self.expiry.get().of(job.row.accepted_at, job.row.expires_at);
+            job.row.expires_at = self.expires_at(&job);
         }
         let job = &job;
         if job.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
@@ -152,7 +160,13 @@ impl Worker {
         if ending == Ending::Gone {
             return;
         }
-        let finish = self.finish(job, ending, known, noting).boxed();
+        let finish = match ending {
+            Ending::Held => self.hold(job).boxed(),
+            _ => {
+                let counting = self.count_for_submitter(job, known.relayed, known.refused);
+                join(counting, self.finish(job, ending, known, noting)).map(drop).boxed()
+            }
+        };
         tokio::select! {
             biased;
             () = finish => {}
@@ -187,6 +201,9 @@ impl Worker {
         known: &mut Known,
         noting: &mut Option<Noting<'a>>,
     ) -> Ending {
+        if job.submitter.is_some() && self.must_hold(job).boxed().await {
+            return Ending::Held;
+        }
         let at_once = Semaphore::new(DESTINATIONS_AT_ONCE);
         let mut sending = self.begin(job, turn, &at_once, cut, known).boxed().await;
         let notes = self.cluster.supports(Feature::PartialResults).boxed().await;
@@ -318,7 +335,12 @@ impl Worker {
     }
 
     /// Replicates results. A full disk is waited for as well: what was delivered would be sent again.
-    async fn keep(&self, shard: GroupId, operation: OperationId, command: Command) -> Result<Applied, ProposeError> {
+    pub(super) async fn keep(
+        &self,
+        shard: GroupId,
+        operation: OperationId,
+        command: Command,
+    ) -> Result<Applied, ProposeError> {
         let deadline = Instant::now() + REPORT_PATIENCE;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());

@@ -9,6 +9,7 @@
 pub mod attempt;
 pub mod claims;
 pub mod destinations;
+mod held;
 pub mod look;
 pub mod notice;
 pub mod outside;

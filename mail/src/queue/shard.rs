@@ -16,8 +16,8 @@ use cluster::{BodyReader, Notice};
 use faults::Fault;
 use model::queue::deliver_by::{self, DeliverBy};
 use model::queue::row::{Lease, QueueRow};
-use model::queue::{QueueCommand, small_body, view};
-use model::{Change, Command, GroupId, MessageId, ReadError, Reply as Applied, UnixMillis};
+use model::queue::{QueueCommand, small_body, submitter, view};
+use model::{AccountId, Change, Command, GroupId, MessageId, ReadError, Reply as Applied, UnixMillis};
 use parking_lot::Mutex;
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
@@ -41,8 +41,8 @@ pub struct ShardStart {
     pub cut: Cut,
 }
 
-/// The row of a claimed message, until when it is to be delivered, and its body if that is a row too.
-type Claimed = (QueueRow, Option<DeliverBy>, Option<Arc<BodyReader>>);
+/// The row of a claimed message, until when it is to be delivered, its body if that is a row too, and its submitter.
+type Claimed = (QueueRow, Option<DeliverBy>, Option<Arc<BodyReader>>, Option<AccountId>);
 
 /// What a shard's queue hears.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -353,15 +353,16 @@ impl ShardQueue {
         self.schedule.next = self.schedule.next.min(ends);
         let mut all = true;
         for Chosen { message, turn } in chosen.into_iter().filter(|chosen| claimed.contains(&chosen.message)) {
-            let Some((row, by, body)) = rows.remove(&message) else {
+            let Some((row, by, body, submitter)) = rows.remove(&message) else {
                 // Claimed, but the rows here do not say so yet.
                 self.candidates.push(message);
                 all = false;
                 continue;
             };
             self.start.running.lock().insert(message);
+            let submitter = submitter.filter(|_| turn.destination() != LOCAL);
             let (shard, turn) = (self.start.shard, Some(turn));
-            self.begin(Job { shard, message, row, by, body, lease_until: lease.until, claims, turn });
+            self.begin(Job { shard, message, row, by, body, submitter, lease_until: lease.until, claims, turn });
         }
         all
     }
@@ -378,7 +379,7 @@ impl ShardQueue {
             for message in claimed {
                 if let Some(row) = view::message(&view, message)?.filter(&is_ours) {
                     let body = small_body::of(&view, message)?.map(|bytes| Arc::new(BodyReader::from(bytes)));
-                    rows.insert(message, (row, deliver_by::of(&view, message)?, body));
+                    rows.insert(message, (row, deliver_by::of(&view, message)?, body, submitter::of(&view, message)?));
                 }
             }
             Ok(rows)

@@ -27,7 +27,7 @@ use futures::FutureExt as _;
 use model::queue::QueueCommand;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
-use model::{BodyRef, Command, GroupId, MessageId, ReadError, Reply as Applied};
+use model::{AccountId, BodyRef, Command, GroupId, MessageId, ReadError, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Mail, Reply, Return};
 use std::future::Future;
@@ -78,6 +78,8 @@ pub struct Job {
     pub by: Option<DeliverBy>,
     /// Its body, when that is a row and no file.
     pub body: Option<Arc<BodyReader>>,
+    /// The account that submitted it, if that was recorded and it goes to other servers.
+    pub submitter: Option<AccountId>,
     /// When the claim ends.
     pub lease_until: u64,
     /// Its terms.

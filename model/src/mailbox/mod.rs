@@ -423,6 +423,7 @@ impl MailboxCommand {
             CreateFolder { .. } | DeleteFolder { .. } | RenameFolder { .. } | Subscribe { .. } => None,
             CopyPart { .. } | UndoCopy { .. } | ReapPart { .. } => Some(Feature::CopyParts),
             Index { .. } | Objects { .. } | Emails { .. } => Some(Feature::AccountIndex),
+            Submissions { changes, .. } if changes.record_submitter() => Some(Feature::SpamFilter),
             Upload { .. } | ForgetUploads | Submissions { .. } => Some(Feature::Submissions),
             File { .. } => Some(Feature::Filing),
             AppendAt { .. } | Adopt { .. } => Some(Feature::KeptUids),
@@ -440,7 +441,7 @@ impl MailboxCommand {
             MailboxCommand::Upload { body, .. } => vec![body],
             MailboxCommand::Submissions { changes, .. } => {
                 let queued = changes.changes.iter().filter_map(|change| match &change.effect {
-                    Effect::Send(new) => Some(new.iter().map(|new| &new.body)),
+                    Effect::Send(new) | Effect::SendFrom(new) => Some(new.iter().map(|new| &new.body)),
                     _ => None,
                 });
                 queued.flatten().collect()

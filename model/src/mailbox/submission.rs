@@ -39,6 +39,14 @@ pub enum Effect {
     Send(Vec<NewQueued>),
     /// These are taken back, all or none: not once the first attempt may have begun.
     Cancel(Vec<MessageId>),
+    /// As `Send`, and records the account as their [`queue::submitter`]. Format 17.
+    SendFrom(Vec<NewQueued>),
+}
+
+impl SubmissionChanges {
+    pub(super) fn record_submitter(&self) -> bool {
+        self.changes.iter().any(|change| matches!(change.effect, Effect::SendFrom(_)))
+    }
 }
 
 /// Carries out changes of submissions.
@@ -61,7 +69,7 @@ pub fn change(
     for SubmissionChange { object, effect } in &batch.changes {
         let is_late = match effect {
             Effect::Cancel(messages) => !queue::may_be_cancelled(txn, place.now, messages)?,
-            Effect::Send(new) => !queue::fits(new),
+            Effect::Send(new) | Effect::SendFrom(new) => !queue::fits(new),
             Effect::Nothing => false,
         };
         if is_late {
@@ -72,6 +80,10 @@ pub fn change(
         match effect {
             _ if changing.results.last() != Some(&ObjectResult::Done) => {}
             Effect::Send(new) => queue::enqueue(txn, new, outcome),
+            Effect::SendFrom(new) => {
+                queue::submitter::put(txn, account, new);
+                queue::enqueue(txn, new, outcome);
+            }
             Effect::Cancel(messages) => {
                 for message in messages {
                     queue::remove(txn, *message, outcome)?;

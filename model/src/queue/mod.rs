@@ -5,12 +5,13 @@
 pub mod deliver_by;
 pub mod row;
 pub mod small_body;
+pub mod submitter;
 pub mod view;
 
 use crate::body::BodyRef;
 use crate::codec;
 use crate::format::Feature;
-use crate::ids::{MessageId, NodeId, UnixMillis};
+use crate::ids::{AccountId, MessageId, NodeId, UnixMillis};
 use crate::key;
 use crate::limits::{RECIPIENTS_MAX, REPLY_TEXT_BYTES_MAX};
 use crate::outcome::{Change, Outcome, Touch};
@@ -116,6 +117,15 @@ pub enum QueueCommand {
     },
     /// As `Enqueue`, for messages whose bodies become rows: see [`small_body`]. Format 9.
     EnqueueSmall(Vec<NewQueued>),
+    /// As `Enqueue`, and records the [`submitter`]. Format 17.
+    EnqueueFrom {
+        /// The account that had logged in.
+        account: AccountId,
+        /// Whether the bodies become rows, as with `EnqueueSmall`.
+        small: bool,
+        /// All or none.
+        messages: Vec<NewQueued>,
+    },
 }
 
 /// The next attempt of a message that is on hold.
@@ -131,13 +141,16 @@ impl QueueCommand {
             Schedule { .. } | Redirect { .. } => Some(Feature::QueueHolds),
             EnqueueBy { .. } => Some(Feature::DeliverBy),
             EnqueueSmall(_) => Some(Feature::SmallQueueBodies),
+            EnqueueFrom { .. } => Some(Feature::SpamFilter),
         }
     }
 
     /// The bodies that this command needs as files.
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {
-            QueueCommand::Enqueue(new) | QueueCommand::EnqueueBy { messages: new, .. } => {
+            QueueCommand::Enqueue(new)
+            | QueueCommand::EnqueueBy { messages: new, .. }
+            | QueueCommand::EnqueueFrom { small: false, messages: new, .. } => {
                 new.iter().map(|new| &new.body).collect()
             }
             QueueCommand::Report { notices, .. } | QueueCommand::Note { notices, .. } => {
@@ -204,7 +217,21 @@ pub fn apply(
             Ok(enqueue_all(txn, new, outcome))
         }
         QueueCommand::EnqueueSmall(_) => Ok(Reply::Refused(Refusal::Limit)),
+        QueueCommand::EnqueueFrom { account, small, messages } => {
+            Ok(enqueue_from(txn, *account, *small, messages, outcome))
+        }
     }
+}
+
+fn enqueue_from(txn: &mut dyn Txn, account: AccountId, small: bool, new: &[NewQueued], outcome: &mut Outcome) -> Reply {
+    if !fits(new) || (small && !small_body::fit(new)) {
+        return Reply::Refused(Refusal::Limit);
+    }
+    if small {
+        small_body::put(txn, new);
+    }
+    submitter::put(txn, account, new);
+    enqueue_all(txn, new, outcome)
 }
 
 fn enqueue_all(txn: &mut dyn Txn, new: &[NewQueued], outcome: &mut Outcome) -> Reply {
@@ -348,6 +375,7 @@ fn forget(txn: &mut dyn Txn, message: MessageId, outcome: &mut Outcome) {
     txn.delete(&key::queued(message));
     txn.delete(&key::deliver_by(message));
     txn.delete(&key::small_body(message));
+    txn.delete(&key::submitter(message));
     outcome.touched.push(Touch::Queue(message));
 }
 

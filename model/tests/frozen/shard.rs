@@ -45,7 +45,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
         5 Update { value: vec![2].into(), unchanged_since: Some(3) },
         5 Destroy,
     ));
-    encoded.add(samples!(Effect: 6 Nothing, 6 Send(queued(1)), 6 Cancel(vec![id(2)])));
+    encoded.add(samples!(Effect: 6 Nothing, 6 Send(queued(1)), 6 Cancel(vec![id(2)]), 17 SendFrom(queued(3))));
     encoded.add(samples!(ByMode: 8 Notify, 8 Return));
 }
 
@@ -186,6 +186,7 @@ pub fn queue_commands() -> Vec<Sample<QueueCommand>> {
         1 Retry { message },
         8 EnqueueBy { by: DeliverBy { at: 9, mode: ByMode::Return, trace: false }, messages: queued(43) },
         9 EnqueueSmall(queued(44)),
+        17 EnqueueFrom { account: ANN, small: true, messages: queued(45) },
         1 Remove { message },
     )
 }

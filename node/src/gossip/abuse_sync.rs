@@ -35,6 +35,9 @@ async fn tell(services: &Services, logins: &Logins) {
     if let Some(notice) = services.sending.take_news() {
         broadcast::tell(services, notice).await;
     }
+    if let Some(notice) = services.spam.tallies().take_news() {
+        broadcast::tell(services, notice).await;
+    }
     if let Some(news) = logins.take_news() {
         broadcast::tell(services, model::codec::encode_as(Broadcast::Logins.tag(), &news)).await;
     }

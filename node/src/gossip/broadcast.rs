@@ -20,6 +20,7 @@ pub fn hear(services: &Services, policies: Policies) {
     let logins = services.passwords.logins().clone();
     let (sending, backup) = (services.sending.clone(), services.backup.clone());
     let (greylist, clock) = (services.greylist.clone(), Arc::clone(&services.clock));
+    let tallies = services.spam.tallies().clone();
     services.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
         let heard = match Broadcast::of(notice) {
             Some(Broadcast::Logins) => decode_as(Broadcast::Logins.tag(), notice).map(|news: News| logins.hear(&news)),
@@ -27,6 +28,7 @@ pub fn hear(services: &Services, policies: Policies) {
             Some(Broadcast::Greylist) => greylist.hear(notice, clock.now()),
             Some(Broadcast::SendingRate) => sending.hear(notice, clock.now()),
             Some(Broadcast::Backup) => backup.hear(notice),
+            Some(Broadcast::OutgoingSpam) => tallies.hear(notice, clock.now()),
             None => Err(ReadError("unknown kind of broadcast".into())),
         };
         if let Err(error) = heard {

@@ -1,0 +1,26 @@
+//! When an account's outgoing mail is held. docs/guide/spam-outgoing.md repeats the thresholds.
+
+use std::time::Duration;
+
+/// Counts are kept for periods of this length.
+pub const PERIOD_MS: u64 = 10 * 60 * 1000;
+/// The periods that are summed, the current one included: an hour.
+pub const PERIODS: u64 = 6;
+/// Pairs of account and period that a node counts, about 100 bytes each. Beyond it the oldest are dropped.
+pub const TALLIES_MAX: usize = 50_000;
+/// Spam messages that cause a hold: more than a person forwards to a help desk.
+pub const SPAM_MESSAGES_MIN: u32 = 5;
+/// Fewer messages suffice when they have [`BULK_RECIPIENTS_MIN`] together. One misjudged newsletter never does.
+pub const BULK_MESSAGES_MIN: u32 = 2;
+/// See [`BULK_MESSAGES_MIN`].
+pub const BULK_RECIPIENTS_MIN: u32 = 100;
+/// The share of an account's messages that must be spam: far above the filter's error rate.
+pub const SPAM_PERCENT_MIN: u32 = 20;
+/// Rejected recipients that cause a hold: more than typos explain.
+pub const BOUNCES_MIN: u32 = 20;
+/// The share of recipients that must be rejected: more than in a mailing list with some outdated addresses.
+pub const BOUNCE_PERCENT_MIN: u32 = 30;
+/// How long a hold, or one step of a release, is proposed.
+pub const PROPOSE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Queue rows that a release reads at a time, and changes concurrently.
+pub const RELEASE_BATCH: usize = 128;
