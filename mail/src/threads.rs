@@ -49,6 +49,11 @@ fn keys_or_none(hash: &BodyHash, message: &[u8]) -> ThreadKeys {
 /// The keys of a message that begins with these bytes.
 fn keys(message: &[u8]) -> ThreadKeys {
     let relations = Relations::parse(message.get(..THREAD_HEADER_BYTES_MAX).unwrap_or(message));
+    keys_of_relations(&relations)
+}
+
+/// The keys of a message with this base subject and these ids.
+pub fn keys_of_relations(relations: &Relations) -> ThreadKeys {
     ThreadKeys::new(hash(relations.subject.as_bytes()), relations.message_ids.iter().map(|id| hash(id)))
 }
 

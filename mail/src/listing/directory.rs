@@ -1,8 +1,8 @@
 //! The index of domains, accounts and aliases.
 
-use super::follower::Index;
 use super::{Pattern, TextIndex};
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::replication::index::Index;
 use model::directory::import::NewAccount;
 use model::directory::rename::Referrer;
 use model::directory::row::{AccountRow, AliasRow, key};

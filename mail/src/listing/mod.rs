@@ -2,9 +2,8 @@
 //! is first needed, follows that replica's log, and is dropped when idle. They yield keys; items come from the rows.
 
 pub mod directory;
-mod follower;
 pub mod queue;
 mod text_index;
 
-pub use follower::Follower;
+pub use crate::replication::index::Follower;
 pub use text_index::{Pattern, TextIndex};

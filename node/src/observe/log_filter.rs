@@ -7,11 +7,18 @@ use tracing_subscriber::filter::LevelFilter;
 /// has some. html5ever warns about the markup of mail, once for each misplaced tag in a table.
 const DEFAULT_FILTER: &str = "info,openraft=off,ractor=warn,html5ever=error";
 
+/// Below `info` the resolver logs each query, and those to DNS lists contain subscribers' keys (I14).
+const QUIET_RESOLVER: &str = "hickory=info";
+
 /// The filter, and a warning for the operator. Directives without an overall level are added to the default.
 pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
     let directives = Vec::from_iter(text.split(',').map(str::trim).filter(|directive| !directive.is_empty()));
     let is_level = |directive: &str| directive.parse::<LevelFilter>().is_ok();
-    let defaults = if directives.iter().copied().any(is_level) { &[][..] } else { &[DEFAULT_FILTER] };
+    let defaults = match directives.iter().rev().find_map(|directive| directive.parse::<LevelFilter>().ok()) {
+        None => &[DEFAULT_FILTER][..],
+        Some(level) if level > LevelFilter::INFO => &[QUIET_RESOLVER],
+        Some(_) => &[],
+    };
     match EnvFilter::try_new([defaults, &directives].concat().join(",")) {
         Ok(filter) => {
             let word = directives.iter().find(|word| word.chars().all(char::is_alphabetic) && !is_level(word));

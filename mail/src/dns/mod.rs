@@ -1,5 +1,8 @@
 //! The DNS as this crate sees it. The node provides a real resolver, the simulation a table.
 
+pub mod domain_list;
+pub mod list;
+
 use futures::future::BoxFuture;
 use protocols::authentication::{Answer, Question};
 

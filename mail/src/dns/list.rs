@@ -38,7 +38,7 @@ pub enum Purpose {
 
 /// What the DNS has for an address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Entry {
+pub(super) enum Entry {
     Nothing,
     Listed,
     /// `127.0.x.0` of an allow list: the host is known and has the trust level "none" (RFC 8904 appendix B).
@@ -163,7 +163,7 @@ fn test_address(address: Ipv4Addr, is_ipv6: bool) -> IpAddr {
 }
 
 /// Answers outside of 127.0.0.0/8 are those of a domain that was sold, or of a resolver that invents addresses.
-fn entry(found: &[IpAddr], purpose: Purpose) -> Entry {
+pub(super) fn entry(found: &[IpAddr], purpose: Purpose) -> Entry {
     let meaning = |address: &IpAddr| {
         let IpAddr::V4(code) = address else { return Entry::Nothing };
         match (code.octets(), purpose) {

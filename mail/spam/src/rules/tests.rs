@@ -1,0 +1,101 @@
+//! What each rule matches, and the honest mail that it spares.
+
+use super::imitation::{is_variation, name_key, shows_address_in, skeleton};
+use super::*;
+
+fn excerpt(media_type: &str, body: &str) -> Excerpt {
+    Excerpt::of(format!("From: news@mail.shop.example\r\nContent-Type: {media_type}\r\n\r\n{body}\r\n").as_bytes())
+}
+
+fn has(cause: Cause, media_type: &str, body: &str) -> bool {
+    of_message(&excerpt(media_type, body)).iter().any(|reason| reason.cause == cause)
+}
+
+fn anchor(host: &str, label: &str) -> String {
+    format!("<a href=\"https://{host}/x\">{label}</a> ")
+}
+
+#[test]
+fn only_the_whole_gtube_counts() {
+    assert!(has(Cause::Gtube, "text/plain", GTUBE));
+    assert!(has(Cause::Gtube, "text/html", &format!("<p>{GTUBE}</p>")));
+    assert!(!has(Cause::Gtube, "text/plain", &GTUBE[1..]));
+}
+
+#[test]
+fn a_link_that_shows_another_host_is_deceptive_unless_it_is_tracked() {
+    let is_deceptive = |html: &str| has(Cause::DeceptiveLink, "text/html; charset=utf-8", html);
+    for (host, label, expected) in [
+        ("other.example", "https://bank.example/login", true),
+        ("other.example", "<b>WWW.Bank</b>.example", true),
+        ("bank.example@other.example", "www.bank.example", true),
+        ("other.co.uk", "www.bank.co.uk", true),
+        ("other.click", "example.com", true),
+        ("192.0.2.1", "www.shop.example", true),
+        ("login.bank.example", "www.bank.example", false),
+        ("xn--bcher-kva.example", "www.bücher.example", false),
+        ("mailer.example", "www.shop.example", false),
+        ("click.mailer.example", "www.bank.example", false),
+        ("other.example", "main.rs", false),
+        ("other.example", "ann@example.com", false),
+        ("www.other.example", "https://www.oth...", false),
+        ("other.example", "Review of example.com", false),
+    ] {
+        assert_eq!(is_deceptive(&anchor(host, label)), expected, "{host} {label}");
+    }
+    let newsletter = ["www.bank.example", "More", "Unsubscribe"].map(|label| anchor("mailer.example", label));
+    assert!(!is_deceptive(&newsletter.concat()));
+}
+
+#[test]
+fn the_last_extension_makes_an_attachment_executable() {
+    let is_executable = |parameter: &str| {
+        has(
+            Cause::Executable,
+            &format!("application/x-msdownload\r\nContent-Disposition: attachment; {parameter}"),
+            "x",
+        )
+    };
+    for name in ["filename=a.pdf.EXE", "filename=\"a.scr. \"", "filename*=utf-8''a%2Evbs", "filename=a"] {
+        assert!(is_executable(name), "{name}");
+    }
+    assert!(!is_executable("filename=a.exe.pdf") && !is_executable("filename=example.com"));
+}
+
+#[test]
+fn names_match_in_any_order_and_script() {
+    for name in ["MILLER, Zoe", "Zoe K. Miller (CEO)", "Z\u{43e}e Mi\u{200b}ller", "Ｚoe MiIIer"] {
+        assert_eq!(name_key(name), name_key("Zoë Miller"), "{name}");
+    }
+    assert_ne!(name_key("Zoe Miller via Rust"), name_key("Zoe Miller"));
+    assert_eq!(["Support", "Zoe M.", ""].map(name_key), [None, None, None]);
+    assert!(shows_address_in("Zoe <zoe@Example.org>", "example.org"));
+    assert!(!shows_address_in("zoe@example.org.uk", "example.org"));
+    assert!(!shows_address_in("zoe@example.org via Rust", "example.org"));
+}
+
+#[test]
+fn domains_look_alike_by_homoglyphs_typos_and_prefixes() {
+    for host in ["examp1e.org", "exarnple.org", "\u{435}xample.org", "exämple.org"] {
+        assert_eq!(skeleton(host), skeleton("example.org"));
+    }
+    for host in ["exmaple.org", "mail.examples.org", "example.org.other.test", "example-org.test"] {
+        assert!(is_variation(host, "example.org"), "{host}");
+    }
+    for host in ["example.org", "a.example.org", "example.com", "example.org.uk", "sample.org", "org", ""] {
+        assert!(!is_variation(host, "example.org"), "{host}");
+    }
+    assert!(!is_variation("abd.org", "abc.org"));
+}
+
+#[test]
+fn link_domains_are_unique_and_bounded() {
+    let domains = |html: String| link_domains(&excerpt("text/html", &html).links, |host| host == "own.example");
+    let hosts = ["a.b.pages.example", "www.shop.co.uk", "shop.co.uk", "192.0.2.1", "own.example", "intranet"];
+    assert_eq!(
+        domains(hosts.map(|host| anchor(host, "")).concat()),
+        ["pages.example", "shop.co.uk", "b.pages.example"]
+    );
+    let many = (0..40).map(|number| anchor(&format!("d{number}.example"), ""));
+    assert_eq!(domains(many.collect()).len(), limits::LINK_DOMAINS_MAX);
+}

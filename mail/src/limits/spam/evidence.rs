@@ -1,0 +1,18 @@
+//! The bounds of DNS lists of domains and of an account's history.
+
+use std::time::Duration;
+
+/// How long a message waits for the DNS lists of its links' domains, which are all asked at once.
+pub const URIBL_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a list is skipped after its test queries got no answer, so that it does not delay every message.
+pub const URIBL_RETRY_WAIT: Duration = Duration::from_secs(60);
+/// How long a message on its way to Junk waits for the account's contacts and threads: longer than an election.
+pub const HISTORY_TIMEOUT: Duration = Duration::from_secs(3);
+/// Bytes of contact cards that are searched for a sender: tens of thousands of cards without pictures.
+pub const CONTACT_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// Messages of a thread that are searched for one that the account has sent.
+pub const THREAD_MESSAGES_MAX: usize = 100;
+/// How long new correspondents are collected for one log entry. No answer arrives sooner.
+pub const CORRESPONDENTS_WAIT: Duration = Duration::from_millis(500);
+/// Correspondents that wait to be recorded on one node. Further ones are recorded with a later message to them.
+pub const CORRESPONDENTS_PENDING_MAX: usize = 10_000;
