@@ -45,6 +45,7 @@ pub mod scripts;
 pub mod sending_rate;
 pub mod settings;
 pub mod sources;
+pub mod spam;
 pub mod threads;
 pub mod time;
 pub mod trace;

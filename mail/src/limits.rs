@@ -14,6 +14,7 @@ pub mod reports;
 pub mod settings;
 pub mod snooze;
 pub mod sources;
+pub mod spam;
 pub mod sync;
 pub mod undelete;
 
@@ -113,8 +114,8 @@ pub const VACATION_NOTICE_INTERVAL_MS: u64 = 24 * 3600 * 1000;
 pub const FILED_INLINE_BYTES_MAX: usize = 1024 * 1024;
 /// Extra bytes that one message may take so that each recipient's copy has its own Delivered-To.
 pub const DELIVERED_TO_COPIES_BYTES_MAX: u64 = 64 * 1024 * 1024;
-/// Return-Path and the fields that name the recipient, with room to spare (RFC 5321 section 4.5.3.1.3).
-pub const TRACE_FIELDS_BYTES_MAX: usize = 2048;
+/// Return-Path, the recipient's fields and the verdict, with room to spare (RFC 5321 section 4.5.3.1.3).
+pub const TRACE_FIELDS_BYTES_MAX: usize = 8192;
 /// What is kept of a failure's description, in bytes: a few lines.
 pub const SIEVE_FAILURE_TEXT_BYTES_MAX: usize = 1_000;
 

@@ -346,6 +346,13 @@ fn so_has_the_synchronisation_of_format_16() {
     assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "6f87bdc6f08ba1d6");
 }
 
+#[test]
+fn so_has_the_spam_filter_of_format_17() {
+    let commands = frozen::up_to(17, frozen::spam_commands()).map(DirectoryCommand::Spam);
+    let log = directory_log(17).chain(commands.map(Command::Directory));
+    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "HASH17");
+}
+
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {
     let members = frozen::up_to(format, frozen::member_commands()).map(DirectoryCommand::Members);
     let access = frozen::up_to(format, frozen::access_commands());

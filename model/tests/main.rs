@@ -25,5 +25,6 @@ mod recovery;
 mod resync;
 mod rules;
 mod send_as;
+mod spam;
 mod submissions;
 mod undelete;

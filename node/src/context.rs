@@ -15,6 +15,7 @@ use mail::metrics::Metrics;
 use mail::sending_rate::SendingRate;
 use mail::settings::Settings;
 use mail::sources::Sources;
+use mail::spam::SpamFilter;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -30,6 +31,8 @@ pub struct Services {
     pub passwords: Passwords,
     /// PAM, LDAP and OpenID providers.
     pub sources: Sources,
+    /// The built-in spam filter.
+    pub spam: SpamFilter,
     /// For STARTTLS.
     pub tls: Tls,
     /// Orders certificates.

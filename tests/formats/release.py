@@ -425,6 +425,34 @@ def use_format_16(node: Node) -> None:
         node.run("auth", "remove", kind, "--yes")
 
 
+def sample_files(node: Node, label: str) -> list[str]:
+    names = [f"{label}-{number}.eml" for number in range(30)]
+    for name in names:
+        (node.work / name).write_text(f"From: {label}@example.net\nSubject: {name}\n\nThis is {label}.\n")
+    return names
+
+
+def fill_format_17(node: Node) -> None:
+    """Leaves the filter off: it would empty Junk as the archive ages."""
+    node.run("settings", "set", "spam-filter", "true")
+    node.run("spam", "learn", "--spam", *sample_files(node, "spam"))
+    node.run("spam", "learn", "--ham", *sample_files(node, "ham"), "--account", ANN)
+    node.run("spam", "block", "ads.example")
+    node.run("spam", "allow", "news@ads.example", "--domain", "example.org")
+    node.run("spam", "block", "bob@example.net", "--account", BEN)
+    node.submit("friend@example.net", message("queued with its account"))
+    node.run("settings", "set", "spam-filter", "false")
+
+
+def use_format_17(node: Node) -> None:
+    wait_until("the queued message is sent", partial(node.relay.has, b"queued with its account"))
+    node.run("settings", "set", "spam-filter", "true")
+    node.deliver(BEN, message("blocked"))
+    wait_until("blocked mail is in Junk", partial(has_mail, node, BEN, "Junk", "blocked"))
+    node.run("spam", "forget", *sample_files(node, "spam"))
+    assert node.listing("spam", "status")["spam_samples"] == 0, "messages have kept their keys"
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -471,6 +499,10 @@ def observe(node: Node, format: int) -> dict[str, Any]:
     if format >= 16:
         commands += ["account show eve@oidc.example"]
         seen["sources"] = {kind: node.listing("auth", "show", kind)["source"] for kind in SOURCES}
+    if format >= 17:
+        commands += ["spam lists", "spam lists --domain example.org", f"spam lists --account {BEN}"]
+        status = node.listing("spam", "status")
+        seen["samples"] = {name: status[name] for name in ("ready", "spam_samples", "ham_samples")}
     return seen | {command: node.listing(*command.split()) for command in commands}
 
 
@@ -557,6 +589,8 @@ def make(binary: str, format: int, work: Path) -> None:
             secrets |= fill_format_15(node)
         if format >= 16:
             fill_format_16(node)
+        if format >= 17:
+            fill_format_17(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -586,6 +620,8 @@ def check(binary: str, format: int, work: Path) -> None:
             use_format_14(node)
         if format >= 15:
             use_format_15(node, expected["secrets"])
+        if format >= 17:
+            use_format_17(node)
 
 
 if __name__ == "__main__":

@@ -135,3 +135,8 @@ fn the_release_of_format_15_opens_whole() {
 fn the_release_of_format_16_opens_whole() {
     check_release(16);
 }
+
+#[test]
+fn the_release_of_format_17_opens_whole() {
+    check_release(17);
+}

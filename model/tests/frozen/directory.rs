@@ -14,6 +14,7 @@ use model::directory::rename::Referrer;
 use model::directory::roles::Role;
 use model::directory::row::{Credentials, NodeFacts, NodeNames, NodeState, ScramKeys, SettingValue};
 use model::directory::settings::Swap;
+use model::directory::spam::{Listing, Scope, SpamCommand};
 use model::directory::sync::{Batch, UserChange};
 use model::{AccountId, GroupId, NodeId, OperationId};
 
@@ -89,6 +90,11 @@ pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
         14 SetDomainAlias { domain: "y".into(), target: Some("x".into()) },
         15 SetRole { account: AccountId(1), role: Some(Role::DomainAdmin(vec!["x".into()])) },
         16 Sync(sync(UserChange::Adopt { account: AccountId(2), is_explicit: true })),
+        17 Spam(SpamCommand::SetListing {
+            scope: Scope::Account(AccountId(2)),
+            sender: "z".into(),
+            listing: Some(Listing::Allow),
+        }),
         1 RemoveAlias { address: "sales@x".into() },
         1 RemoveAccount { address: "ben@x".into() },
         1 RemoveDomain { name: "y".into() },

@@ -7,16 +7,18 @@
 mod directory;
 mod reply;
 mod shard;
+mod spam;
 
 pub use directory::{access_commands, directory_commands, member_commands, sync, sync_changes};
 pub use shard::{mailbox_commands, queue_commands};
+pub use spam::spam_commands;
 
 use model::{Feature, codec};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-const FILES: [(u32, &str); 7] = [
+const FILES: [(u32, &str); 8] = [
     (2, include_str!("format-2.txt")),
     (11, include_str!("format-11.txt")),
     (12, include_str!("format-12.txt")),
@@ -24,6 +26,7 @@ const FILES: [(u32, &str); 7] = [
     (14, include_str!("format-14.txt")),
     (15, include_str!("format-15.txt")),
     (16, include_str!("format-16.txt")),
+    (17, include_str!("format-17.txt")),
 ];
 
 /// One variant. Neighbouring fields have different values, so that swapping two changes the bytes.
@@ -75,6 +78,7 @@ fn every_variant_has_the_bytes_of_its_release() {
     let mut encoded = Encoded::default();
     directory::encode(&mut encoded);
     shard::encode(&mut encoded);
+    spam::encode(&mut encoded);
     reply::encode(&mut encoded);
     for (format, file) in FILES {
         for (name, bytes) in file.lines().map(|line| line.split_once(' ').unwrap()) {

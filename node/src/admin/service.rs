@@ -47,6 +47,7 @@ pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailb
         settings: services.settings.clone(),
         passwords: services.passwords.clone(),
         sources: services.sources.clone(),
+        spam: services.spam.clone(),
         passkeys,
         mailboxes,
         backup: services.backup.clone(),
@@ -96,6 +97,10 @@ impl LocalNode for NodeAdmin {
 
     fn setup_host(&self) -> Option<&dyn mail::admin::setup::SetupHost> {
         Some(self)
+    }
+
+    fn resolver(&self) -> Option<Box<dyn mail::dns::Resolver>> {
+        Some(Box::new(crate::dns::Dns::configured(self.services.config.dns).ok()?))
     }
 
     fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {

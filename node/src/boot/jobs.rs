@@ -30,6 +30,7 @@ pub fn start(services: &Services, mailboxes: Mailboxes, delivery: Delivery) -> R
     };
     Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals: Intervals::default() }.start(&services.stop);
     services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(services.sources.clone().run_sync_job()));
+    mail::jobs::start_spam(&services.spam, &services.stop);
     services.tasks.spawn(services.backup.clone().run());
     Ok(())
 }

@@ -57,6 +57,7 @@ use mail::reports::Counts;
 use mail::sending_rate::SendingRate;
 use mail::settings::Settings;
 use mail::sources::Sources;
+use mail::spam::SpamFilter;
 use mail_api::admin::UnavailableListener;
 use model::directory::view;
 use rustls::RootCertStore;
@@ -303,6 +304,7 @@ async fn start_services(
     let stop = CancellationToken::new();
     Ok(Services {
         backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
+        spam: SpamFilter::new(cluster.clone(), directory.clone(), settings.clone(), clock.clone(), metrics.clone()),
         cluster,
         directory,
         passwords,
@@ -348,6 +350,8 @@ async fn serve(
     started: Instant,
 ) -> Result<Running, BootError> {
     let Bound { mut sockets, admin } = bound;
+    // First, because mail that arrives before the model is trained is judged without it.
+    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(services.spam.clone().follow_samples()));
     sockets.listen_optional(&services.config);
     let permits = permits_for_this_system();
     let options = NetworkOptions {

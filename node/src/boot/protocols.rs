@@ -62,7 +62,8 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
         services.settings.live(|values| values.retry),
         Arc::clone(&services.metrics),
     )
-    .filtered_by(Filters::new(services.directory.clone(), config.hostname.clone()));
+    .filtered_by(Filters::new(services.directory.clone(), config.hostname.clone()))
+    .judged_by(services.spam.clone());
     let pieces = Pieces::default();
     // A resolver of its own: senders choose what is asked, and outgoing mail must not wait for that.
     let dns = Arc::new(resolver(config)?);
@@ -120,11 +121,7 @@ fn smtp(services: &Services, values: &Values, dns: Arc<Dns>, delivery: Delivery,
             allow_lists: values.dnswl.iter().cloned().map(DnsList::new).collect(),
             requires_name: values.requires_reverse_dns,
             greylist: values.greylist.then(|| services.greylist.clone()),
-            thresholds: values.junk_score.map(|junk| Thresholds {
-                junk,
-                quarantine: values.quarantine_score,
-                reject: values.reject_score,
-            }),
+            thresholds: Thresholds::of(values),
             greeting_delay: values.greeting_delay,
         },
         authenticator: Authenticator {
@@ -170,6 +167,7 @@ async fn imap(
     let mailboxes = Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
         .limited_to(services.settings.live(|values| values.message_bytes_max))
         .searched_by(Arc::new(search))
+        .observed_by(Arc::new(services.spam.clone()))
         .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));
     Ok(Imap {
         hostname: services.config.hostname.as_str().into(),

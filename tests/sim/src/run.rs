@@ -279,6 +279,7 @@ async fn live(
         dkim_keys::check(world, administration).await;
         crate::checks::settings::check(world, administration).await;
         accounts::check(world, administration).await;
+        crate::checks::spam_model::check(world).await;
     }
     index::check(world).await;
     if let Some(bucket) = world.bucket.get() {

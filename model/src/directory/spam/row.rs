@@ -65,14 +65,13 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// Whether it takes the place of the earlier sample of its message. A repetition does not, and neither does an
-    /// implicit label that contradicts an explicit one.
+    /// Whether it takes the place of the earlier sample of its message. A repetition does not, and an implicit label
+    /// never replaces an explicit one.
     pub fn replaces(&self, earlier: &Learned) -> bool {
-        let is_newer = self.features_version > earlier.features_version;
         match (earlier.origin.is_explicit(), self.origin.is_explicit()) {
             (false, true) => true,
-            (true, false) => is_newer && self.label == earlier.label,
-            _ => is_newer || self.label != earlier.label,
+            (true, false) => false,
+            _ => self.features_version > earlier.features_version || self.label != earlier.label,
         }
     }
 }

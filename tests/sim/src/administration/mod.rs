@@ -14,6 +14,7 @@ mod lists;
 mod login_source;
 mod password_link;
 pub mod settings;
+mod spam;
 
 use crate::executor;
 use crate::network::Machine;
@@ -74,7 +75,13 @@ pub fn clients(
         .map(account)
         .chain(lists)
         .chain(domains.map(domain))
-        .chain([certificates, settings, source, audit::run(world.clone()).boxed()])
+        .chain([
+            certificates,
+            settings,
+            source,
+            audit::run(world.clone()).boxed(),
+            spam::run(world.clone(), length).boxed(),
+        ])
         .collect()
 }
 

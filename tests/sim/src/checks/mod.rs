@@ -21,6 +21,7 @@ pub(crate) mod reports;
 pub mod resync;
 pub(crate) mod settings;
 pub mod snoozes;
+pub(crate) mod spam_model;
 pub mod submissions;
 pub mod told_flags;
 pub mod told_marks;

@@ -89,7 +89,14 @@ async fn deliver(mailboxes: Mailboxes, id: MessageId, bytes: Vec<u8>) -> Result<
     let body = body.finish(|| proposer.cluster.push(shard)).await.map_err(unstored)?;
     let target = |account| {
         let address = owner(account).address;
-        Some(LocalTarget { account, recipient: Address::parse(&address).ok()?, address, folder: None, body: None })
+        Some(LocalTarget {
+            account,
+            recipient: Address::parse(&address).ok()?,
+            address,
+            folder: None,
+            body: None,
+            verdict: None,
+        })
     };
     let targets: Vec<LocalTarget> = [SORTED, SMALL].into_iter().filter_map(target).collect();
     let arrival = Arrival { id, mail: Mail::default(), body };

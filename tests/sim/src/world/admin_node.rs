@@ -20,7 +20,8 @@ use mail::mailbox::Mailboxes;
 use mail::reports::Question;
 use mail::settings::{Overrides, Settings};
 use mail::sources::Sources;
-use mail_api::admin::{AdminError, AdminReply, Attention};
+use mail::spam::SpamFilter;
+use mail_api::admin::{AdminError, AdminReply, Attention, SettingSource};
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,6 +55,8 @@ pub struct Node {
     pub mailboxes: Mailboxes,
     /// Synchronises login sources.
     pub sources: Sources,
+    /// Follows the samples.
+    pub spam: SpamFilter,
     _jobs: DropGuard,
 }
 
@@ -116,8 +119,10 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
     let connector = Arc::new(administration.login_source.clone());
     let sources = Sources::new(cluster.clone(), directory.clone(), true_clock(), Arc::default(), connector);
     cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(sources.clone().run_sync_job()));
+    let spam = spam_filter(&cluster, &directory, &stop);
     let admin = Admin::new(Services {
         sources: sources.clone(),
+        spam: spam.clone(),
         cluster,
         directory: directory.clone(),
         settings: settings.clone(),
@@ -133,7 +138,17 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         stop: stop.clone(),
         local_node: Arc::new(NoMachine),
     });
-    Node { admin, acme, directory, settings, delivery, mailboxes, sources, _jobs: stop.drop_guard() }
+    Node { admin, acme, directory, settings, delivery, mailboxes, sources, spam, _jobs: stop.drop_guard() }
+}
+
+/// It is on by settings of its own: in the cluster's, it would make the conflicting changes of scores valid.
+fn spam_filter(cluster: &cluster::Cluster, directory: &Directory, stop: &CancellationToken) -> SpamFilter {
+    let flag = ("spam-filter", (SettingSource::Flag, vec!["true".to_owned()]));
+    let settings = Settings::new(directory.clone(), Overrides([flag].into()));
+    let filter = SpamFilter::new(cluster.clone(), directory.clone(), settings, true_clock(), Arc::default());
+    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(filter.clone().follow_samples()));
+    mail::jobs::start_spam(&filter, stop);
+    filter
 }
 
 /// Draws Ed25519 keys from the seed. They make each generation of keys unique.

@@ -1,0 +1,118 @@
+//! Derives this node's model from the samples in its copy of the directory (I13), on a blocking thread.
+
+use super::SpamFilter;
+use crate::limits::spam::samples::{POLL_INTERVAL, SAMPLES_PER_READ, TRAINING_PAUSE_FACTOR, TRAINING_PAUSE_MAX};
+use crate::replication::following::follow;
+use cluster::runtime::{Instant, blocking, sleep};
+use cluster::{Notice, ProposeError};
+use faults::Fault;
+use model::directory::spam::{self as rows, Label, StoredSample, Totals};
+use model::{GroupId, Read, ReadError};
+use parking_lot::Mutex;
+use spam::{Features, Model, Trainer};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+#[derive(Default)]
+pub(super) struct Follower {
+    model: Mutex<Model>,
+    training: Arc<tokio::sync::Mutex<Training>>,
+    /// A snapshot may have replaced the rows, so equal sequence numbers no longer mean equal samples.
+    must_reload: AtomicBool,
+}
+
+#[derive(Default)]
+struct Training {
+    trainer: Trainer,
+    /// Of the rows that the trainer has.
+    totals: Totals,
+}
+
+impl SpamFilter {
+    /// The latest model of this node, which may be seconds behind the samples.
+    pub fn model(&self) -> Model {
+        self.follower.model.lock().clone()
+    }
+
+    /// The model of all samples that were acknowledged anywhere before the call. Also works while the filter is off.
+    ///
+    /// # Errors
+    /// `Unavailable` when the directory has no quorum or cannot be read.
+    pub async fn caught_up(&self) -> Result<Model, ProposeError> {
+        self.directory.catch_up_for_change(&self.cluster).await?;
+        self.refresh_model().await.map_err(|_| ProposeError::Unavailable)?;
+        Ok(self.model())
+    }
+
+    /// Keeps the model current while the filter is on. Never ends: cancel it by dropping.
+    pub async fn follow_samples(self) {
+        let snapshots = follow(&self.cluster, GroupId::DIRECTORY, |notice| {
+            self.follower.must_reload.fetch_or(notice == Notice::Lagged, Ordering::Relaxed);
+        });
+        futures::future::join(snapshots, self.poll_samples()).await;
+    }
+
+    async fn poll_samples(&self) {
+        let mut was_failing = false;
+        loop {
+            let started = Instant::now();
+            let refreshed = if self.is_on() { self.refresh_model().await } else { Ok(()) };
+            if let (Err(error), false) = (&refreshed, was_failing) {
+                tracing::warn!(%error, "failed to train the spam model, keeping the previous one");
+            }
+            was_failing = refreshed.is_err();
+            sleep((started.elapsed() * TRAINING_PAUSE_FACTOR).clamp(POLL_INTERVAL, TRAINING_PAUSE_MAX)).await;
+        }
+    }
+
+    async fn refresh_model(&self) -> Result<(), ReadError> {
+        let mut current = Arc::clone(&self.follower.training).lock_owned().await;
+        let totals = self.directory.with_rows(rows::totals)?;
+        if self.follower.must_reload.swap(false, Ordering::Relaxed) {
+            *current = Training::default();
+        } else if current.totals == totals {
+            return Ok(());
+        }
+        let (follower, directory) = (Arc::clone(&self.follower), self.directory.clone());
+        let trained = blocking(move || {
+            // After an error or a panic, the next attempt starts from nothing.
+            let mut training = std::mem::take(&mut *current);
+            directory.with_rows(|from| training.read_changes(from))?;
+            let model = training.trainer.model();
+            *follower.model.lock() = model;
+            *current = training;
+            Ok(())
+        });
+        trained.await.map_err(|error| ReadError(error.to_string()))?
+    }
+}
+
+impl Training {
+    fn read_changes(&mut self, from: &dyn Read) -> Result<(), ReadError> {
+        let totals = rows::totals(from)?;
+        if totals.removed != self.totals.removed && !faults::planted(Fault::RemovedSamplesKept) {
+            let stored: BTreeSet<u64> = rows::all_learned(from)?.iter().map(|learned| learned.sequence).collect();
+            self.trainer.retain(|sequence| stored.contains(&sequence));
+        }
+        let mut after = self.totals.added;
+        loop {
+            let samples = rows::samples_after(from, after, SAMPLES_PER_READ)?;
+            let Some(last) = samples.last() else { break };
+            after = last.sequence;
+            samples.into_iter().for_each(|stored| self.insert(stored));
+        }
+        self.totals = totals;
+        Ok(())
+    }
+
+    /// Ignores hashes of another version, which stand for other features.
+    fn insert(&mut self, StoredSample { sequence, sample, .. }: StoredSample) {
+        if sample.features_version == Features::VERSION {
+            let account = sample.account.map(|account| account.0);
+            let label = if sample.label == Label::Spam { spam::Label::Spam } else { spam::Label::Ham };
+            self.trainer
+                .insert(sequence, spam::Sample { account, label, features: Features::from_hashes(sample.features) });
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! Every node has the same model, whether it followed the samples, joined later, restarted or was restored.
+
+use super::{ANN, BOB, SENDER, Site, message};
+use serde_json::Value;
+use std::fs;
+use tests::cluster::{Cluster, PATIENCE, Shape};
+use tests::node::{Node, command};
+
+const SPAM: &str = "cheap pills casino bonus winner claim your prize";
+const HAM: &str = "minutes agenda meeting budget review draft attached";
+
+fn run(node: &Node, arguments: &[&str]) -> String {
+    let output = node.cli(arguments);
+    assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Teaches `count` new messages of each label.
+fn teach(node: &Node, account: &str, count: usize) {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    for (label, text) in [("--spam", SPAM), ("--ham", HAM)] {
+        let entry =
+            |number| format!("From a Mon Dec  7 10:00:00 2026\n{}\n", message(SENDER, &format!("n{number}"), text));
+        fs::write(&file, (0..count).map(entry).collect::<String>()).unwrap();
+        run(node, &["spam", "learn", label, file.path().to_str().unwrap(), "--account", account]);
+    }
+}
+
+/// The number of spam samples, and the model's digest.
+fn model(node: &Node) -> (u64, String) {
+    let status: Value = serde_json::from_str(&run(node, &["spam", "status", "--json"])).unwrap();
+    (status["spam_samples"].as_u64().unwrap(), status["digest"].as_str().unwrap().to_owned())
+}
+
+fn common_model(cluster: &Cluster) -> (u64, String) {
+    let mut models: Vec<_> = cluster.living().map(|node| model(cluster.node(node))).collect();
+    models.dedup();
+    assert_eq!(models.len(), 1, "{models:?}");
+    models.remove(0)
+}
+
+#[test]
+fn nodes_agree_after_a_join_a_restart_and_the_removal_of_an_account() {
+    let mut cluster = Cluster::first(Shape { relays: false });
+    run(cluster.node(0), &["settings", "set", "spam-filter", "true"]);
+    cluster.add_account(ANN);
+    cluster.add_account(BOB);
+    teach(cluster.node(0), ANN, 60);
+    let of_ann = model(cluster.node(0));
+    cluster.grow();
+    cluster.grow();
+    cluster.wait_whole();
+    // No command has asked this node for its model yet.
+    cluster.wait_until("the new node files spam in Junk", PATIENCE, || {
+        cluster.smtp(2).unwrap().deliver(SENDER, &[ANN], message(SENDER, "offer", SPAM).as_bytes()).unwrap();
+        cluster.count(2, ANN, "Junk").is_ok_and(|count| count > 0)
+    });
+    assert_eq!(common_model(&cluster), of_ann);
+
+    cluster.kill(2);
+    teach(cluster.node(1), BOB, 10);
+    cluster.restart(2);
+    cluster.wait_whole();
+    let (samples, digest) = common_model(&cluster);
+    assert_eq!(samples, 70);
+    assert_ne!(digest, of_ann.1);
+
+    run(cluster.node(2), &["account", "remove", BOB, "--yes"]);
+    assert_eq!(common_model(&cluster), of_ann);
+    cluster.finish();
+}
+
+#[test]
+fn a_restore_has_the_model_and_the_lists() {
+    let (site, home) = (Site::start(&[]), tempfile::tempdir().unwrap());
+    let key = site.file("key", "a key for tests, long enough to be accepted");
+    let (target, data) = (home.path().join("target"), home.path().join("restored"));
+    let target = target.to_str().unwrap();
+    // Some samples are in the backup's snapshot, and some in its log.
+    teach(&site.node, ANN, 30);
+    site.run(&["backup", "set", target, "--key-file", &key]);
+    site.run(&["backup", "now"]);
+    teach(&site.node, BOB, 10);
+    site.run(&["spam", "block", SENDER, "--account", BOB]);
+    site.run(&["backup", "now"]);
+    let (_, digest) = model(&site.node);
+    site.node.stop();
+
+    let output = command().args(["restore", target, "--key-file", &key, "--data"]).arg(&data).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let restored = Node::start(&data).unwrap();
+    assert_eq!(model(&restored), (40, digest));
+    assert!(run(&restored, &["spam", "lists", "--account", BOB]).contains(SENDER));
+}
