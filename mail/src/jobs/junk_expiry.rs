@@ -29,8 +29,9 @@ pub(super) async fn record_start(filter: SpamFilter) {
         if filter.cluster.leads(GroupId::DIRECTORY)
             && let Ok(since) = timestamp::read(&filter, SINCE)
             && since.is_some() != is_on
+            && timestamp::swap(&filter, SINCE, since, is_on.then(|| filter.clock.now())).await
         {
-            timestamp::swap(&filter, SINCE, since, is_on.then(|| filter.clock.now())).await;
+            tracing::info!("Junk expiry switched {}", if is_on { "on" } else { "off" });
         }
     }
 }

@@ -1,0 +1,221 @@
+//! Learning from users, folders and traps, and Junk expiry. A node learns an account's actions in order, so an action
+//! that must teach nothing is followed by one that does.
+
+use super::{ANN, BOB, GTUBE, PRIVATE, PUBLIC, SENDER, Site, message};
+use clients::clock;
+use clients::imap::Imap;
+use clients::smtp::Smtp;
+use serde_json::{Value, json};
+use tests::cluster::{PASSWORD, PATIENCE, wait_until};
+use tests::node::Node;
+use tests::programs::{Program, installed};
+
+/// Waits for these numbers of spam and good samples.
+fn expect_samples(site: &Site, origin: &str, expected: [u64; 2]) {
+    wait_until(&format!("the samples by {origin} are {expected:?}"), PATIENCE, || {
+        let status = site.json(&["spam", "status"]);
+        let row = status["origins"].as_array().unwrap().iter().find(|row| row["origin"] == origin);
+        ["spam", "ham"].map(|label| row.map_or(0, |row| row[label].as_u64().unwrap())) == expected
+    });
+}
+
+fn expect_expiry(site: &Site, state: &str) {
+    let line = format!("Junk expiry switched {state}");
+    wait_until(&line, PATIENCE, || site.node.log().contains(&line));
+}
+
+fn append(imap: &mut Imap, folder: &str, flags: &str, from: &str) {
+    imap.append(folder, flags, message(from, "Offer", "Some words.").as_bytes()).unwrap();
+}
+
+fn run(imap: &mut Imap, commands: &[&str]) {
+    for command in commands {
+        imap.ok(command).unwrap();
+    }
+}
+
+fn count(imap: &mut Imap, folder: &str) -> u64 {
+    imap.ok(&format!("EXAMINE {folder}")).unwrap().exists().unwrap()
+}
+
+/// Restarts the node with its clock so many days ahead.
+fn on_day(site: &mut Site, day: i64) {
+    site.node.kill();
+    let offset = site.data.path().join("clock");
+    clock::set(&offset, day * 86_400).unwrap();
+    let environment = clock::environment(&offset);
+    let environment = environment.each_ref().map(|(name, value)| (*name, value.as_str()));
+    let flags = format!(
+        "--ephemeral-ports --bind 127.0.0.1 --hostname mail.example.org --proxy-protocol-from 127.0.0.1/32 \
+         --dns {} --relay {}",
+        site.dns.address, site.relay.address
+    );
+    site.node = Node::spawn_in(site.data.path(), &Vec::from_iter(flags.split(' ')), &environment).unwrap();
+    site.node.ready().unwrap();
+}
+
+#[test]
+fn imap_clients_correct_and_take_back() {
+    let site = Site::start(&[]);
+    let imap = &mut site.imap(ANN);
+    for from in [SENDER, SENDER, SENDER, SENDER, ANN] {
+        append(imap, "INBOX", "", from);
+    }
+    site.send(PRIVATE, SENDER, &[ANN], &message(ANN, "Forged", "Pay me."));
+    assert_eq!(site.filed(ANN, "Forged").folder, "INBOX");
+    for (commands, expected) in [
+        (&["SELECT INBOX", "UID MOVE 1 Junk"][..], [1, 0]),
+        (&["UID STORE 2 +FLAGS (Junk)", "UID COPY 2 Junk", r"UID STORE 2 FLAGS (\Deleted)", "EXPUNGE"], [2, 0]),
+        (&["UID MOVE 5:6 Junk"], [3, 0]),
+        (&["UID STORE 4 +FLAGS (NonJunk)", "UID STORE 3 +FLAGS ($Junk)"], [4, 0]),
+        (&["UID STORE 3 FLAGS ($NotJunk)"], [3, 1]),
+        (&["SELECT Junk", "UID MOVE 1 Trash", "UID MOVE 2 INBOX"], [2, 2]),
+        (&["SELECT Trash", "UID MOVE 1 INBOX"], [1, 3]),
+    ] {
+        run(imap, commands);
+        expect_samples(&site, "correction", expected);
+    }
+    append(imap, "Junk", r"\Draft", SENDER);
+    append(imap, "Junk", "", SENDER);
+    run(imap, &["SELECT INBOX", r"UID STORE 3:4 +FLAGS (\Answered)"]);
+    expect_samples(&site, "answered", [0, 1]);
+    expect_samples(&site, "correction", [2, 3]);
+}
+
+#[test]
+fn all_parts_of_a_large_copy_and_move_are_learned() {
+    let site = Site::start(&[]);
+    let imap = &mut site.imap(ANN);
+    let messages = (0..130).map(|_| message(SENDER, "Offer", "Some words."));
+    let literals: Vec<_> = messages.map(|text| format!("{{{}+}}\r\n{text}", text.len())).collect();
+    run(imap, &[&format!("APPEND INBOX {}", literals.join(" ")), "SELECT INBOX", "COPY 1:* Junk"]);
+    expect_samples(&site, "correction", [130, 0]);
+    run(imap, &["SELECT Junk", "MOVE 1:* Archive"]);
+    expect_samples(&site, "correction", [0, 130]);
+}
+
+#[test]
+fn jmap_clients_correct_and_a_refused_update_teaches_nothing() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let (site, home) = (Site::start(&[]), tempfile::tempdir().unwrap());
+    let imap = &mut site.imap(ANN);
+    (0..2).for_each(|_| append(imap, "INBOX", "", SENDER));
+    let curl = |path: &str, more: &[&str]| -> Value {
+        let (url, user) = (format!("https://{}/jmap/{path}", site.node.address("https")), format!("{ANN}:{PASSWORD}"));
+        let options = ["-sSk", "--haproxy-protocol", "--noproxy", "*", "-u", &user, &url];
+        serde_json::from_str(&Program::new("curl", home.path()).args(options).args(more).run().ok()).unwrap()
+    };
+    let using = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"];
+    let account = curl("session", &[])["primaryAccounts"][using[1]].take();
+    let call = |method: &str, mut arguments: Value| {
+        arguments["accountId"] = account.clone();
+        let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
+        curl("api", &["--json", &request.to_string()])["methodResponses"][0][1].take()
+    };
+    let [inbox, junk] = ["inbox", "junk"].map(|role| {
+        call("Mailbox/query", json!({ "filter": { "role": role } }))["ids"][0].as_str().unwrap().to_owned()
+    });
+    let ids = call("Email/query", json!({}))["ids"].take();
+    let update = |at: usize, patch: Value| call("Email/set", json!({ "update": { ids[at].as_str().unwrap(): patch } }));
+    let refused = update(1, json!({ format!("mailboxIds/{inbox}"): null, "keywords/$junk": true }));
+    assert!(refused["notUpdated"].is_object(), "{refused}");
+    for (patch, expected) in [
+        (json!({ "mailboxIds": { &junk: true } }), [1, 0]),
+        (json!({ format!("mailboxIds/{junk}"): null, format!("mailboxIds/{inbox}"): true }), [0, 1]),
+        (json!({ "keywords/$junk": true }), [1, 0]),
+    ] {
+        update(0, patch);
+        expect_samples(&site, "correction", expected);
+    }
+    update(1, json!({ "keywords/$answered": true }));
+    expect_samples(&site, "answered", [0, 1]);
+}
+
+#[test]
+fn folders_are_learned_once_with_counts_of_what_is_left_out() {
+    let site = Site::start(&[]);
+    site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "Caught", GTUBE));
+    site.run(&["settings", "set", "spam-filter", "false"]);
+    let imap = &mut site.imap(ANN);
+    for (folder, from) in [("INBOX", SENDER), ("INBOX", SENDER), ("INBOX", ANN), ("Junk", SENDER)] {
+        append(imap, folder, "", from);
+    }
+    run(imap, &["SELECT INBOX", "COPY 1 Junk"]);
+    site.run(&["settings", "set", "spam-filter", "true"]);
+    for expected in [[2, 1, 1, 1, 1], [0, 0, 4, 1, 1]] {
+        let learned = site.json(&["spam", "learn", ANN, BOB]);
+        let paths = ["/spam", "/ham", "/skipped/known", "/skipped/own", "/skipped/unconfirmed"];
+        assert_eq!(paths.map(|path| learned.pointer(path).and_then(Value::as_u64)), expected.map(Some), "{learned}");
+    }
+    expect_samples(&site, "import", [2, 1]);
+}
+
+#[test]
+fn traps_are_learned_and_take_no_mail_from_others() {
+    const TRAP: &str = "trap@example.org";
+    let site = Site::start(&["--lmtp", "127.0.0.1:0"]);
+    site.run(&["settings", "set", "spam-trap", TRAP, ANN, "trap@elsewhere.example"]);
+    site.send(PUBLIC, "", &[TRAP], &message(SENDER, "Bounce", "Not delivered."));
+    site.run(&["catch-all", "example.org", BOB]);
+    for (to, subject) in [(&[ANN][..], "Listed"), (&["Trap@example.org"], "Alone"), (&[TRAP, ANN], "Both")] {
+        site.send(PUBLIC, SENDER, to, &message(SENDER, subject, "Some words."));
+    }
+    let mut lmtp = Smtp::connect(site.node.address("lmtp")).unwrap();
+    lmtp.command("LHLO mx.example.org").unwrap().expect(250).unwrap();
+    lmtp.deliver(SENDER, &[TRAP, ANN], message(SENDER, "Local", "Words.").as_bytes()).unwrap().expect(250).unwrap();
+    lmtp.read().unwrap().expect(250).unwrap();
+    lmtp.command("QUIT").unwrap().expect(221).unwrap();
+    for subject in ["Listed", "Both", "Local"] {
+        assert_eq!(site.filed(ANN, subject).folder, "INBOX");
+    }
+    let mut smtp = site.smtp("smtp", PUBLIC);
+    smtp.command(&format!("MAIL FROM:<{SENDER}>")).unwrap().expect(250).unwrap();
+    smtp.command("RCPT TO:<trap@elsewhere.example>").unwrap().expect(550).unwrap();
+    assert_eq!(["INBOX", "Junk"].map(|folder| count(&mut site.imap(BOB), folder)), [0, 0]);
+    expect_samples(&site, "trap", [3, 0]);
+}
+
+#[test]
+fn expired_junk_can_be_undeleted() {
+    let site = Site::start(&[]);
+    let imap = &mut site.imap(ANN);
+    append(imap, "Junk", "", SENDER);
+    append(imap, "INBOX", "", SENDER);
+    site.run(&["settings", "set", "junk-retention", "1s"]);
+    wait_until("Junk is empty", PATIENCE, || count(imap, "Junk") == 0);
+    site.run(&["settings", "set", "junk-retention", "0"]);
+    site.run(&["undelete", ANN]);
+    assert_eq!((count(imap, "INBOX"), count(imap, "Junk")), (1, 1));
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn kept_mail_is_learned_and_junk_ages_from_its_move_and_from_the_switch() {
+    let mut site = Site::start(&[]);
+    expect_expiry(&site, "on");
+    site.run(&["settings", "set", "spam-filter", "false"]);
+    expect_expiry(&site, "off");
+    let mut imap = site.imap(ANN);
+    append(&mut imap, "Junk", "", SENDER);
+    append(&mut imap, "INBOX", "", SENDER);
+    on_day(&mut site, 100);
+    site.run(&["settings", "set", "spam-filter", "true"]);
+    expect_expiry(&site, "on");
+    on_day(&mut site, 120);
+    imap = site.imap(ANN);
+    for (folder, flags) in [("INBOX", r"\Seen"), ("Archive", r"\Seen"), ("INBOX", ""), ("Trash", r"\Seen")] {
+        append(&mut imap, folder, flags, SENDER);
+    }
+    on_day(&mut site, 124);
+    expect_samples(&site, "kept", [0, 2]);
+    imap = site.imap(ANN);
+    run(&mut imap, &["SELECT INBOX", "UID MOVE 1 Junk"]);
+    expect_samples(&site, "correction", [1, 0]);
+    assert_eq!(count(&mut imap, "Junk"), 2);
+    on_day(&mut site, 131);
+    imap = site.imap(ANN);
+    wait_until("Junk shrinks", PATIENCE, || count(&mut imap, "Junk") < 2);
+    assert_eq!(imap.ok("UID SEARCH ALL").unwrap().number_after("SEARCH"), Some(2));
+}
