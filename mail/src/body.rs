@@ -1,6 +1,8 @@
 //! One body while it arrives, whether by SMTP, LMTP or APPEND. Small bodies stay in memory; large ones are written by blocking
 //! threads and pushed meanwhile to the nodes that will hold them, so that no message is ever held whole.
 
+mod unfinished;
+
 use crate::limits::{LARGE_PIECES_MAX, STAGING_PIECE_BYTES, STAGING_PIECE_BYTES_MIN};
 use bytes::Bytes;
 use cluster::runtime::{blocking, blocking_detached};
@@ -99,7 +101,7 @@ impl BodyWriter {
         Ok(())
     }
 
-    /// Appends all bytes of another body, which is given up.
+    /// Appends all bytes of another body, which is given up, without those reserved for its head.
     ///
     /// # Errors
     /// As [`Self::write`].
@@ -109,18 +111,27 @@ impl BodyWriter {
         push: impl Fn() -> F,
     ) -> io::Result<()> {
         let staged = Arc::new(body.staged.take().ok_or_else(lost)?);
-        let copied = self.copy(&staged, &push).await;
+        let copied = self.copy(&staged, body.reserved_bytes(), &push).await;
         // Removing its file blocks, which its drop knows.
         body.staged = Arc::into_inner(staged);
         copied?;
         self.write(&body.piece, &push).await
     }
 
-    async fn copy<F: Future<Output = Push>>(&mut self, from: &Arc<StagedBody>, push: impl Fn() -> F) -> io::Result<()> {
+    fn reserved_bytes(&self) -> usize {
+        if self.below_head.is_some() { HEAD_BYTES } else { 0 }
+    }
+
+    async fn copy<F: Future<Output = Push>>(
+        &mut self,
+        from: &Arc<StagedBody>,
+        start: usize,
+        push: impl Fn() -> F,
+    ) -> io::Result<()> {
         if !from.in_memory().is_empty() {
-            return self.write(from.in_memory(), &push).await;
+            return self.write(&from.in_memory()[start..], &push).await;
         }
-        let mut offset = 0;
+        let mut offset = start as u64;
         while offset < from.size() {
             let from = Arc::clone(from);
             let piece = read_piece(move |into| from.read_at(offset, into)).await?;
@@ -317,6 +328,9 @@ mod tests {
         for chunk in bytes.chunks(10_000) {
             body.write(chunk, push).await.unwrap();
         }
+        let end = bytes.len() as u64 + 3;
+        let read = body.inspect(b"top".to_vec(), move |source| protocols::mime::read_range(source, 0..end, usize::MAX));
+        assert!(read.await.unwrap().unwrap() == [b"top", bytes].concat());
         let head = Head { fields: b"A: b\r\n".to_vec(), filled: [b'h'; HEAD_BYTES] };
         let whole = body.finish_below(head, push).await.unwrap();
         let top = if whole.inline.is_some() { &b"A: b\r\n"[..] } else { &[b'h'; HEAD_BYTES] };

@@ -20,7 +20,7 @@ pub enum Step {
     Threading,
     /// Adding a message to the full-text index.
     Index,
-    /// The sender checks and the junk score.
+    /// The sender checks, the junk score and the spam filter.
     Score,
     /// Reading a TLS or DMARC report.
     Report,

@@ -118,6 +118,7 @@ impl Shared {
                     self.change(|counts| counts.logins.push(String::from_utf8_lossy(command).into_owned()));
                     "235 ok\r\n"
                 }
+                command if command.starts_with(b"RCPT TO:<no-such-user") => "550 5.1.1 no such user\r\n",
                 command => {
                     if command.starts_with(b"RCPT") {
                         let recipient = String::from_utf8_lossy(command).into_owned();

@@ -40,6 +40,7 @@ mod resync;
 mod settings;
 mod setup;
 mod sources;
+mod spam;
 mod three_nodes;
 mod trace;
 mod undelete;

@@ -1,1 +1,17 @@
 //! The pure part of the spam filter: features, model, rules and the verdict.
+//! No sockets, tasks, clocks, randomness or storage.
+
+mod excerpt;
+mod features;
+pub mod field;
+pub mod limits;
+mod model;
+pub mod reason;
+pub mod rules;
+pub mod verdict;
+
+pub use excerpt::{Attachment, Author, Excerpt, Link};
+pub use features::Features;
+pub use model::{Label, Model, Sample, Trainer};
+pub use reason::{Cause, Points, Reason};
+pub use verdict::Verdict;

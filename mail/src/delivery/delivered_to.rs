@@ -1,7 +1,8 @@
-//! Gives the copy in each mailbox a Delivered-To field (RFC 9228). Recipients must not learn of each other, so each envelope
-//! address gets a body of its own. A message for one address has the field from its reception and is not copied.
+//! Gives the copy in each mailbox its Delivered-To field (RFC 9228) and its verdict. Recipients must not learn of each
+//! other, so each gets a body of its own. A message for one has both from its reception and is not copied.
 
 use super::Delivery;
+use super::top::Top;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
@@ -10,55 +11,109 @@ use crate::scripts::Arrival;
 use cluster::Bodies;
 use cluster::runtime::blocking;
 use model::{BodyRef, Feature};
-use protocols::mime::{fields, read_range};
+use protocols::mime::read_range;
 use protocols::smtp::received::delivered_to;
-use std::collections::BTreeMap;
+use spam::Verdict;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::ops::Range;
 use std::sync::Arc;
 
 impl Delivery {
-    /// Stages the targets' own copies. When that fails, or would exceed [`DELIVERED_TO_COPIES_BYTES_MAX`], they share the body
-    /// as it is (I16).
-    pub async fn add_delivered_to(&self, arrival: &Arrival, targets: &mut [LocalTarget]) {
-        if arrival.body.inline.as_deref().is_some_and(|bytes| insertion_point(bytes).is_none()) {
-            return;
+    /// Judges the message for each target and stages their own copies. When copying fails, or would exceed
+    /// [`DELIVERED_TO_COPIES_BYTES_MAX`], they share the body as it is (I16).
+    pub(super) async fn prepare_copies(&self, arrival: &Arrival, targets: &mut [LocalTarget]) {
+        if let Err(error) = self.try_prepare_copies(arrival, targets).await {
+            Step::DeliveredTo.report_failure(arrival.id, error);
         }
+    }
+
+    async fn try_prepare_copies(&self, arrival: &Arrival, targets: &mut [LocalTarget]) -> io::Result<()> {
+        let Some(top) = self.top(&arrival.body).await? else { return Ok(()) };
+        self.judge(arrival, &top, targets).await;
         // Only a filing entry carries several bodies.
-        if self.filters.is_none() || !self.cluster.supports(Feature::Filing).await {
-            return;
+        if top.is_addressed || self.filters.is_none() || !self.cluster.supports(Feature::Filing).await {
+            return Ok(());
         }
-        let added: Vec<String> = targets.iter().map(|target| delivered_to(&target.recipient)).collect();
+        let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));
+        let (general, length) = replaced.unzip();
+        let Some(added) = own_fields(targets, general.as_ref(), arrival.body.size) else { return Ok(()) };
+        let replaced = top.end as u64..(top.end + length.unwrap_or(0)) as u64;
         let (bodies, body) = (self.cluster.bodies(), arrival.body.clone());
-        let staged = blocking(move || stage_copies(&bodies, &body, &added)).await;
-        match staged.unwrap_or_else(|error| Err(error.into())) {
-            Ok(copies) => targets.iter_mut().zip(copies).for_each(|(target, copy)| target.body = Some(copy)),
-            Err(error) => Step::DeliveredTo.report_failure(arrival.id, error),
+        let copies = blocking(move || stage_copies(&bodies, &body, replaced, &added)).await??;
+        targets.iter_mut().zip(copies).for_each(|(target, copy)| target.body = Some(copy));
+        Ok(())
+    }
+
+    async fn top(&self, body: &BodyRef) -> io::Result<Option<Top>> {
+        if let Some(bytes) = &body.inline {
+            return Ok(Top::of(bytes));
         }
+        let (bodies, body) = (self.cluster.bodies(), body.clone());
+        let read = move || read_range(&mut &MessageSource::of(&bodies, &body), 0..body.size, TRACE_FIELDS_BYTES_MAX);
+        Ok(Top::of(&blocking(read).await??))
     }
 }
 
-/// A copy of the body for each of `added`, in order; empty when the body is to be shared. Blocks.
-fn stage_copies(bodies: &Arc<Bodies>, body: &BodyRef, added: &[String]) -> io::Result<Vec<BodyRef>> {
+/// The fields of each target's copy; `None` when the body is to be shared. While the copies would be too large, first
+/// the account's own reasons give way to the `general` ones, and then its address is left out. Its yes or no stays.
+fn own_fields(targets: &[LocalTarget], general: Option<&Verdict>, body_bytes: u64) -> Option<Vec<String>> {
+    let attempt = |has_address: bool, has_reasons: bool| {
+        let fields = |target: &LocalTarget| {
+            let address = if has_address { delivered_to(&target.recipient) } else { String::new() };
+            match target.verdict.as_ref().zip(general) {
+                Some((own, _)) if has_reasons => address + &own.field(),
+                Some((own, general)) => address + &Verdict { is_spam: own.is_spam, ..general.clone() }.field(),
+                None => address,
+            }
+        };
+        let added: Vec<String> = targets.iter().map(fields).collect();
+        let extra = added.iter().collect::<BTreeSet<_>>().len().saturating_sub(1) as u64;
+        (body_bytes.saturating_mul(extra) <= DELIVERED_TO_COPIES_BYTES_MAX).then_some(added)
+    };
+    attempt(true, true).or_else(|| general.and_then(|_| attempt(true, false).or_else(|| attempt(false, false))))
+}
+
+/// A copy of the body for each of `added`, in order, with those fields in place of `replaced`. Blocks.
+fn stage_copies(
+    bodies: &Arc<Bodies>,
+    body: &BodyRef,
+    replaced: Range<u64>,
+    added: &[String],
+) -> io::Result<Vec<BodyRef>> {
     let source = MessageSource::of(bodies, body);
-    let top = read_range(&mut &source, 0..body.size, TRACE_FIELDS_BYTES_MAX)?;
-    let Some(at) = insertion_point(&top) else { return Ok(Vec::new()) };
     let mut copies: BTreeMap<&String, Option<BodyRef>> = added.iter().map(|fields| (fields, None)).collect();
-    if body.size.saturating_mul(copies.len().saturating_sub(1) as u64) > DELIVERED_TO_COPIES_BYTES_MAX {
-        return Ok(Vec::new());
-    }
     for (fields, copy) in &mut copies {
         let mut staged = bodies.stage();
-        staged.write(&top[..at])?;
+        source.pieces(0..replaced.start, &mut |piece| staged.write(piece))?;
         staged.write(fields.as_bytes())?;
-        source.pieces(at as u64..body.size, &mut |piece| staged.write(piece))?;
+        source.pieces(replaced.end..body.size, &mut |piece| staged.write(piece))?;
         *copy = Some(staged.finish()?);
     }
     Ok(added.iter().filter_map(|fields| copies.get(fields)?.clone()).collect())
 }
 
-/// The end of the leading Return-Path field; `None` without one, or when Delivered-To follows it already.
-fn insertion_point(message: &[u8]) -> Option<usize> {
-    let mut top = fields(message);
-    let return_path = top.next().filter(|field| field.is("Return-Path"))?;
-    top.next().is_none_or(|field| !field.is("Delivered-To")).then_some(return_path.whole.len())
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::AccountId;
+    use protocols::address::Address;
+    use spam::reason::{Cause, Points, Reason};
+
+    #[test]
+    fn copies_of_a_large_message_lose_their_reasons_and_keep_their_outcome() {
+        let verdict = |tenths| Verdict::of(vec![Reason::new(Cause::Model, tenths)], Points(50));
+        let targets = [10, 20, 60].map(|tenths| LocalTarget {
+            account: AccountId(1),
+            address: String::new(),
+            folder: None,
+            recipient: Address::parse("all@example.org").unwrap(),
+            body: None,
+            verdict: Some(verdict(tenths)),
+        });
+        let last = |bytes| own_fields(&targets, Some(&verdict(30)), bytes)?.pop();
+        assert!(last(1000).unwrap().ends_with("yes, 6 of 5;\r\n\tmodel=6\r\n"));
+        assert!(last(DELIVERED_TO_COPIES_BYTES_MAX).unwrap().ends_with("yes, 3 of 5;\r\n\tmodel=3\r\n"));
+        assert_eq!(last(DELIVERED_TO_COPIES_BYTES_MAX + 1), None);
+    }
 }

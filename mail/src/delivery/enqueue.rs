@@ -1,6 +1,6 @@
 //! The queue rows of an accepted message: a local part and an outside part, each with the bytes made for it. Pure.
 
-use super::Message;
+use super::{Message, Withheld};
 use crate::recipients::Resolved;
 use crate::retry::Retry;
 use model::directory::view::Target;
@@ -14,15 +14,30 @@ use std::collections::BTreeSet;
 
 /// The rows for the recipients whose place is `wanted`. The first has the id of the message, the others have siblings' ids.
 pub(super) fn rows(message: &Message, wanted: impl Fn(usize) -> bool, retry: &Retry) -> Vec<NewQueued> {
+    rows_withholding(message, wanted, None, retry)
+}
+
+/// As [`rows`], with the withheld targets in held rows of their own.
+pub(super) fn rows_withholding(
+    message: &Message,
+    wanted: impl Fn(usize) -> bool,
+    withheld: Option<&Withheld>,
+    retry: &Retry,
+) -> Vec<NewQueued> {
     let chosen: Vec<&Resolved> =
         message.recipients.iter().enumerate().filter(|(place, _)| wanted(*place)).map(|(_, to)| to).collect();
-    let parts =
-        [(&message.outside_body, recipients(&chosen, outside)), (&message.local_body, recipients(&chosen, local))];
-    let parts = parts.into_iter().filter_map(|(body, recipients)| Some((body.as_ref()?, recipients)));
+    let is_withheld = |target: &Target| withheld.is_some_and(|withheld| withheld.targets.contains(target));
+    let outside = |held: bool| recipients(&chosen, |target| outside(target).filter(|_| is_withheld(target) == held));
+    let parts = [
+        (&message.outside_body, outside(false), message.quarantine.as_deref()),
+        (&message.local_body, recipients(&chosen, local), message.quarantine.as_deref()),
+        (&message.outside_body, outside(true), withheld.map(|withheld| withheld.reason.as_str())),
+    ];
+    let parts = parts.into_iter().filter_map(|(body, recipients, hold)| Some((body.as_ref()?, recipients, hold)));
     parts
-        .flat_map(|(body, recipients)| split(recipients).into_iter().map(move |recipients| (body, recipients)))
+        .flat_map(|(body, recipients, hold)| split(recipients).into_iter().map(move |to| (body, to, hold)))
         .zip(0..)
-        .map(|((body, recipients), number)| part(message, sibling(message.id, number), body, recipients, retry))
+        .map(|((body, to, hold), number)| part(message, sibling(message.id, number), body, to, hold, retry))
         .collect()
 }
 
@@ -51,11 +66,12 @@ fn part(
     id: MessageId,
     body: &BodyRef,
     mut recipients: Vec<QueueRecipient>,
+    quarantine: Option<&str>,
     retry: &Retry,
 ) -> NewQueued {
     let mail = &message.mail;
     // Said of one recipient: thousands of copies would not fit into an entry.
-    if let (Some(reason), Some(first)) = (&message.quarantine, recipients.first_mut()) {
+    if let (Some(reason), Some(first)) = (quarantine, recipients.first_mut()) {
         first.last_text = bounded(Reply::plain(250, format!("{} {reason}", super::QUARANTINED))).text().to_owned();
     }
     let returned_at = mail.deliver_by.and_then(|by| by.returned_at());
@@ -72,7 +88,7 @@ fn part(
         },
         accepted_at: message.accepted_at,
         expires_at: returned_at.unwrap_or(UnixMillis::MAX).min(message.accepted_at.saturating_add(retry.lifetime_ms)),
-        next_attempt_at: if message.quarantine.is_some() { HELD } else { message.accepted_at },
+        next_attempt_at: if quarantine.is_some() { HELD } else { message.accepted_at },
         attempts: 0,
         delay_told: false,
         hash: body.hash,
@@ -91,11 +107,11 @@ fn sibling(id: MessageId, number: u8) -> MessageId {
 }
 
 /// One queue recipient per unique address that `address_of` finds.
-fn recipients(chosen: &[&Resolved], address_of: fn(&Target) -> Option<String>) -> Vec<QueueRecipient> {
+fn recipients(chosen: &[&Resolved], address_of: impl Fn(&Target) -> Option<String>) -> Vec<QueueRecipient> {
     let mut seen = BTreeSet::new();
     let mut all = Vec::new();
     for to in chosen {
-        for address in to.targets.iter().filter_map(address_of) {
+        for address in to.targets.iter().filter_map(&address_of) {
             if seen.insert(address.clone()) {
                 all.push(queue_recipient(&to.recipient, address));
             }

@@ -3,7 +3,7 @@
 use super::{Delivery, listed};
 use crate::TRACE;
 use crate::recipients::LocalTarget;
-use crate::scripts::JUNK;
+use crate::scripts::{JUNK, is_spam};
 use cluster::runtime::blocking;
 use model::mailbox::name::INBOX;
 use model::mailbox::view::folder_id;
@@ -68,7 +68,7 @@ fn explained<'a>(target: &LocalTarget, wanted: &'a str, is_missing: bool) -> (&'
     }
     let cause = if target.folder.as_deref() != Some(wanted) {
         "a Sieve script filed it".to_owned()
-    } else if wanted == JUNK && target.recipient.sub_address().1 != Some(JUNK) {
+    } else if is_spam(target) || (wanted == JUNK && target.recipient.sub_address().1 != Some(JUNK)) {
         "it was classified as junk".to_owned()
     } else if wanted == JUNK {
         // The queue marks junk by this sub-address. An earlier event has the verdict, if there was one.

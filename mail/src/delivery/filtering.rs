@@ -15,7 +15,7 @@ use crate::replication::reading::read_until;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
-use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted};
+use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted, is_spam};
 use crate::{TRACE, ids};
 use cluster::ReadView;
 use cluster::runtime::blocking;
@@ -122,7 +122,7 @@ impl Delivery {
         Ok(results)
     }
 
-    async fn rows(&self, shard: GroupId) -> Result<ReadView, Reply> {
+    pub(super) async fn rows(&self, shard: GroupId) -> Result<ReadView, Reply> {
         read_until(&self.cluster, shard, ACCEPT_PATIENCE).await.map_err(|_| unavailable())
     }
 }
@@ -141,14 +141,21 @@ impl Filing<'_> {
             failures::report(arrival.id, target.account, &error);
             taker.failure = taker.failure.take().or_else(|| script.as_ref()?.failure(&error, made_by));
         };
+        let fallback = target.folder.as_deref().filter(|_| is_spam(target)).unwrap_or(INBOX);
         for redirect in redirects {
             let (origin, to) = (redirect.origin, redirect.address.clone());
             match Sent::redirect(self.delivery, self.filters, &arrival, target, redirect).await {
+                Ok(sent) if is_spam(target) && sent.leads_outside() => {
+                    tracing::info!(id = %arrival.id, alias = target.address, "junk not forwarded to external recipients");
+                    if copies.is_empty() {
+                        copies.push(Copy::of(fallback));
+                    }
+                }
                 Ok(sent) => taker.sent.push(sent),
                 Err(reply) if reply.is_permanent() => {
                     fail(&mut taker, origin, format!("cannot redirect the message to {to}: {reply}"));
                     if copies.is_empty() {
-                        copies.push(Copy::of(INBOX));
+                        copies.push(Copy::of(fallback));
                     }
                 }
                 Err(reply) => return Err(reply),

@@ -26,7 +26,7 @@ impl Delivery {
     /// Delivers a queued message; answers for every target in order. Again is no error: nothing is delivered twice.
     pub async fn deliver_queued(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Vec<Result<(), Reply>> {
         let mut targets = targets.to_vec();
-        self.add_delivered_to(arrival, &mut targets).await;
+        self.prepare_copies(arrival, &mut targets).await;
         let mut results = vec![Err(unavailable()); targets.len()];
         let mut by_shard: BTreeMap<GroupId, Vec<usize>> = BTreeMap::new();
         for (place, target) in targets.iter().enumerate() {
@@ -63,6 +63,7 @@ impl Delivery {
         arrival: &Arrival,
         targets: &[LocalTarget],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
+        let targets = &*self.with_junk_folders(shard, targets).await?;
         if targets.windows(2).any(|pair| pair[0].body != pair[1].body) {
             let decisions = self.decide(shard, arrival, targets).await?;
             let decisions = decisions.unwrap_or_else(|| targets.iter().map(|_| Decision::AsAddressed).collect());
@@ -135,6 +136,7 @@ impl Delivery {
         };
         let copies = outcome.iter().filter(|delivered| matches!(delivered, Delivered::In { .. })).count();
         self.metrics.deliveries_local.add(copies as u64);
+        self.record_verdicts(message, targets, &outcome);
         self.trace_filing((shard, message), targets, chosen, &outcome).await;
         Ok(outcome.into_iter().map(result).collect())
     }

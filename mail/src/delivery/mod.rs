@@ -11,6 +11,8 @@ mod owner_notice;
 mod room;
 mod script_copies;
 mod sending;
+mod top;
+mod verdicts;
 
 pub use enqueue::address_to;
 pub use enqueue::bounded;
@@ -27,13 +29,15 @@ use crate::recipients::{LocalTarget, Resolved, local_targets};
 use crate::replication::propose::propose_until;
 use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
+use crate::spam::SpamFilter;
 use crate::{TRACE, ids};
 use cluster::{Clock, Cluster, ProposeError, Push};
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
 use model::queue::{NewQueued, QueueCommand, small_body};
-use model::{BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied, UnixMillis};
+use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied, UnixMillis};
 use protocols::smtp::{EnhancedCode, Mail, Reply};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// In the queue, the text of a quarantined message's first recipient: this, then the reason.
@@ -57,6 +61,23 @@ pub struct Message {
     pub quarantine: Option<String>,
 }
 
+/// What the queue needs to know of a message beyond its envelope.
+#[derive(Default)]
+pub struct Handling {
+    /// The account that submitted it.
+    pub submitter: Option<AccountId>,
+    /// The part of it that is held.
+    pub withheld: Option<Withheld>,
+}
+
+/// Outside targets that get a message only when an operator releases it.
+pub struct Withheld {
+    /// Among those of the message's recipients.
+    pub targets: BTreeSet<Target>,
+    /// For the queue listing.
+    pub reason: String,
+}
+
 /// Who wants to know what became of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answers {
@@ -74,6 +95,7 @@ pub struct Delivery {
     retry: Live<Retry>,
     metrics: Arc<Metrics>,
     filters: Option<Arc<Filters>>,
+    spam: Option<Arc<SpamFilter>>,
     unlimited: Unlimited,
     placements: Option<Directory>,
 }
@@ -82,12 +104,31 @@ impl Delivery {
     /// `retry` says for how long queued messages are tried.
     pub fn new(cluster: Cluster, clock: Arc<dyn Clock>, retry: impl Into<Live<Retry>>, metrics: Arc<Metrics>) -> Self {
         let retry = retry.into();
-        Delivery { cluster, clock, retry, metrics, filters: None, unlimited: Unlimited::default(), placements: None }
+        Delivery {
+            cluster,
+            clock,
+            retry,
+            metrics,
+            filters: None,
+            spam: None,
+            unlimited: Unlimited::default(),
+            placements: None,
+        }
     }
 
     /// Has the scripts of accounts decide about their mail.
     pub fn filtered_by(self, filters: Filters) -> Self {
         Delivery { filters: Some(Arc::new(filters)), ..self }
+    }
+
+    /// Has the spam filter judge incoming mail while it is switched on.
+    pub fn judged_by(self, spam: SpamFilter) -> Self {
+        Delivery { spam: Some(Arc::new(spam)), ..self }
+    }
+
+    /// The spam filter, whether on or off.
+    pub fn spam(&self) -> Option<&SpamFilter> {
+        self.spam.as_deref()
     }
 
     /// Looks up the shards of accounts in `directory` instead of the cluster's own.
@@ -99,13 +140,25 @@ impl Delivery {
     ///
     /// Answers for every recipient in order, or with [`Answers::One`] once. `Err` holds a 4xx or 5xx reply.
     pub async fn accept(&self, message: &Message, answers: Answers) -> Vec<Result<(), Reply>> {
+        self.accept_with(message, answers, &Handling::default()).await
+    }
+
+    /// As [`Self::accept`].
+    pub async fn accept_with(
+        &self,
+        message: &Message,
+        answers: Answers,
+        handling: &Handling,
+    ) -> Vec<Result<(), Reply>> {
         let direct = match &message.quarantine {
             Some(_) => Ok(None),
             None => self.direct(&message.mail, &message.recipients).await,
         };
         let results = match direct {
             Ok(Some((shard, targets))) => self.deliver_directly(message, shard, targets, answers).await,
-            Ok(None) => self.enqueue(message, |_| true).await.map(|()| vec![Ok(()); message.recipients.len()]),
+            Ok(None) => {
+                self.enqueue(message, handling, |_| true).await.map(|()| vec![Ok(()); message.recipients.len()])
+            }
             Err(reply) => Err(reply),
         };
         let taken = results.as_ref().is_ok_and(|results| results.iter().any(Result::is_ok));
@@ -160,7 +213,7 @@ impl Delivery {
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
         let arrival = Arrival { id: message.id, mail: message.mail.clone(), body: body.clone() };
-        self.add_delivered_to(&arrival, &mut targets).await;
+        self.prepare_copies(&arrival, &mut targets).await;
         let outcome = self.deliver_in(shard, message.id, &arrival, &targets).await?;
         let of_target = |target: &Target| match target {
             Target::Account { account, .. } => outcome_for(*account, &targets, &outcome),
@@ -173,7 +226,7 @@ impl Delivery {
             return Ok(results);
         }
         // One answer cannot say both: the queue tries those that failed, and tells the sender.
-        self.enqueue(message, |place| results.get(place).is_some_and(Result::is_err)).await?;
+        self.enqueue(message, &Handling::default(), |place| results.get(place).is_some_and(Result::is_err)).await?;
         Ok(vec![Ok(()); results.len()])
     }
 
@@ -188,13 +241,21 @@ impl Delivery {
     }
 
     /// Queues the recipients whose place is `wanted`: all or none.
-    async fn enqueue(&self, message: &Message, wanted: impl Fn(usize) -> bool) -> Result<(), Reply> {
-        let queued = enqueue::rows(message, wanted, &self.retry.get());
+    async fn enqueue(
+        &self,
+        message: &Message,
+        handling: &Handling,
+        wanted: impl Fn(usize) -> bool,
+    ) -> Result<(), Reply> {
+        let queued = enqueue::rows_withholding(message, wanted, handling.withheld.as_ref(), &self.retry.get());
         let whole = queued.iter().map(|new| new.row.recipients.len()).sum::<usize>() >= message.recipients.len();
         let operation = if whole { message.id } else { ids::operation(self.clock.now()) };
         let is_small = small_body::fit(&queued) && self.cluster.supports(Feature::SmallQueueBodies).await;
-        let command =
-            Command::Queue(if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) });
+        let command = if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) };
+        let command = Command::Queue(match (handling.submitter, self.spam()) {
+            (Some(account), Some(spam)) => spam.with_submitter(account, command).await,
+            _ => command,
+        });
         let shard = self.queue_shard(message.id);
         match propose_until(&self.cluster, shard, operation, command, ACCEPT_PATIENCE).await {
             Ok(Applied::Done) => {

@@ -134,8 +134,9 @@ impl Delivery {
         let warned = match self.written(text.into_bytes()).await {
             Ok(body) => {
                 let arrival = Arrival { id, mail: Mail::default(), body };
-                let delivered =
-                    self.deliver_to(shard, id, &arrival, &[LocalTarget { body: None, ..target.clone() }]).await;
+                let delivered = self
+                    .deliver_to(shard, id, &arrival, &[LocalTarget { body: None, verdict: None, ..target.clone() }])
+                    .await;
                 delivered.and_then(|results| results.into_iter().collect::<Result<(), _>>())
             }
             Err(error) => Err(unread(&error)),

@@ -1,6 +1,7 @@
 //! Stages the bodies that Sieve scripts cause: edited copies, redirected messages and new ones.
 
 use super::Delivery;
+use super::top::leading_verdict;
 use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use crate::mailbox::source::MessageSource;
 use crate::scripts::Arrival;
@@ -11,6 +12,7 @@ use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::mime::{fields, read_range};
 use protocols::sieve::{Edited, Piece};
 use protocols::smtp::received::RECIPIENT_FIELDS;
+use spam::Verdict;
 use std::io;
 use std::sync::Arc;
 
@@ -31,6 +33,8 @@ pub(super) enum Content {
         /// Goes on top of an altered message, which then is neither signed nor sealed: a script could put any words under a
         /// colleague's name.
         received: String,
+        /// Replaces the account's own verdict, which others must not see. Only mailboxes here get it.
+        verdict: Option<Verdict>,
     },
 }
 
@@ -41,7 +45,12 @@ impl Content {
         staged.write(path.as_bytes())?;
         match self {
             Content::Written(octets) => staged.write(octets)?,
-            Content::Redirected { body, from, edited, received } => {
+            Content::Redirected { body, from, edited, received, verdict } => {
+                if let Some(verdict) = verdict.as_ref().filter(|_| !path.is_empty()) {
+                    staged.write(verdict.field().as_bytes())?;
+                }
+                let own_verdict_bytes =
+                    |below: &[u8]| verdict.as_ref().and(leading_verdict(below)).map_or(0, |(_, length)| length);
                 staged.write(format!("{REDIRECTED_FROM}: {from}\r\n").as_bytes())?;
                 let source = MessageSource::of(bodies, body);
                 match edited {
@@ -51,13 +60,13 @@ impl Content {
                         }
                         let (above, _, below) = around_delivery_fields(&edited.header);
                         staged.write(above)?;
-                        staged.write(below)?;
+                        staged.write(&below[own_verdict_bytes(below)..])?;
                         write_pieces(&edited.body, &source, &mut |piece| staged.write(piece))?;
                     }
                     None => {
                         let first = read_range(&mut &source, 0..body.size, TRACE_FIELDS_BYTES_MAX)?;
-                        let (above, path, _) = around_delivery_fields(&first);
-                        let begins = if above.is_empty() { path.len() as u64 } else { 0 };
+                        let (above, path, below) = around_delivery_fields(&first);
+                        let begins = if above.is_empty() { (path.len() + own_verdict_bytes(below)) as u64 } else { 0 };
                         source.pieces(begins..body.size, &mut |piece| staged.write(piece))?;
                     }
                 }

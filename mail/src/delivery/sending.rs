@@ -19,6 +19,7 @@ use protocols::mime::fields;
 use protocols::sieve::{NewMail, Redirect};
 use protocols::smtp::received::{by_script, return_path};
 use protocols::smtp::{Body, EnhancedCode, Mail, OriginalRecipient, Recipient, Reply};
+use spam::Verdict;
 use std::io;
 use std::sync::Arc;
 
@@ -55,7 +56,9 @@ impl Sent {
             &arrival.id.to_hex(),
             i64::try_from(now / 1000).unwrap_or_default(),
         );
-        let content = Content::Redirected { body: arrival.body.clone(), from, edited: redirect.edited, received };
+        let verdict = target.verdict.as_ref().map(|own| Verdict::of(own.shared_reasons(), own.threshold));
+        let content =
+            Content::Redirected { body: arrival.body.clone(), from, edited: redirect.edited, received, verdict };
         // RET stays as it is: by it the queue knows messages that require TLS (RFC 8689).
         let mut mail = Mail { size: None, ..arrival.mail.clone() };
         if is_edited && mail.body == Body::SevenBit {
@@ -69,6 +72,10 @@ impl Sent {
             mail.ret = mail.ret.filter(|_| mail.requires_tls).or(redirect.ret);
         }
         Sent::prepare(delivery, filters, target.account, mail, vec![recipient], content).await
+    }
+
+    pub(super) fn leads_outside(&self) -> bool {
+        self.outside_body.is_some()
     }
 
     /// A message that a script wrote.

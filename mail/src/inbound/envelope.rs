@@ -17,6 +17,8 @@ impl<F: ContentFilter> InboundSession<F> {
     pub async fn check_mail(&mut self, helo: &str, user: Option<&Account>, mail: &Mail) -> Result<(), Reply> {
         self.sender.clone_from(&mail.sender);
         self.recipients.clear();
+        self.traps.clear();
+        self.submitter = user.filter(|_| self.service == Service::Submission).map(|user| user.id);
         self.targets = 0;
         self.announced_bytes = mail.size;
         self.message = None;
@@ -30,9 +32,17 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// The reply of the first check that refuses it.
     pub async fn check_recipient(&mut self, user: Option<&Account>, recipient: &Recipient) -> Result<(), Reply> {
-        let metrics = &self.services.metrics;
+        let (metrics, place) = (&self.services.metrics, self.recipients.len() + self.traps.len());
         if let Some(host) = &mut self.host {
-            metrics.count(Refusal::Host, host.check_recipient(recipient, self.recipients.len()).await)?;
+            metrics.count(Refusal::Host, host.check_recipient(recipient, place).await)?;
+        }
+        if let Some(filter) = self.services.delivery.spam().filter(|_| self.service != Service::Submission)
+            && filter.is_trap(&recipient.address).await
+        {
+            // A trap answers as a mailbox would.
+            self.ask_greylist_and_filters(recipient).await?;
+            self.traps.push(place);
+            return Ok(());
         }
         let account = user.filter(|_| self.service == Service::Submission).map(|user| user.id);
         let policy = self.services.policy();
@@ -59,12 +69,17 @@ impl<F: ContentFilter> InboundSession<F> {
             let text = "Too many recipients within an hour, try again later";
             return metrics.count(Refusal::SendingRate, Err(Reply::new(450, EnhancedCode::new(4, 7, 1), text)));
         }
-        if let Some(host) = &mut self.host {
-            metrics.count(Refusal::Greylist, host.check_familiarity(&self.services, recipient).await)?;
-        }
-        metrics.count(Refusal::Filter, self.filter.recipient(&recipient.address.to_string()).await)?;
+        self.ask_greylist_and_filters(recipient).await?;
         self.targets = targets;
         self.recipients.push(resolved);
         Ok(())
+    }
+
+    async fn ask_greylist_and_filters(&mut self, recipient: &Recipient) -> Result<(), Reply> {
+        let metrics = &self.services.metrics;
+        if let Some(host) = &mut self.host {
+            metrics.count(Refusal::Greylist, host.check_familiarity(&self.services, recipient).await)?;
+        }
+        metrics.count(Refusal::Filter, self.filter.recipient(&recipient.address.to_string()).await)
     }
 }

@@ -4,17 +4,18 @@
 //! connect  DNS lists and reverse DNS, in the background                         screening
 //! MAIL     disk, quorum, the sender of a user, HELO                             envelope, sender_policy
 //! RCPT     DNS lists, directory, quota, sending rate, greylist, content filter  envelope
-//! DATA     authors, SPF, DKIM, DMARC, score, content filter, delivery           session, content, spool
+//! DATA     authors, SPF, DKIM, DMARC, score, content filter, verdict, delivery  session, content, junk, spool
 //! ```
 //! The DNS and content filters are behind traits; the greylist takes and gives the bytes that nodes exchange.
 
 mod authentication;
 mod content;
 mod content_filter;
-mod dns_list;
 mod envelope;
+mod forwarding;
 pub mod greylist;
 mod header_names;
+mod junk;
 mod outcome;
 mod reverse_dns;
 mod score;
@@ -25,9 +26,9 @@ mod spool;
 mod tarpit;
 mod trace_fields;
 
+pub use crate::dns::list::{DnsList, Listing};
 pub use authentication::Authenticator;
 pub use content_filter::{ContentFilter, Findings};
-pub use dns_list::{DnsList, Listing};
 pub use greylist::Greylist;
 pub use reverse_dns::HostName;
 pub use score::Thresholds;

@@ -1,9 +1,13 @@
-//! Points against a message of another host, each with its reason. Their sum decides between inbox, Junk, quarantine and
-//! rejection, and a header field names the reasons. Pure.
+//! Points against a message for its host, its sender's authentication and missing fields. Only these can lead to
+//! quarantine or rejection. Pure.
 
+use crate::settings::Values;
+use crate::spam::judge::JUNK_SCORE_DEFAULT;
 use protocols::authentication::{Outcome, Results};
 use protocols::dkim::Word;
 use protocols::smtp::header_peek::HeaderFacts;
+use spam::Verdict;
+use spam::reason::{Cause, Points, Reason};
 
 /// The sums from which a message is treated differently. The strictest one that is reached applies.
 #[derive(Clone, Copy, Debug)]
@@ -16,30 +20,41 @@ pub struct Thresholds {
     pub reject: Option<u32>,
 }
 
+impl Thresholds {
+    /// `None` when mail is not scored.
+    pub fn of(values: &Values) -> Option<Thresholds> {
+        let junk = values.junk_score.or(values.spam_filter.then_some(JUNK_SCORE_DEFAULT))?;
+        Some(Thresholds { junk, quarantine: values.quarantine_score, reject: values.reject_score })
+    }
+}
+
 /// The points of a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Score(Vec<(String, u32)>);
+pub struct Score(Vec<Reason>);
 
 impl Score {
     /// No reason.
     pub const NONE: Score = Score(Vec::new());
 
-    /// Adds a reason, a word without spaces.
-    pub fn add(&mut self, reason: impl Into<String>, points: u32) {
-        self.0.push((reason.into(), points));
+    /// Adds a reason with whole points.
+    pub fn add(&mut self, cause: Cause, points: u32) {
+        self.0.push(Reason { cause, points: Points::whole(points) });
     }
 
     /// What the client calls itself: RFC 5321 section 4.1.1.1 asks for a full name or an address literal.
     pub fn add_helo(&mut self, helo: &str) {
         if !helo.contains('.') && !helo.starts_with('[') {
-            self.add("short-helo", 1);
+            self.add(Cause::ShortHelo, 1);
         }
     }
 
     /// Fields that every mail program writes.
     pub fn add_header(&mut self, facts: &HeaderFacts) {
-        let missing =
-            [("no-date", facts.has_date), ("no-from", facts.has_from), ("no-message-id", facts.message_id.is_some())];
+        let missing = [
+            (Cause::NoDate, facts.has_date),
+            (Cause::NoFrom, facts.has_from),
+            (Cause::NoMessageId, facts.message_id.is_some()),
+        ];
         missing.into_iter().filter(|(_, is_there)| !is_there).for_each(|(reason, _)| self.add(reason, 1));
     }
 
@@ -49,17 +64,17 @@ impl Score {
             return;
         }
         match results.spf.outcome {
-            Outcome::Fail => self.add("spf-fail", 2),
-            Outcome::SoftFail => self.add("spf-softfail", 1),
+            Outcome::Fail => self.add(Cause::SpfFail, 2),
+            Outcome::SoftFail => self.add(Cause::SpfSoftFail, 1),
             _ => {}
         }
         if results.dmarc.outcome == Outcome::Fail {
-            self.add("dmarc-fail", 2);
+            self.add(Cause::DmarcFail, 2);
         }
         let is_signed =
             results.dkim.iter().any(|signature| matches!(signature.verdict.word, Word::Pass | Word::TempError));
         if !is_signed && !matches!(results.spf.outcome, Outcome::Pass | Outcome::TempError) {
-            self.add("unauthenticated", 1);
+            self.add(Cause::Unauthenticated, 1);
         }
     }
 
@@ -68,28 +83,9 @@ impl Score {
         self.0.extend(other.0.iter().cloned());
     }
 
-    /// The sum.
-    pub fn points(&self) -> u32 {
-        self.0.iter().fold(0, |sum, (_, points)| sum.saturating_add(*points))
-    }
-
-    /// The sum and its reasons in one line.
-    pub fn summary(&self) -> String {
-        format!("junk score {}: {}", self.points(), self.reasons().join(" "))
-    }
-
-    fn reasons(&self) -> Vec<String> {
-        self.0.iter().map(|(reason, points)| format!("{reason}={points}")).collect()
-    }
-
-    /// The field that names the reasons; `junk_from` is the sum from which a message is junk. Empty without a reason.
-    pub fn field(&self, junk_from: u32) -> String {
-        if self.0.is_empty() {
-            return String::new();
-        }
-        let reasons = self.reasons();
-        let is_junk = if self.points() >= junk_from { "yes" } else { "no" };
-        format!("X-Junk-Score: {is_junk}, {} of {junk_from};\r\n\t{}\r\n", self.points(), reasons.join("\r\n\t"))
+    /// The verdict by these reasons alone.
+    pub fn verdict(self, junk_from: u32) -> Verdict {
+        Verdict::of(self.0, Points::whole(junk_from))
     }
 }
 
@@ -100,7 +96,6 @@ mod tests {
     #[test]
     fn reasons_add_up_and_are_named() {
         let mut score = Score::default();
-        assert_eq!((score.points(), score.field(5)), (0, String::new()));
         score.add_helo("mx.example.net");
         score.add_helo("[192.0.2.1]");
         score.add_header(&HeaderFacts {
@@ -113,7 +108,7 @@ mod tests {
         score.add_helo("localhost");
         score.add_header(&HeaderFacts { has_from: true, ..HeaderFacts::default() });
         let field = "X-Junk-Score: no, 3 of 5;\r\n\tshort-helo=1\r\n\tno-date=1\r\n\tno-message-id=1\r\n";
-        assert_eq!(score.field(5), field);
-        assert!(score.field(3).starts_with("X-Junk-Score: yes, 3 of 3;"));
+        assert_eq!(score.clone().verdict(5).field(), field);
+        assert!(score.verdict(3).field().starts_with("X-Junk-Score: yes, 3 of 3;"));
     }
 }

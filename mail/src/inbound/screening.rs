@@ -2,11 +2,11 @@
 //! message contains is looked at later (`super::authentication`).
 
 use super::Inbound;
-use super::dns_list::{DnsList, Purpose};
 use super::greylist::{Greylist, Origin};
 use super::reverse_dns::HostName;
 use super::score::{Score, Thresholds};
 use crate::dns::Resolver;
+use crate::dns::list::{DnsList, Purpose};
 use crate::ip::is_public;
 use cluster::runtime::{JoinHandle, spawn};
 use futures::future::join_all;
@@ -16,6 +16,7 @@ use protocols::authentication::{Client, Results};
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::srs::is_rewritten;
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
+use spam::reason::Cause;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -102,9 +103,9 @@ impl Screening {
         }
         let mut score = Score::default();
         if !is_named {
-            score.add("no-reverse-name", 2);
+            score.add(Cause::NoReverseName, 2);
         }
-        blocked.iter().for_each(|list| score.add(list.name(), list.points.unwrap_or_default()));
+        blocked.iter().for_each(|list| score.add(Cause::Dnsbl(list.name().into()), list.points.unwrap_or_default()));
         Standing::Unknown(score)
     }
 

@@ -7,15 +7,16 @@ use super::spool::Spool;
 use super::tarpit::Tarpit;
 use super::{ContentFilter, Inbound, sender_policy};
 use crate::accounts::Account;
-use crate::delivery::Answers;
+use crate::delivery::{Answers, Handling, Message};
 use crate::ids::{self, SessionId};
 use crate::recipients::Resolved;
 use crate::trace::RECEIVING;
-use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
+use model::{AccountId, MessageId};
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::server::{Service, Verdict};
 use protocols::smtp::{EnhancedCode, Envelope, Reply};
+use spam::Excerpt;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -34,6 +35,10 @@ pub struct InboundSession<F> {
     /// The accepted recipients of the transaction, and the number of targets that they resolve to.
     pub(super) recipients: Vec<Resolved>,
     pub(super) targets: usize,
+    /// The places of spam traps among the accepted RCPT commands, ascending. They are not in `recipients`.
+    pub(super) traps: Vec<usize>,
+    /// The account that submits the transaction's message.
+    pub(super) submitter: Option<AccountId>,
     /// The envelope sender of the transaction.
     pub(super) sender: Option<protocols::address::Address>,
     /// What the client announced for the message (RFC 1870).
@@ -63,6 +68,8 @@ impl<F: ContentFilter> InboundSession<F> {
             host,
             recipients: Vec::new(),
             targets: 0,
+            traps: Vec::new(),
+            submitter: None,
             sender: None,
             announced_bytes: None,
             tarpit: Tarpit::default(),
@@ -149,18 +156,24 @@ impl<F: ContentFilter> InboundSession<F> {
         };
         let id = spool.id();
         let helo = spool.envelope().helo.clone();
-        let findings = match self.judge(&mut spool).await {
-            Ok(findings) if findings.is_discarded => {
+        let replies = if answers == Answers::Each { spool.envelope().recipients.len() } else { 1 };
+        let (findings, judged) = match self.judge(&mut spool).await {
+            Ok((findings, _)) if findings.is_discarded => {
                 self.log_dropped(&spool, "message discarded by a milter", None);
                 return vec![accepted(id)];
             }
-            Ok(findings) => findings,
+            Ok(checked) => checked,
             Err(reply) => {
                 self.services.metrics.messages_refused.increment();
-                return vec![Verdict::Refuse(reply)];
+                return vec![Verdict::Refuse(reply); replies];
             }
         };
-        let is_junk = spool.is_junk || findings.quarantine.is_some();
+        if spool.recipients.is_empty() && !self.traps.is_empty() {
+            self.log_dropped(&spool, "message caught by a spam trap", None);
+            self.learn_if_trapped(judged.excerpt.as_ref());
+            return vec![accepted(id); replies];
+        }
+        let is_junk = judged.is_junk || findings.quarantine.is_some();
         let reporter = self.services.reports.reporter(spool.envelope(), spool.results());
         let message = match spool.finish(&self.services.hostname, findings, self.services.clock.now()).await {
             Ok(message) => message,
@@ -169,18 +182,38 @@ impl<F: ContentFilter> InboundSession<F> {
                 return vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX];
             }
         };
-        let results = self.services.delivery.accept(&message, answers).await;
+        let handling = Handling { submitter: self.submitter, withheld: judged.withheld };
+        let mut results = self.services.delivery.accept_with(&message, answers, &handling).await;
         let is_taken = results.iter().any(Result::is_ok);
         if is_taken {
             self.services.metrics.messages_received.add((self.service != Service::Submission).into());
             self.services.metrics.messages_junk.add(is_junk.into());
             self.log_accepted(&message, &helo, &results);
+            self.learn_if_trapped(judged.excerpt.as_ref());
+            self.note_submission(&message);
         }
         if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {
             self.services.reports.take(self.services.bodies.clone(), id, message.accepted_at, from, mail.clone());
         }
         self.accepted += u64::from(is_taken);
+        if answers == Answers::Each {
+            self.traps.iter().for_each(|place| results.insert(results.len().min(*place), Ok(())));
+        }
         results.into_iter().map(|result| result.map_or_else(Verdict::Refuse, |()| accepted(id))).collect()
+    }
+
+    /// A bounce to a trap answers mail with a forged sender, and is no sample of spam.
+    fn learn_if_trapped(&self, excerpt: Option<&Excerpt>) {
+        let is_sample = !self.traps.is_empty() && self.sender.is_some();
+        if let (true, Some(filter), Some(excerpt)) = (is_sample, self.services.delivery.spam(), excerpt) {
+            filter.learn_trapped(excerpt);
+        }
+    }
+
+    fn note_submission(&self, message: &Message) {
+        if let (Some(filter), Some(account)) = (self.services.delivery.spam(), self.submitter) {
+            filter.record_correspondents(account, message.recipients.iter().map(|to| to.recipient.address.to_string()));
+        }
     }
 
     async fn store(&mut self, bytes: &[u8]) {

@@ -4,17 +4,19 @@
 use super::Findings;
 use super::Inbound;
 use super::authentication::{Arriving, Authenticator};
-use super::trace_fields::{Header, Top};
+use super::trace_fields::{Above, Header, Top};
 use crate::TRACE;
-use crate::body::{BodyWriter, Head, Pieces};
+use crate::body::{BodyWriter, Pieces};
 use crate::delivery::{Delivery, Message};
 use crate::optional::Step;
 use crate::recipients::Resolved;
 use crate::scripts::JUNK;
-use cluster::{Bodies, HEAD_BYTES, Push};
+use crate::spam::SpamFilter;
+use crate::spam::judge::Parsed;
+use cluster::{Bodies, Push};
 use model::directory::view::Target;
-use model::{BodyRef, MessageId, UnixMillis};
-use protocols::authentication::{self, Policy, Results};
+use model::{AccountId, BodyRef, MessageId, UnixMillis};
+use protocols::authentication::Results;
 use protocols::smtp::Envelope;
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::received::{self, Received};
@@ -28,7 +30,7 @@ use std::sync::Arc;
 pub struct Spool {
     id: MessageId,
     envelope: Envelope,
-    recipients: Vec<Resolved>,
+    pub(super) recipients: Vec<Resolved>,
     delivery: Delivery,
     /// Where bodies are staged.
     staging: (Arc<Bodies>, Pieces),
@@ -44,8 +46,8 @@ pub struct Spool {
     results: Option<Results>,
     /// A field that says why the message is junk or not.
     score: String,
-    /// Whether it goes to Junk.
-    pub(super) is_junk: bool,
+    /// Whether the spam filter judges it.
+    pub(super) is_filtered: bool,
 }
 
 impl Spool {
@@ -76,9 +78,15 @@ impl Spool {
         } else {
             (Top::Nothing, BodyWriter::new)
         };
+        let is_filtered = service != Service::Submission && services.delivery.spam().is_some_and(SpamFilter::is_on);
+        let (top, local) = match top {
+            Top::Nothing if is_filtered => (Top::Verdict, Some(BodyWriter::below_head(bodies, pieces))),
+            // Spam stays in the mailbox of an account that otherwise only forwards.
+            top => (top, (any_local || is_filtered).then(|| new_body(bodies, pieces))),
+        };
         let mut spool = Spool {
             staging: (Arc::clone(bodies), pieces.clone()),
-            local: any_local.then(|| new_body(bodies, pieces)),
+            local,
             outside: any_outside.then(|| new_body(bodies, pieces)),
             top,
             id,
@@ -89,7 +97,7 @@ impl Spool {
             arriving,
             results: None,
             score: String::new(),
-            is_junk: false,
+            is_filtered,
         };
         if let (Top::Nothing, Some(local)) = (&spool.top, &mut spool.local) {
             let top = delivery_fields(&spool.envelope, &spool.recipients);
@@ -141,9 +149,6 @@ impl Spool {
         self.write(&arriving.rest()).await?;
         let judged = Step::Score.run_async(self.id, by.judge(arriving, now / 1000)).await;
         let Some(results) = judged.flatten() else { return Ok(None) };
-        if by.policy(&results) == Policy::Quarantine {
-            self.deliver_to_junk("it failed DMARC and the policy is quarantine");
-        }
         Ok(Some(self.results.insert(results)))
     }
 
@@ -157,12 +162,11 @@ impl Spool {
         self.score = field;
     }
 
-    /// The message is suspicious. An alias with members here does not forward it to its outside members: that would cost this
-    /// host its reputation. One without members here does, as no mailbox would keep the message; so does any for a user's mail.
-    /// `reason` follows "because" in the trace.
+    /// Sends the message to Junk without the spam filter. An alias with members here does not forward it to its outside
+    /// members: that would cost this host its reputation. One without members here does, as no mailbox would keep the
+    /// message; so does any for a user's mail. `reason` follows "because" in the trace.
     pub fn deliver_to_junk(&mut self, reason: &str) {
         tracing::debug!(target: TRACE, id = %self.id, reason, "classified as junk");
-        self.is_junk = true;
         for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
             if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
                 tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to external recipients");
@@ -174,8 +178,24 @@ impl Spool {
                 }
             }
         }
-        if self.recipients.iter().flat_map(|to| &to.targets).all(is_local) {
-            self.outside = None;
+    }
+
+    /// Has the spam filter read the complete message.
+    ///
+    /// # Errors
+    /// When the body is lost.
+    pub async fn parse(&mut self, filter: &SpamFilter) -> io::Result<Option<Parsed>> {
+        let (id, header, filter) = (self.id, self.kept_header().to_vec(), filter.clone());
+        let Some(body) = &mut self.local else { return Ok(None) };
+        body.inspect(header, move |source| filter.parse(id, source)).await
+    }
+
+    /// The account, if the message has exactly one local target.
+    pub fn only_account(&self) -> Option<AccountId> {
+        let mut local = self.recipients.iter().flat_map(|to| &to.targets).filter(|target| is_local(target));
+        match (local.next(), local.next()) {
+            (Some(Target::Account { account, .. }), None) => Some(*account),
+            _ => None,
         }
     }
 
@@ -248,26 +268,18 @@ impl Spool {
     /// # Errors
     /// When a body cannot be staged.
     pub async fn finish(mut self, hostname: &str, findings: Findings, accepted_at: UnixMillis) -> io::Result<Message> {
-        let changes = &findings.changes;
-        let push = || self.delivery.push(self.id, &self.envelope.mail, &self.recipients);
-        let return_path = received::return_path(self.envelope.mail.sender.as_ref());
-        let top = delivery_fields(&self.envelope, &self.recipients) + &self.score;
-        if let Top::Header(header) = &self.top {
-            let whole = |above: &str| header.finish(above, hostname, self.results.as_ref(), changes);
-            for (body, above) in [(&mut self.local, top.as_str()), (&mut self.outside, "")] {
-                let Some(rest) = body.take() else { continue };
-                let mut joined = BodyWriter::new(&self.staging.0, &self.staging.1);
-                joined.write(&whole(above), push).await?;
-                joined.append(rest, push).await?;
-                *body = Some(joined);
-            }
+        // The verdict may have changed the targets.
+        let leads = |here: bool| self.recipients.iter().flat_map(|to| &to.targets).any(|to| is_local(to) == here);
+        let local = self.local.take().filter(|_| leads(true));
+        let outside = self.outside.take().filter(|_| leads(false));
+        let (mut local_body, mut outside_body) = (None, None);
+        if let Some(body) = local {
+            local_body = Some(self.finish_body(body, self.local_top(hostname, &findings)?).await?);
         }
-        let above =
-            |top: &str| matches!(self.top, Top::Trace).then(|| head(top, hostname, self.results.as_ref())).transpose();
-        // Beside a very long sender there is no room for the score; delivery adds the recipient.
-        let local_head = above(&top).or_else(|_| above(&return_path))?;
-        let local_body = finish(self.local, local_head, push).await?;
-        let outside_body = finish(self.outside, above("")?, push).await?;
+        if let Some(body) = outside {
+            let above = self.top.above("", hostname, self.results.as_ref(), &findings.changes)?;
+            outside_body = Some(self.finish_body(body, above).await?);
+        }
         Ok(Message {
             id: self.id,
             accepted_at,
@@ -278,21 +290,38 @@ impl Spool {
             quarantine: findings.quarantine,
         })
     }
-}
 
-async fn finish<F: Future<Output = Push>>(
-    body: Option<BodyWriter>,
-    head: Option<Head>,
-    push: impl FnOnce() -> F,
-) -> io::Result<Option<BodyRef>> {
-    match (body, head) {
-        (Some(body), Some(head)) => body.finish_below(head, push).await.map(Some),
-        (Some(body), None) => body.finish(push).await.map(Some),
-        (None, _) => Ok(None),
+    fn local_top(&self, hostname: &str, findings: &Findings) -> io::Result<Above> {
+        let (return_path, results) = (received::return_path(self.envelope.mail.sender.as_ref()), self.results.as_ref());
+        let top = match self.is_filtered && self.only_account().is_none() {
+            // Delivery judges a message that names no recipient again for each account.
+            true => return_path.clone() + &self.score,
+            false => delivery_fields(&self.envelope, &self.recipients) + &self.score,
+        };
+        if self.is_filtered && !matches!(self.top, Top::Header(_)) {
+            return Ok(Above::unabridged(top, hostname, results));
+        }
+        let above = |top: &str| self.top.above(top, hostname, results, &findings.changes);
+        // Beside a very long sender there is no room for the score; delivery adds the recipient.
+        above(&top).or_else(|_| above(&return_path))
+    }
+
+    async fn finish_body(&self, body: BodyWriter, above: Above) -> io::Result<BodyRef> {
+        let push = || self.delivery.push(self.id, &self.envelope.mail, &self.recipients);
+        match above {
+            Above::Nothing => body.finish(push).await,
+            Above::Head(head) => body.finish_below(*head, push).await,
+            Above::Copied(fields) => {
+                let mut joined = BodyWriter::new(&self.staging.0, &self.staging.1);
+                joined.write(&fields, push).await?;
+                joined.append(body, push).await?;
+                joined.finish(push).await
+            }
+        }
     }
 }
 
-fn is_local(target: &Target) -> bool {
+pub(super) fn is_local(target: &Target) -> bool {
     matches!(target, Target::Account { .. })
 }
 
@@ -304,16 +333,6 @@ fn delivery_fields(envelope: &Envelope, recipients: &[Resolved]) -> String {
     match (local.next(), local.next()) {
         (Some(only), None) => return_path + &received::delivered_to(&only.recipient.address),
         _ => return_path,
-    }
-}
-
-/// RFC 8601 section 4: the results stand above the trace fields of this host.
-fn head(top: &str, hostname: &str, results: Option<&Results>) -> io::Result<Head> {
-    let (fields, filled) = authentication::head(HEAD_BYTES, top, hostname, results).unzip();
-    let filled = filled.and_then(|filled: Vec<u8>| filled.try_into().ok());
-    match (fields, filled) {
-        (Some(fields), Some(filled)) => Ok(Head { fields: fields.into_bytes(), filled }),
-        _ => Err(io::Error::other("the message's trace headers are too long")),
     }
 }
 

@@ -27,7 +27,8 @@ use std::borrow::Cow;
 use std::io;
 use std::sync::Arc;
 
-/// Where suspicious mail goes; accounts without this folder get it in their INBOX. No script runs for it, and it gets no vacation response.
+/// Where suspicious mail goes without the spam filter; accounts without this folder get it in their INBOX. No script
+/// runs for it, and it gets no vacation response.
 pub const JUNK: &str = "Junk";
 /// What a sender reads of the reason for a refusal, in bytes.
 const REASON_BYTES_MAX: usize = 400;
@@ -175,19 +176,26 @@ impl Filters {
         now: UnixMillis,
     ) -> io::Result<Decision> {
         let unread = |error: ReadError| io::Error::other(error.to_string());
+        // A script that does not ask about spam would sort it among good mail.
+        let is_spam = is_spam(target);
+        let [before, after] =
+            [before, after].map(|script| script.as_ref().filter(|script| !is_spam || script.tests_for_spam()));
         let own = self.compiled.active(rows, target.account).map_err(unread)?;
+        let own = own.filter(|own| !is_spam || own.script.as_ref().is_ok_and(|script| script.tests_for_spam()));
         let place = usize::from(before.is_some());
         let compiled = own.as_ref().and_then(|own| own.script.as_ref().ok());
-        let scripts: Vec<&Script> =
-            [before.as_ref(), compiled, after.as_ref()].into_iter().flatten().map(|script| &**script).collect();
-        let response = vacation::script(rows, target.account, now).map_err(unread)?;
-        if scripts.is_empty() && own.is_none() && response.is_none() || target.folder.as_deref() == Some(JUNK) {
+        let scripts: Vec<&Script> = [before, compiled, after].into_iter().flatten().map(|script| &**script).collect();
+        let response = vacation::script(rows, target.account, now).map_err(unread)?.filter(|_| !is_spam);
+        let is_addressed_to_junk = !is_spam && target.folder.as_deref() == Some(JUNK);
+        if scripts.is_empty() && own.is_none() && response.is_none() || is_addressed_to_junk {
             return Ok(Decision::AsAddressed);
         }
         let mut owner = Owner { rows, account: target.account, policy: self.policy(now), message: arrival.id, now };
         // The sender chooses a sub-address, so only the exact name counts.
         let mailbox = match target.folder.as_deref() {
             Some(name) if folder_id(rows, target.account, name).map_err(unread)?.is_some() => name,
+            // An account's folders are made with its first message.
+            Some(name) if is_spam && folder_id(rows, target.account, INBOX).map_err(unread)?.is_none() => name,
             _ => INBOX,
         };
         let occasion = Occasion {
@@ -201,6 +209,7 @@ impl Filters {
             id: format!("{}.{:x}", arrival.id, target.account.0),
         };
         let mut outcome = run_for(&scripts, place, &occasion, arrival, bodies, &mut owner)?;
+        outcome.actions.retain(|action| !is_spam || !matches!(action, Action::Send(_)));
         let uncompiled = own.as_ref().and_then(|own| compile_error(own.script.as_ref().err()?, place));
         uncompiled.iter().for_each(|error| failures::report(arrival.id, target.account, error));
         let script = own.as_ref().map(|own| OwnScript::new(own, place));
@@ -225,6 +234,11 @@ impl Filters {
         let begun = Sorted { failure, script, has_vacation_failed, ..Sorted::default() };
         sorted(&owner, outcome, begun, now).map_err(unread)
     }
+}
+
+/// Whether the spam filter sends the message to this account's Junk.
+pub fn is_spam(target: &LocalTarget) -> bool {
+    target.verdict.as_ref().is_some_and(|verdict| verdict.is_spam)
 }
 
 /// The directory keeps local parts without quotes.

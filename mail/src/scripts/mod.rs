@@ -13,4 +13,4 @@ pub mod stored;
 mod vacation;
 
 pub use account::AccountScripts;
-pub use decision::{Arrival, Copy, Decision, Filters, JUNK, Sorted};
+pub use decision::{Arrival, Copy, Decision, Filters, JUNK, Sorted, is_spam};

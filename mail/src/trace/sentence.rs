@@ -30,6 +30,13 @@ const CHECKED: &[Clause] = &[
     (", vouched for by ", "voucher", ""),
 ];
 const SCORED: &[Clause] = &[(" ", "points", ""), ("; junk begins at ", "junk_from", "")];
+const JUDGED: &[Clause] = &[
+    (" for ", "to", ""),
+    (": ", "verdict", ""),
+    (", ", "score", ""),
+    (" of ", "threshold", " points"),
+    (". ", "reasons", ""),
+];
 const ATTEMPT: &[Clause] = &[(" ", "attempt", ""), (" to ", "to", ""), (" at ", "host", ""), (" (TLS: ", "tls", ")")];
 const REMARK: &[Clause] = &[(" for ", "to", ""), (" because ", "reason", ""), (": ", "said", "")];
 
@@ -53,13 +60,18 @@ pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
         "recipient refused" => say(&format!("{refused} at RCPT: mail"), ENVELOPE),
         "message refused" => say(&format!("{refused} at DATA: mail"), ENVELOPE),
         "message accepted" | "message accepted via JMAP" | "message aborted" => say(event, ENVELOPE),
-        "message discarded by a milter" | "message discarded by a Sieve script" => {
+        "message discarded by a milter" | "message discarded by a Sieve script" | "message caught by a spam trap" => {
             say(&format!("{event}: mail"), ENVELOPE)
         }
         "in the mailbox, on a majority of its replicas" => say("in the mailbox", FILED),
         "test message created" => say(event, REMARK),
         "sender checked" => say(event, CHECKED),
         "message scored" => say(event, SCORED),
+        "judged by the spam filter" => say(event, JUDGED),
+        "junk not forwarded to external recipients" => say(event, &[(" of ", "alias", "")]),
+        "junk held in the queue" => {
+            say(event, &[(" until an operator releases it, as ", "alias", " has no mailbox here")])
+        }
         "delivery attempt" => say(&(say(event, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),
         "classified as junk" | "rejected by a Sieve script" | "changed by an operator" => say(event, REMARK),
         "Sieve script failed, keeping the message" => say(event, &[(": ", "error", "")]),

@@ -1,8 +1,10 @@
 //! The built-in spam filter, from outside. This file has the rig that its tests share.
 
 mod admin;
-mod samples;
+mod evidence;
+mod learning;
 mod outgoing;
+mod samples;
 mod verdict;
 
 use clients::imap::Imap;
@@ -138,7 +140,9 @@ impl Filed {
     fn field(&self) -> String {
         let mut lines = self.text.split_once("X-Junk-Score:").map_or("", |(_, rest)| rest).lines();
         let first = lines.next().unwrap_or_default().trim().to_owned();
-        lines.take_while(|line| line.starts_with('\t')).fold(first, |field, line| field + " " + line.trim())
+        lines
+            .take_while(|line| line.starts_with('\t') && line.contains('='))
+            .fold(first, |field, line| field + " " + line.trim())
     }
 
     /// Whether that field names this reason.

@@ -16,7 +16,7 @@ pub use arc::{Arc, finds_chain_good};
 pub use dmarc::{Dmarc, Feedback, Policy, Published, organization_of, permits_reports};
 pub use judge::{Authentication, Client, Results, SignatureResult, check_client};
 pub use lookup::{Answer, Answers, Question};
-pub use results::{field, head};
+pub use results::{field, head, padded};
 pub use spf::{Spf, check_host};
 pub use strip::Stripper;
 

@@ -56,8 +56,9 @@ fn ever_shorter(results: &Results) -> [Results; 3] {
     [results.dkim.clone(), some, Vec::new()].map(|dkim| Results { dkim, ..results.clone() })
 }
 
-/// Spaces in front of the last CRLF, in lines of their own behind a fold where there are many.
-fn padded(mut text: String, bytes: usize) -> Vec<u8> {
+/// Spaces in front of the last CRLF, in lines of their own behind a fold where there are many. `text` is at most
+/// `bytes` long.
+pub fn padded(mut text: String, bytes: usize) -> Vec<u8> {
     let mut missing = bytes - text.len();
     text.truncate(text.len() - 2);
     while missing > 0 {

@@ -35,6 +35,13 @@ pub struct Script {
     pub(super) extensions: Extensions,
 }
 
+impl Script {
+    /// Whether it requires `spamtest` or `spamtestplus` (RFC 5235).
+    pub fn tests_for_spam(&self) -> bool {
+        self.extensions.has(Extension::SpamTest)
+    }
+}
+
 /// Commands that are carried out one after the other.
 #[derive(Debug, Default)]
 pub(super) struct Block(pub(super) Vec<Step>);

@@ -64,8 +64,9 @@ fn spam_value(fields: &[HeaderField]) -> Option<u32> {
 fn percent_of(field: &HeaderField) -> Option<u32> {
     let text = field.text();
     match field.name() {
-        // `no, 3 of 5; …`, of this server.
-        "x-junk-score" => ratio(text.split(|character: char| !character.is_ascii_digit())),
+        // `no, -3.5 of 5; …`, of this server. A decisive reason can set the word against the sum.
+        "x-junk-score" if text.starts_with("yes") => Some(100),
+        "x-junk-score" => ratio(text.split([' ', ';'])).map(|percent| percent.min(99)),
         // `default: False [4.50 / 15.00]; …`, of rspamd.
         "x-spamd-result" => ratio(text.split_once('[')?.1.split(']').next()?.split('/')),
         // `No, score=1.2 required=5.0 …`, of SpamAssassin.

@@ -1,0 +1,88 @@
+//! The spam filter's part in delivery, direct or queued: each account's verdict, its Junk folder, metrics and trace.
+
+use super::filtering::unread;
+use super::top::Top;
+use super::{Delivery, listed};
+use crate::TRACE;
+use crate::mailbox::source::MessageSource;
+use crate::recipients::LocalTarget;
+use crate::scripts::{Arrival, JUNK, is_spam};
+use crate::spam::judge::Assessment;
+use crate::spam::sender::Sender;
+use cluster::runtime::blocking;
+use futures::future::join_all;
+use model::mailbox::row::SpecialUse;
+use model::mailbox::view::special;
+use model::reply::Delivered;
+use model::{GroupId, MessageId, ReadError};
+use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols::mime::read_range;
+use protocols::smtp::Reply;
+use spam::{Reason, Verdict};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+impl Delivery {
+    /// Gives each target its verdict, if the message was judged on reception.
+    pub(super) async fn judge(&self, arrival: &Arrival, top: &Top, targets: &mut [LocalTarget]) {
+        let (Some(filter), Some((recorded, _))) = (self.spam(), &top.verdict) else { return };
+        // Only the filter records decisive reasons. They hold if it was switched off while the message was queued.
+        if !filter.is_on() && !recorded.is_certain() {
+            return;
+        }
+        if top.is_addressed {
+            return targets.iter_mut().for_each(|target| target.verdict = Some(recorded.clone()));
+        }
+        let (id, parser, bodies, body) = (arrival.id, filter.clone(), self.cluster.bodies(), arrival.body.clone());
+        let read = blocking(move || {
+            let source = MessageSource::of(&bodies, &body);
+            let parsed = parser.parse(id, &mut &source)?;
+            let header = read_range(&mut &source, 0..body.size, HEADER_SECTION_BYTES_MAX).unwrap_or_default();
+            let sender = Sender::of_stored(&parsed.excerpt, &header);
+            Some((parsed, sender))
+        });
+        let assessment = Assessment { id, content: read.await.ok().flatten(), reasons: recorded.shared_reasons() };
+        let asked: Vec<_> = targets.iter().map(|target| filter.verdict(&assessment, Some(target.account))).collect();
+        let verdicts = join_all(asked).await;
+        targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
+    }
+
+    /// The targets, with spam addressed to each account's Junk folder under its present name.
+    pub(super) async fn with_junk_folders<'a>(
+        &self,
+        shard: GroupId,
+        targets: &'a [LocalTarget],
+    ) -> Result<Cow<'a, [LocalTarget]>, Reply> {
+        if !targets.iter().any(is_spam) {
+            return Ok(Cow::Borrowed(targets));
+        }
+        let (rows, mut targets) = (self.rows(shard).await?, targets.to_vec());
+        let named = blocking(move || {
+            for target in targets.iter_mut().filter(|target| is_spam(target)) {
+                let junk = special(&rows, target.account, Some(SpecialUse::Junk))?;
+                target.folder = Some(junk.map_or_else(|| JUNK.to_owned(), |folder| folder.row.name));
+            }
+            Ok::<_, ReadError>(targets)
+        });
+        named.await.map_err(|error| unread(&error))?.map(Cow::Owned).map_err(|error| unread(&error))
+    }
+
+    /// Counts and traces the verdicts of the targets that got the message. `outcome` is in their order.
+    pub(super) fn record_verdicts(&self, id: MessageId, targets: &[LocalTarget], outcome: &[Delivered]) {
+        let counters = &self.metrics.spam;
+        let mut alike: BTreeMap<String, (&Verdict, Vec<&str>)> = BTreeMap::new();
+        for (target, delivered) in targets.iter().zip(outcome) {
+            let (Some(verdict), Delivered::In { .. }) = (&target.verdict, delivered) else { continue };
+            let judged = if verdict.is_spam { &counters.judged_spam } else { &counters.judged_ham };
+            judged.increment();
+            verdict.reasons.iter().for_each(|reason| counters.reasons.increment(reason.cause.kind()));
+            alike.entry(verdict.summary()).or_insert((verdict, Vec::new())).1.push(&target.address);
+        }
+        for (Verdict { is_spam, score, threshold, reasons }, addresses) in alike.into_values() {
+            let (to, verdict) = (listed(addresses.iter()), if *is_spam { "spam" } else { "not spam" });
+            let explained = |reason: &Reason| format!("{} ({reason})", reason.sentence().trim_end_matches('.'));
+            let reasons = reasons.iter().map(explained).collect::<Vec<_>>().join(". ");
+            tracing::debug!(target: TRACE, %id, to, verdict, %score, %threshold, reasons, "judged by the spam filter");
+        }
+    }
+}

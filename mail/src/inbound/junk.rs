@@ -1,0 +1,67 @@
+//! Turns the reasons against an arriving message into its verdict, and the verdict into its route.
+
+use super::Inbound;
+use super::forwarding::withhold;
+use super::spool::{Spool, is_local};
+use crate::delivery::Withheld;
+use crate::spam::SpamFilter;
+use crate::spam::judge::Assessment;
+use crate::spam::sender::Sender;
+use spam::reason::{Cause, Points};
+use spam::{Excerpt, Reason, Verdict};
+use std::io;
+
+/// What the session needs of a verdict after the message is complete.
+#[derive(Default)]
+pub struct Judged {
+    /// With several accounts, by the verdict for the cluster as a whole.
+    pub is_junk: bool,
+    /// Forwarding that waits for an operator.
+    pub withheld: Option<Withheld>,
+    /// What the spam filter has read.
+    pub excerpt: Option<Excerpt>,
+}
+
+/// Without the spam filter all recipients share one verdict. `threshold` is `None` for a message that is not scored.
+pub fn judge_unfiltered(spool: &mut Spool, reasons: Vec<Reason>, threshold: Option<Points>) -> Judged {
+    let verdict = Verdict::of(reasons, threshold.unwrap_or(Points(i32::MAX)));
+    if verdict.is_spam {
+        let decisive = verdict.reasons.iter().find_map(|reason| match reason.cause {
+            Cause::DmarcQuarantine => Some("it failed DMARC and the policy is quarantine".to_owned()),
+            Cause::Milter => Some("a milter marked it as spam".to_owned()),
+            _ => None,
+        });
+        spool.deliver_to_junk(&decisive.unwrap_or_else(|| format!("of its {}", verdict.summary())));
+    }
+    Judged { is_junk: verdict.is_spam, ..Judged::default() }
+}
+
+/// Records the verdict of the only account in the message. With several accounts it records the cluster's, from whose
+/// shared reasons delivery derives that of each.
+///
+/// # Errors
+/// When the staged body is lost.
+pub async fn judge(
+    services: &Inbound,
+    filter: &SpamFilter,
+    spool: &mut Spool,
+    reasons: Vec<Reason>,
+) -> io::Result<Judged> {
+    let mut assessment = Assessment { id: spool.id(), content: None, reasons };
+    if let Some(parsed) = spool.parse(filter).await? {
+        assessment.reasons.extend(filter.content_reasons(spool.id(), &parsed, &*services.screening.dns).await);
+        let sender = Sender::of(&parsed.excerpt, spool.results());
+        assessment.content = Some((parsed, sender));
+    }
+    let mut withheld = None;
+    if !spool.recipients.iter().all(|to| to.targets.iter().all(is_local)) {
+        let general = filter.verdict(&assessment, None).await;
+        let targets =
+            withhold((filter, &services.directory), &assessment, general.is_spam, &mut spool.recipients).await;
+        let reason = format!("spam is not forwarded, {}", general.summary());
+        withheld = (!targets.is_empty()).then_some(Withheld { targets, reason });
+    }
+    let verdict = filter.verdict(&assessment, spool.only_account()).await;
+    spool.add_score(verdict.field());
+    Ok(Judged { is_junk: verdict.is_spam, withheld, excerpt: assessment.content.map(|(parsed, _)| parsed.excerpt) })
+}
