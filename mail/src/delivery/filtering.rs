@@ -146,7 +146,8 @@ impl Filing<'_> {
             let (origin, to) = (redirect.origin, redirect.address.clone());
             match Sent::redirect(self.delivery, self.filters, &arrival, target, redirect).await {
                 Ok(sent) if is_spam(target) && sent.leads_outside() => {
-                    tracing::info!(id = %arrival.id, alias = target.address, "junk not forwarded to external recipients");
+                    let alias = &target.address;
+                    tracing::info!(id = %arrival.id, alias, "junk not forwarded to external recipients");
                     if copies.is_empty() {
                         copies.push(Copy::of(fallback));
                     }

@@ -107,7 +107,7 @@ impl SpamFilter {
         Verdict::of([verdict.reasons, rescuing].concat(), verdict.threshold)
     }
 
-    pub(super) fn threshold(&self) -> Points {
+    pub(crate) fn threshold(&self) -> Points {
         Points::whole(self.settings.current().junk_score.unwrap_or(JUNK_SCORE_DEFAULT))
     }
 
