@@ -21,6 +21,14 @@ use std::time::Duration;
 /// The timestamp since which Junk expires; absent while it does not.
 const SINCE: &str = "spam junk-since";
 
+/// In UTC seconds.
+#[derive(Clone, Copy)]
+struct Horizon {
+    /// What entered Junk before this time has expired.
+    before: i64,
+    now: i64,
+}
+
 /// On the directory's leader, keeps [`SINCE`] in step with the settings. Never ends.
 pub(super) async fn record_start(filter: SpamFilter) {
     loop {
@@ -61,18 +69,20 @@ fn retention(filter: &SpamFilter) -> Option<Duration> {
     Some(filter.settings.current().junk_retention).filter(|retention| filter.is_on() && !retention.is_zero())
 }
 
-/// What entered Junk before this time, in UTC seconds, has expired.
-fn horizon(filter: &SpamFilter) -> Option<i64> {
-    let before = filter.clock.now().checked_sub(retention(filter)?.as_millis().try_into().ok()?)?;
-    (timestamp::read(filter, SINCE).ok()?? <= before).then(|| row::seconds(before))
+/// `None` while nothing can have expired.
+fn horizon(filter: &SpamFilter) -> Option<Horizon> {
+    let now = filter.clock.now();
+    let before = now.checked_sub(retention(filter)?.as_millis().try_into().ok()?)?;
+    (timestamp::read(filter, SINCE).ok()?? <= before)
+        .then(|| Horizon { before: row::seconds(before), now: row::seconds(now) })
 }
 
 async fn expire_shard(filter: &SpamFilter, shard: GroupId) -> Result<(), StoreError> {
-    let Some(before) = horizon(filter) else { return Ok(()) };
+    let Some(horizon) = horizon(filter) else { return Ok(()) };
     let due = filter.read_shard(shard, move |from| {
         let mut due = Vec::new();
         for (account, _) in lookup::accounts(from, None, usize::MAX)? {
-            if !plan(from, account, before)?.is_empty() {
+            if !plan(from, account, horizon)?.is_empty() {
                 due.push(account);
             }
         }
@@ -89,8 +99,8 @@ async fn expire_account(filter: &SpamFilter, shard: GroupId, account: AccountId)
     let mut pace = Pace::new(&filter.cluster, shard);
     for _ in 0..JUNK_EXPIRY_BATCHES_MAX {
         pace.next().await;
-        let Some(before) = horizon(filter) else { break };
-        let commands = filter.read_shard(shard, move |from| plan(from, account, before)).await?;
+        let Some(horizon) = horizon(filter) else { break };
+        let commands = filter.read_shard(shard, move |from| plan(from, account, horizon)).await?;
         if commands.is_empty() {
             break;
         }
@@ -109,11 +119,11 @@ async fn expire_account(filter: &SpamFilter, shard: GroupId, account: AccountId)
 
 /// The commands that remove one batch. A message's only copy goes in one conditional entry: after STORE and before
 /// EXPUNGE, its owner could rescue it with `\Deleted` set, and lose it later.
-fn plan(from: &dyn Read, account: AccountId, before: i64) -> Result<Vec<MailboxCommand>, ReadError> {
+fn plan(from: &dyn Read, account: AccountId, horizon: Horizon) -> Result<Vec<MailboxCommand>, ReadError> {
     let junk = view::special(from, account, Some(SpecialUse::Junk))?.map(|junk| junk.id);
     let (Some(folder), Some(index)) = (junk, lookup::index(from, account)?) else { return Ok(Vec::new()) };
     let (mut changes, mut uids, mut commands) = (Vec::new(), UidSet::new(), Vec::new());
-    for (uid, id) in oldest(from, account, folder, before)? {
+    for (uid, id) in oldest(from, account, folder, horizon)? {
         let is_only_copy = lookup::email(from, account, id)?.is_some_and(|email| email.locations.len() == 1);
         let is_deleted = row::state(from, account, folder, uid)?.is_some_and(|it| it.flags.contains(Flags::DELETED));
         if is_only_copy && !is_deleted {
@@ -135,20 +145,25 @@ fn plan(from: &dyn Read, account: AccountId, before: i64) -> Result<Vec<MailboxC
     Ok(commands)
 }
 
-/// A batch of messages saved before a time. UIDs rise with that time, so the scan ends at the first newer one.
+/// A batch of expired messages. UIDs rise with SAVEDATE, so the scan ends at the first newer one.
 fn oldest(
     from: &dyn Read,
     account: AccountId,
     folder: FolderId,
-    before: i64,
+    horizon: Horizon,
 ) -> Result<Vec<(Uid, EmailId)>, ReadError> {
     let mut found = Vec::new();
     scan_prefix(from, &key::in_folder(b'M', account, folder), &mut |key, value| {
         let row = codec::decode::<MessageRow>(value);
-        if found.len() == FILES_PER_ENTRY || row.as_ref().is_ok_and(|row| row.saved_at >= before) {
+        if found.len() == FILES_PER_ENTRY
+            || row.as_ref().is_ok_and(|row| (horizon.before..=horizon.now).contains(&row.saved_at))
+        {
             return ControlFlow::Break(());
         }
-        found.extend(key::trailing_uid(key).map(|uid| row.map(|row| (uid, EmailId::of(&row.hash)))));
+        // One that a wrong clock dated in the future must not shield those behind it.
+        if !row.as_ref().is_ok_and(|row| row.saved_at > horizon.now) {
+            found.extend(key::trailing_uid(key).map(|uid| row.map(|row| (uid, EmailId::of(&row.hash)))));
+        }
         ControlFlow::Continue(())
     })?;
     found.into_iter().collect()
@@ -169,13 +184,16 @@ mod tests {
         let folder = |sample: &Sample, name| view::folder_by_name(sample.rows(), account, name).unwrap().unwrap();
         let (source, destination) = (folder(&sample, "Junk").id, folder(&sample, "INBOX").id);
         let saved_at = row::message(sample.rows(), account, source, 1).unwrap().unwrap().saved_at;
-        assert_eq!(plan(sample.rows(), account, saved_at).unwrap(), []);
-        let outdated = plan(sample.rows(), account, saved_at + 1).unwrap();
+        let at = |now| Horizon { before: now - 10, now };
+        for now in [saved_at - 1, saved_at + 10] {
+            assert_eq!(plan(sample.rows(), account, at(now)).unwrap(), []);
+        }
+        let outdated = plan(sample.rows(), account, at(saved_at + 11)).unwrap();
         sample.apply(MailboxCommand::Copy { account, source, destination, uids: UidSet::range(1, 1), remove: true });
         for command in outdated {
             sample.apply(command);
         }
-        for command in plan(sample.rows(), account, saved_at + 1).unwrap() {
+        for command in plan(sample.rows(), account, at(saved_at + 11)).unwrap() {
             sample.apply(command);
         }
         let inbox = folder(&sample, "INBOX").row;

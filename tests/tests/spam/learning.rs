@@ -155,7 +155,7 @@ fn folders_are_learned_once_with_counts_of_what_is_left_out() {
 #[test]
 fn traps_are_learned_and_take_no_mail_from_others() {
     const TRAP: &str = "trap@example.org";
-    let site = Site::start(&["--lmtp", "127.0.0.1:0"]);
+    let site = Site::start(&[]);
     site.run(&["settings", "set", "spam-trap", TRAP, ANN, "trap@elsewhere.example"]);
     site.send(PUBLIC, "", &[TRAP], &message(SENDER, "Bounce", "Not delivered."));
     site.run(&["catch-all", "example.org", BOB]);

@@ -1,6 +1,7 @@
 //! Reads the messages in an account's folders as samples.
 
 use crate::body::beginning;
+use crate::dkim::Source;
 use crate::limits::READ_PATIENCE;
 use crate::limits::spam::learning::HEAD_BYTES_MAX;
 use crate::mailbox::signals::state::State;
@@ -8,15 +9,14 @@ use crate::mailbox::{on_blocking_thread, unread};
 use crate::optional::Step;
 use crate::replication::reading::read_until;
 use crate::spam::sender::Sender;
-use crate::spam::{SpamFilter, address_hash, sample};
-use cluster::BodyReader;
+use crate::spam::{SpamFilter, sample};
 use model::directory::spam::{Label, Origin, Sample};
 use model::directory::view::{Target, resolve};
 use model::mailbox::row::MessageRow;
 use model::mailbox::view::{self, FolderView};
 use model::{AccountId, BodyHash, Flags, GroupId, Read, ReadError, UidSet};
 use protocols::imap::store::StoreError;
-use protocols::mime::{ReadAt, fields};
+use protocols::mime::fields;
 use protocols::smtp::received::is_from_owner;
 use spam::{Excerpt, Verdict};
 use std::io;
@@ -28,14 +28,6 @@ pub(super) struct Stored {
     pub is_own: bool,
     /// The filter put it in Junk.
     pub was_judged_spam: bool,
-}
-
-struct Body(BodyReader);
-
-impl ReadAt for Body {
-    fn read_at(&mut self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
-        self.0.read_at(offset, buffer)
-    }
 }
 
 impl SpamFilter {
@@ -60,12 +52,12 @@ impl SpamFilter {
         let read = || -> io::Result<Stored> {
             let body = self.cluster.bodies().open_whole(&hash, size)?;
             let head = beginning(&body, HEAD_BYTES_MAX)?;
-            let excerpt = Excerpt::read(&mut Body(body))?;
+            let excerpt = Excerpt::read(&mut Source(&body))?;
             let sender = Sender::of_stored(&excerpt, &head);
             // Spam often forges its recipient's address.
             let may_be_forged = !sender.is_authenticated && came_from_outside(&head);
             Ok(Stored {
-                sample: sample(&excerpt, Some(account), label, origin, sender.authenticated().map(address_hash)),
+                sample: sample(&excerpt, Some(account), label, origin, sender.hash()),
                 is_own: !may_be_forged && sender.address.is_some_and(|author| self.leads_only_to(&author, account)),
                 was_judged_spam: Verdict::read(&head).is_some_and(|verdict| verdict.is_spam),
             })

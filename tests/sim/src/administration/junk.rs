@@ -1,0 +1,85 @@
+//! A user rescues mail from Junk at about the time when it expires. What was rescued stays, without `\Deleted`, and
+//! the rest is removed, whichever nodes lead the directory and the shard meanwhile.
+
+use super::accounts::{import, pause};
+use super::{execute, on};
+use crate::world::admin_node::Node;
+use crate::world::administration::DOMAIN;
+use crate::world::{LOOK, World};
+use cluster::runtime::{Instant, sleep};
+use mail::accounts::Account;
+use model::mailbox::view::{self, FolderView};
+use model::mailbox::{MailboxCommand, row};
+use model::{Read, ReadError, Reply, UidSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Runs for about `length`, and then until Junk has expired.
+pub async fn run(world: Arc<World>, length: Duration) {
+    let (world, end) = (&*world, Instant::now() + length);
+    let mut random = world.random.lock().fork();
+    // Refused until a cluster that is being upgraded has raised its format.
+    while execute(world, import(address())).await.result.is_err() {
+        pause(&mut random).await;
+    }
+    let mut rescued = 0;
+    while Instant::now() < end {
+        on(world, world.any_machine(), |node| super::accounts::deliver(node, address())).await;
+        on(world, world.any_machine(), |node| move_newest(node, "INBOX", "Junk")).await;
+        sleep(Duration::from_millis(random.range(1_000, 5_000))).await;
+        let moved = on(world, world.any_machine(), |node| move_newest(node, "Junk", "Archive")).await;
+        rescued += moved.flatten().unwrap_or(0);
+    }
+    let (kept, deleted) = loop {
+        match on(world, world.any_machine(), archive_after_expiry).await.flatten() {
+            Some(counts) => break counts,
+            None => sleep(4 * LOOK).await,
+        }
+    };
+    if kept < rescued || deleted > 0 {
+        world.violation(format!("junk: of {rescued} rescued messages {kept} are left, {deleted} with \\Deleted"));
+    }
+}
+
+fn address() -> String {
+    format!("rescuer@{DOMAIN}")
+}
+
+fn owner(node: &Node) -> Option<Account> {
+    let (id, row) = node.directory.account(&address()).ok()??;
+    Some(Account { id, shard: row.shard, address: row.address })
+}
+
+async fn folder(node: &Node, name: &'static str) -> Option<FolderView> {
+    let Account { id, shard, .. } = owner(node)?;
+    node.mailboxes.read(shard, move |from| view::folder_by_name(from, id, name)).await.ok()?
+}
+
+/// Returns how many messages are known to have moved.
+async fn move_newest(node: Arc<Node>, from: &'static str, to: &'static str) -> Option<u64> {
+    let (owner, source, destination) = (owner(&node)?, folder(&node, from).await?, folder(&node, to).await?.id);
+    let uids = UidSet::from_iter([(source.row.uidnext - 1).max(1)]);
+    let command = MailboxCommand::Copy { account: owner.id, source: source.id, destination, uids, remove: true };
+    match node.mailboxes.change(&owner, command).await {
+        Ok(Reply::Copied { to, .. }) => Some(to.len()),
+        _ => None,
+    }
+}
+
+/// The messages of Archive, and those with `\Deleted`, once Junk has only what a wrong clock dated in the future.
+async fn archive_after_expiry(node: Arc<Node>) -> Option<(u64, u64)> {
+    let (owner, proposer) = (owner(&node)?, node.mailboxes.proposer());
+    proposer.create_account(&owner).await.ok()?;
+    let (account, junk, now) = (owner.id, folder(&node, "Junk").await?.id, row::seconds(proposer.clock.now()));
+    let has_expired = move |from: &dyn Read| -> Result<bool, ReadError> {
+        let mut has_expired = true;
+        view::messages_of(from, account, junk, &UidSet::range(1, u32::MAX), &mut |_, message| {
+            has_expired &= message.saved_at > now;
+            Ok(())
+        })?;
+        Ok(has_expired)
+    };
+    let has_expired = node.mailboxes.read(owner.shard, has_expired).await.ok()?;
+    let archive = folder(&node, "Archive").await?.row;
+    has_expired.then_some((archive.messages, archive.deleted))
+}
