@@ -24,7 +24,7 @@ test("the navigation follows the role", async () => {
   await page.getByRole("button", { name: "Try again" }).click();
   await page.getByText("your role does not include it").waitFor();
   const links = await page.getByRole("navigation").getByRole("link").allInnerTexts();
-  assert.deepEqual(links, ["Accounts", "Aliases and lists", "Domains", "Trace", "Queue"]);
+  assert.deepEqual(links, ["Accounts", "Aliases and lists", "Domains", "Trace", "Queue", "Spam"]);
 });
 
 test("the webmail's settings lead to the console, which loads only then", async () => {

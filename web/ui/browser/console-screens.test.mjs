@@ -18,11 +18,13 @@ const COMMON = [
   ...ACCOUNT,
   "accounts/removed",
   "aliases",
+  "spam/lists",
 ];
 const ALL = [
   ...COMMON,
   ...below("accounts", "groups", "quotas", "import"),
   ...below("settings", "values", "history", "sieve"),
+  "spam/status",
   "sources",
   "certificates",
   "backup",

@@ -1,9 +1,11 @@
-<!-- Filters of incoming mail: rules or a hand-written script, blocked senders, and senders whose images are shown. -->
+<!-- Filters of incoming mail: rules or a hand-written script, and the lists of senders. -->
 <script lang="ts">
   import { setImagesAllowed } from "../mail/images";
   import Group from "../settings/Group.svelte";
   import Loading from "../settings/Loading.svelte";
-  import { t } from "../text";
+  import { reasonOf } from "../settings/objects";
+  import type { List, SpamFilter } from "../spam/filter";
+  import { t } from "../spam/text";
   import { preferences } from "../ui/preferences.svelte";
   import { readBlocked, withBlocked } from "./blocked";
   import FailureNotice from "./FailureNotice.svelte";
@@ -11,10 +13,12 @@
   import ScriptEditor from "./ScriptEditor.svelte";
   import { readScript, writeScript } from "./script";
   import SenderList from "./SenderList.svelte";
-  import { loadScript, saveBlocked, saveScript, type StoredScript } from "./stored";
+  import { blockedSenders, listSender, loadSenders, type Senders } from "./senders";
+  import { saveScript, type StoredScript } from "./stored";
 
-  let loading = $state.raw(loadScript());
+  let loading = $state.raw(loadSenders());
   let changed = $state.raw<StoredScript>();
+  let changedFilter = $state.raw<SpamFilter>();
 
   /** Returns why saving failed, or `null`. */
   function adopt(saved: StoredScript | string): string | null {
@@ -22,11 +26,22 @@
     changed = saved;
     return null;
   }
+
+  /** Reads both lists again after a failure too: a part of the change may have been stored. */
+  async function setList(senders: Senders, sender: string, list: List | null): Promise<string | null> {
+    const failure = await listSender(senders, sender, list);
+    const stored = await loadSenders().catch(reasonOf);
+    if (typeof stored === "string") return failure ?? stored;
+    if (stored.script.state !== senders.script.state) changed = stored.script;
+    changedFilter = stored.filter;
+    return failure;
+  }
 </script>
 
-<Loading {loading} retry={() => (loading = loadScript())}>
+<Loading {loading} retry={() => (loading = loadSenders())}>
   {#snippet children(loaded)}
-    {@const script = changed ?? loaded}
+    {@const script = changed ?? loaded.script}
+    {@const filter = changedFilter ?? loaded.filter}
     {@const blocked = readBlocked(script.text)}
     {@const rules = readScript(withBlocked(script.text, []))}
     {#if script.failure}<FailureNotice failure={script.failure} />{/if}
@@ -44,9 +59,20 @@
       title={t("filters.blockedSenders")}
       hint={t("filters.blockedHint")}
       addLabel={t("filters.block")}
-      senders={blocked}
-      set={(address, isBlocked) => saveBlocked(script, address, isBlocked).then(adopt)}
+      senders={blockedSenders({ script, filter })}
+      takesDomains={filter.enabled}
+      set={(sender, isListed) => setList({ script, filter }, sender, isListed ? "blocked" : null)}
     />
+    {#if filter.enabled}
+      <SenderList
+        title={t("spam.allowedSenders")}
+        hint={t("spam.allowedHint")}
+        addLabel={t("spam.addSender")}
+        senders={filter.allowed}
+        takesDomains
+        set={(sender, isListed) => setList({ script, filter }, sender, isListed ? "allowed" : null)}
+      />
+    {/if}
     <SenderList
       title={t("images.senders")}
       hint={t("images.sendersHint")}

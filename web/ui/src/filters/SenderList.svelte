@@ -7,7 +7,7 @@
   import Group from "../settings/Group.svelte";
   import Row from "../settings/Row.svelte";
   import Rows from "../settings/Rows.svelte";
-  import { t } from "../text";
+  import { t } from "../spam/text";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
   import TextField from "../ui/TextField.svelte";
@@ -18,19 +18,22 @@
     hint: string;
     addLabel: string;
     senders: string[];
+    takesDomains?: boolean;
     /** Returns why it failed, or `null`. */
     set: (address: string, isListed: boolean) => Promise<string | null>;
   }
-  let { title, hint, addLabel, senders, set }: Props = $props();
+  let { title, hint, addLabel, senders, takesDomains = false, set }: Props = $props();
   let isAdding = $state(false);
   let isBusy = $state(false);
   let typed = $state("");
 
   async function add() {
+    const domain = /^\*?@?([\p{L}\p{M}\d-]+(\.[\p{L}\p{M}\d-]+)+)$/u.exec(typed.trim())?.[1];
+    if (takesDomains && domain) return set(domain, true);
     const { addresses, rest } = parseAddresses(typed);
     return addresses.length === 1 && rest.length === 0
       ? set(addresses[0].email, true)
-      : t("filters.oneAddress");
+      : t(takesDomains ? "spam.oneSender" : "filters.oneAddress");
   }
   async function remove(address: string) {
     isBusy = true;
@@ -62,6 +65,12 @@
 </Group>
 {#if isAdding}
   <FormDialog title={addLabel} close={() => (isAdding = false)} save={add}>
-    <TextField label={t("settings.email")} inputmode="email" bind:value={typed} required autofocus />
+    <TextField
+      label={t(takesDomains ? "spam.sender" : "settings.email")}
+      inputmode="email"
+      bind:value={typed}
+      required
+      autofocus
+    />
   </FormDialog>
 {/if}

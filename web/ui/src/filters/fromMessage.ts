@@ -1,15 +1,17 @@
-// Filters that start from a message: a rule for similar mail, and blocking its sender.
+// Filters that start from a message: a rule for similar mail, and blocking or allowing its sender.
 import { mount, unmount } from "svelte";
 import { jmap, type EmailSummary } from "../jmap/client";
 import { go } from "../mail/route.svelte";
 import { reasonOf } from "../settings/objects";
-import { t } from "../text";
+import type { List } from "../spam/filter";
+import { t } from "../spam/text";
 import { showToast } from "../ui/toasts.svelte";
-import { readBlocked, withBlocked } from "./blocked";
+import { isBlockable, readBlocked, withBlocked } from "./blocked";
 import RuleDialog from "./RuleDialog.svelte";
 import { ruleLike, type Rule } from "./rules";
 import { readScript, writeScript } from "./script";
-import { loadScript, saveBlocked, saveScript } from "./stored";
+import { listOf, listSender, loadSenders } from "./senders";
+import { loadScript, saveScript } from "./stored";
 
 const LIST_ID = "header:List-Id:asText";
 const fail = (text: string) => void showToast(text, { kind: "error" });
@@ -51,11 +53,24 @@ async function addRule(rule: Rule): Promise<string | null> {
   return null;
 }
 
-export const blockSender = (email: EmailSummary) => setBlocked(email.from?.[0]?.email ?? "", true);
+export async function blockSender(email: EmailSummary): Promise<void> {
+  const address = email.from?.[0]?.email ?? "";
+  // Without an @, it would be taken for a whole domain.
+  if (!isBlockable(address)) return fail(t("filters.notBlockable"));
+  await setList(address, "blocked");
+}
 
-async function setBlocked(address: string, isBlocked: boolean): Promise<void> {
-  const saved = await loadScript().then((script) => saveBlocked(script, address, isBlocked), reasonOf);
-  if (typeof saved === "string") return fail(saved);
-  const action = isBlocked ? { label: t("ui.undo"), run: () => void setBlocked(address, false) } : undefined;
-  showToast(t(isBlocked ? "filters.blocked" : "filters.unblocked", { address }), { action });
+export const allowSender = (address: string) => setList(address, "allowed");
+
+/** `undone`: the list whose change this takes back. */
+async function setList(address: string, list: List | null, undone?: List): Promise<void> {
+  const senders = await loadSenders().catch(reasonOf);
+  if (typeof senders === "string") return fail(senders);
+  const failure = await listSender(senders, address, list);
+  if (failure) return fail(failure);
+  if (!list)
+    return void showToast(t(undone === "allowed" ? "spam.unlisted" : "filters.unblocked", { address }));
+  const run = () => void setList(address, listOf(senders, address), list);
+  const action = undone ? undefined : { label: t("ui.undo"), run };
+  showToast(t(list === "allowed" ? "spam.allowed" : "filters.blocked", { address }), { action });
 }

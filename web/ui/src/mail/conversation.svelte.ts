@@ -27,6 +27,7 @@ const PROPERTIES = [
   "header:List-Unsubscribe-Post:asText",
   "header:List-Unsubscribe:asURLs",
   "header:Authentication-Results:asRaw",
+  "header:X-Junk-Score:all",
 ];
 export const BODY = {
   properties: PROPERTIES,
@@ -39,6 +40,7 @@ export type FullEmail = Email & {
   "header:List-Unsubscribe-Post:asText": string | null;
   "header:List-Unsubscribe:asURLs": string[] | null;
   "header:Authentication-Results:asRaw": string | null;
+  "header:X-Junk-Score:all"?: string[];
   /** Only in an offline copy: what would otherwise take a request. */
   offline?: { verdict: Verdict | null; isHtmlEmpty: boolean; content?: Content };
 };

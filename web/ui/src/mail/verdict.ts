@@ -2,7 +2,7 @@
 import { jmap, type Id } from "../jmap/client";
 import type { FullEmail } from "./conversation.svelte";
 
-interface HeaderField {
+export interface HeaderField {
   name: string;
   value: string;
 }
@@ -39,24 +39,28 @@ export function verdictOf(fields: HeaderField[]): Verdict | null {
 const unquoted = (value: string) =>
   value.replace(/"((?:[^"\\]|\\.)*)"/gs, (_, text: string) => (/^[\w.-]*$/.test(text) ? text : "?"));
 
-/** Verdicts of messages that were opened; they never change. */
-const known = new Map<Id, Promise<Verdict | null>>();
+/** Header sections of messages that were opened; they never change. */
+const known = new Map<Id, Promise<HeaderField[]>>();
 
 /** `null` without a request for messages that have no results at all. */
 export function readVerdict(email: FullEmail): Promise<Verdict | null> {
   if (email.offline) return Promise.resolve(email.offline.verdict);
   if (email["header:Authentication-Results:asRaw"] === null) return Promise.resolve(null);
-  let verdict = known.get(email.id);
-  if (!verdict) {
+  return readFields(email.id).then(verdictOf);
+}
+
+export function readFields(id: Id): Promise<HeaderField[]> {
+  let fields = known.get(id);
+  if (!fields) {
     const read = jmap.call<{ list: { headers: HeaderField[] }[] }>("Email/get", {
-      ids: [email.id],
+      ids: [id],
       properties: ["headers"],
     });
-    verdict = read.then(({ list }) => verdictOf(list[0]?.headers ?? []));
-    known.set(email.id, verdict);
-    verdict.catch(() => known.delete(email.id));
+    fields = read.then(({ list }) => list[0]?.headers ?? []);
+    known.set(id, fields);
+    fields.catch(() => known.delete(id));
   }
-  return verdict;
+  return fields;
 }
 
 const is = (name: string, other: string) => name.toLowerCase() === other.toLowerCase();

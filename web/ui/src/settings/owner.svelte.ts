@@ -50,6 +50,7 @@ export type Answer<T> = { value: T; failure: null } | { value: null; failure: st
 const KNOWN = ["wrong", "wrong-code", "not-found", "limit", "disabled", "passkey", "over-quota"];
 
 function failure(error: { error?: string; reason?: string } | null): string {
+  if (error?.error === "sender") return t("filters.oneAddress");
   if (error?.error === "weak") return t("settings.weak", { reason: error.reason ?? "" });
   return t(`settings.error.${KNOWN.includes(error?.error ?? "") ? error!.error : "other"}` as Key);
 }

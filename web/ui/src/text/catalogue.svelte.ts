@@ -1,10 +1,13 @@
 // The message catalogue. English is always there; other languages are loaded when they are chosen.
 import { en } from "./en";
+import type { spam } from "./en/spam";
 
 export type Key = keyof typeof en;
 /** A text, or its forms by the plural category of the value `count`. */
 export type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
 export type Catalogue = Record<Key, Text>;
+/** Also has the texts whose English ones are loaded on demand. */
+export type Translation = Catalogue & Record<keyof typeof spam, Text>;
 export type Values = Record<string, string | number>;
 
 export const LANGUAGES = {
@@ -38,7 +41,16 @@ let chosen: Language = "en";
 
 /** The text of `key` in the present language, with `{name}` replaced by values. Components render again when the language changes. */
 export function t(key: Key, values: Values = {}): string {
-  const text = current.texts[key];
+  return fill(current.texts[key], values);
+}
+
+/** A `t` that also knows English texts that are not in the first load. */
+export function withEnglish<More extends string>(english: Record<More, Text>) {
+  return (key: Key | More, values: Values = {}): string =>
+    fill(current.texts[key as Key] ?? english[key as More], values);
+}
+
+function fill(text: Text, values: Values): string {
   return choose(text, values).replace(/\{(\w+)\}/g, (whole, name) => format(values[name] ?? whole));
 }
 

@@ -10,7 +10,10 @@ import {
   shortDate,
   t,
 } from ".";
-import { en } from "./en";
+import { en as atStart } from "./en";
+import { spam } from "./en/spam";
+
+const en = { ...atStart, ...spam };
 
 // Compiling them must not count towards the time limit of a test.
 await Promise.all(Object.values(catalogues).map((load) => load()));
@@ -30,7 +33,7 @@ const forms = (text: Text) => (typeof text === "string" ? { other: text } : text
 const untranslated = (text = "") => [...new Set(text.match(/\{\w+\}|\b(?:in|is|has):\w+/g))].sort();
 
 test.each(Object.entries(catalogues))("%s has the keys and placeholders of English", async (code, load) => {
-  const texts = await load();
+  const texts = code === "en" ? en : await load();
   const { pluralCategories } = new Intl.PluralRules(code).resolvedOptions();
   expect(Object.keys(texts).sort()).toEqual(Object.keys(en).sort());
   for (const key of Object.keys(en) as Key[]) {

@@ -17,6 +17,7 @@
   import Menu, { type MenuItem } from "../ui/Menu.svelte";
   import { preferences, setPreferences } from "../ui/preferences.svelte";
   import { openDialog } from "./dialogs.svelte";
+  import { loadSpam } from "./onDemand";
   import SearchChips from "./SearchChips.svelte";
 
   let { title }: { title: string } = $props();
@@ -88,6 +89,7 @@
 </header>
 {#if view.mailbox?.role === "trash" && !jmap.isShared}<a href="#/settings/deleted">{t("deleted.title")}</a
   >{/if}
+{#if view.mailbox?.role === "junk"}{#await loadSpam() then spam}<spam.JunkRetention />{/await}{/if}
 {#if here.kind === "search"}<SearchChips text={here.text} />{/if}
 
 <style>

@@ -5,6 +5,7 @@
   import ForgeryNotice from "./ForgeryNotice.svelte";
   import MessageBody from "./MessageBody.svelte";
   import MessageHead from "./MessageHead.svelte";
+  import { loadSpam } from "./onDemand";
   import ScheduledNotice from "./ScheduledNotice.svelte";
 
   interface Props {
@@ -20,6 +21,9 @@
   {#if isOpen}
     <ScheduledNotice {email} />
     <ForgeryNotice {email} />
+    {#if email["header:X-Junk-Score:all"]?.length}
+      {#await loadSpam() then spam}<spam.SpamNotice {email} />{/await}
+    {/if}
     {#if email.offline ? email.offline.content : hasStructuredParts(email)}
       {#await import("../parts/StructuredBody.svelte")}
         <div aria-busy="true"></div>

@@ -42,4 +42,6 @@ export async function addToContacts(person: EmailAddress): Promise<void> {
   await (await contacts()).addPerson(person);
 }
 
+export const loadSpam = () => import("../spam");
+
 export const loadSettings = async () => (await import("../settings/Settings.svelte")).default;

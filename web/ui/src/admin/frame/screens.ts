@@ -10,6 +10,7 @@ import LogIn from "@lucide/svelte/icons/log-in";
 import Network from "@lucide/svelte/icons/network";
 import Route from "@lucide/svelte/icons/route";
 import ScrollText from "@lucide/svelte/icons/scroll-text";
+import ShieldBan from "@lucide/svelte/icons/shield-ban";
 import ShieldCheck from "@lucide/svelte/icons/shield-check";
 import SlidersHorizontal from "@lucide/svelte/icons/sliders-horizontal";
 import Users from "@lucide/svelte/icons/users";
@@ -30,6 +31,7 @@ const SECTIONS = [
   [
     { name: "trace", icon: Route, also: ["domain-admin", "help-desk"] },
     { name: "queue", icon: Hourglass, also: ["help-desk"] },
+    { name: "spam", icon: ShieldBan, also: ["domain-admin", "help-desk"] },
     { name: "reports", icon: ChartColumn, also: ["domain-admin"] },
   ],
   [

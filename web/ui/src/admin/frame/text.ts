@@ -9,6 +9,7 @@ export const t = texts({
   domains: ["Domains", "Domains"],
   trace: ["Trace", "Nachverfolgung"],
   queue: ["Queue", "Warteschlange"],
+  spam: ["Spam", "Spam"],
   reports: ["Reports", "Berichte"],
   settings: ["Settings", "Einstellungen"],
   sources: ["Login sources", "Anmeldequellen"],

@@ -31,6 +31,8 @@
         return [remedy("dns"), href(["domains", subject])];
       case "login-source":
         return [remedy("sources"), "#/sources"];
+      case "account-held":
+        return [remedy("holds"), "#/spam"];
       case "block-list":
       case "other":
         return null;

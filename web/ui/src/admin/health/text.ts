@@ -81,6 +81,10 @@ export const problem = texts({
   damage: ["{subject} has found damaged data", "{subject} hat beschädigte Daten gefunden"],
   dns: ["DNS records of {subject} are wrong", "DNS-Einträge von {subject} sind falsch"],
   "block-list": ["A node is on a block list", "Ein Knoten steht auf einer Sperrliste"],
+  "account-held": [
+    "The outgoing mail of {subject} is held",
+    "Ausgehende E-Mails von {subject} sind angehalten",
+  ],
   "login-source": [
     "The login source {subject} is not synchronised",
     "Die Anmeldequelle {subject} ist nicht synchronisiert",
@@ -100,5 +104,6 @@ export const remedy = texts({
   quarantine: ["Review", "Durchsehen"],
   dns: ["Show the records", "Einträge anzeigen"],
   sources: ["Open login sources", "Anmeldequellen öffnen"],
+  holds: ["Open held accounts", "Angehaltene Konten öffnen"],
   undrain: ["Undrain", "Wieder einsetzen"],
 });

@@ -76,9 +76,50 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
     ["Trusted forwarders", "Domains whose ARC seals are trusted, such as a mailing list's."],
     ["Vertraute Weiterleiter", "Domains, deren ARC-Siegel gelten, etwa die einer Mailingliste."],
   ],
+  "spam-filter": [
+    ["Spam filter", "Files spam in Junk and learns from the users. It rejects nothing."],
+    ["Spamfilter", "Legt Spam im Spam-Ordner ab und lernt von den Benutzern. Er lehnt nichts ab."],
+  ],
+  "junk-retention": [
+    ["Keep Junk for", "While the spam filter is on, mail in Junk is deleted after this time. 0 keeps it."],
+    [
+      "Spam aufbewahren für",
+      "Solange der Spamfilter an ist, wird Spam nach dieser Zeit gelöscht. 0 behält ihn.",
+    ],
+  ],
+  uribl: [
+    [
+      "DNS blocklists for links",
+      "The spam filter looks up the domains of links in each ZONE or ZONE=POINTS.",
+    ],
+    [
+      "DNS-Sperrlisten für Links",
+      "Der Spamfilter sucht die Domains von Links in jeder ZONE oder ZONE=PUNKTE.",
+    ],
+  ],
+  "spam-trap": [
+    ["Spam traps", "Local addresses that get only spam. The filter learns from their mail."],
+    ["Spamfallen", "Lokale Adressen, die nur Spam erhalten. Der Filter lernt aus ihren E-Mails."],
+  ],
+  "spam-hold-outgoing": [
+    [
+      "Hold outgoing spam",
+      "The spam filter holds the mail of an account that sends spam or collects bounces.",
+    ],
+    [
+      "Ausgehenden Spam anhalten",
+      "Der Spamfilter hält E-Mails eines Kontos an, das Spam sendet oder viele Rückläufer hat.",
+    ],
+  ],
   "junk-score": [
-    ["Score for Junk", "Mail with this spam score, such as 5, goes to Junk. Without it, nothing is scored."],
-    ["Punkte für Spam", "Ab diesem Wert, etwa 5, gilt eine E-Mail als Spam. Ohne ihn wird nicht bewertet."],
+    [
+      "Score for Junk",
+      "Mail with this spam score goes to Junk. If unset: 5 with the spam filter, else no scoring.",
+    ],
+    [
+      "Punkte für Spam",
+      "Ab diesem Wert gilt eine E-Mail als Spam. Ohne ihn: 5 mit Spamfilter, sonst keine Bewertung.",
+    ],
   ],
   "quarantine-score": [
     ["Score for quarantine", "Mail with this spam score is held for review."],

@@ -1,5 +1,5 @@
 // The French catalogue, one file per area. It addresses the user as "vous".
-import type { Catalogue } from "../catalogue.svelte";
+import type { Translation } from "../catalogue.svelte";
 import { compose } from "./compose";
 import { contacts } from "./contacts";
 import { device } from "./device";
@@ -11,10 +11,11 @@ import { reading } from "./reading";
 import { settings } from "./settings";
 import { setup } from "./setup";
 import { sharing } from "./sharing";
+import { spam } from "./spam";
 import { transfer } from "./transfer";
 import { ui } from "./ui";
 
-export const fr: Catalogue = {
+export const fr: Translation = {
   ...compose,
   ...contacts,
   ...device,
@@ -26,6 +27,7 @@ export const fr: Catalogue = {
   ...settings,
   ...setup,
   ...sharing,
+  ...spam,
   ...transfer,
   ...ui,
 };

@@ -1,0 +1,208 @@
+// The spam filter in the webmail and in the console. Bob is the administrator. Each test builds on those before it.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { deliver } from "./cluster.mjs";
+import { inspect, MARKUP } from "./console.mjs";
+import { start, until, untilEqual } from "./harness.mjs";
+import { LONG, operator } from "./operator.mjs";
+
+const [ANN, BOB, EVE] = ["ann@example.org", "bob@example.org", "eve@example.net"];
+const GTUBE = "XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
+const PROGRAM = {
+  headers: "Content-Type: multipart/mixed; boundary=b\r\n",
+  text: "--b\r\n\r\nPlease open it.\r\n--b\r\nContent-Type: application/octet-stream; name=invoice.exe\r\n\r\nMZ\r\n--b--",
+};
+const FILE = {
+  name: "offer.eml",
+  mimeType: "message/rfc822",
+  buffer: Buffer.from(`From: ${EVE}\r\nSubject: Offer\r\n\r\n${GTUBE}\r\n`),
+};
+let world;
+before(async () => {
+  world = await start();
+  world.run("account", "role", BOB, "admin");
+});
+after(() => world?.stop());
+
+const json = (...command) => JSON.parse(world.run(...command, "--json").stdout);
+const entries = (page) =>
+  page.evaluate(async () => {
+    const { allowed, blocked } = await (await fetch("/account/spam")).json();
+    return { allowed, blocked };
+  });
+
+/** The id of Ann's message and the role of its folder. */
+const find = (subject) =>
+  until(subject, async () => {
+    const ids = { resultOf: "0", name: "Email/query", path: "/ids" };
+    const [, emails, folders] = await world.ann(
+      ["Email/query", {}],
+      ["Email/get", { "#ids": ids }],
+      ["Mailbox/get", {}],
+    );
+    const email = emails.list.find((email) => email.subject === subject);
+    return email && { id: email.id, role: folders.list.find(({ id }) => email.mailboxIds[id]).role };
+  });
+const folderOf = async (subject) => (await find(subject)).role;
+
+/** Returns the role of the folder in which the message arrives. */
+async function receive(subject, { from = EVE, text = "Hello", headers = "" } = {}) {
+  const port = Number(world.listeners.find(({ name }) => name === "smtp").address.split(":")[1]);
+  headers += `Date: ${new Date().toUTCString()}\r\nMessage-ID: <${crypto.randomUUID()}@example.net>\r\n`;
+  await deliver(port, { from, to: ANN, subject, text, headers });
+  return folderOf(subject);
+}
+
+async function reader(t, options) {
+  const ann = await operator(t, world, ANN, options);
+  const go = (path) => ann.page.goto(`${world.base}/#/${path}`);
+  async function open(subject) {
+    const { id, role } = await find(subject);
+    await go(`mail/${role}/${id}`);
+    await ann.page.getByRole("heading", { name: subject, exact: true }).waitFor();
+  }
+  return { ...ann, go, open, note: ann.page.locator("article").getByRole("note") };
+}
+
+async function sendSpam() {
+  const [folders, identities] = await world.ann(["Mailbox/get", {}], ["Identity/get", {}]);
+  const email = {
+    mailboxIds: { [folders.list.find(({ role }) => role === "sent").id]: true },
+    from: [{ email: ANN }],
+    to: [{ email: "carol@example.com" }],
+    textBody: [{ partId: "text", type: "text/plain" }],
+    bodyValues: { text: { value: GTUBE } },
+  };
+  const submission = { emailId: "#email", identityId: identities.list[0].id };
+  const [, set] = await world.ann(
+    ["Email/set", { create: { email } }],
+    ["EmailSubmission/set", { create: { submission } }],
+  );
+  assert.ok(set.created?.submission, JSON.stringify(set));
+}
+
+test("the console switches the filter on, lists a sender and explains a file", async (t) => {
+  const { page, visit, press, sees, submit, save, refusal, look } = await operator(t, world, BOB);
+  await visit("spam");
+  await press("Switch on");
+  await look("spam-switch");
+  await save();
+  await sees("The spam filter is on");
+  await visit("spam/lists");
+  await press("Add sender");
+  await submit({ Sender: "shop" });
+  assert.match(await refusal(), /expected one address or domain/);
+  await look("spam-entry");
+  await save({ Sender: "example.net", "Applies to": ANN });
+  assert.equal(await receive("Newsletter"), "junk");
+  await press("Remove: example.net");
+  await sees("No sender is listed");
+  await visit("spam/test");
+  await page.locator("[type=file]").setInputFiles({ ...FILE, name: MARKUP });
+  await sees("would go to Junk");
+  await sees("Contains the test string");
+  await inspect(page, "spam-test");
+});
+
+test("Junk gives our reasons and a way out, and the inbox warns", async (t) => {
+  const { page, open, note, press, sees, look } = await reader(t);
+  const headers = "X-Junk-Score: yes, 9 of 5; impersonation=9\r\n";
+  assert.equal(await receive("Test", { text: GTUBE, headers }), "junk");
+  await open("Test");
+  await sees("Messages stay here for 30 days");
+  await untilEqual(
+    () => note.getByRole("listitem").allInnerTexts(),
+    ["It is a test message for spam filters."],
+  );
+  await note.getByRole("button", { name: "Not junk" }).click();
+  await untilEqual(() => folderOf("Test"), "inbox");
+
+  await open("Newsletter");
+  await sees("blocked the sender");
+  await look("spam-junk");
+  await press("Always allow this sender");
+  await sees("now stays out of Junk");
+  assert.deepEqual(await entries(page), { allowed: [EVE], blocked: [] });
+  assert.equal(await folderOf("Newsletter"), "inbox");
+
+  assert.equal(await receive("Invoice", { ...PROGRAM, from: "billing@example.com" }), "inbox");
+  await open("Invoice");
+  await note.getByText("An attachment is a program").waitFor();
+  await look("spam-warning");
+});
+
+test(
+  "the lists exclude each other, and a blocked address stays blocked without the filter",
+  LONG,
+  async (t) => {
+    const { page, go, press, sees, save, look } = await reader(t);
+    const add = (button, sender) => press(button).then(() => save({ "Address or domain": sender }));
+    await go("settings/filters");
+    await add("Block sender", "Eve@example.net");
+    await add("Block sender", "@shop.example");
+    await add("Add sender", "friends.example");
+    assert.deepEqual(await entries(page), { allowed: ["friends.example"], blocked: [EVE, "shop.example"] });
+    assert.equal(await receive("Sale", { from: "news@mail.shop.example" }), "junk");
+    await look("spam-settings");
+
+    world.run("settings", "set", "spam-filter", "false");
+    assert.equal(await receive("Still blocked"), "junk");
+    await page.reload();
+    await sees(EVE);
+    assert.equal(await page.getByText("Allowed senders").count(), 0);
+
+    world.run("settings", "set", "spam-filter", "true");
+    await page.reload();
+    await add("Add sender", EVE);
+    assert.equal(await receive("Unblocked"), "inbox");
+    await press(`Remove ${EVE}`);
+    await untilEqual(() => entries(page), { allowed: ["friends.example"], blocked: ["shop.example"] });
+  },
+);
+
+test("an author that looks like a pattern does not block its domain", LONG, async (t) => {
+  const { page, open, sees } = await reader(t);
+  await receive("Star", { from: "*@example.net" });
+  await open("Star");
+  await page.locator("article").getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("menuitem", { name: "Block sender" }).click();
+  await sees("goes to Junk");
+  assert.equal(await receive("Neighbour"), "inbox");
+});
+
+test("the console shows verdicts and samples, and releases a held account", LONG, async (t) => {
+  await until("Ann is held", () => sendSpam().then(() => json("spam", "held").length > 0));
+  const { page, visit, press, sees, field, save, look } = await operator(t, world, BOB);
+  await visit("overview");
+  await page.getByRole("link", { name: "Open held accounts" }).click();
+  await press("Learn from an account");
+  await save({ Account: ANN });
+  for (const text of [/Messages judged: [1-9]/, "Inbox and Junk folders", "Sent spam"]) await sees(text);
+  await look("spam-status");
+
+  await t.test("in German on a dark phone", async (t) => {
+    const options = { locale: "de-DE", colorScheme: "dark", viewport: { width: 360, height: 740 } };
+    const [bob, ann] = [await operator(t, world, BOB, options), await reader(t, options)];
+    for (const [view, text] of Object.entries({
+      status: "Bewertungen pro",
+      lists: "shop.example",
+      test: "Schwelle",
+    })) {
+      await bob.visit(`spam/${view}`);
+      if (view === "test") await bob.page.locator("[type=file]").setInputFiles(FILE);
+      await bob.sees(text);
+      await bob.look(`spam-phone-${view}`);
+    }
+    await receive("Rechnung", { ...PROGRAM, from: "billing@shop.example" });
+    await ann.open("Rechnung");
+    await ann.sees("Diesen Absender immer erlauben");
+    await ann.look("spam-phone-junk");
+  });
+
+  await press(`Release: ${ANN}`);
+  await field("Held mail").selectOption("Delete it");
+  await look("spam-release");
+  await save();
+  await sees(/Messages deleted: [1-9]/);
+  assert.deepEqual(json("spam", "held"), []);
+});

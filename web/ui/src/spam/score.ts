@@ -1,0 +1,60 @@
+// Reads the X-Junk-Score field that the receiving node wrote, and chooses the reasons that a reader is shown.
+import type { HeaderField } from "../mail/verdict";
+
+/** Reasons that are shown in every folder. */
+const WARNINGS = ["impersonation", "lookalike-domain", "executable"] as const;
+/** Reasons share an explanation where the difference means nothing to a reader. */
+const EXPLANATIONS = [
+  ...WARNINGS.map((name) => [name, new RegExp(`^${name}$`)] as const),
+  ["blocked", /^blocked$/],
+  ["forged", /^dmarc-(quarantine|fail)$/],
+  ["milter", /^milter$/],
+  ["gtube", /^gtube$/],
+  ["model", /^model$/],
+  ["marked-spam", /^marked-spam$/],
+  ["trap", /^trap$/],
+  ["deceptive-link", /^deceptive-link$/],
+  ["listed-link", /^uribl:/],
+  ["listed-host", /\./],
+  ["unauthenticated", /^(unauthenticated|spf-(soft)?fail)$/],
+  ["host", /^(no-reverse-name|short-helo)$/],
+  ["header", /^no-(date|from|message-id)$/],
+] as const;
+
+export type Explanation = (typeof EXPLANATIONS)[number][0] | "other";
+
+export interface Score {
+  isSpam: boolean;
+  /** What counts against the message, the weightiest first. */
+  against: Explanation[];
+  warnings: Explanation[];
+}
+
+export const explanationOf = (reason: string): Explanation =>
+  EXPLANATIONS.find(([, pattern]) => pattern.test(reason))?.[0] ?? "other";
+
+export function parseScore(value: string): Score | null {
+  const [, answer, rest] = /^\s*(yes|no), \S+ of [^\s;]+;?(.*)$/s.exec(value) ?? [];
+  if (!answer) return null;
+  const reasons = rest
+    .split(/\s+/)
+    .map((word) => word.split("="))
+    .map(([name, points]) => ({ name, weight: Number(points) }))
+    .filter(({ weight }) => weight > 0)
+    .sort((one, other) => other.weight - one.weight);
+  const against = [...new Set(reasons.map(({ name }) => explanationOf(name)))];
+  return { isSpam: answer === "yes", against, warnings: WARNINGS.filter((name) => against.includes(name)) };
+}
+
+/** Only a field above the first Received field counts: a sender can put nothing there. */
+export function scoreOf(fields: HeaderField[]): Score | null {
+  const names = fields.map(({ name }) => name.toLowerCase());
+  const index = names.indexOf("x-junk-score");
+  return index >= 0 && index < names.indexOf("received") ? parseScore(fields[index].value) : null;
+}
+
+/** Not where an allow entry would have no effect on such a message, or would admit an impostor. */
+export function isAllowable({ against }: Score): boolean {
+  const obstacles = ["forged", "unauthenticated", "milter", "gtube", "impersonation", "lookalike-domain"];
+  return !against.some((name) => obstacles.includes(name));
+}

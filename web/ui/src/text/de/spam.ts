@@ -1,0 +1,36 @@
+// Texts of the spam filter.
+export const spam = {
+  "spam.why": "Warum diese Nachricht im Spam liegt",
+  "spam.careful": "Vorsicht bei dieser Nachricht",
+  "spam.moved":
+    "Der Spamfilter hat diese Nachricht durchgelassen. Eine Person, eine Regel oder ein Mailprogramm hat sie hier abgelegt.",
+  "spam.alwaysAllow": "Diesen Absender immer erlauben",
+  "spam.allowed": "Bestätigte Mail von {address} landet nicht mehr im Spam",
+  "spam.unlisted": "{address} ist kein erlaubter Absender mehr",
+  "spam.retention": "Nachrichten bleiben hier {time} und werden dann gelöscht.",
+  "spam.allowedSenders": "Erlaubte Absender",
+  "spam.allowedHint":
+    "Mail dieser Absender landet nicht im Spam, wenn der Server ihre Herkunft bestätigen kann.",
+  "spam.addSender": "Absender hinzufügen",
+  "spam.sender": "Adresse oder Domain",
+  "spam.oneSender": "Geben Sie eine Adresse oder Domain ein, etwa name@example.com oder example.com.",
+  "spam.reason.impersonation":
+    "Der Absender nutzt den Namen einer Person Ihrer Organisation, aber eine andere Adresse.",
+  "spam.reason.lookalike-domain":
+    "Die Domain des Absenders ähnelt einer Ihrer Organisation, ist aber eine andere.",
+  "spam.reason.executable": "Ein Anhang ist ein Programm, das Ihrem Gerät schaden könnte.",
+  "spam.reason.blocked": "Sie oder Ihre Administration haben den Absender blockiert.",
+  "spam.reason.forged": "Die Adresse des Absenders könnte gefälscht sein.",
+  "spam.reason.milter": "Ein anderer Filter dieses Servers hat sie als Spam markiert.",
+  "spam.reason.gtube": "Sie ist eine Testnachricht für Spamfilter.",
+  "spam.reason.model": "Sie ähnelt früherem Spam.",
+  "spam.reason.marked-spam": "Sie haben Mail dieses Absenders als Spam gemeldet.",
+  "spam.reason.trap": "Sie ging auch an eine Adresse, die nur Spam erhält.",
+  "spam.reason.deceptive-link": "Ein Link führt zu einer anderen Website, als sein Text angibt.",
+  "spam.reason.listed-link": "Sie verlinkt eine Website, die für Spam bekannt ist.",
+  "spam.reason.listed-host": "Sie kam von einem Server, der für Spam bekannt ist.",
+  "spam.reason.unauthenticated": "Der Absender ließ sich nicht bestätigen.",
+  "spam.reason.host": "Der sendende Server hat sich nicht richtig ausgewiesen.",
+  "spam.reason.header": "Ihr fehlen übliche Angaben, etwa ein Datum.",
+  "spam.reason.other": "Sie zeigt weitere Anzeichen von Spam.",
+};

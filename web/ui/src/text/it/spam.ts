@@ -1,0 +1,35 @@
+// Texts of the spam filter.
+export const spam = {
+  "spam.why": "Perché questo messaggio è in Spam",
+  "spam.careful": "Fai attenzione a questo messaggio",
+  "spam.moved":
+    "Il filtro antispam ha lasciato passare questo messaggio. Lo ha messo qui una persona, una regola o un programma di posta.",
+  "spam.alwaysAllow": "Consenti sempre questo mittente",
+  "spam.allowed": "La posta verificata di {address} non andrà più in Spam",
+  "spam.unlisted": "{address} non è più un mittente consentito",
+  "spam.retention": "I messaggi restano qui per {time}, poi vengono eliminati.",
+  "spam.allowedSenders": "Mittenti consentiti",
+  "spam.allowedHint": "La loro posta non va in Spam se il server può verificarne la provenienza.",
+  "spam.addSender": "Aggiungi mittente",
+  "spam.sender": "Indirizzo o dominio",
+  "spam.oneSender": "Inserisci un indirizzo o un dominio, ad esempio nome@example.com o example.com.",
+  "spam.reason.impersonation":
+    "Il mittente usa il nome di una persona della tua organizzazione, ma un altro indirizzo.",
+  "spam.reason.lookalike-domain":
+    "Il dominio del mittente somiglia a uno della tua organizzazione, ma è diverso.",
+  "spam.reason.executable": "Un allegato è un programma che potrebbe danneggiare il dispositivo.",
+  "spam.reason.blocked": "Tu o il tuo amministratore avete bloccato il mittente.",
+  "spam.reason.forged": "L’indirizzo del mittente potrebbe essere falsificato.",
+  "spam.reason.milter": "Un altro filtro di questo server lo ha segnato come spam.",
+  "spam.reason.gtube": "È un messaggio di prova per i filtri antispam.",
+  "spam.reason.model": "Somiglia a spam precedente.",
+  "spam.reason.marked-spam": "Hai segnalato come spam la posta di questo mittente.",
+  "spam.reason.trap": "È stato inviato anche a un indirizzo che riceve solo spam.",
+  "spam.reason.deceptive-link": "Un link porta a un sito diverso da quello indicato nel testo.",
+  "spam.reason.listed-link": "Rimanda a un sito noto per lo spam.",
+  "spam.reason.listed-host": "Proviene da un server noto per lo spam.",
+  "spam.reason.unauthenticated": "Non è stato possibile verificare il mittente.",
+  "spam.reason.host": "Il server di invio non si è identificato correttamente.",
+  "spam.reason.header": "Mancano dati consueti, come la data.",
+  "spam.reason.other": "Presenta altri segni di spam.",
+};
