@@ -1,0 +1,149 @@
+//! Keeps one account from spoiling the shared weights, by cross-validation: accounts are dealt into folds, and each
+//! account's labels are checked by a small model of the other folds.
+
+use std::array;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Label, Sample, math};
+use crate::limits::SAMPLES_MIN;
+
+const FOLDS: usize = 8;
+const SLOTS: usize = 1 << 15;
+
+/// Contradicted samples of one label from which an account can be distrusted.
+const CONTRADICTED_MIN: usize = 5;
+
+/// The share of the account's samples of that label that they must be. About half of all wrong labels are contradicted.
+const CONTRADICTED_PERCENT_MIN: usize = 8;
+
+/// The same where the other folds have too few samples of that label, and know only what the opposite looks like.
+const CONTRADICTED_ONE_SIDED_PERCENT_MIN: usize = 40;
+
+/// Times that the validators are trained again without a suspect, for each label.
+const ROUNDS_MAX: usize = 3;
+
+/// Which samples the shared weights learn.
+pub(super) struct Audit {
+    /// For each sample.
+    pub(super) is_shared: Vec<bool>,
+    /// An account's samples of this label are shared only where the other folds confirm them.
+    pub(super) distrusted: BTreeSet<(u64, Label)>,
+}
+
+/// For each fold, the model of all other folds.
+struct Validators {
+    weights: Vec<[f32; FOLDS]>,
+    /// By fold and label, the median logit of samples before they were learned; `None` with too few.
+    typical: [[Option<f32>; 2]; FOLDS],
+}
+
+/// An account whose samples of one label are contradicted too often.
+struct Suspect {
+    account: u64,
+    contradicted: usize,
+    /// Indexes of its samples that the other folds do not confirm.
+    unconfirmed: Vec<usize>,
+}
+
+impl Audit {
+    /// `samples` must be shuffled. Those without an account are the operator's, and trusted.
+    pub(super) fn of(samples: &[&Sample]) -> Self {
+        let mut audit = Self { is_shared: vec![true; samples.len()], distrusted: BTreeSet::new() };
+        if samples.windows(2).all(|pair| pair[0].account == pair[1].account) {
+            return audit;
+        }
+        let accounts: BTreeSet<u64> = samples.iter().filter_map(|sample| sample.account).collect();
+        let folds: BTreeMap<u64, usize> = accounts.into_iter().zip((0..FOLDS).cycle()).collect();
+        let mut validators = Validators::train(samples, &audit.is_shared, &folds);
+        // Spam first: where two accounts contradict each other, the others keep getting the mail.
+        for label in [Label::Spam, Label::Ham] {
+            for round in 1..=ROUNDS_MAX {
+                let mut suspects = validators.suspects(label, samples, &folds);
+                suspects.retain(|suspect| !audit.distrusted.contains(&(suspect.account, label)));
+                if suspects.is_empty() {
+                    break;
+                }
+                if round < ROUNDS_MAX {
+                    // The worst one's samples may be what contradicts the rest.
+                    suspects.sort_by_key(|suspect| Reverse(suspect.contradicted));
+                    suspects.truncate(1);
+                }
+                for suspect in suspects {
+                    audit.distrusted.insert((suspect.account, label));
+                    suspect.unconfirmed.into_iter().for_each(|index| audit.is_shared[index] = false);
+                }
+                validators = Validators::train(samples, &audit.is_shared, &folds);
+            }
+        }
+        audit
+    }
+}
+
+impl Suspect {
+    /// `margins` has each sample's index and its logit in favour of `label`. A sample is contradicted if it looks more
+    /// like the opposite label than half of that label's samples do.
+    fn of(account: u64, label: Label, mut margins: Vec<(usize, f32)>, typical: [Option<f32>; 2]) -> Option<Self> {
+        let typical = typical.map(|logit| logit.map(|logit| logit * label.sign()));
+        let (same, opposite) = (typical[label as usize], typical[label.opposite() as usize]?);
+        let contradicted = margins.iter().filter(|(_, margin)| *margin < opposite).count();
+        let percent_min = if same.is_some() { CONTRADICTED_PERCENT_MIN } else { CONTRADICTED_ONE_SIDED_PERCENT_MIN };
+        if contradicted < CONTRADICTED_MIN || 100 * contradicted < percent_min * margins.len() {
+            return None;
+        }
+        // Half of the right labels lie above the median and hardly any wrong one, which gives their number.
+        let right = same.map_or(0, |same| 2 * margins.iter().filter(|(_, margin)| *margin > same).count());
+        margins.sort_by(|left, right| right.1.total_cmp(&left.1));
+        let confirmed = right.min(margins.partition_point(|(_, margin)| *margin > 0.0));
+        Some(Self {
+            account,
+            contradicted,
+            unconfirmed: margins[confirmed..].iter().map(|(index, _)| *index).collect(),
+        })
+    }
+}
+
+impl Validators {
+    fn train(samples: &[&Sample], is_shared: &[bool], folds: &BTreeMap<u64, usize>) -> Self {
+        let mut validators = Self { weights: vec![[0.0; FOLDS]; SLOTS], typical: Default::default() };
+        let mut squares = vec![[0.0; FOLDS]; SLOTS];
+        let mut seen: [[Vec<f32>; 2]; FOLDS] = Default::default();
+        for (sample, _) in samples.iter().zip(is_shared).filter(|(_, is_shared)| **is_shared) {
+            let (logits, own) = (validators.logits(sample), sample.account.map(|account| folds[&account]));
+            let mut gradients = [0.0; FOLDS];
+            for fold in (0..FOLDS).filter(|fold| Some(*fold) != own) {
+                gradients[fold] = math::error(sample.label, logits[fold]) * math::value(&sample.features);
+                seen[fold][sample.label as usize].push(logits[fold]);
+            }
+            for slot in sample.features.hashes().iter().map(|hash| math::slot(*hash, SLOTS)) {
+                let (weights, squares) = (&mut validators.weights[slot], &mut squares[slot]);
+                *squares = array::from_fn(|fold| squares[fold] + gradients[fold] * gradients[fold]);
+                *weights = array::from_fn(|fold| weights[fold] + math::step(gradients[fold], squares[fold]));
+            }
+        }
+        validators.typical = seen.map(|labels| labels.map(late_median));
+        validators
+    }
+
+    fn suspects(&self, label: Label, samples: &[&Sample], folds: &BTreeMap<u64, usize>) -> Vec<Suspect> {
+        let mut margins = BTreeMap::<u64, Vec<(usize, f32)>>::new();
+        for (index, sample) in samples.iter().enumerate().filter(|(_, sample)| sample.label == label) {
+            let Some(account) = sample.account else { continue };
+            margins.entry(account).or_default().push((index, self.logits(sample)[folds[&account]] * label.sign()));
+        }
+        let suspect = |(account, margins)| Suspect::of(account, label, margins, self.typical[folds[&account]]);
+        margins.into_iter().filter_map(suspect).collect()
+    }
+
+    fn logits(&self, sample: &Sample) -> [f32; FOLDS] {
+        let rows = sample.features.hashes().iter().map(|hash| &self.weights[math::slot(*hash, SLOTS)]);
+        let sums = rows.fold([0.0; FOLDS], |sums, row| array::from_fn(|fold| sums[fold] + row[fold]));
+        sums.map(|sum| sum * math::value(&sample.features))
+    }
+}
+
+/// The median of the second half, when the model was nearly trained.
+fn late_median(mut logits: Vec<f32>) -> Option<f32> {
+    let count = logits.len();
+    (count >= SAMPLES_MIN).then(|| *logits[count / 2..].select_nth_unstable_by(count / 4, f32::total_cmp).1)
+}

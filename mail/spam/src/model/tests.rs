@@ -1,0 +1,83 @@
+//! The model on made-up features. `bench/spam` measures it on real mail.
+
+use std::ops::Range;
+
+use super::Label::{Ham, Spam};
+use super::*;
+
+/// Words of a label's vocabulary, common words and rare words, a third each.
+fn message(kind: Label, number: u64) -> Features {
+    let word = |place: u64| {
+        let random = math::mix((number * 2 + kind as u64) * 100 + place);
+        math::mix([random % 100 + 100 * kind as u64, 200 + random % 100, random][place as usize % 3]) as u32
+    };
+    Features::from_hashes((0..90).map(word).collect())
+}
+
+fn marks(account: u64, kind: Label, label: Label, numbers: Range<u64>) -> Vec<Sample> {
+    numbers.map(|number| Sample { account: Some(account), label, features: message(kind, number) }).collect()
+}
+
+fn honest(account: u64, count: u64) -> Vec<Sample> {
+    [Ham, Spam].map(|label| marks(account, label, label, account * 1000..account * 1000 + count)).concat()
+}
+
+fn model(samples: &[Sample]) -> Model {
+    let mut trainer = Trainer::default();
+    (0..).zip(samples).for_each(|(sequence, sample)| trainer.insert(sequence, sample.clone()));
+    trainer.model()
+}
+
+/// Of 100 new messages of ham and of spam, how many go to Junk.
+fn junked(model: &Model, account: u64) -> [usize; 2] {
+    let is_junk = |kind, number| model.points(Some(account), &message(kind, number)) >= Some(50);
+    [Ham, Spam].map(|kind| (0..100).filter(|number| is_junk(kind, *number)).count())
+}
+
+#[test]
+fn is_silent_until_it_has_enough_of_both_labels() {
+    let samples = honest(1, SAMPLES_MIN as u64);
+    assert!(model(&[]).weights.is_none());
+    assert_eq!(model(&samples[1..]).points(Some(1), &message(Spam, 0)), None);
+    assert!(model(&samples).is_ready());
+}
+
+#[test]
+fn one_account_teaches_all() {
+    let model = model(&honest(1, 100));
+    assert_eq!([junked(&model, 1), junked(&model, 2)], [[0, 100]; 2]);
+}
+
+#[test]
+fn weights_depend_only_on_the_samples_on_every_platform() {
+    let samples = [honest(1, 40), honest(2, 30), marks(3, Ham, Spam, 200..211)].concat();
+    let mut trainer = Trainer::default();
+    trainer.insert(0, samples[70].clone());
+    for (count, sample) in (1..).zip(&samples) {
+        trainer.insert(7 * count, sample.clone());
+        trainer.retain(|sequence| sequence > 0 || count < 147);
+        trainer.model();
+    }
+    assert_eq!([trainer.model().digest(), model(&samples).digest()], [0; 2]);
+}
+
+#[test]
+fn wrong_marks_count_only_for_their_account() {
+    for label in [Spam, Ham] {
+        for place in [0, 2, 3] {
+            let mut batches = vec![honest(1, 300), honest(2, 300), honest(3, 300)];
+            batches.insert(place, marks(3, label.opposite(), label, 10_000..11_000));
+            let model = model(&batches.concat());
+            assert_eq!((model.distrusted(), junked(&model, 1), junked(&model, 9)), (vec![3], [0, 100], [0, 100]));
+            assert_ne!(junked(&model, 3), [0, 100]);
+        }
+    }
+}
+
+#[test]
+fn one_correction_changes_the_verdict_for_its_account() {
+    for label in [Spam, Ham] {
+        let model = model(&[honest(1, 100), marks(2, label.opposite(), label, 0..1)].concat());
+        assert_eq!(model.points(Some(2), &message(label.opposite(), 0)) >= Some(50), label == Spam);
+    }
+}
