@@ -2,6 +2,7 @@
 
 use super::Admin;
 use super::account_lines::Accounts;
+use crate::dns::Resolver;
 use futures::future::BoxFuture;
 use mail_api::admin::{AdminError, AdminReply, Attention, LocalCertificate};
 
@@ -38,6 +39,11 @@ pub trait LocalNode: Send + Sync {
 
     /// The machine's part of setup; `None` for a simulated one.
     fn setup_host(&self) -> Option<&dyn super::setup::SetupHost> {
+        None
+    }
+
+    /// A resolver like that of incoming mail; `None` if the machine has none. Blocks.
+    fn resolver(&self) -> Option<Box<dyn Resolver>> {
         None
     }
 

@@ -57,3 +57,4 @@ pub use queue::{QueueSummary, queue_summary};
 pub use quorum::lost_quorum;
 pub use service::{Admin, Services};
 pub use settings::differing_settings;
+pub use spam::spam_findings;

@@ -23,6 +23,7 @@ pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorReques
         findings.push(certificate(node, &status.certificate_warnings).await);
     }
     findings.extend(records?);
+    findings.extend(mail::admin::spam_findings(admin).await?);
     findings.extend(mail::admin::sync_problems(admin)?.into_iter().map(|(source, problem)| match problem {
         Some(text) => Severity::Problem.finding("login", text, format!("see: mailnode auth show {source}")),
         None => Finding::ok("login", format!("the login source {source} is synchronised")),

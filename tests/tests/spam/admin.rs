@@ -66,6 +66,10 @@ fn lists_rates_and_the_switch_are_shown() {
     site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "test", GTUBE));
     wait_until("the verdict is counted", PATIENCE, || site.json(&["spam", "status"])["day"]["judged_spam"] == 1);
 
+    site.run(&["settings", "set", "spam-trap", ANN, "trap@example.org"]);
+    let findings = String::from_utf8(site.node.cli(&["doctor"]).stdout).unwrap();
+    assert!(findings.contains("the trap ann@example.org") && !findings.contains("trap@example.org"), "{findings}");
+
     let hint = "mailnode settings set spam-filter true";
     assert!(!site.run(&["status"]).contains(hint));
     site.run(&["settings", "unset", "spam-filter"]);

@@ -127,6 +127,8 @@ pub enum AttentionKind {
     BlockList,
     /// The synchronisation of the login source `subject` fails or has stopped.
     LoginSource,
+    /// The outgoing mail of the account `subject` is held.
+    AccountHeld,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,

@@ -39,6 +39,9 @@ pub async fn of_services(admin: &Admin) -> Result<Vec<Attention>, AdminError> {
     for (source, problem) in sync_problems(admin)? {
         items.extend(problem.map(|text| Kind::LoginSource.at(Warning, &source, text)));
     }
+    for held in services.spam.held_accounts().map_err(crate::admin::unreadable)? {
+        items.push(Kind::AccountHeld.at(Warning, &held.address, held.detail()));
+    }
     items.extend(differing_settings(admin).await?.into_iter().map(|text| Kind::Other.at(Notice, "", text)));
     Ok(items)
 }

@@ -1,8 +1,11 @@
 //! Executes the commands of the spam filter.
 
+mod doctor;
 mod lists;
 mod samples;
 mod status;
+
+pub use doctor::spam_findings;
 
 use super::errors::unreadable;
 use super::{Admin, accounts};
@@ -39,7 +42,10 @@ pub(super) async fn execute(admin: &Admin, caller: &Caller, command: SpamCommand
 }
 
 async fn test(admin: &Admin, message: SpamMessage, account: Option<AccountId>) -> Result<SpamVerdict, AdminError> {
-    let verdict = admin.services.spam.explain(message.into_bytes(), account).await;
+    let node = admin.services.local_node.clone();
+    let dns = cluster::runtime::blocking(move || node.resolver()).await.ok().flatten();
+    let dns = dns.ok_or_else(|| AdminError::Unavailable("no resolver; check /etc/resolv.conf or --dns".to_owned()))?;
+    let verdict = admin.services.spam.explain(message.into_bytes(), account, &*dns).await;
     let verdict = verdict.map_err(|error| AdminError::Unavailable(format!("the spam filter failed: {error}")))?;
     let reasons = verdict.reasons.iter().map(|reason| SpamReason {
         name: reason.name().into_owned(),

@@ -54,7 +54,7 @@ pub enum SpamCommand {
     Release {
         /// Account address
         account: String,
-        /// Delete the held mail instead of sending it
+        /// Delete its held, deferred and scheduled mail to other servers instead
         #[arg(long)]
         discard: bool,
         /// Confirmation

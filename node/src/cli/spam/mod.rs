@@ -38,7 +38,7 @@ pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
         }
         SpamCommand::Release { account, discard, consent, listing: how } => {
             if discard {
-                consent::ask(consent, &format!("This deletes the held mail of {account}."))?;
+                consent::ask(consent, &format!("This deletes all queued mail of {account} to other servers."))?;
             }
             let request = Request::Release { account, discard };
             let SpamReply::Released(released) = call(data, request)? else { return Err(unexpected()) };

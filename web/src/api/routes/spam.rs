@@ -17,7 +17,7 @@ inputs! {
     /// Without an account and a domain, the list is the cluster's.
     struct NewSpamEntry { list: SpamList, account: Option<String>, domain: Option<String> }
     struct SpamRelease {
-        /// Deletes the held mail instead of sending it.
+        /// Deletes all queued mail of the account to other servers instead, also deferred and scheduled mail.
         #[serde(default)]
         discard: bool,
     }
@@ -57,18 +57,14 @@ pub fn routes() -> Vec<Route> {
             spam!(call, SpamCommand::Unlearn { messages, account } => Forgotten)
         })
         .body_limit(SpamMessage::BYTES_MAX),
-        post(
-            "/spam/accounts/{address}/learn",
-            "learnAccount",
-            "Learn Inbox and Junk",
-            async |call, _: Nothing| spam!(call, SpamCommand::LearnAccount { account: call.path("address") } => Learned),
-        ),
-        post(
-            "/spam/accounts/{address}/forget",
-            "forgetAccount",
-            "Forget its samples",
-            async |call, _: Nothing| spam!(call, SpamCommand::Forget { account: Some(call.path("address")) } => Forgotten),
-        ),
+        post("/spam/accounts/{address}/learn", "learnAccount", "Learn Inbox and Junk", async |call, _: Nothing| {
+            let command = SpamCommand::LearnAccount { account: call.path("address") };
+            spam!(call, command => Learned)
+        }),
+        post("/spam/accounts/{address}/forget", "forgetAccount", "Forget its samples", async |call, _: Nothing| {
+            let command = SpamCommand::Forget { account: Some(call.path("address")) };
+            spam!(call, command => Forgotten)
+        }),
         get("/spam/lists", "listSpamEntries", "List allowed and blocked senders", async |call, query: EntryQuery| {
             let scope = scope(query.account, query.domain)?;
             spam!(call, SpamCommand::Lists { scope, cursor: query.cursor } => Lists)
@@ -86,7 +82,10 @@ pub fn routes() -> Vec<Route> {
             "/spam/holds/{address}/release",
             "releaseSpamHold",
             "End a hold",
-            async |call, SpamRelease { discard }| spam!(call, SpamCommand::Release { account: call.path("address"), discard } => Released),
+            async |call, SpamRelease { discard }| {
+                let command = SpamCommand::Release { account: call.path("address"), discard };
+                spam!(call, command => Released)
+            },
         ),
     ]
 }
