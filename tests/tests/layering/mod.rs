@@ -48,9 +48,10 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("cluster", &["faults", "model", "storage"], &["ractor", "rocksdb"]),
     (
         "mail",
-        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "words"],
+        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "spam", "words"],
         &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
     ),
+    ("spam", &["protocols-base"], NOT_IN_PROTOCOLS),
     ("mail-api", &[], &["tokio", "openraft", "rocksdb", "ractor", "quinn", "axum"]),
     ("web", &["mail-api", "protocols-base"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
@@ -65,7 +66,7 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("tests", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
         "sim",
-        &["cluster", "faults", "mail", "mail-api", "mail-api", "model", "protocols", "storage"],
+        &["cluster", "faults", "mail", "mail-api", "model", "protocols", "spam", "storage"],
         &["openraft", "rocksdb", "ractor", "quinn"],
     ),
     ("bench", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
