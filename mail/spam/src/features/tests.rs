@@ -16,7 +16,7 @@ fn of_text(text: &str) -> Features {
 fn stored_hashes_are_frozen() {
     let hashes = Features::of(&Excerpt::of(MESSAGE.as_bytes())).into_hashes();
     let sum: u64 = hashes.iter().copied().map(u64::from).sum();
-    assert_eq!((Features::VERSION, hashes.len(), sum), (1, 0, 0));
+    assert_eq!((Features::VERSION, hashes.len(), sum), (1, 41, 83_019_163_935));
 }
 
 #[test]

@@ -20,8 +20,11 @@ const CONTRADICTED_PERCENT_MIN: usize = 8;
 /// The same where the other folds have too few samples of that label, and know only what the opposite looks like.
 const CONTRADICTED_ONE_SIDED_PERCENT_MIN: usize = 40;
 
-/// Times that the validators are trained again without a suspect, for each label.
-const ROUNDS_MAX: usize = 3;
+/// The logit from which the other folds can confirm a sample.
+const CONFIRMED_LOGIT: f32 = 1.0;
+
+/// Times that the validators are trained. Each round distrusts the worst suspect, and the last one all that remain.
+const ROUNDS_MAX: usize = 5;
 
 /// Which samples the shared weights learn.
 pub(super) struct Audit {
@@ -55,25 +58,24 @@ impl Audit {
         }
         let accounts: BTreeSet<u64> = samples.iter().filter_map(|sample| sample.account).collect();
         let folds: BTreeMap<u64, usize> = accounts.into_iter().zip((0..FOLDS).cycle()).collect();
-        let mut validators = Validators::train(samples, &audit.is_shared, &folds);
-        // Spam first: where two accounts contradict each other, the others keep getting the mail.
-        for label in [Label::Spam, Label::Ham] {
-            for round in 1..=ROUNDS_MAX {
+        for round in 1..=ROUNDS_MAX {
+            let validators = Validators::train(samples, &audit.is_shared, &folds);
+            let [ham, spam] = [Label::Ham, Label::Spam].map(|label| {
                 let mut suspects = validators.suspects(label, samples, &folds);
                 suspects.retain(|suspect| !audit.distrusted.contains(&(suspect.account, label)));
-                if suspects.is_empty() {
-                    break;
-                }
-                if round < ROUNDS_MAX {
-                    // The worst one's samples may be what contradicts the rest.
-                    suspects.sort_by_key(|suspect| Reverse(suspect.contradicted));
-                    suspects.truncate(1);
-                }
-                for suspect in suspects {
-                    audit.distrusted.insert((suspect.account, label));
-                    suspect.unconfirmed.into_iter().for_each(|index| audit.is_shared[index] = false);
-                }
-                validators = Validators::train(samples, &audit.is_shared, &folds);
+                suspects.sort_by_key(|suspect| Reverse(suspect.contradicted));
+                suspects
+            });
+            // Contradiction is mutual. Ham loses only as a clear minority: in doubt, the others keep getting the mail.
+            let blames_ham = match (ham.first(), spam.first()) {
+                (None, None) => break,
+                (Some(worst), Some(rival)) => ham.len() < spam.len() && worst.contradicted > rival.contradicted,
+                (worst, _) => worst.is_some(),
+            };
+            let (label, suspects) = if blames_ham { (Label::Ham, ham) } else { (Label::Spam, spam) };
+            for suspect in suspects.into_iter().take(if round < ROUNDS_MAX { 1 } else { usize::MAX }) {
+                audit.distrusted.insert((suspect.account, label));
+                suspect.unconfirmed.into_iter().for_each(|index| audit.is_shared[index] = false);
             }
         }
         audit
@@ -94,7 +96,7 @@ impl Suspect {
         // Half of the right labels lie above the median and hardly any wrong one, which gives their number.
         let right = same.map_or(0, |same| 2 * margins.iter().filter(|(_, margin)| *margin > same).count());
         margins.sort_by(|left, right| right.1.total_cmp(&left.1));
-        let confirmed = right.min(margins.partition_point(|(_, margin)| *margin > 0.0));
+        let confirmed = right.min(margins.partition_point(|(_, margin)| *margin > CONFIRMED_LOGIT));
         Some(Self {
             account,
             contradicted,

@@ -10,9 +10,6 @@ const RATE: f32 = 1.0;
 /// Bounds the first steps of a feature.
 const DAMPING: f32 = 0.005;
 
-/// Slows common features more than AdaGrad does. Otherwise the last few samples shift the score of every message.
-const SETTLING: f32 = 10.0;
-
 /// The label (0 or 1) minus the probability of spam that a logit stands for.
 pub(super) fn error(label: Label, logit: f32) -> f32 {
     // e^x is about (1 + x/256)^256.
@@ -28,7 +25,7 @@ pub(super) fn value(features: &Features) -> f32 {
 
 /// The change of a weight, given the sum of its squared gradients.
 pub(super) fn step(gradient: f32, squares: f32) -> f32 {
-    RATE * gradient / (DAMPING + squares.sqrt() + SETTLING * squares)
+    RATE * gradient / (DAMPING + squares.sqrt())
 }
 
 /// The place of a hash in a table.

@@ -58,7 +58,7 @@ fn weights_depend_only_on_the_samples_on_every_platform() {
         trainer.retain(|sequence| sequence > 0 || count < 147);
         trainer.model();
     }
-    assert_eq!([trainer.model().digest(), model(&samples).digest()], [0; 2]);
+    assert_eq!([trainer.model().digest(), model(&samples).digest()], [9_868_022_913_090_237_396; 2]);
 }
 
 #[test]

@@ -9,8 +9,9 @@ use super::audit::Audit;
 use super::weights::{SHARED_SLOTS, Weights};
 use super::{Model, Sample, math};
 
-/// Passes over the samples before the checkpoint.
-const PASSES: usize = 2;
+/// How much the last pass, and the samples behind the checkpoint, slow common features. Without it, the last few
+/// samples shift the score of every message.
+const SETTLING: f32 = 1000.0;
 
 /// Samples from one checkpoint to the next.
 const CHECKPOINT_INTERVAL_MAX: usize = 32;
@@ -78,9 +79,9 @@ impl Fit {
         samples.sort_by_cached_key(|sample| math::mix(sample.features.hashes().iter().copied().map(u64::from).sum()));
         let Audit { is_shared, distrusted } = Audit::of(&samples);
         let (mut weights, mut squares) = (Weights::new(), vec![0.0; SHARED_SLOTS]);
-        for _ in 0..PASSES {
+        for settling in [0.0, SETTLING / 10.0, SETTLING] {
             for (sample, _) in samples.iter().zip(&is_shared).filter(|(_, is_shared)| **is_shared) {
-                weights.learn_shared(sample, &mut squares);
+                weights.learn_shared(sample, &mut squares, settling);
             }
         }
         let mut model = Model { distrusted, ..Model::default() };
@@ -98,7 +99,7 @@ impl Fit {
                 && weights.logit(None, &sample.features) * sample.label.sign() > -SURPRISE_LOGIT
         });
         if is_shared {
-            weights.learn_shared(sample, &mut self.squares);
+            weights.learn_shared(sample, &mut self.squares, SETTLING);
         }
         weights.learn_personal(sample, &self.squares);
         self.model.count(sample.label, is_shared);

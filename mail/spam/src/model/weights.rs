@@ -41,12 +41,13 @@ impl Weights {
     }
 
     /// One step of AdaGrad. `squares` has the sum of squared gradients for each shared weight.
-    pub(super) fn learn_shared(&mut self, sample: &Sample, squares: &mut [f32]) {
+    /// `settling` slows common features further.
+    pub(super) fn learn_shared(&mut self, sample: &Sample, squares: &mut [f32], settling: f32) {
         let logit = self.logit(None, &sample.features) - MARGIN * sample.label.sign();
         let gradient = math::error(sample.label, logit) * math::value(&sample.features);
         for slot in sample.features.hashes().iter().map(|hash| math::slot(*hash, SHARED_SLOTS)) {
             squares[slot] += gradient * gradient;
-            self.shared[slot] += math::step(gradient, squares[slot]);
+            self.shared[slot] += math::step(gradient, squares[slot]) / (1.0 + settling * squares[slot]);
         }
     }
 
