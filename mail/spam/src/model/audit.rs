@@ -23,6 +23,9 @@ const CONTRADICTED_ONE_SIDED_PERCENT_MIN: usize = 40;
 /// The logit from which the other folds can confirm a sample.
 const CONFIRMED_LOGIT: f32 = 1.0;
 
+/// A model of few samples confirms some wrong labels: about this many, times contradicted samples per other sample.
+const DOUBT: usize = 20;
+
 /// Times that the validators are trained. Each round distrusts the worst suspect, and the last one all that remain.
 const ROUNDS_MAX: usize = 5;
 
@@ -84,8 +87,14 @@ impl Audit {
 
 impl Suspect {
     /// `margins` has each sample's index and its logit in favour of `label`. A sample is contradicted if it looks more
-    /// like the opposite label than half of that label's samples do.
-    fn of(account: u64, label: Label, mut margins: Vec<(usize, f32)>, typical: [Option<f32>; 2]) -> Option<Self> {
+    /// like the opposite label than half of that label's samples do. `total` counts all accounts' samples.
+    fn of(
+        account: u64,
+        label: Label,
+        mut margins: Vec<(usize, f32)>,
+        typical: [Option<f32>; 2],
+        total: usize,
+    ) -> Option<Self> {
         let typical = typical.map(|logit| logit.map(|logit| logit * label.sign()));
         let (same, opposite) = (typical[label as usize], typical[label.opposite() as usize]?);
         let contradicted = margins.iter().filter(|(_, margin)| *margin < opposite).count();
@@ -95,6 +104,7 @@ impl Suspect {
         }
         // Half of the right labels lie above the median and hardly any wrong one, which gives their number.
         let right = same.map_or(0, |same| 2 * margins.iter().filter(|(_, margin)| *margin > same).count());
+        let right = right.saturating_sub(DOUBT * contradicted / (total - margins.len()).max(1));
         margins.sort_by(|left, right| right.1.total_cmp(&left.1));
         let confirmed = right.min(margins.partition_point(|(_, margin)| *margin > CONFIRMED_LOGIT));
         Some(Self {
@@ -133,7 +143,8 @@ impl Validators {
             let Some(account) = sample.account else { continue };
             margins.entry(account).or_default().push((index, self.logits(sample)[folds[&account]] * label.sign()));
         }
-        let suspect = |(account, margins)| Suspect::of(account, label, margins, self.typical[folds[&account]]);
+        let suspect =
+            |(account, margins)| Suspect::of(account, label, margins, self.typical[folds[&account]], samples.len());
         margins.into_iter().filter_map(suspect).collect()
     }
 

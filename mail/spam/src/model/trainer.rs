@@ -86,9 +86,10 @@ impl Fit {
         }
         let mut model = Model { distrusted, ..Model::default() };
         for (sample, is_shared) in samples.iter().zip(is_shared) {
-            weights.learn_personal(sample, &squares);
             model.count(sample.label, is_shared);
         }
+        weights.offset_imbalance(model.shared);
+        samples.iter().for_each(|sample| weights.learn_personal(sample, &squares));
         Self { model, weights: Arc::new(weights), squares, learned: samples.len() }
     }
 
