@@ -44,7 +44,8 @@ ROUTES = """
 /jmap/session /jmap/api /jmap/upload/X /jmap/download/X/X/X /jmap/events /jmap/ws
 /account /account/password /account/preferences /account/app-passwords /account/app-passwords/X /account/sessions/X
 /account/deleted /account/second-factor /account/passkeys /account/passkeys/offer /account/passkeys/X
-/password-link/check /password-link/redeem /mail/servers.json /mail/profile.mobileconfig
+/password-link/check /password-link/redeem /mail/servers.json /mail/profile.mobileconfig /account/spam
+/account/spam/senders/X
 /autodiscover/autodiscover.xml /.well-known/acme-challenge/X /account/openings /api/v1/openapi.json
 /import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
 """
@@ -143,6 +144,16 @@ STEPS = [
     "alias remove robert@example.org",
     "catch-all example.com --off",
     "domain remove example.com",
+    "settings set spam-filter true",
+    "spam learn --spam mail.mbox --json",
+    "spam learn --all",
+    "spam block example.net --json",
+    "spam test junk.eml --json",
+    "spam lists --json",
+    "spam unlist example.net",
+    "spam status --json",
+    "spam forget --all --json",
+    "settings unset spam-filter",
     "completions bash",
 ]
 # Their exit codes are recorded.
@@ -375,6 +386,7 @@ def node(binary: Binary) -> Iterator[str]:
         "accounts.csv": f"address,password\ncarol@example.org,{PASSWORD}\nwrong,{PASSWORD}\n",
         "contacts.vcf": "BEGIN:VCARD\nVERSION:3.0\nFN:Bob\nEND:VCARD\n",
         "identities.json": json.dumps({"email": ANN, "signature": "Ann"}),
+        "junk.eml": "From: bob@example.net\n\ntext\n",
         "mail.mbox": "From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: imported\n\ntext\n",
     }
     for name, text in files.items():
