@@ -156,7 +156,7 @@ impl Index for DirectoryIndex {
             SetCatchAll { .. } | SetDomainAlias { .. } | RestrictAlias { .. } | UpdateReferrer { .. } => Ok(()),
             SetCredentials { .. } | ReplaceHash { .. } | SetPasswordLink { .. } | RedeemPasswordLink { .. } => Ok(()),
             SetEnabled { .. } | Access { .. } | SendAs { .. } | SetForward { .. } | ForgetRetired { .. } => Ok(()),
-            SetNode { .. } | Members(_) | SetSetting { .. } | SwapSettings { .. } | SkipAccountIds => Ok(()),
+            SetNode { .. } | Members(_) | SetSetting { .. } | SwapSettings { .. } | SkipAccountIds | Spam(_) => Ok(()),
         }
     }
 
