@@ -1,4 +1,4 @@
-//! The model on made-up features. `bench/spam` measures it on real mail.
+//! The model on made-up features. `bench/spam.py` measures it on real mail.
 
 use std::ops::Range;
 
