@@ -1,4 +1,4 @@
-//! I16: what a script cannot do, or a panic while it runs, costs no message.
+//! I16: what a script cannot do, or a panic in it or in the spam filter, costs no message.
 
 use crate::sessions::Node;
 use crate::sieve::{deliver, failure, filter, set};
@@ -7,8 +7,12 @@ use crate::world::{ANN, Plan, quick};
 use cluster::{Cluster, SystemClock};
 use mail::delivery::Delivery;
 use mail::directory::{Directory, DirectorySource};
+use mail::metrics::Metrics;
 use mail::optional::Step;
 use mail::scripts::Filters;
+use mail::settings::{Overrides, Settings};
+use mail::spam::SpamFilter;
+use mail_api::admin::SettingSource;
 use model::mailbox::journal::Kind;
 use model::{GroupId, Read, ReadError};
 use serde_json::json;
@@ -46,12 +50,33 @@ async fn mined_node(sink: &Sink) -> Node {
 }
 
 async fn deliver_with_panic(node: &Node) {
+    deliver_below(node, "").await;
+}
+
+async fn deliver_below(node: &Node, top: &str) {
     let ann = protocols::smtp::Recipient::new(protocols::address::Address::parse(ANN.0).unwrap());
     let policy = mail::recipients::Policy { directory: &node.world.directory, hostname: "one", now: 0 };
     let sender = mail::recipients::Sender { account: None, address: None };
     let to = vec![policy.check_recipient(sender, &ann).await.unwrap()];
-    let message = b"From: boom@example.org\r\nTo: ann@example.org\r\nSubject: kept\r\n\r\nhello\r\n";
-    node.world.accept(Some("boom@example.org"), to, message).await.unwrap();
+    let message = format!("{top}From: boom@example.org\r\nTo: ann@example.org\r\nSubject: kept\r\n\r\nhello\r\n");
+    node.world.accept(Some("boom@example.org"), to, message.as_bytes()).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_a_panic_in_the_spam_filter_the_earlier_reasons_decide() {
+    let sink = Sink::start(Script::default()).await;
+    let mut node = mined_node(&sink).await;
+    let (cluster, metrics) = (node.world.cluster.clone(), Arc::<Metrics>::default());
+    let on = Overrides([("spam-filter", (SettingSource::Flag, vec!["true".to_owned()]))].into());
+    let (settings, mined) = (Settings::new(node.world.directory.clone(), on), Directory::new(Mined(cluster.clone())));
+    let filter = SpamFilter::new(cluster, mined, settings, Arc::new(SystemClock), metrics.clone());
+    node.world.delivery = node.world.delivery.clone().judged_by(filter);
+    for verdict in ["no, 1 of 5; no-date=1", "yes, 100 of 5; milter=100"] {
+        deliver_below(&node, &format!("Return-Path: <>\r\nX-Junk-Score: {verdict}\r\nReceived: by one\r\n")).await;
+    }
+    assert_eq!((node.world.inbox(0).len(), node.world.folder(0, "Junk").len()), (1, 1));
+    assert_eq!(metrics.spam.failures.get(), 2);
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

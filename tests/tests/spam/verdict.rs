@@ -48,7 +48,7 @@ fn long(start: &str) -> String {
 
 #[test]
 fn mail_from_outside_is_judged_and_that_of_users_is_not() {
-    let site = Site::start(&["--lmtp", "127.0.0.1:0"]);
+    let site = Site::start(&[]);
     let longest = format!("{}@{}example", "a".repeat(250), format!("{}.", "b".repeat(60)).repeat(4));
     for (size, text) in [("small", GTUBE.to_owned()), ("large", long(GTUBE))] {
         for source in [PUBLIC, PRIVATE] {
