@@ -160,7 +160,7 @@ impl Client {
     }
 
     /// Gives a message for elsewhere to a shard's queue; its id, once it is accepted.
-    pub async fn send_out(&mut self, shard: GroupId, bytes: Vec<u8>) -> MessageId {
+    pub async fn send_out(&mut self, shard: GroupId, submitter: Option<AccountId>, bytes: Vec<u8>) -> MessageId {
         let message = self.operation();
         let make = move |cluster: &Cluster| {
             let recipient = |address: &str| QueueRecipient {
@@ -188,7 +188,11 @@ impl Client {
             // Half of the small ones, so that both kinds are in each queue.
             let new = vec![new];
             let is_row = model::queue::small_body::fit(&new) && new.iter().all(|new| new.body.hash.0[0] % 2 == 0);
-            Ok(Command::Queue(if is_row { QueueCommand::EnqueueSmall(new) } else { QueueCommand::Enqueue(new) }))
+            Ok(Command::Queue(match submitter {
+                Some(account) => QueueCommand::EnqueueFrom { account, small: is_row, messages: new },
+                None if is_row => QueueCommand::EnqueueSmall(new),
+                None => QueueCommand::Enqueue(new),
+            }))
         };
         match self.carry_out(shard, make).await {
             Reply::Done => drop(self.world.elsewhere.lock().accepted.insert(message, shard)),

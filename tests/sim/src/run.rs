@@ -265,7 +265,12 @@ async fn live(
         snoozes::check(world, snoozer::ACCOUNT).await;
         same_mail::check(world, shared).await;
     }
-    if outside::drain(world).await {
+    let is_drained = tokio::select! {
+        biased;
+        is_drained = outside::drain(world) => is_drained,
+        never = administration::spam_hold::keep_releasing(world) => match never {},
+    };
+    if is_drained {
         // A deleted message is cancelled when it falls due, which a clock that jumped can put off until now.
         if has_jmap {
             submissions::check(world, shared);
@@ -374,6 +379,6 @@ async fn send_out(mut client: Client, shard: GroupId, steps: u64) {
         let pause = Duration::from_millis(client.random().range(1, 1_200));
         sleep(pause).await;
         let bytes = client.write();
-        client.send_out(shard, bytes).await;
+        client.send_out(shard, None, bytes).await;
     }
 }

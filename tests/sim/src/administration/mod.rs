@@ -15,6 +15,7 @@ mod login_source;
 mod password_link;
 pub mod settings;
 mod spam;
+pub mod spam_hold;
 
 use crate::executor;
 use crate::network::Machine;
@@ -81,6 +82,7 @@ pub fn clients(
             source,
             audit::run(world.clone()).boxed(),
             spam::run(world.clone(), length).boxed(),
+            spam_hold::run(world.clone()).boxed(),
         ])
         .collect()
 }

@@ -142,10 +142,14 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
 }
 
 /// It is on by settings of its own: in the cluster's, it would make the conflicting changes of scores valid.
-fn spam_filter(cluster: &cluster::Cluster, directory: &Directory, stop: &CancellationToken) -> SpamFilter {
+pub(super) fn idle_spam_filter(cluster: &cluster::Cluster, directory: &Directory) -> SpamFilter {
     let flag = ("spam-filter", (SettingSource::Flag, vec!["true".to_owned()]));
     let settings = Settings::new(directory.clone(), Overrides([flag].into()));
-    let filter = SpamFilter::new(cluster.clone(), directory.clone(), settings, true_clock(), Arc::default());
+    SpamFilter::new(cluster.clone(), directory.clone(), settings, true_clock(), Arc::default())
+}
+
+fn spam_filter(cluster: &cluster::Cluster, directory: &Directory, stop: &CancellationToken) -> SpamFilter {
+    let filter = idle_spam_filter(cluster, directory);
     cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(filter.clone().follow_samples()));
     mail::jobs::start_spam(&filter, stop);
     filter

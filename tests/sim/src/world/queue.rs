@@ -1,6 +1,7 @@
 //! Mail to elsewhere: every machine runs the product's queue (`mail::queue`), as the actors of a node do. There is no DNS and no
 //! SMTP here: what is sent arrives at [`Elsewhere`], which counts, and looks at the sender's claim.
 
+use super::admin_node::idle_spam_filter;
 use super::application::Owners;
 use super::{SHARDS, World, reports};
 use crate::network::Machine;
@@ -10,7 +11,7 @@ use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::delivery::Delivery;
-use mail::directory::{Directory, DirectorySource};
+use mail::directory::{Directory, DirectorySource, LocalDirectory};
 use mail::dkim::SigningKeys;
 use mail::queue::destinations::Destinations;
 use mail::queue::parcel::Parcel;
@@ -49,6 +50,10 @@ pub struct Elsewhere {
 
 /// Runs the queues of every shard on a machine for as long as its node lives. Must run as a task of that node.
 pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<dyn Clock>) {
+    let mut delivery = Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default());
+    if world.administration.get().is_some() {
+        delivery = delivery.judged_by(idle_spam_filter(cluster, &Directory::new(LocalDirectory(cluster.clone()))));
+    }
     let (mut posts, destinations) = (BTreeMap::new(), Destinations::default());
     for shard in (1..=SHARDS).map(GroupId) {
         let random = Mutex::new(world.random.lock().fork());
@@ -58,7 +63,7 @@ pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<
             cluster: cluster.clone(),
             // Knows the accounts that send scheduled messages; all recipients are in other domains.
             directory: Directory::new(Owners),
-            delivery: Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default()),
+            delivery: delivery.clone(),
             outside: (Arc::new(way) as Arc<dyn Outside>).into(),
             hostname: "node.example.org".into(),
             destinations: destinations.clone(),

@@ -1,0 +1,69 @@
+//! An account sends spam, is held and is released, during the faults and after them. `checks/outside.rs` requires that
+//! all of its mail arrives in the end.
+
+use super::accounts::{import, pause};
+use super::{execute, on};
+use crate::client::Client;
+use crate::world::administration::DOMAIN;
+use crate::world::{SHARDS, World};
+use cluster::runtime::sleep;
+use mail::spam::outgoing::HeldMail;
+use model::{AccountId, Feature, GroupId};
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+const SPAM: &[u8] = b"Subject: offer\r\n\r\nXJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X\r\n";
+/// Simulated nodes do not exchange their counts, so one node alone must reach the threshold.
+const MESSAGES: u32 = 14;
+/// Above the numbers of all other clients.
+const CLIENT: u64 = 900;
+
+pub(super) async fn run(world: Arc<World>) {
+    let mut client = Client::new(&world, CLIENT);
+    execute(&world, import(address())).await;
+    let account = loop {
+        match spammer(&world).await {
+            Some(account) => break account,
+            None => pause(client.random()).await,
+        }
+    };
+    for number in 0..MESSAGES {
+        client.send_out(GroupId(1 + number % SHARDS), Some(account), SPAM.to_vec()).await;
+        if client.random().chance(25) {
+            release(&world).await;
+        }
+        pause(client.random()).await;
+    }
+}
+
+/// Runs while the queues drain: a message that has not been tried yet can cause another hold.
+pub async fn keep_releasing(world: &World) -> Infallible {
+    while world.administration.get().is_some() {
+        release(world).await;
+        sleep(Duration::from_secs(2)).await;
+    }
+    std::future::pending().await
+}
+
+async fn release(world: &World) {
+    let Some(account) = spammer(world).await else { return };
+    let released =
+        on(world, world.any_machine(), |node| async move { node.spam.release(account, HeldMail::Send).await });
+    if matches!(released.await, Some(Ok(Some(1..)))) {
+        world.happened("held mail released");
+    }
+}
+
+/// `None` also while the cluster's format is too old.
+async fn spammer(world: &World) -> Option<AccountId> {
+    let found = on(world, world.any_machine(), |node| async move {
+        let (account, _) = node.directory.account(&address()).ok()??;
+        node.mailboxes.proposer().cluster.supports(Feature::SpamFilter).await.then_some(account)
+    });
+    found.await?
+}
+
+fn address() -> String {
+    format!("spammer@{DOMAIN}")
+}
