@@ -10,6 +10,7 @@ pub mod accounts;
 mod audit;
 pub mod certificates;
 pub mod dkim;
+mod junk;
 mod lists;
 mod login_source;
 mod password_link;

@@ -143,8 +143,9 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
 
 /// It is on by settings of its own: in the cluster's, it would make the conflicting changes of scores valid.
 pub(super) fn idle_spam_filter(cluster: &cluster::Cluster, directory: &Directory) -> SpamFilter {
-    let flag = ("spam-filter", (SettingSource::Flag, vec!["true".to_owned()]));
-    let settings = Settings::new(directory.clone(), Overrides([flag].into()));
+    let flag = |name, value: &str| (name, (SettingSource::Flag, vec![value.to_owned()]));
+    let overrides = Overrides([flag("spam-filter", "true"), flag("junk-retention", "2s")].into());
+    let settings = Settings::new(directory.clone(), overrides);
     SpamFilter::new(cluster.clone(), directory.clone(), settings, true_clock(), Arc::default())
 }
 
