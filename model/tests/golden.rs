@@ -350,7 +350,7 @@ fn so_has_the_synchronisation_of_format_16() {
 fn so_has_the_spam_filter_of_format_17() {
     let commands = frozen::up_to(17, frozen::spam_commands()).map(DirectoryCommand::Spam);
     let log = directory_log(17).chain(commands.map(Command::Directory));
-    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "HASH17");
+    assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "42b0bf237010cd65");
 }
 
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {

@@ -83,6 +83,7 @@ pub fn clients(
             source,
             audit::run(world.clone()).boxed(),
             spam::run(world.clone(), length).boxed(),
+            junk::run(world.clone(), length).boxed(),
             spam_hold::run(world.clone()).boxed(),
         ])
         .collect()
