@@ -25,6 +25,7 @@ pub async fn learn(
             outcome => counts += outcome.map_err(failed)?,
         }
     }
+    admin.services.spam.caught_up().await.map_err(|error| unavailable(&error))?;
     Ok(learned(counts))
 }
 
@@ -40,6 +41,7 @@ pub async fn unlearn(
             outcome => samples += u64::from(outcome.map_err(failed)?),
         }
     }
+    admin.services.spam.caught_up().await.map_err(|error| unavailable(&error))?;
     Ok(SpamForgotten { samples })
 }
 
