@@ -1,4 +1,4 @@
-//! Learns or forgets one message that an operator gives. Both return when this node's model has the change.
+//! Learns or forgets one message that an operator gives. After a batch, await [`SpamFilter::caught_up`].
 
 use super::{Counts, LearnError};
 use crate::spam::{SpamFilter, message_key, sample};
@@ -24,7 +24,6 @@ impl SpamFilter {
         let read = move || parse(&message).map(|excerpt| sample(&excerpt, account, label, Origin::Operator, None));
         let sample = blocking(read).await??;
         let stored = self.learn(vec![sample]).await?;
-        self.caught_up().await?;
         Ok(match label {
             _ if stored == 0 => Counts { known: 1, ..Counts::default() },
             Label::Spam => Counts { spam: 1, ..Counts::default() },
@@ -39,7 +38,6 @@ impl SpamFilter {
     pub async fn forget_message(&self, account: Option<AccountId>, message: Vec<u8>) -> Result<bool, LearnError> {
         let key = blocking(move || parse(&message).map(|excerpt| message_key(&excerpt))).await??;
         let removed = self.forget(account, vec![key]).await?;
-        self.caught_up().await?;
         Ok(removed > 0)
     }
 }
