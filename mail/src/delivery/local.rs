@@ -67,7 +67,7 @@ impl Delivery {
         if targets.windows(2).any(|pair| pair[0].body != pair[1].body) {
             let decisions = self.decide(shard, arrival, targets).await?;
             let decisions = decisions.unwrap_or_else(|| targets.iter().map(|_| Decision::AsAddressed).collect());
-            return self.deliver_sorted((shard, operation), arrival, targets, decisions).await;
+            return Box::pin(self.deliver_sorted((shard, operation), arrival, targets, decisions)).await;
         }
         let arrival = &*targets.first().map_or(Cow::Borrowed(arrival), |target| arrival.at(target));
         let message = arrival.id;
@@ -84,7 +84,7 @@ impl Delivery {
             }
         }
         if let Some(decisions) = self.decide(shard, arrival, targets).await? {
-            return self.deliver_sorted((shard, operation), arrival, targets, decisions).await;
+            return Box::pin(self.deliver_sorted((shard, operation), arrival, targets, decisions)).await;
         }
         let (body, recipients) = parts();
         let command = MailboxCommand::Deliver { message, body, recipients };

@@ -59,7 +59,7 @@ impl Delivery {
                 Room::Little(quota) => {
                     let result = delivered.next().unwrap_or_else(|| Err(unavailable()));
                     if result.is_ok() {
-                        self.warn(shard, arrival.id, target, quota).await;
+                        Box::pin(self.warn(shard, arrival.id, target, quota)).await;
                     }
                     result
                 }

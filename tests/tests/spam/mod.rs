@@ -19,6 +19,8 @@ use tests::cluster::{PASSWORD, PATIENCE, wait_until};
 use tests::name_server::NameServer;
 use tests::node::Node;
 use tests::sink::Sink;
+use tokio::net::TcpSocket;
+use tokio::runtime::Builder;
 
 const ANN: &str = "ann@example.org";
 const BOB: &str = "bob@example.org";
@@ -53,7 +55,7 @@ impl Site {
         dns.text("sender.example", &format!("v=spf1 ip4:{PUBLIC} -all"));
         dns.text("_dmarc.sender.example", "v=DMARC1; p=none");
         let (dns_at, relay_at) = (dns.address.to_string(), relay.address.to_string());
-        let usual = ["--dns", &dns_at, "--relay", &relay_at, "--proxy-protocol-from", "127.0.0.1/32"];
+        let usual = ["--dns", &dns_at, "--relay", &relay_at, "--proxy-protocol-from", "127.0.0.2/32"];
         let node = Node::start_with(data.path(), &[&usual, flags].concat()).unwrap();
         let site = Site { node, dns, relay, data };
         site.run(&["settings", "set", "spam-filter", "true"]);
@@ -80,8 +82,16 @@ impl Site {
         path.to_str().unwrap().to_owned()
     }
 
+    /// A connection through the balancer at 127.0.0.2. Users connect directly, so that they need no TLS.
     fn connect(&self, service: &str, source: &str) -> TcpStream {
-        let mut stream = TcpStream::connect(self.node.address(service)).unwrap();
+        // The standard library cannot choose a source address.
+        let connect = async {
+            let socket = TcpSocket::new_v4()?;
+            socket.bind(([127, 0, 0, 2], 0).into())?;
+            socket.connect(self.node.address(service)).await?.into_std()
+        };
+        let mut stream = Builder::new_current_thread().enable_io().build().unwrap().block_on(connect).unwrap();
+        stream.set_nonblocking(false).unwrap();
         stream.set_read_timeout(Some(PATIENCE)).unwrap();
         stream.set_nodelay(true).unwrap();
         stream.write_all(format!("PROXY TCP4 {source} 127.0.0.1 40000 25\r\n").as_bytes()).unwrap();
@@ -102,7 +112,8 @@ impl Site {
 
     /// Submits a message as a user.
     fn submit(&self, account: &str, to: &[&str], message: &str) {
-        let mut smtp = self.smtp("submission", "127.0.0.1");
+        let mut smtp = Smtp::connect(self.node.address("submission")).unwrap();
+        smtp.command("EHLO client.example").unwrap().expect(250).unwrap();
         let login = base64::Engine::encode(&base64::prelude::BASE64_STANDARD, format!("\0{account}\0{PASSWORD}"));
         smtp.command(&format!("AUTH PLAIN {login}")).unwrap().expect(235).unwrap();
         smtp.deliver(account, to, message.as_bytes()).unwrap().expect(250).unwrap();
@@ -110,7 +121,7 @@ impl Site {
 
     /// A session that is logged in.
     fn imap(&self, account: &str) -> Imap {
-        let mut imap = Imap::greeted(self.connect("imap", "127.0.0.1")).unwrap();
+        let mut imap = Imap::connect(self.node.address("imap")).unwrap();
         imap.login(account, PASSWORD).unwrap();
         imap
     }
