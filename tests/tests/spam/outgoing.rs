@@ -30,7 +30,8 @@ impl Senders {
     }
 
     fn run(&self, command: &str) -> Value {
-        let output = self.cluster.cli(0, &command.split(' ').chain(["--json"]).collect::<Vec<_>>());
+        let json = (command.starts_with("spam") || command == "queue list").then_some("--json");
+        let output = self.cluster.cli(0, &command.split(' ').chain(json).collect::<Vec<_>>());
         assert!(output.status.success(), "{command}: {}", String::from_utf8_lossy(&output.stderr));
         serde_json::from_slice(&output.stdout).unwrap_or_default()
     }
