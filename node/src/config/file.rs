@@ -317,6 +317,11 @@ mod tests {
             dns = "127.0.0.1:53"
             milter = ["127.0.0.1:11332", "optional:unix:/run/clamav/clamav-milter.ctl"]
             dnsbl = ["zen.spamhaus.org", "bl.spamcop.net=3"]
+            spam-filter = true
+            junk-retention = 0
+            uribl = ["links.example=3"]
+            spam-trap = ["trap@example.org"]
+            spam-hold-outgoing = false
             junk-score = 5
             quarantine-score = 8
             reject-score = 12
