@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 const SPAM: &[u8] = b"Subject: offer\r\n\r\nXJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X\r\n";
-/// Simulated nodes do not exchange their counts, so one node alone must reach the threshold.
+/// Enough for two holds, or for one when restarts lose counts.
 const MESSAGES: u32 = 14;
 /// Above the numbers of all other clients.
 const CLIENT: u64 = 900;

@@ -1,6 +1,7 @@
 //! The inbound policy of a simulated machine: two DNS lists, a junk score, and a greylist that the nodes share.
 
 use super::application::{Owners, delivery, pieces};
+use super::host::true_clock;
 use cluster::Bodies;
 use cluster::runtime::{sleep, spawn};
 use futures::future::BoxFuture;
@@ -11,6 +12,7 @@ use mail::dns::Resolver;
 use mail::inbound::{Authenticator, DnsList, Greylist, Inbound, ReportIntake, Screening, Thresholds};
 use mail::peer_messages::Broadcast;
 use mail::sending_rate::SendingRate;
+use mail::spam::outgoing::Tallies;
 use model::{BodyRef, MessageId, UnixMillis};
 use protocols::authentication::{Answer, Question, Results};
 use protocols::smtp::Envelope;
@@ -35,9 +37,9 @@ pub fn unlisted(network: u8) -> IpAddr {
 }
 
 /// Starts the inbound policy of a node, with an empty greylist.
-pub fn start(proposer: &Proposer, backup: Backup) -> Arc<Inbound> {
+pub fn start(proposer: &Proposer, backup: Backup, tallies: Tallies) -> Arc<Inbound> {
     let greylist = Greylist::new(&[7; 32]).waiting(GREYLIST_DELAY_MS);
-    share(&greylist, backup, proposer);
+    share(&greylist, backup, tallies, proposer);
     let directory = Directory::new(Owners);
     Arc::new(Inbound {
         hostname: HOSTNAME.into(),
@@ -71,12 +73,15 @@ pub fn start(proposer: &Proposer, backup: Backup) -> Arc<Inbound> {
     })
 }
 
-/// Exchanges the greylist's updates with the other nodes, and passes their progress to the backup.
-fn share(greylist: &Greylist, backup: Backup, proposer: &Proposer) {
+/// Exchanges the greylist's updates with the other nodes, and passes on their other broadcasts.
+fn share(greylist: &Greylist, backup: Backup, tallies: Tallies, proposer: &Proposer) {
     let (receiver, clock) = (greylist.clone(), proposer.clock.clone());
     proposer.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
-        let is_backup = Broadcast::of(notice) == Some(Broadcast::Backup);
-        let heard = if is_backup { backup.hear(notice) } else { receiver.hear(notice, clock.now()) };
+        let heard = match Broadcast::of(notice) {
+            Some(Broadcast::Backup) => backup.hear(notice),
+            Some(Broadcast::OutgoingSpam) => tallies.hear(notice, true_clock().now()),
+            _ => receiver.hear(notice, clock.now()),
+        };
         heard.expect("nodes send no other notices here");
     }));
     let (greylist, cluster) = (greylist.clone(), proposer.cluster.clone());

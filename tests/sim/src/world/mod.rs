@@ -21,6 +21,7 @@ use administration::Administration;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
 use host::{Host, Life, Started};
+use mail::directory::{Directory, LocalDirectory};
 use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
 use queue::Elsewhere;
@@ -157,11 +158,14 @@ impl World {
                         Started::Failed(_) => return,
                     }
                 };
-                queue::run(&world, machine, &cluster, &clock);
+                let directory = || Directory::new(LocalDirectory(cluster.clone()));
+                let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
+                let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
+                queue::run(&world, machine, &cluster, &clock, spam);
                 let mailboxes = application::start(cluster, clock);
                 let (backup, running) = bucket::start(world.bucket.get().cloned(), mailboxes.proposer());
                 *life.backup.lock() = Some((backup.clone(), running));
-                *life.inbound.lock() = Some(inbound::start(mailboxes.proposer(), backup.clone()));
+                *life.inbound.lock() = Some(inbound::start(mailboxes.proposer(), backup.clone(), tallies));
                 match world.administration.get() {
                     Some(shared) => {
                         *life.admin.lock() =

@@ -1,7 +1,6 @@
 //! Mail to elsewhere: every machine runs the product's queue (`mail::queue`), as the actors of a node do. There is no DNS and no
 //! SMTP here: what is sent arrives at [`Elsewhere`], which counts, and looks at the sender's claim.
 
-use super::admin_node::idle_spam_filter;
 use super::application::Owners;
 use super::{SHARDS, World, reports};
 use crate::network::Machine;
@@ -11,7 +10,7 @@ use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::delivery::Delivery;
-use mail::directory::{Directory, DirectorySource, LocalDirectory};
+use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
 use mail::queue::destinations::Destinations;
 use mail::queue::parcel::Parcel;
@@ -20,6 +19,7 @@ use mail::queue::shard::{Event, ShardQueue, ShardStart};
 use mail::queue::{ClaimTerms, Outside, Worker};
 use mail::replication::leadership::Gains;
 use mail::retry::Retry;
+use mail::spam::SpamFilter;
 use model::memory::MemoryTxn;
 use model::queue::row::{Lease, QueueRow};
 use model::queue::view;
@@ -49,10 +49,10 @@ pub struct Elsewhere {
 }
 
 /// Runs the queues of every shard on a machine for as long as its node lives. Must run as a task of that node.
-pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<dyn Clock>) {
+pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<dyn Clock>, spam: Option<SpamFilter>) {
     let mut delivery = Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default());
-    if world.administration.get().is_some() {
-        delivery = delivery.judged_by(idle_spam_filter(cluster, &Directory::new(LocalDirectory(cluster.clone()))));
+    if let Some(spam) = spam {
+        delivery = delivery.judged_by(spam);
     }
     let (mut posts, destinations) = (BTreeMap::new(), Destinations::default());
     for shard in (1..=SHARDS).map(GroupId) {
