@@ -440,7 +440,7 @@ def fill_format_17(node: Node) -> None:
     node.run("spam", "block", "ads.example")
     node.run("spam", "allow", "news@ads.example", "--domain", "example.org")
     node.run("spam", "block", "bob@example.net", "--account", BEN)
-    node.submit("friend@example.net", message("queued with its account"))
+    node.submit("friend@example.net", message("queued with its account", 1, ANN))
     node.run("settings", "set", "spam-filter", "false")
 
 
