@@ -46,8 +46,7 @@ fn on_day(site: &mut Site, day: i64) {
     let environment = clock::environment(&offset);
     let environment = environment.each_ref().map(|(name, value)| (*name, value.as_str()));
     let flags = format!(
-        "--ephemeral-ports --bind 127.0.0.1 --hostname mail.example.org --proxy-protocol-from 127.0.0.1/32 \
-         --dns {} --relay {}",
+        "--ephemeral-ports --bind 127.0.0.1 --hostname mail.example.org --dns {} --relay {}",
         site.dns.address, site.relay.address
     );
     site.node = Node::spawn_in(site.data.path(), &Vec::from_iter(flags.split(' ')), &environment).unwrap();
@@ -104,7 +103,7 @@ fn jmap_clients_correct_and_a_refused_update_teaches_nothing() {
     (0..2).for_each(|_| append(imap, "INBOX", "", SENDER));
     let curl = |path: &str, more: &[&str]| -> Value {
         let (url, user) = (format!("https://{}/jmap/{path}", site.node.address("https")), format!("{ANN}:{PASSWORD}"));
-        let options = ["-sSk", "--haproxy-protocol", "--noproxy", "*", "-u", &user, &url];
+        let options = ["-sSk", "--noproxy", "*", "-u", &user, &url];
         serde_json::from_str(&Program::new("curl", home.path()).args(options).args(more).run().ok()).unwrap()
     };
     let using = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"];
