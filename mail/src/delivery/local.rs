@@ -8,6 +8,7 @@ use crate::limits::ACCEPT_PATIENCE;
 use crate::recipients::LocalTarget;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::{Arrival, Decision};
+use futures::FutureExt as _;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
 use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
@@ -67,7 +68,7 @@ impl Delivery {
         if targets.windows(2).any(|pair| pair[0].body != pair[1].body) {
             let decisions = self.decide(shard, arrival, targets).await?;
             let decisions = decisions.unwrap_or_else(|| targets.iter().map(|_| Decision::AsAddressed).collect());
-            return Box::pin(self.deliver_sorted((shard, operation), arrival, targets, decisions)).await;
+            return self.deliver_sorted((shard, operation), arrival, targets, decisions).boxed().await;
         }
         let arrival = &*targets.first().map_or(Cow::Borrowed(arrival), |target| arrival.at(target));
         let message = arrival.id;
@@ -84,7 +85,7 @@ impl Delivery {
             }
         }
         if let Some(decisions) = self.decide(shard, arrival, targets).await? {
-            return Box::pin(self.deliver_sorted((shard, operation), arrival, targets, decisions)).await;
+            return self.deliver_sorted((shard, operation), arrival, targets, decisions).boxed().await;
         }
         let (body, recipients) = parts();
         let command = MailboxCommand::Deliver { message, body, recipients };

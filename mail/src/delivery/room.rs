@@ -11,6 +11,7 @@ use crate::recipients::{LocalTarget, Resolved};
 use crate::replication::reading::read_until;
 use crate::scripts::Arrival;
 use faults::Fault;
+use futures::FutureExt as _;
 use model::directory::quota::{Quota, Usage};
 use model::directory::view::Target;
 use model::{AccountId, GroupId, MessageId, OperationId, ReadError};
@@ -59,7 +60,7 @@ impl Delivery {
                 Room::Little(quota) => {
                     let result = delivered.next().unwrap_or_else(|| Err(unavailable()));
                     if result.is_ok() {
-                        Box::pin(self.warn(shard, arrival.id, target, quota)).await;
+                        self.warn(shard, arrival.id, target, quota).boxed().await;
                     }
                     result
                 }
