@@ -5,6 +5,7 @@ use super::has_held_text;
 use super::hold::HoldRow;
 use super::tally::{Tallies, Tally};
 use crate::dkim::Source;
+use crate::limits::spam::outgoing::MARGIN_TENTHS;
 use crate::optional::Step;
 use crate::spam::SpamFilter;
 use cluster::BodyReader;
@@ -12,7 +13,7 @@ use cluster::runtime::blocking;
 use model::queue::HELD;
 use model::queue::row::QueueRow;
 use model::{AccountId, MessageId};
-use spam::{Cause, Excerpt, Features, Reason, Verdict};
+use spam::{Cause, Excerpt, Features, Points, Reason, Verdict};
 use std::io;
 use std::sync::Arc;
 
@@ -78,7 +79,7 @@ impl SpamFilter {
 
     /// By the shared weights alone: an intruder could train those of the account.
     async fn is_outgoing_spam(&self, message: MessageId, body: Arc<BodyReader>) -> Result<bool, Failure> {
-        let (model, threshold) = (self.model(), self.threshold());
+        let (model, threshold) = (self.model(), Points(self.threshold().0.saturating_add(MARGIN_TENTHS)));
         let judging = blocking(move || {
             let excerpt = Excerpt::read(&mut Source(&body))?;
             let mut reasons = spam::rules::of_message(&excerpt);
