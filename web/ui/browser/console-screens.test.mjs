@@ -119,7 +119,7 @@ test("screens for management", LONG, async (t) => {
       bob,
       ALL.filter((path) => path !== "accounts/import"),
       async (_, name) => {
-        await bob.page.getByRole("alert").getByText(MARKUP).waitFor();
+        await bob.page.getByRole("alert").getByText(MARKUP).first().waitFor();
         await inspect(bob.page, `failing-${name}`);
       },
     );

@@ -140,7 +140,7 @@ test(
     await go("settings/filters");
     await add("Block sender", "Eve@example.net");
     await add("Block sender", "@shop.example");
-    await add("Add sender", "friends.example");
+    await add("Allow sender", "friends.example");
     assert.deepEqual(await entries(page), { allowed: ["friends.example"], blocked: [EVE, "shop.example"] });
     assert.equal(await receive("Sale", { from: "news@mail.shop.example" }), "junk");
     await look("spam-settings");
@@ -153,9 +153,9 @@ test(
 
     world.run("settings", "set", "spam-filter", "true");
     await page.reload();
-    await add("Add sender", EVE);
+    await add("Allow sender", EVE);
     assert.equal(await receive("Unblocked"), "inbox");
-    await press(`Remove ${EVE}`);
+    await press(`Remove: ${EVE}`);
     await untilEqual(() => entries(page), { allowed: ["friends.example"], blocked: ["shop.example"] });
   },
 );
@@ -199,6 +199,9 @@ test("the console shows verdicts and samples, and releases a held account", LONG
     await ann.look("spam-phone-junk");
   });
 
+  await page.getByRole("link", { name: "Review held mail" }).click();
+  await sees("carol@example.com");
+  await visit("spam");
   await press(`Release: ${ANN}`);
   await field("Held mail").selectOption("Delete it");
   await look("spam-release");

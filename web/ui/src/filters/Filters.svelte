@@ -67,7 +67,7 @@
       <SenderList
         title={t("spam.allowedSenders")}
         hint={t("spam.allowedHint")}
-        addLabel={t("spam.addSender")}
+        addLabel={t("filters.allow")}
         senders={filter.allowed}
         takesDomains
         set={(sender, isListed) => setList({ script, filter }, sender, isListed ? "allowed" : null)}
@@ -76,7 +76,7 @@
     <SenderList
       title={t("images.senders")}
       hint={t("images.sendersHint")}
-      addLabel={t("images.allow")}
+      addLabel={t("spam.addSender")}
       senders={preferences.imagesFrom}
       set={setImagesAllowed}
     />

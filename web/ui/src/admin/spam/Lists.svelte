@@ -1,8 +1,22 @@
 <!-- Allowed and blocked senders of the cluster, of domains and of accounts. -->
 <script lang="ts">
+  import X from "@lucide/svelte/icons/x";
   import { visible } from "../../text";
   import { managesDomains } from "../forms";
-  import { act, api, Badge, Button, Card, common, Loaded, paged, Pager, Table, type Schema } from "../kit";
+  import {
+    act,
+    api,
+    Badge,
+    Button,
+    Card,
+    common,
+    IconButton,
+    Loaded,
+    paged,
+    Pager,
+    Table,
+    type Schema,
+  } from "../kit";
   import EntryDialog from "./EntryDialog.svelte";
   import { ownerOf } from "./owner";
   import { t } from "./text";
@@ -38,8 +52,8 @@
           <td>{entry.account ?? entry.domain ?? t("allAccounts")}</td>
           <td>
             {#if managesDomains()}
-              <Button aria-label="{common('remove')}: {entry.sender}" onclick={() => remove(entry)}
-                >{common("remove")}</Button
+              <IconButton label="{common('remove')}: {entry.sender}" onclick={() => remove(entry)}
+                ><X size={17} /></IconButton
               >
             {/if}
           </td>

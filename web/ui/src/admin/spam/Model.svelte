@@ -27,7 +27,7 @@
 
   async function learn() {
     const learned = await api.post("/spam/accounts/{address}/learn", { path: { address: address.trim() } });
-    showToast(learned ? t("learned", learned) : common("done"));
+    showToast(learned ? t("learned", { spam: learned.spam, ham: learned.ham }) : common("done"));
   }
 </script>
 

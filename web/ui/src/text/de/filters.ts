@@ -77,7 +77,7 @@ export const filters = {
   "images.senders": "Externe Bilder",
   "images.sendersHint":
     "Bilder dieser Absender werden ohne Nachfrage angezeigt, außer die Nachricht ist gefälscht.",
-  "images.allow": "Absender erlauben",
+  "filters.allow": "Absender erlauben",
   "images.tooMany":
     "Bilder lassen sich für {count} Absender erlauben. Entfernen Sie einen unter Einstellungen, Filter.",
   "unsubscribe.title": "Diese Liste abbestellen?",

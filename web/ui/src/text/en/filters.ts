@@ -73,7 +73,7 @@ export const filters = {
   "filters.oneAddress": "Enter one address, such as name@example.com.",
   "images.senders": "Remote images",
   "images.sendersHint": "Images from these senders are shown without asking, unless the message is forged.",
-  "images.allow": "Allow sender",
+  "filters.allow": "Allow sender",
   "images.tooMany": "Images can be allowed for {count} senders. Remove one in Settings, Filters.",
   "unsubscribe.title": "Unsubscribe from this list?",
   "unsubscribe.by.post": "A request will be sent to {target}.",

@@ -74,7 +74,7 @@ export const filters = {
   "images.senders": "Imágenes remotas",
   "images.sendersHint":
     "Las imágenes de estos remitentes se muestran sin preguntar, salvo que el mensaje sea falso.",
-  "images.allow": "Permitir remitente",
+  "filters.allow": "Permitir remitente",
   "images.tooMany": "Puedes permitir imágenes de {count} remitentes. Quita uno en Configuración, Filtros.",
   "unsubscribe.title": "¿Darse de baja de esta lista?",
   "unsubscribe.by.post": "Se enviará una solicitud a {target}.",

@@ -77,7 +77,7 @@ export const filters = {
   "images.senders": "Images distantes",
   "images.sendersHint":
     "Les images de ces expéditeurs s’affichent d’office, sauf si le message est falsifié.",
-  "images.allow": "Autoriser l’expéditeur",
+  "filters.allow": "Autoriser l’expéditeur",
   "images.tooMany":
     "Les images peuvent être autorisées pour {count} expéditeurs. Retirez-en un dans Paramètres, Filtres.",
   "unsubscribe.title": "Se désabonner de cette liste ?",

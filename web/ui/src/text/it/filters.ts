@@ -77,7 +77,7 @@ export const filters = {
   "images.senders": "Immagini remote",
   "images.sendersHint":
     "Le immagini di questi mittenti appaiono senza conferma, a meno che il messaggio non sia falsificato.",
-  "images.allow": "Consenti mittente",
+  "filters.allow": "Consenti mittente",
   "images.tooMany":
     "Puoi consentire le immagini per {count} mittenti. Rimuovine uno in Impostazioni, Filtri.",
   "unsubscribe.title": "Annullare l’iscrizione a questa lista?",

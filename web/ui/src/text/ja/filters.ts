@@ -73,7 +73,7 @@ export const filters = {
   "filters.oneAddress": "アドレスを1件入力してください。例：name@example.com",
   "images.senders": "外部画像",
   "images.sendersHint": "これらの差出人の画像は、なりすましの場合を除き、確認なしで表示します。",
-  "images.allow": "差出人を許可",
+  "filters.allow": "差出人を許可",
   "images.tooMany":
     "画像を許可できる差出人は{count}件までです。「設定」の「フィルタ」で1件削除してください。",
   "unsubscribe.title": "このリストの配信を停止しますか？",

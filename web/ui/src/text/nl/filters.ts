@@ -77,7 +77,7 @@ export const filters = {
   "images.senders": "Externe afbeeldingen",
   "images.sendersHint":
     "Afbeeldingen van deze afzenders worden direct getoond, tenzij het bericht vervalst is.",
-  "images.allow": "Afzender toestaan",
+  "filters.allow": "Afzender toestaan",
   "images.tooMany":
     "Je kunt afbeeldingen toestaan voor {count} afzenders. Verwijder er een bij Instellingen, Filters.",
   "unsubscribe.title": "Uitschrijven van deze lijst?",

@@ -77,7 +77,7 @@ export const filters = {
   "images.senders": "Imagens remotas",
   "images.sendersHint":
     "As imagens destes remetentes aparecem sem confirmação, a menos que a mensagem seja falsa.",
-  "images.allow": "Permitir remetente",
+  "filters.allow": "Permitir remetente",
   "images.tooMany": "É possível permitir imagens de {count} remetentes. Remova um em Configurações, Filtros.",
   "unsubscribe.title": "Cancelar a inscrição nesta lista?",
   "unsubscribe.by.post": "Um pedido será enviado para {target}.",
