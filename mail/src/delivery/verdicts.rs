@@ -10,7 +10,7 @@ use crate::scripts::{Arrival, JUNK, is_spam};
 use crate::spam::judge::Assessment;
 use crate::spam::sender::Sender;
 use cluster::runtime::blocking;
-use futures::future::join_all;
+use futures::future::{FutureExt as _, join_all};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::special;
 use model::reply::Delivered;
@@ -42,7 +42,8 @@ impl Delivery {
             Some((parsed, sender))
         });
         let assessment = Assessment { id, content: read.await.ok().flatten(), reasons: recorded.shared_reasons() };
-        let asked: Vec<_> = targets.iter().map(|target| filter.verdict(&assessment, Some(target.account))).collect();
+        let asked: Vec<_> =
+            targets.iter().map(|target| filter.verdict(&assessment, Some(target.account)).boxed()).collect();
         let verdicts = join_all(asked).await;
         targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
     }

@@ -1,5 +1,8 @@
 //! Mail in and mail out on a real store: sessions over sockets, the queue against scripted hosts.
 
+// The futures of delivery nest deeply.
+#![recursion_limit = "256"]
+
 mod arc;
 mod authority;
 mod conversion;
