@@ -13,7 +13,7 @@ use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, upgrade};
-use crate::audits::{backup, same_mail, send_as, sequential, undelete};
+use crate::audits::{backup, same_mail, send_as, sequential, spam_hold, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
@@ -200,6 +200,7 @@ async fn live(
         administration::clients(world, shared, settings.length * times)
             .into_iter()
             .for_each(|client| begin(&running, client));
+        begin(&running, spam_hold::run(world.clone()));
     } else {
         number += 1;
         begin(&running, send_as::run(Client::new(world, number), steps / 2));
@@ -268,7 +269,7 @@ async fn live(
     let is_drained = tokio::select! {
         biased;
         is_drained = outside::drain(world) => is_drained,
-        never = administration::spam_hold::keep_releasing(world) => match never {},
+        never = spam_hold::keep_releasing(world) => match never {},
     };
     if is_drained {
         // A deleted message is cancelled when it falls due, which a clock that jumped can put off until now.

@@ -120,6 +120,7 @@ fn a_hold_for_bounces_survives_a_restart_and_raises_an_alert() {
 }
 
 #[test]
+#[ignore = "long: .ci/full runs it"]
 fn forwarded_mail_with_a_forged_sender_does_not_count() {
     let site = Senders::start(1);
     site.run("alias add old@example.org no-such-user@example.net");
@@ -180,6 +181,7 @@ fn scheduled_jmap_mail_is_held_and_can_be_discarded() {
 }
 
 #[test]
+#[ignore = "long: .ci/full runs it"]
 fn held_mail_outlasts_the_setting_and_the_account() {
     let site = Senders::start(1);
     site.mail_list(ANN, 0, 20);

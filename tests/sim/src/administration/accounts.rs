@@ -86,7 +86,7 @@ async fn remove(world: &World, address: &str) -> Option<u64> {
     if let Ok(AdminReply::Removed(account)) = answer.result { Some(account.id) } else { None }
 }
 
-pub(super) async fn pause(random: &mut Random) {
+pub(crate) async fn pause(random: &mut Random) {
     sleep(Duration::from_millis(random.range(1, 500))).await;
 }
 
@@ -99,7 +99,7 @@ fn creation(address: &str, number: u64) -> AdminCommand {
     import(address)
 }
 
-pub(super) fn import(address: String) -> AdminCommand {
+pub(crate) fn import(address: String) -> AdminCommand {
     let hash = Some(HASH.to_owned());
     let item = ImportItem { address, hash, ..ImportItem::default() };
     AdminCommand::AccountImport { accounts: vec![item] }

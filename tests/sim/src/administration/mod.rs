@@ -16,7 +16,6 @@ mod login_source;
 mod password_link;
 pub mod settings;
 mod spam;
-pub mod spam_hold;
 
 use crate::executor;
 use crate::network::Machine;
@@ -84,7 +83,6 @@ pub fn clients(
             audit::run(world.clone()).boxed(),
             spam::run(world.clone(), length).boxed(),
             junk::run(world.clone(), length).boxed(),
-            spam_hold::run(world.clone()).boxed(),
         ])
         .collect()
 }

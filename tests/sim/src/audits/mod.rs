@@ -4,4 +4,5 @@ pub mod backup;
 pub mod same_mail;
 pub mod send_as;
 pub mod sequential;
+pub mod spam_hold;
 pub mod undelete;

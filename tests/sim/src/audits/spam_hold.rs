@@ -1,8 +1,8 @@
 //! An account sends spam, is held and is released, during the faults and after them. `checks/outside.rs` requires that
 //! all of its mail arrives in the end.
 
-use super::accounts::{import, pause};
-use super::{execute, on};
+use crate::administration::accounts::{import, pause};
+use crate::administration::{execute, on};
 use crate::client::Client;
 use crate::world::administration::DOMAIN;
 use crate::world::{SHARDS, World};
@@ -19,7 +19,8 @@ const MESSAGES: u32 = 14;
 /// Above the numbers of all other clients.
 const CLIENT: u64 = 900;
 
-pub(super) async fn run(world: Arc<World>) {
+/// Only for seeds with an administrator.
+pub async fn run(world: Arc<World>) {
     let mut client = Client::new(&world, CLIENT);
     execute(&world, import(address())).await;
     let account = loop {
