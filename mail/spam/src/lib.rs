@@ -1,5 +1,6 @@
 //! The pure part of the spam filter: features, model, rules and the verdict.
 //! No sockets, tasks, clocks, randomness or storage.
+#![forbid(unsafe_code)]
 
 mod excerpt;
 mod features;
