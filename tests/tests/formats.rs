@@ -43,6 +43,8 @@ fn wait_until_indexed(imap: &mut Imap) {
 }
 
 fn check(node: &Node) {
+    let report = String::from_utf8(node.cli(&["status"]).stdout).unwrap();
+    assert!(report.contains("mailnode settings set spam-filter true"), "the filter stays off: {report}");
     let mut imap = Imap::connect(node.address("imap")).unwrap();
     imap.login("ann@example.org", "secret-of-ann").unwrap();
     let status = fetched(&mut imap, "STATUS INBOX (MESSAGES UIDNEXT)");

@@ -20,6 +20,7 @@ mod values;
 pub use admin_from::AdminFrom;
 pub use definition::{Definition, Kind, section};
 pub use overrides::Overrides;
+pub use stored::founding_defaults;
 pub use table::{TABLE, find};
 pub use values::{AlertTo, Values};
 
@@ -45,7 +46,7 @@ struct Shared {
 
 struct Cached {
     checked_in: Option<DirectoryState>,
-    revision: u64,
+    version: (u64, usize),
     values: Arc<Values>,
 }
 
@@ -53,7 +54,7 @@ impl Settings {
     /// Follows this node's replica of the directory.
     pub fn new(directory: Directory, overrides: Overrides) -> Settings {
         let values = Arc::new(Values::in_force(&Stored::default(), &overrides));
-        let cached = RwLock::new(Cached { checked_in: None, revision: 0, values });
+        let cached = RwLock::new(Cached { checked_in: None, version: (0, 0), values });
         Settings(Arc::new(Shared { directory, overrides, cached }))
     }
 
@@ -72,8 +73,8 @@ impl Settings {
         // A replica that is being rebuilt is unreadable, then empty, then old. The last values stay in force.
         if let Ok(stored) = stored {
             cached.checked_in = state;
-            if stored.revision > cached.revision {
-                (cached.revision, cached.values) = (stored.revision, Arc::new(Values::in_force(&stored, overrides)));
+            if stored.version() > cached.version {
+                (cached.version, cached.values) = (stored.version(), Arc::new(Values::in_force(&stored, overrides)));
             }
         }
         Arc::clone(&cached.values)

@@ -1,7 +1,7 @@
 //! The settings in the directory. All values share one row, so one compare-and-swap guards their combination.
 //!
 //! ```text
-//! settings values           revision and values
+//! settings values           revision, values, and the defaults that the cluster was founded with
 //! settings history N        the change whose revision is N modulo the length of the history
 //! settings overrides NODE   what a node was last started with
 //! undelete-retention        seconds; read by the model, as is from-check
@@ -9,7 +9,7 @@
 
 use super::definition::excerpt;
 use super::overrides::Summary;
-use super::{Kind, TABLE, Values, parse};
+use super::{Definition, Kind, TABLE, Values, parse};
 use crate::limits::settings::{FORMER_EXPIRIES_MAX, HISTORY_LENGTH};
 use mail_api::admin::{SettingTexts, SettingsRevision};
 use model::directory::settings::{Swap, with_prefix};
@@ -31,6 +31,9 @@ pub(super) const OVERRIDES_PREFIX: &str = "settings overrides ";
 pub(crate) struct Stored {
     pub revision: u64,
     pub values: SettingTexts,
+    /// These replace the defaults of the table, which must stay as older clusters know them.
+    #[serde(skip_serializing_if = "SettingTexts::is_empty")]
+    pub defaults: SettingTexts,
     /// The latest first; see [`crate::retry::Expiry`].
     pub former_expiries_ms: Vec<u64>,
     #[serde(flatten)]
@@ -50,6 +53,21 @@ impl Stored {
             stored.values.extend(view::setting(rows, name)?.map(|row| (name.to_owned(), vec![from_row(name, row)])));
         }
         Ok(stored)
+    }
+
+    /// Grows with each change of the row.
+    pub fn version(&self) -> (u64, usize) {
+        (self.revision, self.defaults.len())
+    }
+
+    /// `values` over the cluster's defaults.
+    pub fn with_defaults(&self, values: &SettingTexts) -> SettingTexts {
+        self.defaults.clone().into_iter().chain(values.clone()).collect()
+    }
+
+    /// What applies while the setting is unset.
+    pub fn default_items(&self, setting: &Definition) -> Vec<String> {
+        self.defaults.get(setting.name).cloned().unwrap_or_else(|| setting.default_items())
     }
 
     /// The swaps that store checked `values` in place of these, which were read from `rows`.
@@ -76,6 +94,12 @@ impl Stored {
         swaps.push(swap(&format!("{HISTORY_PREFIX}{}", entry.revision % HISTORY_LENGTH), Some(to_json(&entry)))?);
         Ok(swaps)
     }
+}
+
+/// Stores the defaults of a new cluster. It is stale where settings exist.
+pub fn founding_defaults() -> Swap {
+    let defaults = [("spam-filter".to_owned(), vec!["true".to_owned()])].into();
+    Swap::new(VALUES, None, Some(to_json(&Stored { defaults, ..Stored::default() })))
 }
 
 /// The newest first.
@@ -134,6 +158,9 @@ mod tests {
         let stored: Stored = rewritten(&format!(r#"{{"revision":7,{values},"former_expiries_ms":[1000],"new":1}}"#));
         let (user, password) = Values::checked(&stored.values).unwrap().routes.remove(0).relay.login.unwrap();
         assert_eq!((stored.revision, user.as_str(), password.as_str()), (7, "ann", "pw"));
+        rewritten::<Stored>(
+            r#"{"revision":0,"values":{},"defaults":{"spam-filter":["true"]},"former_expiries_ms":[]}"#,
+        );
         rewritten::<Summary>(r#"{"source":"environment","value":["(secret)"],"checksum":9}"#);
         let changes = r#""changes":[{"name":"dane","removed":[],"added":["true"]}]"#;
         rewritten::<SettingsRevision>(&format!(

@@ -137,7 +137,8 @@ pub static TABLE: &[Definition] = &[
         kind: Kind::Switch,
         value_name: "BOOL",
         default: Some("false"),
-        help: "Use the built-in spam filter, which learns from the users and files spam in Junk",
+        help: "Use the built-in spam filter, which learns from the users and files spam in Junk \
+               [default: true in clusters created by 0.10.0 or later]",
         read: |all, text| parse::boolean(text).map(|value| all.spam_filter = value),
     },
     Definition {

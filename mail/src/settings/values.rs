@@ -94,7 +94,7 @@ impl Values {
 
     /// Each source was checked alone. What has lost its counterpart to an override has no effect.
     pub(super) fn in_force(stored: &Stored, overrides: &Overrides) -> Values {
-        let mut values = Values::parsed(&overrides.over(&stored.values)).with_logins();
+        let mut values = Values::parsed(&overrides.over(&stored.with_defaults(&stored.values))).with_logins();
         values.expiry =
             Expiry { lifetime_ms: values.retry.lifetime_ms, former_ms: stored.former_expiries_ms[..].into() };
         values

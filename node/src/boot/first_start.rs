@@ -1,5 +1,5 @@
-//! What a new cluster starts with: a domain with its DKIM keys, an administrator, a secret for made-up SCRAM salts. Every step may be
-//! repeated, so a start that was cut short is finished by the next.
+//! What a new cluster starts with: a domain with its DKIM keys, an administrator, its defaults, a secret for made-up
+//! SCRAM salts. Every step may be repeated, so a start that was cut short is finished by the next.
 
 use crate::config::SetupFile;
 use crate::context::Services;
@@ -14,6 +14,7 @@ use mail::directory::Directory;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
+use mail::settings::founding_defaults;
 use mail_api::AdminService;
 use mail_api::admin::{AdminCommand, AdminReply, Caller, SetupCommand};
 use model::directory::{DirectoryCommand, domain_of};
@@ -71,6 +72,7 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
     if done.is_some() {
         return Ok(None);
     }
+    change(services, DirectoryCommand::SwapSettings { swaps: vec![founding_defaults()] }).await?;
     // Before the domain, so that none of its mail leaves unsigned.
     key_manager(services).ensure(domain).await.map_err(|error| format!("DKIM keys for {domain}: {error}"))?;
     let name = domain.to_owned();

@@ -29,8 +29,8 @@ fn refused(node: &Node, line: &str) -> String {
 #[test]
 fn wrong_values_and_combinations_store_nothing() {
     let (folder, node) = start();
-    run(&node, "settings set junk-score 5");
     run(&node, "settings set reject-score 9");
+    run(&node, "settings set greylist true");
     let before = run(&node, "settings export");
     for (line, reason) in [
         ("set graylist true", "did you mean \"greylist\""),
@@ -44,14 +44,14 @@ fn wrong_values_and_combinations_store_nothing() {
         ("set public-hostname 192.0.2.1", "expected a host name"),
         ("set undelete-retention 1d", "--yes"),
         ("set reject-score never", "settings unset reject-score"),
-        ("unset junk-score", "require junk-score"),
+        ("set spam-filter false", "require junk-score"),
     ] {
         assert_has(&refused(&node, &format!("settings {line}")), reason);
     }
     let routes: String = (0..10_000).map(|number| format!("'domain{number}.test=127.0.0.1:9',")).collect();
     for (text, reason) in [
         ("dane = true\njunk-score = 500", ":2: junk-score"),
-        ("dane = true\nreject-score = 5", "require junk-score"),
+        ("spam-filter = false\nreject-score = 5", "require junk-score"),
         ("dane = true\nalert-webhook = '(secret)'", "no such secret"),
         (&format!("dane = true\nroute = [{routes}]"), "256 KiB"),
         ("", "--yes"),
@@ -105,6 +105,7 @@ fn each_value_names_its_source() {
         ("relay", "127.0.0.1:9", "environment"),
         ("junk-score", "4", "file"),
         ("dane", "true", "cluster"),
+        ("spam-filter", "true", "default"),
         ("undelete-retention", "14d", "default"),
     ] {
         let item = listed(&node, name);

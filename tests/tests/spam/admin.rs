@@ -72,6 +72,8 @@ fn lists_rates_and_the_switch_are_shown() {
 
     let hint = "mailnode settings set spam-filter true";
     assert!(!site.run(&["status"]).contains(hint));
-    site.run(&["settings", "unset", "spam-filter"]);
+    site.run(&["settings", "set", "spam-filter", "false"]);
     assert!(site.run(&["status"]).contains(hint));
+    site.run(&["settings", "unset", "spam-filter"]);
+    assert!(!site.run(&["status"]).contains(hint), "on is the default of a new cluster");
 }

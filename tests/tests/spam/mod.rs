@@ -58,7 +58,6 @@ impl Site {
         let usual = ["--dns", &dns_at, "--relay", &relay_at, "--proxy-protocol-from", "127.0.0.2/32"];
         let node = Node::start_with(data.path(), &[&usual, flags].concat()).unwrap();
         let site = Site { node, dns, relay, data };
-        site.run(&["settings", "set", "spam-filter", "true"]);
         site.node.add_account(ANN, PASSWORD);
         site.node.add_account(BOB, PASSWORD);
         site

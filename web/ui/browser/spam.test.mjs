@@ -20,6 +20,7 @@ const FILE = {
 let world;
 before(async () => {
   world = await start();
+  world.run("settings", "set", "spam-filter", "false");
   world.run("account", "role", BOB, "admin");
 });
 after(() => world?.stop());

@@ -38,7 +38,7 @@ pub(super) async fn execute(admin: &Admin, command: SettingsCommand) -> Result<S
 /// # Errors
 /// `Unavailable` when the rows cannot be read.
 pub async fn differing_settings(admin: &Admin) -> Result<Vec<String>, AdminError> {
-    Ok(Nodes::read(admin).await?.differences(&admin.read_directory(Stored::read).await?.values))
+    Ok(Nodes::read(admin).await?.differences(&admin.read_directory(Stored::read).await?))
 }
 
 /// Sets a setting that has a row and a command of its own, which also works before all nodes keep the history.
@@ -62,7 +62,7 @@ async fn list(admin: &Admin) -> Result<Vec<SettingItem>, AdminError> {
             section: setting.section.to_owned(),
             description: setting.help.to_owned(),
             is_list: setting.is_list(),
-            value: value.map_or_else(|| setting.default_items(), |items| setting.shown(items)),
+            value: value.map_or_else(|| stored.default_items(setting), |items| setting.shown(items)),
             source: match (own, value) {
                 (Some((source, _)), _) => *source,
                 (None, Some(_)) => SettingSource::Cluster,
@@ -106,7 +106,7 @@ async fn prepare(admin: &Admin, edit: SettingsEdit) -> Result<(SettingsOutcome, 
     let actor = AuditScope::current().map(|scope| scope.record.actor.clone());
     let prepared = admin.read_directory(move |rows| {
         let old = Stored::read_all(rows)?;
-        let values = match plan::edited(&old.values, &edit) {
+        let values = match plan::edited(&old, &edit) {
             Ok(values) => values,
             Err(reason) => return Ok(Err(AdminError::Refused(reason))),
         };

@@ -2,8 +2,9 @@
 
 use crate::admin::Admin;
 use crate::settings::overrides::Summary;
-use crate::settings::{Definition, TABLE, stored};
-use mail_api::admin::{AdminError, SettingOverride, SettingSource, SettingTexts};
+use crate::settings::stored::{self, Stored};
+use crate::settings::{Definition, TABLE};
+use mail_api::admin::{AdminError, SettingOverride, SettingSource};
 use model::directory::view;
 use std::collections::BTreeMap;
 
@@ -35,7 +36,7 @@ impl Nodes {
         found
     }
 
-    pub fn differences(&self, cluster: &SettingTexts) -> Vec<String> {
+    pub fn differences(&self, cluster: &Stored) -> Vec<String> {
         let sentences = self.0.iter().filter_map(|(node, overrides)| {
             let differing = TABLE.iter().filter_map(|setting| {
                 let own = overrides.get(setting.name).filter(|own| self.differs(own, setting, cluster))?;
@@ -48,11 +49,11 @@ impl Nodes {
     }
 
     /// While a setting is unset, the same flag on all nodes is no difference.
-    fn differs(&self, own: &Summary, setting: &Definition, cluster: &SettingTexts) -> bool {
-        if let Some(items) = cluster.get(setting.name) {
+    fn differs(&self, own: &Summary, setting: &Definition, cluster: &Stored) -> bool {
+        if let Some(items) = cluster.values.get(setting.name) {
             return !own.is_same(&Summary::of(setting, SettingSource::Cluster, items), setting);
         }
-        let default = Summary::of(setting, SettingSource::Default, &setting.default_items());
+        let default = Summary::of(setting, SettingSource::Default, &cluster.default_items(setting));
         let mut all = self.0.values().map(|overrides| overrides.get(setting.name).unwrap_or(&default));
         !own.is_same(&default, setting) && all.any(|other| !own.is_same(other, setting))
     }

@@ -1,13 +1,14 @@
 //! From the stored values and an edit to checked new values, and the difference between the two. Pure.
 
-use crate::settings::stored::normalised;
+use crate::settings::stored::{Stored, normalised};
 use crate::settings::{Definition, TABLE, Values, find, parse, relay};
 use mail_api::admin::{SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
 use model::directory::undelete::RETENTION_SETTING;
 use std::collections::BTreeSet;
 
 /// The new values, or why the edit is refused.
-pub(super) fn edited(old: &SettingTexts, edit: &SettingsEdit) -> Result<SettingTexts, String> {
+pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingTexts, String> {
+    let old = &stored.values;
     let mut new = old.clone();
     // An export by this release lacks the settings of a later one.
     new.retain(|name, _| !edit.replace || find(name).is_none());
@@ -24,7 +25,7 @@ pub(super) fn edited(old: &SettingTexts, edit: &SettingsEdit) -> Result<SettingT
         new.insert(name.clone(), given.into_iter().map(|item| normalised(name, item)).collect());
     }
     new.retain(|_, items| !items.is_empty());
-    Values::checked(&new)?;
+    Values::checked(&stored.with_defaults(&new))?;
     if !edit.confirmed && !edit.dry_run {
         if edit.values.is_empty() && new != *old {
             return Err("no settings are given, so all would be unset; confirm with --yes".to_owned());
