@@ -38,9 +38,10 @@ impl SpamFilter {
     async fn imitations(&self, account: Option<&Account>, excerpt: &Excerpt) -> Result<Vec<Reason>, ReadError> {
         let (filter, authors, reply_to) = (self.clone(), excerpt.authors.clone(), excerpt.reply_to.clone());
         let home = account.map(|account| domain_of(&account.address).to_owned());
+        let is_list_post = excerpt.sender_fields.iter().any(|(name, _)| *name == "list-id");
         let compare = move || {
             filter.evidence.names.read(&filter.cluster, GroupId::DIRECTORY, filter.clock.now(), |names, rows| {
-                Imitations { names, rows: &rows, home: home.as_deref() }.reasons(&authors, &reply_to)
+                Imitations { names, rows: &rows, home: home.as_deref(), is_list_post }.reasons(&authors, &reply_to)
             })
         };
         blocking(compare).await.map_err(|error| ReadError(error.to_string()))?

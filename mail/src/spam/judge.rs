@@ -23,6 +23,8 @@ pub struct Parsed {
     features: Features,
     /// Of the rules that need only the message.
     reasons: Vec<Reason>,
+    /// Counts if the sender checks fail.
+    forgery: Option<Reason>,
 }
 
 /// What is known of a message before an account is considered.
@@ -39,7 +41,8 @@ impl Parsed {
     /// Blocks.
     fn read(source: &mut dyn ReadAt) -> io::Result<Parsed> {
         let excerpt = Excerpt::read(source)?;
-        Ok(Parsed { features: Features::of(&excerpt), reasons: spam::rules::of_message(&excerpt), excerpt })
+        let (reasons, forgery) = (spam::rules::of_message(&excerpt), spam::rules::of_forgery(&excerpt));
+        Ok(Parsed { features: Features::of(&excerpt), reasons, forgery, excerpt })
     }
 }
 
@@ -95,6 +98,9 @@ impl SpamFilter {
         mut reasons: Vec<Reason>,
         id: Option<AccountId>,
     ) -> Verdict {
+        if reasons.iter().any(|reason| matches!(reason.cause, Cause::DmarcFail | Cause::Unauthenticated)) {
+            reasons.extend(parsed.forgery.clone());
+        }
         // Delivery reports an account that cannot be looked up.
         let row = id.and_then(|id| self.directory.account_by_id(id).ok().flatten());
         let account = id.zip(row).map(|(id, row)| Account { id, shard: row.shard, address: row.address });

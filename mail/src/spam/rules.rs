@@ -7,7 +7,7 @@ use model::directory::domain_of;
 use model::{Read, ReadError};
 use spam::Author;
 use spam::reason::{Cause, Reason};
-use spam::rules::imitation::{is_variation, shows_address_in};
+use spam::rules::imitation::{is_notifier, is_variation, names_relay, shows_address_in, shows_department_of};
 use spam::rules::{points, with_parents};
 
 /// How an author's domain relates to the local ones.
@@ -24,27 +24,37 @@ pub(super) struct Imitations<'a> {
     pub names: &'a LocalNames,
     pub rows: &'a dyn Read,
     pub home: Option<&'a str>,
+    /// The message has a List-Id field.
+    pub is_list_post: bool,
 }
 
 impl Imitations<'_> {
     pub(super) fn reasons(&self, authors: &[Author], reply_to: &[Author]) -> Result<Vec<Reason>, ReadError> {
-        let (mut impersonates, mut looks_alike) = (false, false);
+        let (mut name_points, mut looks_alike) = (None, false);
         for author in authors {
             let relation = self.relation(author)?;
             looks_alike |= relation == Relation::Lookalike;
-            impersonates |= relation != Relation::Local && self.is_local_name(&author.name)?;
+            name_points = name_points.max(self.name_points(author, relation)?);
         }
         for author in reply_to {
             looks_alike |= self.relation(author)? == Relation::Lookalike;
         }
-        let impersonation = impersonates.then(|| Reason::new(Cause::Impersonation, points::IMPERSONATION));
+        let impersonation = name_points.map(|tenths| Reason::new(Cause::Impersonation, tenths));
         let lookalike = looks_alike.then(|| Reason::new(Cause::LookalikeDomain, points::LOOKALIKE_DOMAIN));
         Ok(impersonation.into_iter().chain(lookalike).collect())
     }
 
-    fn is_local_name(&self, name: &str) -> Result<bool, ReadError> {
-        let Some(home) = self.home else { return Ok(false) };
-        Ok(shows_address_in(name, home) || self.names.has_user(self.rows, name, home)?)
+    /// In tenths; `None` unless an outside author shows a local name.
+    fn name_points(&self, author: &Author, relation: Relation) -> Result<Option<i32>, ReadError> {
+        let Some(home) = self.home.filter(|_| relation != Relation::Local) else { return Ok(None) };
+        let Author { name, address } = author;
+        if shows_address_in(name, home) || shows_department_of(name, home) {
+            return Ok(Some(points::IMPERSONATION));
+        }
+        let is_relayed = self.is_list_post || names_relay(name) || is_notifier(address);
+        let tenths =
+            if is_relayed && relation == Relation::Foreign { points::RELAYED_NAME } else { points::IMPERSONATION };
+        Ok(self.names.has_user(self.rows, name, home)?.then_some(tenths))
     }
 
     fn relation(&self, author: &Author) -> Result<Relation, ReadError> {

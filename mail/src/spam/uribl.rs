@@ -34,7 +34,7 @@ impl SpamFilter {
         let lists = self.evidence.domain_lists.configured(&self.settings.current().uribl);
         let is_local =
             |host: &str| with_parents(host).any(|name| self.directory.is_local_domain(name).unwrap_or(false));
-        let domains = if lists.is_empty() { Vec::new() } else { link_domains(&excerpt.links, is_local) };
+        let domains = if lists.is_empty() { Vec::new() } else { link_domains(excerpt, is_local) };
         if domains.is_empty() {
             return Vec::new();
         }

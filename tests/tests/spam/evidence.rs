@@ -35,6 +35,28 @@ fn imitations_follow_the_directory() {
 }
 
 #[test]
+fn phishing_goes_to_junk_and_notifications_do_not() {
+    let site = Site::start(&[]);
+    site.run(&["account", "name", BOB, "Bob Miller"]);
+    site.dns.text("_dmarc.bank.example", "v=DMARC1; p=none");
+    let list = "List-Id: <dev.sender.example>\r\n";
+    for (from, fields, shown, expected) in [
+        ("Bob Miller <x@sender.example>", "", "example.org", "yes, 5 of"),
+        ("\"example.org IT Support\" <noreply@sender.example>", list, "example.org", "yes, 5 of"),
+        ("forged@bank.example", "", "bank.example", "yes, 5.5 of"),
+        ("forged@bank.example", "", "example.org", "yes, 5.5 of"),
+        ("news@sender.example", "", "sender.example", "no, 0 of"),
+        ("Bob Miller <x@sender.example>", list, "example.org", "no, 3 of"),
+        ("Bob Miller <no-reply@sender.example>", "", "example.org", "no, 3 of"),
+        ("\"Bob Miller (via Docs)\" <x@sender.example>", "", "example.org", "no, 3 of"),
+    ] {
+        let link = format!("<a href=\"https://other.example/\">https://{shown}/</a>");
+        let field = receive(&site, (PUBLIC, from), ANN, &format!("{fields}Content-Type: text/html\r\n"), &link).field();
+        assert!(field.starts_with(expected), "{from}: {field}");
+    }
+}
+
+#[test]
 fn only_working_domain_lists_count_and_their_keys_stay_secret() {
     const KEY: &str = "abcdefghijklmnopqrstuvwxyz";
     let zones = ["good", "untested", "wild", "refusing"].map(|name| format!("{KEY}.{name}.example"));

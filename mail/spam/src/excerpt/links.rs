@@ -6,6 +6,9 @@ use protocols_base::mime::visible_text;
 use super::shortened;
 use crate::limits::{LINKS_MAX, VALUE_BYTES_MAX};
 
+/// Segments in the paths of click trackers.
+const REDIRECT_SEGMENTS: [&str; 5] = ["c", "cl", "click", "redirect", "track"];
+
 /// A link by HTTP or HTTPS.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Link {
@@ -13,6 +16,8 @@ pub struct Link {
     pub host: String,
     /// The visible text of the `a` element; empty for a URL in text.
     pub label: String,
+    /// Whether the URL of the `a` element has the path of a click tracker, or wraps another URL.
+    pub is_redirect: bool,
 }
 
 /// Adds the `a` elements. Each ends at the next start or end tag of one.
@@ -24,8 +29,9 @@ pub(super) fn add_anchors(links: &mut Vec<Link>, html: &str) {
     let mut tags = memchr_iter(b'<', html.as_bytes()).filter(is_anchor_tag).peekable();
     while let Some(start) = tags.next() {
         let element = &html[start..tags.peek().copied().unwrap_or(html.len())];
-        if let Some(host) = href(&element[2..]).and_then(|url| host(&visible_text(url))) {
-            add(links, Link { host, label: shortened(&visible_text(element)) });
+        let Some(url) = href(&element[2..]).map(visible_text) else { continue };
+        if let Some(host) = host(&url) {
+            add(links, Link { host, label: shortened(&visible_text(element)), is_redirect: is_redirect(&url) });
         }
     }
 }
@@ -35,7 +41,7 @@ pub(super) fn add_written(links: &mut Vec<Link>, text: &str) {
     for colon in memmem::find_iter(text.as_bytes(), "://") {
         let starts = ["https", "http"].into_iter().filter_map(|scheme| colon.checked_sub(scheme.len()));
         if let Some(host) = starts.filter_map(|start| text.get(start..)).find_map(host) {
-            add(links, Link { host, label: String::new() });
+            add(links, Link { host, ..Link::default() });
         }
     }
 }
@@ -44,6 +50,11 @@ fn add(links: &mut Vec<Link>, link: Link) {
     if links.len() < LINKS_MAX && !links.contains(&link) {
         links.push(link);
     }
+}
+
+fn is_redirect(url: &str) -> bool {
+    let Some(path) = url.splitn(4, '/').nth(3) else { return false };
+    path.split(['/', '?']).any(|segment| REDIRECT_SEGMENTS.contains(&segment)) || percent_decoded(path).contains("://")
 }
 
 /// The value of `href` among the attributes of a tag.

@@ -30,7 +30,11 @@ fn links_name_the_host_that_a_browser_opens() {
         ("<a href='mailto:a@x'>ä</a> (http://ä.example), so", "ä.example", ""),
         ("http://[2001:db8::1]:80/", "[2001:db8::1]", ""),
     ] {
-        assert_eq!(html(markup).links, [Link { host: host.into(), label: label.into() }], "{markup}");
+        assert_eq!(
+            html(markup).links,
+            [Link { host: host.into(), label: label.into(), is_redirect: false }],
+            "{markup}"
+        );
         for (cut, _) in markup.char_indices() {
             assert!(html(&markup[..cut]).links.len() <= 1);
         }

@@ -1,7 +1,7 @@
 //! Host names in links, and the domains that they belong to.
 
 use super::limits::{HOST_BYTES_MAX, LINK_DOMAINS_MAX};
-use crate::Link;
+use crate::Excerpt;
 
 /// Labels below a country code under which domains are registered, as in `co.uk`.
 const REGISTRIES: [&str; 17] =
@@ -31,10 +31,24 @@ pub(super) fn registered_domain(host: &str) -> &str {
     with_parents(host).take_while(|name| !is_suffix(name)).last().unwrap_or(host)
 }
 
+/// Hosts without a scheme, which mail programs turn into links.
+fn www_hosts(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|letter: char| !letter.is_alphanumeric() && !matches!(letter, '.' | '-'));
+    let hosts = words.map(|word| word.trim_start_matches(|letter: char| !letter.is_ascii()));
+    let hosts = hosts.filter(|word| word.get(..4).is_some_and(|start| start.eq_ignore_ascii_case("www.")));
+    hosts.map(without_trailing_words).take(LINK_DOMAINS_MAX)
+}
+
+/// In Chinese, Japanese and Thai, the sentence goes on behind a host without a space.
+fn without_trailing_words(host: &str) -> &str {
+    Some(host.trim_end_matches(|letter: char| !letter.is_ascii())).filter(|rest| !rest.ends_with('.')).unwrap_or(host)
+}
+
 /// The names to look up in DNS lists, each once: registered domains, and then the names one label below them, where
 /// hosting services put their customers. `is_exempt` is given a link's host.
-pub fn link_domains(links: &[Link], is_exempt: impl Fn(&str) -> bool) -> Vec<String> {
-    let mut hosts: Vec<String> = links.iter().filter_map(|link| host_name(&link.host)).collect();
+pub fn link_domains(excerpt: &Excerpt, is_exempt: impl Fn(&str) -> bool) -> Vec<String> {
+    let linked = excerpt.links.iter().map(|link| without_trailing_words(&link.host));
+    let mut hosts: Vec<String> = linked.chain(www_hosts(&excerpt.text)).filter_map(host_name).collect();
     hosts.dedup();
     hosts.retain(|host| !is_exempt(host));
     let customers = hosts.iter().filter_map(|host| {

@@ -2,7 +2,18 @@
 
 use super::hosts::{registered_domain, with_parents};
 use super::limits::{NAME_CHARACTERS_MAX, TYPO_CHARACTERS_MIN};
+use std::sync::LazyLock;
 use unicode_normalization::UnicodeNormalization;
+
+/// Words in the names of departments, which any organisation has, as skeletons.
+static ROLE_WORDS: LazyLock<String> = LazyLock::new(|| {
+    skeleton(
+        "account accounts admin administrator billing care customer delivery desk email help helpdesk it mail no \
+         payable reply sales security server service services support system team technical webmail",
+    )
+});
+/// Parts of the addresses from which services write in their users' names.
+const NOTIFIERS: [&str; 7] = ["confluence", "gitlab", "invit", "jira", "noreply", "notif", "notreply"];
 
 /// A form that is equal for texts that look alike: without case, accents and invisible characters, and with one letter
 /// for each set of common homoglyphs.
@@ -46,18 +57,40 @@ fn prototype(letter: char) -> char {
 }
 
 /// What is compared of a display name: its words in any order, without initials and a comment at the end. `None` for
-/// a single word, such as "Support" or "Ann", which many senders share.
+/// a single word, such as "Ann", and for a department, such as "Customer Support", which many senders share.
 pub fn name_key(name: &str) -> Option<String> {
     let name = skeleton(name.split(['(', '[']).next()?);
     let words = name.split(|letter: char| !letter.is_alphanumeric());
     let mut words: Vec<&str> = words.filter(|word| word.len() > 1).collect();
     words.sort_unstable();
-    (words.len() > 1).then(|| words.join(" "))
+    (words.len() > 1 && !words.iter().copied().all(is_role_word)).then(|| words.join(" "))
+}
+
+fn is_role_word(word: &str) -> bool {
+    ROLE_WORDS.split(' ').any(|role| role == word)
+}
+
+/// Whether a display name says that a list or a service sent the message: "NAME via LIST", "NAME (via SERVICE)".
+pub fn names_relay(name: &str) -> bool {
+    name.contains(" via ") || name.contains("(via ")
+}
+
+/// Whether an address in lower case is like those that send notifications.
+pub fn is_notifier(address: &str) -> bool {
+    let user = address.split('@').next().unwrap_or_default().replace(['-', '_', '.'], "");
+    NOTIFIERS.iter().any(|part| user.contains(part))
+}
+
+/// Whether a display name is `domain` with a department, such as "example.org IT Support".
+pub fn shows_department_of(name: &str, domain: &str) -> bool {
+    let (name, domain) = (skeleton(name), skeleton(domain));
+    let mut words = name.split_whitespace().map(|word| word.trim_matches(|letter: char| !letter.is_alphanumeric()));
+    words.clone().any(|word| word == domain) && words.any(is_role_word)
 }
 
 /// Whether a display name shows an address in `domain`. Mailing lists write "ADDRESS via LIST", which does not count.
 pub fn shows_address_in(name: &str, domain: &str) -> bool {
-    if !name.contains('@') || name.contains(" via ") {
+    if !name.contains('@') || names_relay(name) {
         return false;
     }
     let (name, domain) = (skeleton(name), skeleton(domain));

@@ -2,27 +2,32 @@
 
 use super::hosts::{host_name, registered_domain};
 use super::limits::TRACKED_LINKS_MIN;
-use crate::{Excerpt, Link};
+use crate::{Author, Link};
 
 /// Endings that make a bare word a host name. Others are also those of files and products: `main.rs`, `ASP.NET`.
 const UNAMBIGUOUS_ENDINGS: [&str; 4] = [".com", ".edu", ".gov", ".org"];
 /// How labels in the hosts of click trackers and link scanners begin.
 const TRACKER_PREFIXES: [&str; 8] = ["click", "link", "list-manage", "redir", "safelinks", "track", "trk", "url"];
+/// Large trackers that neither host nor path gives away.
+const TRACKER_DOMAINS: [&str; 5] = ["hubspotlinks.com", "mimecast.com", "mjt.lu", "rs6.net", "t.co"];
 
-pub(super) fn has_deceptive_link(excerpt: &Excerpt) -> bool {
-    excerpt.links.iter().any(|link| is_deceptive(link, excerpt))
+/// `authors` may track the links to their own sites.
+pub(super) fn has_deceptive_link(links: &[Link], authors: &[Author]) -> bool {
+    links.iter().any(|link| is_deceptive(link, links, authors))
 }
 
-fn is_deceptive(link: &Link, excerpt: &Excerpt) -> bool {
+fn is_deceptive(link: &Link, links: &[Link], authors: &[Author]) -> bool {
     let Some(shown) = shown_host(&link.label) else { return false };
     // No tracker runs on a bare IP address, in whichever notation.
     let Some(target) = host_name(&link.host) else {
         return link.host.starts_with(|first: char| first.is_ascii_digit() || first == '[');
     };
     let is_shown = |host: &str| registered_domain(host) == registered_domain(&shown);
-    let mut authors = excerpt.authors.iter().filter_map(|author| host_name(author.address.rsplit_once('@')?.1));
-    // A sender may track the links to its own site. A forged From is for DMARC to find.
-    !is_shown(&target) && !authors.any(|domain| is_shown(&domain)) && !is_tracker(&link.host, &excerpt.links)
+    let mut authors = authors.iter().filter_map(|author| host_name(author.address.rsplit_once('@')?.1));
+    !is_shown(&target)
+        && !authors.any(|domain| is_shown(&domain))
+        && !link.is_redirect
+        && !is_tracker(&link.host, links)
 }
 
 /// The host of a label that is nothing but a URL or a host name.
@@ -44,5 +49,5 @@ fn is_tracker(host: &str, links: &[Link]) -> bool {
         host.rsplit('.').skip(1).any(|label| TRACKER_PREFIXES.iter().any(|prefix| label.starts_with(prefix)));
     let domain = registered_domain(host);
     let tracked = links.iter().filter(|link| !link.label.is_empty() && registered_domain(&link.host) == domain);
-    is_named_so || tracked.count() >= TRACKED_LINKS_MIN
+    is_named_so || TRACKER_DOMAINS.contains(&domain) || tracked.count() >= TRACKED_LINKS_MIN
 }

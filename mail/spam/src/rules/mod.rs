@@ -11,19 +11,29 @@ mod tests;
 
 pub use hosts::{link_domains, with_parents};
 
-use crate::Excerpt;
 use crate::reason::{Cause, Reason};
+use crate::{Author, Excerpt};
 
 /// The Generic Test for Unsolicited Bulk Email.
 const GTUBE: &str = "XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
 
 /// The reasons that are the same for all recipients, each at most once.
 pub fn of_message(excerpt: &Excerpt) -> Vec<Reason> {
-    let has_executable = excerpt.attachments.iter().any(executable::is_executable);
+    let executable = excerpt.attachments.iter().filter_map(executable::points).max();
     let reasons = [
         (excerpt.text.contains(GTUBE) || excerpt.subject.contains(GTUBE)).then(|| Reason::decisive(Cause::Gtube)),
-        links::has_deceptive_link(excerpt).then(|| Reason::new(Cause::DeceptiveLink, points::DECEPTIVE_LINK)),
-        has_executable.then(|| Reason::new(Cause::Executable, points::EXECUTABLE)),
+        deceptive_link(excerpt, &excerpt.authors),
+        executable.map(|tenths| Reason::new(Cause::Executable, tenths)),
     ];
     reasons.into_iter().flatten().collect()
+}
+
+/// What counts besides [`of_message`] if From may be forged: a link that shows the author's site and leads to another.
+pub fn of_forgery(excerpt: &Excerpt) -> Option<Reason> {
+    deceptive_link(excerpt, &[]).filter(|_| deceptive_link(excerpt, &excerpt.authors).is_none())
+}
+
+fn deceptive_link(excerpt: &Excerpt, authors: &[Author]) -> Option<Reason> {
+    links::has_deceptive_link(&excerpt.links, authors)
+        .then(|| Reason::new(Cause::DeceptiveLink, points::DECEPTIVE_LINK))
 }

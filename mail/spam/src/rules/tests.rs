@@ -36,6 +36,11 @@ fn a_link_that_shows_another_host_is_deceptive_unless_it_is_tracked() {
         ("xn--bcher-kva.example", "www.bücher.example", false),
         ("mailer.example", "www.shop.example", false),
         ("click.mailer.example", "www.bank.example", false),
+        ("u1.mailer.example/ls/click?upn=", "www.bank.example", false),
+        ("calendar.example/url?q=https%3A%2F%2Fwww.bank.example", "www.bank.example", false),
+        ("r20.rs6.net", "www.bank.example", false),
+        ("other.example/www.bank.example", "www.bank.example", true),
+        ("192.0.2.1/click", "www.bank.example", true),
         ("other.example", "main.rs", false),
         ("other.example", "ann@example.com", false),
         ("www.other.example", "https://www.oth...", false),
@@ -68,7 +73,7 @@ fn names_match_in_any_order_and_script() {
         assert_eq!(name_key(name), name_key("Zoë Miller"), "{name}");
     }
     assert_ne!(name_key("Zoe Miller via Rust"), name_key("Zoe Miller"));
-    assert_eq!(["Support", "Zoe M.", ""].map(name_key), [None, None, None]);
+    assert_eq!(["Support", "Customer Service", "Zoe M.", ""].map(name_key), [None, None, None, None]);
     assert!(shows_address_in("Zoe <zoe@Example.org>", "example.org"));
     assert!(!shows_address_in("zoe@example.org.uk", "example.org"));
     assert!(!shows_address_in("zoe@example.org via Rust", "example.org"));
@@ -90,12 +95,22 @@ fn domains_look_alike_by_homoglyphs_typos_and_prefixes() {
 
 #[test]
 fn link_domains_are_unique_and_bounded() {
-    let domains = |html: String| link_domains(&excerpt("text/html", &html).links, |host| host == "own.example");
+    let domains = |html: String| link_domains(&excerpt("text/html", &html), |host| host == "own.example");
     let hosts = ["a.b.pages.example", "www.shop.co.uk", "shop.co.uk", "192.0.2.1", "own.example", "intranet"];
     assert_eq!(
         domains(hosts.map(|host| anchor(host, "")).concat()),
         ["pages.example", "shop.co.uk", "b.pages.example"]
     );
+    let written = "(WWW.a.example). 请看http://b.example谢谢 请看www.c.example谢谢 http://d.рф awww.no";
+    let written = link_domains(&excerpt("text/plain; charset=utf-8", written), |_| false);
+    assert_eq!(written, ["b.example", "d.xn--p1ai", "a.example", "c.example"]);
     let many = (0..40).map(|number| anchor(&format!("d{number}.example"), ""));
     assert_eq!(domains(many.collect()).len(), limits::LINK_DOMAINS_MAX);
+}
+
+#[test]
+fn a_program_that_is_named_like_a_document_counts_more() {
+    let tenths = |name: &str| of_message(&excerpt(&format!("application/x; name=\"{name}\""), "x"))[0].points.0;
+    assert_eq!(["a.PDF.exe", "a.jpg   .scr"].map(tenths), [points::DISGUISED_EXECUTABLE; 2]);
+    assert_eq!(["pdf.js", "a.min.js"].map(tenths), [points::EXECUTABLE; 2]);
 }
