@@ -476,6 +476,7 @@ async fn stop(node: Node) -> Result<(), BootError> {
     if tokio::time::timeout(STOP_TIMEOUT, services.tasks.wait()).await.is_err() {
         tracing::warn!(tasks = services.tasks.len(), "background tasks did not stop in time, aborting them");
     }
+    services.spam.drain_backlog().await;
     services.cluster.shutdown().await;
     running.last.cancel();
     let closed = tokio::task::spawn_blocking(move || store.close()).await;

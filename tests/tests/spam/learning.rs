@@ -28,6 +28,12 @@ fn append(imap: &mut Imap, folder: &str, flags: &str, from: &str) {
     imap.append(folder, flags, message(from, "Offer", "Some words.").as_bytes()).unwrap();
 }
 
+fn append_many(imap: &mut Imap, folder: &str, count: usize) {
+    let messages = (0..count).map(|_| message(SENDER, "Offer", "Some words."));
+    let literals: Vec<_> = messages.map(|text| format!("{{{}+}}\r\n{text}", text.len())).collect();
+    imap.ok(&format!("APPEND {folder} {}", literals.join(" "))).unwrap();
+}
+
 fn run(imap: &mut Imap, commands: &[&str]) {
     for command in commands {
         imap.ok(command).unwrap();
@@ -82,12 +88,49 @@ fn imap_clients_correct_and_take_back() {
 }
 
 #[test]
+fn an_upload_to_an_ordinary_folder_only_takes_a_correction_back() {
+    let site = Site::start(&[]);
+    let imap = &mut site.imap(ANN);
+    for (folder, flags) in [("Trash", ""), ("INBOX", "$Junk"), ("INBOX", "")] {
+        let text = message(SENDER, "Offer", "Some words.");
+        append(imap, "INBOX", "", SENDER);
+        imap.append("Junk", "", text.as_bytes()).unwrap();
+        // mbsync adds this field.
+        imap.append(folder, flags, text.replace("Subject:", "X-TUID: abcdefghijkl\r\nSubject:").as_bytes()).unwrap();
+    }
+    append(imap, "Junk", "", SENDER);
+    expect_samples(&site, "correction", [3, 1]);
+}
+
+#[test]
+fn an_orderly_stop_loses_no_correction() {
+    let mut site = Site::start(&[]);
+    append_many(&mut site.imap(ANN), "Junk", 400);
+    site.node.signal(rustix::process::Signal::TERM);
+    assert_eq!(site.node.ended(PATIENCE).unwrap().0, Some(0));
+    let (dns, relay) = (site.dns.address.to_string(), site.relay.address.to_string());
+    site.node = Node::start_with(site.data.path(), &["--dns", &dns, "--relay", &relay]).unwrap();
+    assert_eq!(site.json(&["spam", "status"])["origins"][0]["spam"], 400);
+}
+
+#[test]
+fn an_account_that_fails_does_not_stop_the_others() {
+    let site = Site::start(&[]);
+    append(&mut site.imap(ANN), "INBOX", "", SENDER);
+    for (failures, error, total) in [(5, "stopped before ann@", "0 ham"), (4, "skipped gone@", "1 ham")] {
+        let output = site.node.cli(&[vec!["spam", "learn"], vec!["gone@example.org"; failures], vec![ANN]].concat());
+        assert!(!output.status.success());
+        assert!(String::from_utf8_lossy(&output.stderr).contains(error), "{output:?}");
+        assert!(String::from_utf8_lossy(&output.stdout).contains(total), "{output:?}");
+    }
+}
+
+#[test]
 fn all_parts_of_a_large_copy_and_move_are_learned() {
     let site = Site::start(&[]);
     let imap = &mut site.imap(ANN);
-    let messages = (0..130).map(|_| message(SENDER, "Offer", "Some words."));
-    let literals: Vec<_> = messages.map(|text| format!("{{{}+}}\r\n{text}", text.len())).collect();
-    run(imap, &[&format!("APPEND INBOX {}", literals.join(" ")), "SELECT INBOX", "COPY 1:* Junk"]);
+    append_many(imap, "INBOX", 130);
+    run(imap, &["SELECT INBOX", "COPY 1:* Junk"]);
     expect_samples(&site, "correction", [130, 0]);
     run(imap, &["SELECT Junk", "MOVE 1:* Archive"]);
     expect_samples(&site, "correction", [0, 130]);

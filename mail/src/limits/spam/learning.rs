@@ -10,6 +10,12 @@ pub const BACKLOG_MAX: usize = 50_000;
 /// As [`BACKLOG_MAX`] for one account, so that it leaves room for the others.
 pub const BACKLOG_PER_ACCOUNT_MAX: usize = 10_000;
 
+/// Uploads outside Junk are ignored beyond this backlog. Few of them are corrections, and a migration brings millions.
+pub const BACKLOG_FOR_UPLOADS_MAX: usize = 1_000;
+
+/// How long a node that stops goes on learning its backlog.
+pub const BACKLOG_DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// Samples from traps that wait on one node.
 pub const TRAPPED_MAX: usize = 200;
 

@@ -6,7 +6,7 @@ use model::mailbox::copy_part::CopyPart;
 use model::mailbox::email_set::{EmailChange, FlagPatch, Patch};
 use model::mailbox::row::{self, MessageState};
 use model::mailbox::{MailboxCommand, NewMessage, StoreMode, lookup, view};
-use model::{AccountId, Flags, FolderId, Read, ReadError, UidSet};
+use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError, UidSet};
 
 /// Whether rows need to be read. The most frequent changes, of `\Seen` and `\Deleted`, need none.
 pub(super) fn may_signal(command: &MailboxCommand) -> bool {
@@ -25,10 +25,35 @@ pub(super) fn may_signal(command: &MailboxCommand) -> bool {
     }
 }
 
-/// What a new message says if its folder is Junk.
-pub(super) fn added_to_junk(new: &NewMessage) -> Option<Observation> {
-    let signal = State::default().signal(State { role: Role::Junk, flags: new.flags & Flags::SYSTEM })?;
-    Some(Observation { body: new.body.hash, size: new.body.size, signal })
+/// A new message. Its signal depends on its folder.
+pub(super) struct Upload {
+    body: BodyHash,
+    size: u64,
+    flags: Flags,
+}
+
+impl Upload {
+    fn of(new: &NewMessage) -> Upload {
+        Upload {
+            body: new.body.hash,
+            size: new.body.size,
+            flags: new.flags & Flags::SYSTEM | junk_flags(&new.keywords),
+        }
+    }
+
+    pub fn appended_by(command: &MailboxCommand) -> Vec<Upload> {
+        match command {
+            MailboxCommand::Append { messages, .. }
+            | MailboxCommand::AppendPart { messages, .. }
+            | MailboxCommand::AppendByName { messages, .. } => messages.iter().map(Upload::of).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    pub fn observe(&self, role: Role) -> Option<Observation> {
+        let signal = State { role, flags: self.flags }.upload_signal()?;
+        Some(Observation { body: self.body, size: self.size, signal })
+    }
 }
 
 /// The rows of one account.
@@ -87,8 +112,8 @@ impl AccountRows<'_> {
 
     fn email(&self, change: &EmailChange) -> Result<Option<Observation>, ReadError> {
         match change {
-            EmailChange::Create { message, mailboxes } if self.role(mailboxes.iter().copied())? == Role::Junk => {
-                Ok(added_to_junk(message))
+            EmailChange::Create { message, mailboxes } => {
+                Ok(Upload::of(message).observe(self.role(mailboxes.iter().copied())?))
             }
             EmailChange::Update { id, mailboxes, flags, keywords } => {
                 let Some(email) = lookup::email(self.from, self.account, *id)? else { return Ok(None) };
@@ -97,7 +122,7 @@ impl AccountRows<'_> {
                 let signal = before.signal(State { role, flags: patched_flags(before.flags, *flags, keywords) });
                 Ok(signal.map(|signal| Observation { body: email.hash, size: email.size, signal }))
             }
-            _ => Ok(None),
+            EmailChange::Destroy(_) => Ok(None),
         }
     }
 

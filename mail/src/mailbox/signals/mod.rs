@@ -8,7 +8,7 @@ pub use state::Signal;
 
 use super::Mailboxes;
 use crate::accounts::Account;
-use command::{AccountRows, added_to_junk, may_signal};
+use command::{AccountRows, Upload, may_signal};
 use model::mailbox::MailboxCommand;
 use model::mailbox::email_set::EmailResult;
 use model::{AccountId, BodyHash, FolderId, Read, Reply};
@@ -49,9 +49,14 @@ impl Mailboxes {
         apply: impl FnOnce(MailboxCommand) -> F,
     ) -> Result<Reply, StoreError> {
         let mut expected = self.expected_signals(owner, &command).await;
+        let uploads = Upload::appended_by(&command);
         let reply = apply(command).await?;
         match &reply {
-            Reply::Appended { folder, .. } if !self.is_junk(owner, *folder).await => expected.clear(),
+            // The reply names the folder, which spares APPEND a read barrier.
+            Reply::Appended { folder, .. } => {
+                let role = self.folder_role(owner, *folder).await;
+                expected.extend(uploads.iter().map(|upload| upload.observe(role?)));
+            }
             Reply::Emails { results, .. } => {
                 let mut results = results.iter();
                 expected.retain(|_| results.next() == Some(&EmailResult::Done));
@@ -66,27 +71,20 @@ impl Mailboxes {
     }
 
     async fn expected_signals(&self, owner: &Account, command: &MailboxCommand) -> Vec<Option<Observation>> {
-        match command {
-            // The reply names the folder, which spares APPEND a read barrier.
-            MailboxCommand::Append { messages, .. }
-            | MailboxCommand::AppendPart { messages, .. }
-            | MailboxCommand::AppendByName { messages, .. } => messages.iter().map(added_to_junk).collect(),
-            _ if may_signal(command) => {
-                let (account, command) = (owner.id, command.clone());
-                let read = self.read(owner.shard, move |from| AccountRows { from, account }.observe(&command));
-                read.await.unwrap_or_default()
-            }
-            _ => Vec::new(),
+        if !may_signal(command) {
+            return Vec::new();
         }
+        let (account, command) = (owner.id, command.clone());
+        self.read(owner.shard, move |from| AccountRows { from, account }.observe(&command)).await.unwrap_or_default()
     }
 
-    async fn is_junk(&self, owner: &Account, folder: FolderId) -> bool {
+    async fn folder_role(&self, owner: &Account, folder: FolderId) -> Option<Role> {
         let row = |from: &dyn Read| model::mailbox::row::folder(from, owner.id, folder);
         let local = self.proposer.cluster.read_stale(owner.shard).ok().and_then(|rows| row(&rows).ok().flatten());
         let found = match local {
             None => self.look_up(owner.shard, row).await.ok().flatten(),
             local => local,
         };
-        found.is_some_and(|row| Role::of(&row) == Role::Junk)
+        found.as_ref().map(Role::of)
     }
 }

@@ -1,5 +1,6 @@
 //! What a message's folder and flags say about it, and what a change of them means. Pure.
 
+use crate::mailbox::foreign_names::usual_names;
 use model::Flags;
 use model::mailbox::row::{FolderRow, SpecialUse};
 
@@ -12,10 +13,19 @@ pub enum Signal {
     NotJunk,
     /// Taken out of Trash, or its junk keyword removed. It only reverses an earlier [`Signal::Junk`].
     Withdrawn,
+    /// Uploaded to an ordinary folder, which is how mbsync moves mail. Otherwise as [`Signal::Withdrawn`].
+    Uploaded,
     /// Answered.
     Answered,
     /// Read and kept.
     Kept,
+}
+
+impl Signal {
+    /// Whether it counts only for a message that was learned as spam.
+    pub(crate) fn only_reverses(self) -> bool {
+        matches!(self, Signal::Withdrawn | Signal::Uploaded)
+    }
 }
 
 /// What a folder is for. For a message in several folders, the greatest counts.
@@ -31,25 +41,20 @@ pub(crate) enum Role {
 
 impl Role {
     pub fn of(folder: &FolderRow) -> Role {
-        match folder.special_use {
+        match folder.special_use.or_else(|| implied_use(&folder.name)) {
             Some(SpecialUse::Junk) => Role::Junk,
             Some(SpecialUse::Trash) => Role::Trash,
             Some(SpecialUse::Sent | SpecialUse::Drafts) => Role::Own,
-            Some(SpecialUse::Archive) => Role::Ordinary,
-            None => Role::quirk_by_name(&folder.name),
+            Some(SpecialUse::Archive) | None => Role::Ordinary,
         }
     }
+}
 
-    /// Clients that ignore RFC 6154 create folders of their own. Deleting spam there must not count as a rescue.
-    fn quirk_by_name(name: &str) -> Role {
-        let top = name.strip_prefix("INBOX/").unwrap_or(name).split('/').next().unwrap_or_default();
-        match top.to_ascii_lowercase().as_str() {
-            "junk" | "spam" | "junk e-mail" | "junk email" => Role::Junk,
-            "trash" | "deleted items" | "deleted messages" => Role::Trash,
-            "sent" | "sent items" | "sent messages" | "drafts" => Role::Own,
-            _ => Role::Ordinary,
-        }
-    }
+/// Clients that ignore RFC 6154 create folders of their own. Deleting spam there must not count as a rescue.
+fn implied_use(name: &str) -> Option<SpecialUse> {
+    let top = name.strip_prefix("INBOX/").unwrap_or(name).split('/').next()?.to_lowercase();
+    let uses = [SpecialUse::Junk, SpecialUse::Trash, SpecialUse::Sent, SpecialUse::Drafts];
+    uses.into_iter().find(|special| usual_names(*special).contains(&top.as_str()))
 }
 
 /// Stands for all spellings of `$Junk` in a [`State`].
@@ -79,6 +84,16 @@ impl State {
     pub fn of(folder: &FolderRow, flags: Flags) -> State {
         let keywords = folder.keywords.iter().enumerate().filter(|(bit, _)| flags.has_keyword(*bit));
         State { role: Role::of(folder), flags: flags & Flags::SYSTEM | junk_flags(keywords.map(|(_, name)| name)) }
+    }
+
+    /// What it means to upload a message in this state.
+    pub(super) fn upload_signal(self) -> Option<Signal> {
+        match self.role {
+            _ if self.flags.contains(Flags::DRAFT) => None,
+            Role::Junk => Some(Signal::Junk),
+            Role::Ordinary if !self.flags.intersects(JUNK | Flags::DELETED) => Some(Signal::Uploaded),
+            _ => None,
+        }
     }
 
     /// What the change to `after` means.
@@ -137,6 +152,7 @@ mod tests {
     #[test]
     fn folders_without_special_use_go_by_their_top_level_name() {
         let names = ["Deleted Items", "INBOX/Spam", "Junk/2025", "Lists/spam", "INBOX"];
-        assert_eq!(names.map(Role::quirk_by_name), [Trash, Junk, Junk, Ordinary, Ordinary]);
+        let (trash, junk) = (Some(SpecialUse::Trash), Some(SpecialUse::Junk));
+        assert_eq!(names.map(implied_use), [trash, junk, junk, None, None]);
     }
 }

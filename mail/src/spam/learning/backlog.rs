@@ -1,11 +1,13 @@
 //! What waits to be learned on this node, in memory. Accounts are served round-robin, each in the order of its actions.
 
-use crate::limits::spam::learning::{BACKLOG_MAX, BACKLOG_PER_ACCOUNT_MAX, BATCH_MAX, TRAPPED_MAX};
-use crate::mailbox::signals::Observation;
+use crate::limits::spam::learning::{
+    BACKLOG_FOR_UPLOADS_MAX, BACKLOG_MAX, BACKLOG_PER_ACCOUNT_MAX, BATCH_MAX, TRAPPED_MAX,
+};
+use crate::mailbox::signals::{Observation, Signal};
 use model::AccountId;
 use model::directory::spam::Sample;
 use parking_lot::Mutex;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::mem::take;
 use std::sync::Arc;
 use tokio::sync::Notify;
@@ -19,13 +21,18 @@ pub struct Backlog {
 
 #[derive(Default)]
 struct Waiting {
-    accounts: VecDeque<(AccountId, VecDeque<Observation>)>,
+    queues: BTreeMap<AccountId, VecDeque<Observation>>,
+    /// The keys of `queues`, in the order in which they are served.
+    accounts: VecDeque<AccountId>,
+    /// Kept until it is completed, because a shutdown cancels the consumer.
+    current: Option<Batch>,
     observations: usize,
     trapped: Vec<Sample>,
     dropped: usize,
 }
 
 /// One round of work.
+#[derive(Clone)]
 pub(super) struct Batch {
     pub observed: Option<(AccountId, Vec<Observation>)>,
     pub trapped: Vec<Sample>,
@@ -49,38 +56,51 @@ impl Backlog {
         self.added.notify_one();
     }
 
-    pub(super) async fn next(&self) -> Batch {
-        loop {
-            let batch = self.waiting.lock().pop();
-            if batch.observed.is_some() || !batch.trapped.is_empty() {
-                return batch;
-            }
-            self.added.notified().await;
+    /// Returns the same batch until [`Self::complete`] is called.
+    pub(super) fn current(&self) -> Option<Batch> {
+        let mut waiting = self.waiting.lock();
+        if waiting.current.is_none() && (waiting.observations > 0 || !waiting.trapped.is_empty()) {
+            waiting.current = Some(waiting.pop());
         }
+        waiting.current.clone()
+    }
+
+    pub(super) fn complete(&self) {
+        self.waiting.lock().current = None;
+    }
+
+    pub(super) async fn added(&self) {
+        self.added.notified().await;
     }
 }
 
 impl Waiting {
     fn push(&mut self, account: AccountId, mut new: Vec<Observation>) {
-        let queue = self.accounts.iter_mut().find(|(other, _)| *other == account).map(|(_, queue)| queue);
-        let own_room = BACKLOG_PER_ACCOUNT_MAX - queue.as_ref().map_or(0, |queue| queue.len());
-        let room = own_room.min(BACKLOG_MAX - self.observations);
+        if self.observations + new.len() > BACKLOG_FOR_UPLOADS_MAX {
+            new.retain(|observation| observation.signal != Signal::Uploaded);
+        }
+        let queued = self.queues.get(&account).map_or(0, VecDeque::len);
+        let room = (BACKLOG_PER_ACCOUNT_MAX - queued).min(BACKLOG_MAX - self.observations);
         self.dropped += new.len().saturating_sub(room);
         new.truncate(room);
-        self.observations += new.len();
-        match queue {
-            Some(queue) => queue.extend(new),
-            None if new.is_empty() => {}
-            None => self.accounts.push_back((account, new.into())),
+        if new.is_empty() {
+            return;
         }
+        if queued == 0 {
+            self.accounts.push_back(account);
+        }
+        self.observations += new.len();
+        self.queues.entry(account).or_default().extend(new);
     }
 
     fn pop(&mut self) -> Batch {
-        let observed = self.accounts.pop_front().map(|(account, mut queue)| {
+        let next = self.accounts.pop_front().and_then(|account| self.queues.remove_entry(&account));
+        let observed = next.map(|(account, mut queue)| {
             let first: Vec<_> = queue.drain(..queue.len().min(BATCH_MAX)).collect();
             self.observations -= first.len();
             if !queue.is_empty() {
-                self.accounts.push_back((account, queue));
+                self.accounts.push_back(account);
+                self.queues.insert(account, queue);
             }
             (account, first)
         });
@@ -91,8 +111,16 @@ impl Waiting {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mailbox::signals::Signal;
     use model::BodyHash;
+
+    #[test]
+    fn a_migration_leaves_room_for_corrections() {
+        let mut waiting = Waiting::default();
+        for signal in std::iter::repeat_n(Signal::Uploaded, BACKLOG_MAX).chain([Signal::Junk]) {
+            waiting.push(AccountId(1), vec![Observation { body: BodyHash([0; 32]), size: 1, signal }]);
+        }
+        assert_eq!((waiting.observations, waiting.dropped), (BACKLOG_FOR_UPLOADS_MAX + 1, 0));
+    }
 
     #[test]
     fn a_flood_from_one_account_neither_displaces_nor_delays_another() {

@@ -1,12 +1,12 @@
 //! Turns the backlog into samples, one batch at a time.
 
 use super::backlog::Batch;
-use crate::limits::spam::learning::{BATCH_PAUSE, STORE_ATTEMPTS, STORE_RETRY_WAIT};
+use crate::limits::spam::learning::{BACKLOG_DRAIN_TIMEOUT, BATCH_PAUSE, STORE_ATTEMPTS, STORE_RETRY_WAIT};
 use crate::mailbox::signals::{Observation, Observer, Signal};
 use crate::spam::SpamFilter;
-use cluster::runtime::{blocking, sleep};
+use cluster::runtime::{blocking, sleep, timeout};
 use model::AccountId;
-use model::directory::spam::{Label, Origin, Sample, learned};
+use model::directory::spam::{Label, Origin, Sample, learned, pools};
 
 impl Observer for SpamFilter {
     fn is_observing(&self) -> bool {
@@ -22,48 +22,75 @@ impl SpamFilter {
     /// Never ends.
     pub(crate) async fn learn_from_backlog(self) {
         loop {
-            let Batch { observed, trapped: mut samples, dropped } = self.learning.next().await;
-            if dropped > 0 {
-                tracing::warn!(messages = dropped, "the spam filter's backlog is full, not learning from some mail");
+            if self.learn_next_batch().await {
+                sleep(BATCH_PAUSE).await;
+            } else {
+                self.learning.added().await;
             }
-            if let Some((account, observations)) = observed.filter(|_| self.is_on()) {
-                if observations.iter().any(|observation| observation.signal == Signal::Withdrawn) {
-                    self.directory.catch_up().await;
-                }
-                let filter = self.clone();
-                samples.extend(blocking(move || filter.samples_of(account, observations)).await.unwrap_or_default());
-            }
-            let runs: Vec<_> = samples.chunk_by(|a, b| (a.label, a.origin) == (b.label, b.origin)).collect();
-            for run in runs {
-                let stored = self.learn_with_retries(run).await;
-                match (run[0].origin, run[0].label) {
-                    (Origin::Correction, Label::Spam) => self.metrics.spam.corrected_to_spam.add(stored),
-                    (Origin::Correction, Label::Ham) => self.metrics.spam.corrected_to_ham.add(stored),
-                    _ => {}
-                }
-            }
-            sleep(BATCH_PAUSE).await;
         }
+    }
+
+    /// Learns what is waiting, without pauses. Call it after sessions and jobs have ended, before the cluster stops.
+    pub async fn drain_backlog(&self) {
+        let drain = async { while self.learn_next_batch().await {} };
+        if timeout(BACKLOG_DRAIN_TIMEOUT, drain).await.is_err() {
+            tracing::warn!("stopping before the spam filter has learned all corrections");
+        }
+    }
+
+    /// Returns whether there was one.
+    async fn learn_next_batch(&self) -> bool {
+        let Some(Batch { observed, trapped: mut samples, dropped }) = self.learning.current() else { return false };
+        if dropped > 0 {
+            tracing::warn!(messages = dropped, "the spam filter's backlog is full, not learning from some mail");
+        }
+        if let Some((account, observations)) = observed.filter(|_| self.is_on()) {
+            if observations.iter().any(|observation| observation.signal.only_reverses()) {
+                self.directory.catch_up().await;
+            }
+            let filter = self.clone();
+            samples.extend(blocking(move || filter.samples_of(account, observations)).await.unwrap_or_default());
+        }
+        let runs: Vec<_> = samples.chunk_by(|a, b| (a.label, a.origin) == (b.label, b.origin)).collect();
+        for run in runs {
+            let stored = self.learn_with_retries(run).await;
+            match (run[0].origin, run[0].label) {
+                (Origin::Correction, Label::Spam) => self.metrics.spam.corrected_to_spam.add(stored),
+                (Origin::Correction, Label::Ham) => self.metrics.spam.corrected_to_ham.add(stored),
+                _ => {}
+            }
+        }
+        self.learning.complete();
+        true
     }
 
     /// Blocks.
     fn samples_of(&self, account: AccountId, observations: Vec<Observation>) -> Vec<Sample> {
+        if observations.iter().all(|observation| observation.signal.only_reverses()) && !self.has_spam_samples(account)
+        {
+            return Vec::new();
+        }
         let mut samples = Vec::new();
         for Observation { body, size, signal } in observations {
             let (label, origin) = match signal {
                 Signal::Junk => (Label::Spam, Origin::Correction),
-                Signal::NotJunk | Signal::Withdrawn => (Label::Ham, Origin::Correction),
+                Signal::NotJunk | Signal::Withdrawn | Signal::Uploaded => (Label::Ham, Origin::Correction),
                 Signal::Answered => (Label::Ham, Origin::Answered),
                 Signal::Kept => (Label::Ham, Origin::Kept),
             };
             if let Some(stored) = self.read_stored(account, (body, size), label, origin)
                 && !stored.is_own
-                && (signal != Signal::Withdrawn || self.was_learned_as_spam(&stored.sample, &samples))
+                && (!signal.only_reverses() || self.was_learned_as_spam(&stored.sample, &samples))
             {
                 samples.push(stored.sample);
             }
         }
         samples
+    }
+
+    fn has_spam_samples(&self, account: AccountId) -> bool {
+        let pools = self.directory.with_rows(pools).unwrap_or_default();
+        pools.iter().any(|pool| pool.account == Some(account) && pool.label == Label::Spam)
     }
 
     fn was_learned_as_spam(&self, sample: &Sample, pending: &[Sample]) -> bool {

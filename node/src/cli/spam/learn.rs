@@ -1,11 +1,11 @@
-//! `spam learn` and `spam forget`. A file that cannot be used is reported, and the others are still processed.
+//! `spam learn` and `spam forget`. A file or an account that fails is reported, and the others are still processed.
 
 use super::messages::Messages;
 use super::{call, output};
 use crate::admin::{AdminCommand, AdminReply, Client};
 use crate::cli::arguments::spam::{Forget, Learn};
 use crate::cli::consent;
-use crate::cli::exit::{Exit, Failure};
+use crate::cli::exit::{Exit, Failure, tell};
 use crate::cli::listing::{json, print};
 use crate::cli::run::unexpected;
 use crate::cli::status::count;
@@ -13,8 +13,11 @@ use crate::limits::SPAM_BATCH_MESSAGES_MAX;
 use mail_api::admin::{SpamCommand, SpamForgotten, SpamLabel, SpamLearned, SpamMessage, SpamReply};
 use std::path::{Path, PathBuf};
 
+/// So many accounts that fail in a row have a common cause, such as a filter that is off.
+const CONSECUTIVE_FAILURES_MAX: usize = 5;
+
 pub fn learn(data: &Path, arguments: &Learn) -> Result<Exit, Failure> {
-    let (mut total, mut exit) = (SpamLearned::default(), Exit::Done);
+    let mut total = SpamLearned::default();
     let mut send = |request| {
         let SpamReply::Learned(learned) = call(data, request)? else { return Err(unexpected()) };
         total.spam += learned.spam;
@@ -24,19 +27,17 @@ pub fn learn(data: &Path, arguments: &Learn) -> Result<Exit, Failure> {
         }
         Ok(learned)
     };
-    if arguments.spam || arguments.ham {
+    let exit = if arguments.spam || arguments.ham {
         let label = if arguments.spam { SpamLabel::Spam } else { SpamLabel::Ham };
         let request = |messages| SpamCommand::Learn { label, messages, account: arguments.account.clone() };
-        exit = in_batches(&arguments.sources, |messages| send(request(messages)).map(drop))?;
+        in_batches(&arguments.sources, |messages| send(request(messages)).map(drop))?
     } else {
-        let accounts = accounts(data, arguments)?;
-        for account in &accounts {
-            let learned = send(SpamCommand::LearnAccount { account: account.clone() })?;
-            if accounts.len() > 1 && !arguments.listing.json {
-                print(&format!("{account}: {} spam, {} ham\n", learned.spam, learned.ham))?;
-            }
+        let mut learn_account = |account: &str| send(SpamCommand::LearnAccount { account: account.to_owned() });
+        match accounts(data, arguments)?.as_slice() {
+            [only] => learn_account(only).map(|_| Exit::Done)?,
+            several => each_account(several, arguments.listing.json, learn_account)?,
         }
-    }
+    };
     let shown = if arguments.listing.json { json(&total) } else { print(&output::learned(&total)) };
     shown.map(|_| exit)
 }
@@ -71,6 +72,32 @@ fn accounts(data: &Path, arguments: &Learn) -> Result<Vec<String>, Failure> {
         return Err(std::io::Error::other(format!("{name}: not an address; for a file, add --spam or --ham")).into());
     }
     Ok(names)
+}
+
+fn each_account(
+    accounts: &[String],
+    is_quiet: bool,
+    mut learn: impl FnMut(&str) -> Result<SpamLearned, Failure>,
+) -> Result<Exit, Failure> {
+    let (mut exit, mut failures) = (Exit::Done, 0);
+    for account in accounts {
+        if failures == CONSECUTIVE_FAILURES_MAX {
+            return Ok(tell(&format!("stopped before {account}: {failures} accounts in a row failed"), exit));
+        }
+        match learn(account) {
+            Ok(learned) => {
+                failures = 0;
+                if !is_quiet {
+                    print(&format!("{account}: {} spam, {} ham\n", learned.spam, learned.ham))?;
+                }
+            }
+            Err(failure) => {
+                failures += 1;
+                exit = tell(&format!("skipped {account}"), failure.tell());
+            }
+        }
+    }
+    Ok(exit)
 }
 
 fn in_batches(
