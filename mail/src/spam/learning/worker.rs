@@ -80,6 +80,8 @@ impl SpamFilter {
             };
             if let Some(stored) = self.read_stored(account, (body, size), label, origin)
                 && !stored.is_own
+                // A script may file spam in the inbox, where POP3 marks everything as read.
+                && !(signal == Signal::Kept && stored.was_judged_spam)
                 && (!signal.only_reverses() || self.was_learned_as_spam(&stored.sample, &samples))
             {
                 samples.push(stored.sample);
