@@ -17,6 +17,13 @@ const FILE = {
   mimeType: "message/rfc822",
   buffer: Buffer.from(`From: ${EVE}\r\nSubject: Offer\r\n\r\n${GTUBE}\r\n`),
 };
+const AUTHENTICATED = [
+  "X-Junk-Score: yes, 6 of 5; model=6",
+  "Authentication-Results: mx.example.org; dmarc=pass header.from=example.net",
+  "Received: from example.net by mx.example.org with ESMTP",
+  `From: ${EVE}`,
+  "Subject: Signed\r\n\r\nHello\r\n",
+].join("\r\n");
 let world;
 before(async () => {
   world = await start();
@@ -121,10 +128,17 @@ test("Junk gives our reasons and a way out, and the inbox warns", async (t) => {
   await open("Newsletter");
   await sees("blocked the sender");
   await look("spam-junk");
+  // Mail from loopback is not authenticated, so allowing its sender would have no effect.
+  await untilEqual(() => note.getByRole("button").allInnerTexts(), ["Not junk", "Blocked senders"]);
+  await press("Blocked senders");
+  await sees("Allowed senders");
+
+  await world.imap(["Junk", AUTHENTICATED]);
+  await open("Signed");
   await press("Always allow this sender");
   await sees("now stays out of Junk");
   assert.deepEqual(await entries(page), { allowed: [EVE], blocked: [] });
-  assert.equal(await folderOf("Newsletter"), "inbox");
+  assert.equal(await folderOf("Signed"), "inbox");
 
   assert.equal(await receive("Invoice", { ...PROGRAM, from: "billing@example.com" }), "inbox");
   await open("Invoice");
@@ -153,7 +167,11 @@ test(
     assert.equal(await page.getByText("Allowed senders").count(), 0);
 
     world.run("settings", "set", "spam-filter", "true");
+    world.run("spam", "allow", EVE, "--account", ANN);
+    assert.equal(await receive("Blocked by the script"), "junk");
     await page.reload();
+    await sees("friends.example");
+    assert.equal(await page.getByRole("button", { name: `Remove: ${EVE}` }).count(), 1);
     await add("Allow sender", EVE);
     assert.equal(await receive("Unblocked"), "inbox");
     await press(`Remove: ${EVE}`);
@@ -196,7 +214,7 @@ test("the console shows verdicts and samples, and releases a held account", LONG
     }
     await receive("Rechnung", { ...PROGRAM, from: "billing@shop.example" });
     await ann.open("Rechnung");
-    await ann.sees("Diesen Absender immer erlauben");
+    await ann.sees("Blockierte Absender");
     await ann.look("spam-phone-junk");
   });
 

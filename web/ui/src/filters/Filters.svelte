@@ -13,7 +13,7 @@
   import ScriptEditor from "./ScriptEditor.svelte";
   import { readScript, writeScript } from "./script";
   import SenderList from "./SenderList.svelte";
-  import { blockedSenders, listSender, loadSenders, type Senders } from "./senders";
+  import { allowedSenders, blockedSenders, listSender, loadSenders, type Senders } from "./senders";
   import { saveScript, type StoredScript } from "./stored";
 
   let loading = $state.raw(loadSenders());
@@ -68,7 +68,7 @@
         title={t("spam.allowedSenders")}
         hint={t("spam.allowedHint")}
         addLabel={t("filters.allow")}
-        senders={filter.allowed}
+        senders={allowedSenders({ script, filter })}
         takesDomains
         set={(sender, isListed) => setList({ script, filter }, sender, isListed ? "allowed" : null)}
       />

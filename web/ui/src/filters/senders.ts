@@ -24,6 +24,12 @@ export const blockedSenders = ({ script, filter }: Senders): string[] => [
   ...(filter.enabled ? filter.blocked : []),
 ];
 
+/** An administrator can allow an address that the script still blocks. */
+export function allowedSenders({ script, filter }: Senders): string[] {
+  const blocked = new Set(blockedByScript(script));
+  return filter.allowed.filter((sender) => !blocked.has(sender));
+}
+
 export function listOf(senders: Senders, sender: string): List | null {
   if (blockedSenders(senders).includes(foldAscii(sender))) return "blocked";
   return senders.filter.allowed.includes(foldAscii(sender)) ? "allowed" : null;

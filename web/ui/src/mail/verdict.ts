@@ -16,20 +16,25 @@ export interface Verdict {
 const KINDS: Record<string, Verdict["kind"]> = { pass: "verified", fail: "forged", none: "open" };
 
 /**
- * The verdict, if the node wrote one. Its results (RFC 8601) stand above its own Received field, which is the first: a sender can put
+ * The node's results (RFC 8601), each as its words. They stand above its own Received field, which is the first: a sender can put
  * nothing above that. The names of nodes are not asked for, since those of removed nodes count too.
  */
-export function verdictOf(fields: HeaderField[]): Verdict | null {
+export function resultsOf(fields: HeaderField[]): string[][] {
   const trace = fields.findIndex(({ name }) => is(name, "Received"));
-  if (trace < 0) return null;
+  if (trace < 0) return [];
   const results = fields.slice(0, trace).find(({ name }) => is(name, "Authentication-Results"));
-  if (!results) return null;
+  if (!results) return [];
   const [server, ...parts] = unquoted(results.value)
     .split(";")
     .map((part) => part.replace(/\s+/g, " ").trim());
   const receiver = /\sby (\S+)/.exec(fields[trace].value)?.[1];
-  if (!receiver || server.toLowerCase() !== receiver.toLowerCase()) return null;
-  const words = parts.find((part) => part.startsWith("dmarc="))?.split(" ") ?? [];
+  if (!receiver || server.toLowerCase() !== receiver.toLowerCase()) return [];
+  return parts.map((part) => part.split(" "));
+}
+
+/** The verdict, if the node wrote one. */
+export function verdictOf(fields: HeaderField[]): Verdict | null {
+  const words = resultsOf(fields).find(([result]) => result.startsWith("dmarc=")) ?? [];
   const domain = words.find((word) => word.startsWith("header.from="))?.slice("header.from=".length);
   if (!domain) return null;
   return { kind: KINDS[words[0].slice("dmarc=".length)] ?? "unknown", domain };

@@ -6,12 +6,13 @@
   import type { FullEmail } from "../mail/conversation.svelte";
   import { credibleSender } from "../mail/images";
   import { mailboxes } from "../mail/mailboxes.svelte";
+  import { go } from "../mail/route.svelte";
   import { readFields } from "../mail/verdict";
   import { view } from "../mail/view.svelte";
   import Notice from "../parts/Notice.svelte";
   import { mayMoveTo } from "../sharing/rights";
   import { loadFilter } from "./filter";
-  import { isAllowable, parseScore, scoreOf } from "./score";
+  import { isAllowable, isAuthenticated, parseScore, scoreOf } from "./score";
   import { t } from "./text";
 
   let { email }: { email: FullEmail } = $props();
@@ -32,7 +33,8 @@
 </script>
 
 {#if isRelevant}
-  {#await readFields(id).then(scoreOf) then score}
+  {#await readFields(id) then fields}
+    {@const score = scoreOf(fields)}
     {#if score}
       {@const isFiltered = isInJunk && score.isSpam}
       {@const reasons = isFiltered ? score.against : score.warnings}
@@ -47,10 +49,15 @@
         {#if isInJunk && view.mailbox?.role === "junk" && mayMoveTo("inbox")}
           <div>
             <button onclick={rescue}>{t("action.notJunk")}</button>
-            {#if sender?.includes("@") && isAllowable(score)}
+            {#if sender?.includes("@") && isAllowable(score) && isAuthenticated(fields, sender)}
               {#await loadFilter() then { enabled }}
                 {#if enabled}<button onclick={() => allow(sender)}>{t("spam.alwaysAllow")}</button>{/if}
               {:catch}<!-- It is not offered. -->{/await}
+            {/if}
+            {#if reasons.includes("blocked") && !jmap.isShared}
+              <button onclick={() => go({ kind: "settings", section: "filters" })}
+                >{t("filters.blockedSenders")}</button
+              >
             {/if}
           </div>
         {/if}

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isAllowable, parseScore, scoreOf } from "./score";
+import { isAllowable, isAuthenticated, parseScore, scoreOf } from "./score";
 
 const field = (...reasons: string[]) => [" yes, 7.5 of 5;", ...reasons].join("\r\n\t");
 const against = (...reasons: string[]) => parseScore(field(...reasons))?.against;
@@ -36,6 +36,20 @@ test("a field of the sender is ignored", () => {
   expect(scoreOf([spam, received, good])?.isSpam).toBe(true);
   expect(scoreOf([received, spam, received])).toBeNull();
   expect(scoreOf([spam])).toBeNull();
+});
+
+test.each([
+  ["dmarc=pass header.from=a.shop.example", true],
+  ["spf=pass smtp.mailfrom=bounce.a.shop.example; dmarc=none", true],
+  ["spf=fail smtp.mailfrom=x.example;\r\n\tdkim=pass header.d=shop.example; dmarc=none", true],
+  ["spf=pass smtp.mailfrom=mailer.example; dmarc=none header.from=a.shop.example", false],
+  ["dkim=pass header.d=shop.example; dmarc=fail header.from=a.shop.example", false],
+  ["dkim=pass header.d=example; dkim=pass header.d=hop.example", false],
+])("only our own aligned results authenticate: %j", (results, expected) => {
+  const ours = { name: "Authentication-Results", value: ` mx; ${results}` };
+  const received = { name: "Received", value: " from a by mx" };
+  expect(isAuthenticated([ours, received], "ann@a.shop.example")).toBe(expected);
+  expect(isAuthenticated([received, ours], "ann@a.shop.example")).toBe(false);
 });
 
 test("allowing is not offered for a sender who may be another", () => {

@@ -1,5 +1,5 @@
 // Reads the X-Junk-Score field that the receiving node wrote, and chooses the reasons that a reader is shown.
-import type { HeaderField } from "../mail/verdict";
+import { resultsOf, type HeaderField } from "../mail/verdict";
 
 /** Reasons that are shown in every folder. */
 const WARNINGS = ["impersonation", "lookalike-domain", "executable"] as const;
@@ -53,8 +53,21 @@ export function scoreOf(fields: HeaderField[]): Score | null {
   return index >= 0 && index < names.indexOf("received") ? parseScore(fields[index].value) : null;
 }
 
-/** Not where an allow entry would have no effect on such a message, or would admit an impostor. */
+/** Whether allow entries count for this author. It follows `mail/src/spam/sender.rs`. */
+export function isAuthenticated(fields: HeaderField[], address: string): boolean {
+  const results = resultsOf(fields);
+  const dmarc = results.find(([result]) => /^dmarc=(pass|fail)$/.test(result));
+  if (dmarc) return dmarc[0] === "dmarc=pass";
+  const author = `.${address.split("@").at(-1)}`.toLowerCase();
+  return results
+    .filter(([result]) => /^(spf|dkim)=pass$/.test(result))
+    .flat()
+    .flatMap((word) => /^(?:smtp\.mailfrom|header\.d)=(.+\..+)$/.exec(word.toLowerCase())?.[1] ?? [])
+    .some((domain) => author.endsWith(`.${domain}`) || `.${domain}`.endsWith(author));
+}
+
+/** Not where a reason would overrule an allow entry, or the entry would admit an impostor. */
 export function isAllowable({ against }: Score): boolean {
-  const obstacles = ["forged", "unauthenticated", "milter", "gtube", "impersonation", "lookalike-domain"];
+  const obstacles = ["forged", "milter", "gtube", "impersonation", "lookalike-domain"];
   return !against.some((name) => obstacles.includes(name));
 }
