@@ -42,6 +42,8 @@ use std::sync::Arc;
 
 /// In the queue, the text of a quarantined message's first recipient: this, then the reason.
 pub(crate) const QUARANTINED: &str = "quarantined:";
+/// How that reason begins for spam that no mailbox would keep. It is stored and compared, so it never changes.
+pub(crate) const NOT_FORWARDED: &str = "spam is not forwarded,";
 
 /// A message that is complete and staged.
 pub struct Message {

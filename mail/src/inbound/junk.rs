@@ -3,7 +3,7 @@
 use super::Inbound;
 use super::forwarding::withhold;
 use super::spool::{Spool, is_local};
-use crate::delivery::Withheld;
+use crate::delivery::{NOT_FORWARDED, Withheld};
 use crate::spam::SpamFilter;
 use crate::spam::judge::Assessment;
 use crate::spam::sender::Sender;
@@ -58,7 +58,7 @@ pub async fn judge(
         let general = filter.verdict(&assessment, None).await;
         let targets =
             withhold((filter, &services.directory), &assessment, general.is_spam, &mut spool.recipients).await;
-        let reason = format!("spam is not forwarded, {}", general.summary());
+        let reason = format!("{NOT_FORWARDED} {}", general.summary());
         withheld = (!targets.is_empty()).then_some(Withheld { targets, reason });
     }
     let verdict = filter.verdict(&assessment, spool.only_account()).await;

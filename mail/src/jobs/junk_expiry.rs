@@ -1,7 +1,7 @@
 //! Removes mail that has been in Junk for `junk-retention`. The time counts from a message's SAVEDATE, and never from
 //! before expiry was switched on, which the directory's leader records. What is removed is retained for undelete.
 
-use super::timestamp;
+use super::{timestamp, withheld_expiry};
 use crate::accounts::Proposer;
 use crate::limits::FILES_PER_ENTRY;
 use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JUNK_EXPIRY_BATCHES_MAX, JUNK_EXPIRY_INTERVAL};
@@ -91,7 +91,9 @@ async fn expire_shard(filter: &SpamFilter, shard: GroupId) -> Result<(), StoreEr
     for account in due.await? {
         expire_account(filter, shard, account).await?;
     }
-    Ok(())
+    // The settings may have changed meanwhile.
+    let Some(Horizon { before, .. }) = self::horizon(filter) else { return Ok(()) };
+    withheld_expiry::expire(filter, shard, before).await
 }
 
 async fn expire_account(filter: &SpamFilter, shard: GroupId, account: AccountId) -> Result<(), StoreError> {

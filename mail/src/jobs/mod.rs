@@ -11,6 +11,7 @@ mod removed_accounts;
 mod retention;
 pub mod snooze;
 mod timestamp;
+mod withheld_expiry;
 
 pub use daily_reports::{ReportPoster, Reporter};
 pub use dkim_rotation::Rotation;

@@ -70,7 +70,7 @@ pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
         "judged by the spam filter" => say(event, JUDGED),
         "junk not forwarded to external recipients" => say(event, &[(" of ", "alias", "")]),
         "junk held in the queue" => {
-            say(event, &[(" until an operator releases it, as ", "alias", " has no mailbox here")])
+            say(event, &[(" until it is released or expires, as ", "alias", " has no mailbox here")])
         }
         "delivery attempt" => say(&(say(event, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),
         "classified as junk" | "rejected by a Sieve script" | "changed by an operator" => say(event, REMARK),

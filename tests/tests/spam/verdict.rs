@@ -150,6 +150,18 @@ fn spam_is_not_forwarded_outside() {
 }
 
 #[test]
+fn spam_that_was_not_forwarded_expires_silently_and_other_held_mail_stays() {
+    let site = Site::start(&["--junk-score", "2", "--quarantine-score", "4"]);
+    site.run(&["alias", "add", "away@example.org", "away@example.net"]);
+    site.send("11.0.0.9", SENDER, &[ANN], &message(SENDER, "quarantined", ""));
+    (0..40).for_each(|_| site.write_to(&["away@example.org"], "offer", GTUBE));
+    assert!(site.relayed_except(41).is_empty());
+    site.run(&["settings", "set", "junk-retention", "1s"]);
+    assert!(site.relayed_except(1).is_empty());
+    assert_eq!(site.json(&["queue", "list"])[0]["recipients"][0]["address"], ANN);
+}
+
+#[test]
 fn only_scripts_that_test_for_spam_see_it_and_they_send_nothing_outside() {
     let site = Site::start(&[]);
     let aware = r#"require ["spamtest", "fileinto", "vacation", "envelope"];

@@ -26,3 +26,5 @@ pub const BOUNCE_PERCENT_MIN: u32 = 30;
 pub const PROPOSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Queue rows that a release reads at a time, and changes concurrently.
 pub const RELEASE_BATCH: usize = 128;
+/// The same for the expiry of spam that was not forwarded, which runs in the background.
+pub const EXPIRY_BATCH: usize = 32;

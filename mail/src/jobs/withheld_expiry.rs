@@ -1,0 +1,38 @@
+//! Removes expired spam that is held in the queue because no mailbox would keep it. Its sender is probably forged, so
+//! there is no bounce.
+
+use crate::delivery::NOT_FORWARDED;
+use crate::ids;
+use crate::limits::spam::outgoing::{EXPIRY_BATCH, PROPOSE_TIMEOUT};
+use crate::listing::queue::quarantine_reason;
+use crate::replication::propose::propose_until;
+use crate::spam::SpamFilter;
+use futures::future::join_all;
+use model::mailbox::row::seconds;
+use model::queue::{QueueCommand, view};
+use model::{Command, GroupId, MessageId, Reply};
+use protocols::imap::store::StoreError;
+
+/// Removes what was accepted before `before`, in UTC seconds.
+pub(super) async fn expire(filter: &SpamFilter, shard: GroupId, before: i64) -> Result<(), StoreError> {
+    let mut after = None;
+    loop {
+        let mut page = filter.read_shard(shard, move |from| view::list(from, after, EXPIRY_BATCH)).await?;
+        // The oldest come first.
+        page.retain(|(_, row)| seconds(row.accepted_at) < before);
+        let Some(&(last, _)) = page.last() else { return Ok(()) };
+        after = Some(last);
+        page.retain(|(_, row)| quarantine_reason(row).is_some_and(|reason| reason.starts_with(NOT_FORWARDED)));
+        let removals: Vec<_> = page.into_iter().map(|(message, _)| remove(filter, shard, message)).collect();
+        join_all(removals).await.into_iter().collect::<Result<(), _>>()?;
+    }
+}
+
+async fn remove(filter: &SpamFilter, shard: GroupId, message: MessageId) -> Result<(), StoreError> {
+    let (operation, command) = (ids::operation(filter.clock.now()), Command::Queue(QueueCommand::Remove { message }));
+    let reply = propose_until(&filter.cluster, shard, operation, command, PROPOSE_TIMEOUT).await;
+    if reply.map_err(|_| StoreError::Unavailable)? == Reply::Done {
+        tracing::info!(id = %message, "expired junk removed from the queue");
+    }
+    Ok(())
+}
