@@ -4,13 +4,14 @@ use super::filtering::unread;
 use super::top::Top;
 use super::{Delivery, listed};
 use crate::TRACE;
+use crate::limits::spam::evidence::CONCURRENT_VERDICTS_MAX;
 use crate::mailbox::source::MessageSource;
 use crate::recipients::LocalTarget;
 use crate::scripts::{Arrival, JUNK, is_spam};
 use crate::spam::judge::Assessment;
 use crate::spam::sender::Sender;
 use cluster::runtime::blocking;
-use futures::future::{FutureExt as _, join_all};
+use futures::{FutureExt as _, StreamExt as _, stream};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::special;
 use model::reply::Delivered;
@@ -44,7 +45,7 @@ impl Delivery {
         let assessment = Assessment { id, content: read.await.ok().flatten(), reasons: recorded.shared_reasons() };
         let asked: Vec<_> =
             targets.iter().map(|target| filter.verdict(&assessment, Some(target.account)).boxed()).collect();
-        let verdicts = join_all(asked).await;
+        let verdicts = stream::iter(asked).buffered(CONCURRENT_VERDICTS_MAX).collect::<Vec<_>>().boxed().await;
         targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
     }
 
