@@ -92,3 +92,30 @@ fn a_restore_has_the_model_and_the_lists() {
     assert_eq!(model(&restored), (40, digest));
     assert!(run(&restored, &["spam", "lists", "--account", BOB]).contains(SENDER));
 }
+
+#[test]
+fn a_restored_account_has_its_samples_and_lists() {
+    let (site, home) = (Site::start(&[]), tempfile::tempdir().unwrap());
+    let (key, target) = (site.file("key", "a key for tests, long enough to be accepted"), home.path().join("target"));
+    let target = target.to_str().unwrap();
+    teach(&site.node, ANN, 3);
+    teach(&site.node, BOB, 5);
+    site.run(&["backup", "set", target, "--key-file", &key]);
+    site.run(&["backup", "now"]);
+    site.run(&["spam", "forget", "--account", BOB, "--yes"]);
+    teach(&site.node, BOB, 40);
+    site.run(&["spam", "block", SENDER, "--account", BOB]);
+    let lists = || site.run(&["spam", "lists", "--account", BOB]);
+    let blocked = lists();
+    site.run(&["account", "remove", BOB, "--yes"]);
+    site.run(&["backup", "now"]);
+
+    site.run(&["restore", target, "--account", BOB]);
+    assert_eq!((model(&site.node).0, lists()), (43, blocked));
+
+    site.run(&["backup", "now"]);
+    site.run(&["spam", "allow", SENDER, "--account", BOB]);
+    let before = (model(&site.node), lists());
+    site.run(&["restore", target, "--account", BOB]);
+    assert_eq!((model(&site.node), lists()), before);
+}

@@ -11,14 +11,16 @@ use crate::backup::format::{PackReader, Repository};
 use crate::directory::login_name;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::mailbox::Mailboxes;
+use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
 use crate::time::rfc3339_millis;
 use cluster::ReadView;
 use cluster::runtime::Waiter;
 use mail_api::admin::{AccountRestore, RestoreReport};
+use model::directory::DirectoryCommand;
 use model::directory::row::AccountRow;
 use model::mailbox::{MailboxCommand, view};
-use model::{AccountId, Flags, FolderId, GroupId, Reply};
+use model::{AccountId, Command, Flags, FolderId, GroupId, Reply};
 use protocols::imap::store::{FlagNames, StoreError};
 use std::collections::BTreeSet;
 use storage::Store;
@@ -33,6 +35,12 @@ impl Live<'_> {
 
     pub fn read(&self, group: GroupId) -> Result<ReadView> {
         self.wait(read_until(&self.0.proposer().cluster, group, ADMIN_PROPOSE_TIMEOUT))
+    }
+
+    pub fn change_directory(&self, command: DirectoryCommand) -> Result<Reply> {
+        let (proposer, command) = (self.0.proposer(), Command::Directory(command));
+        let operation = proposer.operation();
+        self.wait(propose_until(&proposer.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT))
     }
 
     pub fn change(&self, account: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
@@ -77,6 +85,7 @@ pub fn restore_account(
         if let Some(rows) = &plan.last_rows {
             report.objects = restore_objects(&live, (rows, owner.id), &account, findings)?;
         }
+        owner.spam.restore(&live, account.id, findings).map_err(resumable)?;
     }
     Ok(source.point.finish(report))
 }

@@ -1,5 +1,6 @@
 //! What a backup knows of one account: at one moment, or at any time.
 
+use super::account_spam::SpamRows;
 use super::point::RestorePoint;
 use super::replay::{Cutoff, Replay};
 use crate::backup::error::{BackupError, Result};
@@ -72,13 +73,13 @@ impl Source {
 
     /// The accounts that had an address, the latest first. Its `current` owner counts under earlier names too.
     pub fn owners(&mut self, address: &str, current: Option<&(AccountId, AccountRow)>) -> Result<Vec<Owner>> {
-        let mut owners = Vec::new();
+        let mut owners: Vec<Owner> = Vec::new();
         let start = || Owners { address, current, found: Vec::new() };
         self.follow(GroupId::DIRECTORY, start, |follower, _, _| {
             owners.extend(follower.found.into_iter().rev());
+            owners.dedup_by_key(|owner| owner.id);
             Ok(())
         })?;
-        owners.dedup_by_key(|owner| owner.id);
         Ok(owners)
     }
 
@@ -99,6 +100,7 @@ pub struct Owner {
     pub id: AccountId,
     pub row: AccountRow,
     pub has_second_factor: bool,
+    pub spam: SpamRows,
     /// The last moment at which it is known to have existed.
     pub until: UnixMillis,
     exists: bool,
@@ -118,8 +120,9 @@ impl Follower for Owners<'_> {
         }
         if let Some((id, row)) = owner {
             let has_second_factor = access::second_factor(rows, id)?.is_some();
-            self.found.pop_if(|last| last.id == id);
-            self.found.push(Owner { id, row, has_second_factor, until: at, exists: true });
+            let mut spam = self.found.pop_if(|last| last.id == id).map(|last| last.spam).unwrap_or_default();
+            spam.update(rows, id)?;
+            self.found.push(Owner { id, row, has_second_factor, spam, until: at, exists: true });
         } else if let Some(last) = self.found.last_mut().filter(|last| last.exists) {
             (last.until, last.exists) = (at.saturating_sub(1), false);
         }

@@ -5,15 +5,13 @@ use super::account_history::Owner;
 use super::point::Findings;
 use crate::accounts::Account;
 use crate::backup::error::{BackupError, Result};
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
-use crate::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::directory::import::NewAccount;
 use model::directory::row::AccountRow;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
-use model::{AccountId, Command, GroupId, Imported, Read, Refusal, Reply};
+use model::{AccountId, Imported, Read, Refusal, Reply};
 
 /// Credentials and shares are not among them (I18), nor is anything that names a folder or UID.
 const KINDS: [(Kind, &str); 7] = [
@@ -45,10 +43,7 @@ pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Resu
         findings.notes.add(format!("it is disabled, {why}; see: mailnode account enable {address}"));
         DirectoryCommand::ImportDisabledAccounts { accounts }
     };
-    let (proposer, command) = (live.0.proposer(), Command::Directory(command));
-    let proposed =
-        propose_until(&proposer.cluster, GroupId::DIRECTORY, proposer.operation(), command, ADMIN_PROPOSE_TIMEOUT);
-    let result = if let Reply::Imported(mut results) = live.wait(proposed)? { results.pop() } else { None };
+    let result = if let Reply::Imported(mut results) = live.change_directory(command)? { results.pop() } else { None };
     let reason = match result {
         Some(Imported::Made(id)) => return Ok(Account { id, shard, address }),
         Some(Imported::Refused(Refusal::NotFound)) => "its domain is not local; add it with: mailnode domain add",

@@ -5,6 +5,7 @@ mod account;
 mod account_history;
 mod account_objects;
 mod account_plan;
+mod account_spam;
 mod cluster;
 mod point;
 mod replay;
