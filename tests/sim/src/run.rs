@@ -266,6 +266,7 @@ async fn live(
         snoozes::check(world, snoozer::ACCOUNT).await;
         same_mail::check(world, shared).await;
     }
+    spam_hold::check(world).await;
     let is_drained = tokio::select! {
         biased;
         is_drained = outside::drain(world) => is_drained,

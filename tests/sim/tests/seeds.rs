@@ -80,6 +80,7 @@ fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
     assert!(first.faults.contains_key("certificate renewed"));
     assert!(first.faults.contains_key("spam filter trained"));
     assert!(first.faults.contains_key("held mail released"));
+    assert!(first.faults.contains_key("mail stayed on hold"));
 }
 
 #[test]

@@ -18,6 +18,8 @@ const SPAM: &[u8] = b"Subject: offer\r\n\r\nXJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-ST
 const MESSAGES: u32 = 14;
 /// Above the numbers of all other clients.
 const CLIENT: u64 = 900;
+/// Most messages that are not held arrive within this time.
+const SENDING_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Only for seeds with an administrator.
 pub async fn run(world: Arc<World>) {
@@ -36,6 +38,36 @@ pub async fn run(world: Arc<World>) {
         }
         pause(client.random()).await;
     }
+}
+
+/// No message leaves during a hold. Checked after the faults, because a node that lags does not know of the hold yet.
+pub async fn check(world: &Arc<World>) {
+    if world.administration.get().is_none() {
+        return;
+    }
+    let Some(account) = spammer(world).await else { return };
+    let mut client = Client::new(world, CLIENT + 1);
+    for number in 0..MESSAGES {
+        let was_held = is_held_everywhere(world, account).await;
+        let message = client.send_out(GroupId(1 + number % SHARDS), Some(account), SPAM.to_vec()).await;
+        let has_left = || world.elsewhere.lock().arrived.keys().any(|(arrived, _)| *arrived == message);
+        match (was_held, world.until(SENDING_TIMEOUT, has_left).await) {
+            (true, true) => return world.violation(format!("{message} was sent while its account was held")),
+            (true, false) => return world.happened("mail stayed on hold"),
+            (false, _) => {}
+        }
+    }
+}
+
+async fn is_held_everywhere(world: &World, account: AccountId) -> bool {
+    let mut answers = Vec::new();
+    for machine in world.machines() {
+        let is_held = on(world, machine, move |node| async move {
+            node.spam.is_on() && node.spam.held_accounts().is_ok_and(|all| all.iter().any(|it| it.account == account))
+        });
+        answers.extend(is_held.await);
+    }
+    !answers.is_empty() && !answers.contains(&false)
 }
 
 /// Runs while the queues drain: a message that has not been tried yet can cause another hold.
