@@ -69,8 +69,8 @@ struct Known {
     refused_at: Option<Instant>,
     /// Recipients that other servers have accepted.
     relayed: u32,
-    /// Recipients that were refused.
-    refused: u32,
+    /// The positions of the recipients that were refused.
+    refused: Vec<usize>,
 }
 
 impl Known {
@@ -78,7 +78,7 @@ impl Known {
         for result in &results {
             let now = Instant::now();
             self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
-            self.refused += u32::from(result.verdict == Verdict::Refused);
+            self.refused.extend((result.verdict == Verdict::Refused).then_some(result.recipient as usize));
             match result.verdict {
                 Verdict::Delivered | Verdict::Relayed { .. } => self.delivered_at = self.delivered_at.or(Some(now)),
                 Verdict::Refused => self.refused_at = self.refused_at.or(Some(now)),
@@ -163,7 +163,7 @@ impl Worker {
         let finish = match ending {
             Ending::Held => self.hold(job).boxed(),
             _ => {
-                let counting = self.count_for_submitter(job, known.relayed, known.refused);
+                let counting = self.count_for_submitter(job, known.relayed, std::mem::take(&mut known.refused));
                 join(counting, self.finish(job, ending, known, noting)).map(drop).boxed()
             }
         };

@@ -29,9 +29,9 @@ impl Worker {
     }
 
     /// Counts the recipients that other servers have accepted and rejected in one attempt.
-    pub(super) async fn count_for_submitter(&self, job: &Job, relayed: u32, bounced: u32) {
+    pub(super) async fn count_for_submitter(&self, job: &Job, relayed: u32, bounced: Vec<usize>) {
         if let Some((spam, account)) = self.screened(job) {
-            spam.count_results(account, job.message, &job.row, (relayed, bounced)).await;
+            spam.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
         }
     }
 

@@ -10,6 +10,7 @@ use cluster::recover::Recovered;
 use cluster::{ClusterStatus, GroupStatus, Role};
 use mail::admin::fault_tolerance::{groups, outlook, some_of};
 use mail::admin::{Admin, ClusterOverview, QueueSummary, cluster_overview, queue_summary};
+use mail::spam::outgoing::HeldAccount;
 use mail::time::rfc3339;
 use model::Read;
 use model::directory::send_as::FromCheck;
@@ -66,6 +67,7 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
             .chain(mail::admin::sync_problems(cluster_admin)?.into_values().flatten())
             .chain((from_check == FromCheck::Log).then(|| FROM_CHECK_ONLY_LOGS.to_owned()))
             .chain(backup.as_ref().and_then(|backup| backup.problem.clone()))
+            .chain(held_accounts(&services.spam.held_accounts().unwrap_or_default()))
             .chain(relay_fault(&queued))
             .chain(rewriting(services.cluster.store().rewrite_status()))
             .chain(indexing(admin.facts.search.backlog()))
@@ -86,12 +88,21 @@ pub(super) async fn report(admin: &NodeAdmin, cluster_admin: &Admin) -> Result<A
         scrubbing: scrub.position.is_some(),
         certificate_warnings: services.tls.warnings().await?,
         backup,
-        spam_filter: services.settings.current().spam_filter,
+        spam_filter: services.spam.is_on(),
         cluster: cluster.ca_fingerprint,
         listeners: admin.facts.listeners.clone(),
         unavailable_listeners: admin.facts.unavailable_listeners.clone(),
     };
     Ok(AdminReply::Status(Box::new(report)))
+}
+
+fn held_accounts(held: &[HeldAccount]) -> Option<String> {
+    let accounts = match held {
+        [] => return None,
+        [one] => one.address.clone(),
+        _ => format!("{} accounts", held.len()),
+    };
+    Some(format!("the outgoing mail of {accounts} is held; see: mailnode spam held"))
 }
 
 /// Why mail does not get through the relay.

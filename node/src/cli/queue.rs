@@ -3,6 +3,7 @@
 use super::arguments::{Meant, QueueCommand};
 use super::exit::{Exit, Failure};
 use super::run::{done, unexpected};
+use super::status::count;
 use super::{consent, listing};
 use crate::admin::{
     AdminCommand, AdminError, AdminReply, Client, ClientError, QueueChange, QueueFilter, QueueItem, SendingLimitChange,
@@ -56,11 +57,25 @@ fn find(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange
     if !ids.is_empty() {
         return Ok(ids);
     }
-    let found = list(client, &QueueFilter { from, to, held, ..QueueFilter::default() })?;
+    let is_broad_release = *how == QueueChange::Release && from.is_none();
+    let mut found = list(client, &QueueFilter { from, to, held, ..QueueFilter::default() })?;
+    if is_broad_release {
+        leave_out_held_accounts(&mut found);
+    }
     // What a user has scheduled is sent early only by its id.
     let now = mail::time::rfc3339(SystemClock.now());
     let is_left = |item: &QueueItem| *how == QueueChange::Retry && item.attempts == 0 && item.next_attempt > now;
     Ok(found.into_iter().filter(|item| !is_left(item)).map(|item| item.id).collect())
+}
+
+/// Releasing the queue after maintenance or a restore must not send the spam of a stolen account.
+fn leave_out_held_accounts(items: &mut Vec<QueueItem>) {
+    let before = items.len();
+    items.retain(|item| !item.is_held_with_account());
+    if items.len() < before {
+        let left = count((before - items.len()) as u64, "message", "messages");
+        eprintln!("skipped {left} of held accounts; release by ID or --from, or see: mailnode spam held");
+    }
 }
 
 fn change_all(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange) -> Result<Exit, Failure> {

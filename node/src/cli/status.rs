@@ -7,6 +7,7 @@ use super::members::{node_rows, shard_rows};
 use crate::admin::StatusReport;
 use crate::terminal::table;
 use mail_api::admin::BackupStatus;
+use model::Feature;
 use std::fmt::Write as _;
 
 /// How the node and its cluster stand.
@@ -39,7 +40,10 @@ fn text(report: &StatusReport) -> String {
     let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
     let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
     let _ = writeln!(text, "backup    {}", report.backup.as_ref().map_or("off".to_owned(), backup));
-    let _ = writeln!(text, "spam      filter {}", spam_filter(report.spam_filter));
+    let needs_upgrade =
+        !report.spam_filter && report.nodes.iter().any(|node| node.format < Feature::SpamFilter.since());
+    let filter = if needs_upgrade { "off; it needs all nodes upgraded" } else { spam_filter(report.spam_filter) };
+    let _ = writeln!(text, "spam      filter {filter}");
     let _ = writeln!(text, "sessions  {}", report.sessions);
     let _ = writeln!(text, "authority {}", report.cluster);
     for listener in &report.listeners {
@@ -97,6 +101,14 @@ mod tests {
         assert!(!alone.contains("LEADER"));
         report.nodes.push(node("b"));
         assert!(text(&report).contains("LEADER"));
+    }
+
+    #[test]
+    fn the_spam_filter_is_offered_once_all_nodes_have_it() {
+        for (formats, is_offered) in [([17, 16], false), ([17, 17], true)] {
+            let nodes = formats.map(|format| NodeItem { format, ..NodeItem::default() }).to_vec();
+            assert_eq!(text(&StatusReport { nodes, ..StatusReport::default() }).contains("switch it on"), is_offered);
+        }
     }
 
     #[test]

@@ -80,6 +80,11 @@ fn spam_spread_over_nodes_is_held_on_all_until_a_release() {
     site.submit(1, BOB, &[FAR], "Not held");
     site.settle(5, 4);
     assert_eq!(site.cluster.count(0, BOB, "INBOX").unwrap(), 3);
+    site.run("queue release --all");
+    site.run("queue release --to example.net");
+    site.settle(5, 4);
+    let status = String::from_utf8(site.cluster.cli(0, &["status"]).stdout).unwrap();
+    assert!(status.contains(&format!("the outgoing mail of {ANN} is held")), "{status}");
 
     assert_eq!(site.run(&format!("spam release {ANN}"))["messages"], 4);
     site.settle(9, 0);
@@ -93,10 +98,11 @@ fn spam_spread_over_nodes_is_held_on_all_until_a_release() {
 fn a_hold_for_bounces_survives_a_restart_and_raises_an_alert() {
     let mut site = Senders::start(1);
     site.mail_list(BOB, 75, 25);
-    site.mail_list(ANN, 0, 19);
+    // The same addresses count once.
+    (0..2).for_each(|_| site.mail_list(ANN, 0, 19));
     site.settle(1, 0);
     assert_eq!(site.run("spam held"), json!([]));
-    site.mail_list(ANN, 0, 1);
+    site.submit(0, ANN, &["no-such-user@example.net"], "One more");
     site.wait_for_hold("bounces");
     site.settle(1, 0);
 
@@ -108,7 +114,7 @@ fn a_hold_for_bounces_survives_a_restart_and_raises_an_alert() {
     let mut imap = site.cluster.imap(0, BOB).unwrap();
     site.cluster.wait_for("the alert arrives", PATIENCE, || {
         imap.ok("EXAMINE INBOX").unwrap();
-        imap.ok("SEARCH BODY \"20 of 20 recipients\"").unwrap().number_after("SEARCH")
+        imap.ok("SEARCH BODY \"20 of 39 recipients\"").unwrap().number_after("SEARCH")
     });
     site.settle(1, 1);
 

@@ -29,6 +29,16 @@ pub struct QueueItem {
     pub recipients: Vec<RecipientItem>,
 }
 
+impl QueueItem {
+    /// The text of the first pending recipient when the account is held. It is stored, so it never changes.
+    pub const HELD_TEXT: &str = "held with its account's outgoing mail; see: mailnode spam held";
+
+    /// Whether the spam filter put it on hold. Only a release that names it or its sender may send it.
+    pub fn is_held_with_account(&self) -> bool {
+        self.held && self.recipients.iter().any(|to| to.said == Self::HELD_TEXT)
+    }
+}
+
 /// A recipient of a queued message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct RecipientItem {

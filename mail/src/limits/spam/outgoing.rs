@@ -8,6 +8,8 @@ pub const PERIOD_MS: u64 = 10 * 60 * 1000;
 pub const PERIODS: u64 = 6;
 /// Pairs of account and period that a node counts, about 100 bytes each. Beyond it the oldest are dropped.
 pub const TALLIES_MAX: usize = 50_000;
+/// Rejected addresses that a node remembers, about 50 bytes each. Beyond it the oldest can count again.
+pub const BOUNCED_ADDRESSES_MAX: usize = 20_000;
 /// Added to the Junk threshold: newsletters that the model misjudges score just above that.
 pub const MARGIN_TENTHS: i32 = 10;
 /// Spam messages that cause a hold: more than a person forwards to a help desk.

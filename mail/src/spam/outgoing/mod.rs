@@ -17,8 +17,7 @@ pub use tally::Tallies;
 
 use model::queue::row::QueueRow;
 
-/// In the queue, the text of a held message's first pending recipient. It is stored and compared, so it never changes.
-pub(crate) const HELD_TEXT: &str = "held with its account's outgoing mail; see: mailnode spam held";
+pub(crate) const HELD_TEXT: &str = mail_api::admin::QueueItem::HELD_TEXT;
 
 /// Whether the latest attempt at a message ended in a hold.
 fn has_held_text(row: &QueueRow) -> bool {

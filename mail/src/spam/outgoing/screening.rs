@@ -7,7 +7,7 @@ use super::tally::{Tallies, Tally};
 use crate::dkim::Source;
 use crate::limits::spam::outgoing::MARGIN_TENTHS;
 use crate::optional::Step;
-use crate::spam::SpamFilter;
+use crate::spam::{SpamFilter, address_hash};
 use cluster::BodyReader;
 use cluster::runtime::blocking;
 use model::queue::HELD;
@@ -53,21 +53,24 @@ impl SpamFilter {
         screening.await.inspect_err(|error| Step::Score.report_failure(message, error)).unwrap_or(false)
     }
 
-    /// Counts the recipients that other servers accepted and rejected in one attempt.
+    /// Counts the recipients that other servers accepted and rejected in one attempt. `bounced` has positions.
     pub(crate) async fn count_results(
         &self,
         account: AccountId,
         message: MessageId,
         queued: &QueueRow,
-        (relayed, bounced): (u32, u32),
+        (relayed, bounced): (u32, &[usize]),
     ) {
-        if relayed + bounced == 0 || !self.holds_outgoing() {
+        if (relayed == 0 && bounced.is_empty()) || !self.holds_outgoing() {
             return;
         }
         let counting = async {
             let row = self.hold_row(account)?;
             // Otherwise the mail that a release sends could hold its account again.
             if queued.attempts == 0 || queued.accepted_at > row.released_at {
+                let addresses =
+                    bounced.iter().filter_map(|at| queued.recipients.get(*at)).map(|to| address_hash(&to.address));
+                let bounced = self.outgoing.count_new_bounces((account, row.released_at), addresses, self.clock.now());
                 self.count_outgoing(account, &row, Tally::of_results(relayed, bounced)).await;
             }
             self.hold_if_due(account).await

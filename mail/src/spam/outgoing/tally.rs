@@ -3,14 +3,15 @@
 
 use super::hold::{Cause, Hold};
 use crate::limits::spam::outgoing::{
-    BOUNCE_PERCENT_MIN, BOUNCES_MIN, BULK_MESSAGES_MIN, BULK_RECIPIENTS_MIN, PERIOD_MS, PERIODS, SPAM_MESSAGES_MIN,
-    SPAM_PERCENT_MIN, TALLIES_MAX,
+    BOUNCE_PERCENT_MIN, BOUNCED_ADDRESSES_MAX, BOUNCES_MIN, BULK_MESSAGES_MIN, BULK_RECIPIENTS_MIN, PERIOD_MS, PERIODS,
+    SPAM_MESSAGES_MIN, SPAM_PERCENT_MIN, TALLIES_MAX,
 };
 use crate::peer_messages::Broadcast;
+use model::directory::spam::AddressHash;
 use model::{AccountId, ReadError, UnixMillis, codec};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// An account and the time of its latest release, so that a release starts the count anew on every node.
@@ -34,6 +35,8 @@ pub struct Tallies(Arc<Mutex<State>>);
 #[derive(Default)]
 struct State {
     by_period: BTreeMap<(u64, Epoch), Tally>,
+    /// Hashes of the rejected addresses that this node has counted, by period.
+    bounced: BTreeSet<(u64, Epoch, u64)>,
     /// Not broadcast yet.
     news: BTreeMap<Epoch, Tally>,
 }
@@ -93,6 +96,27 @@ impl Tallies {
         let mut state = self.0.lock();
         state.add(epoch, tally, now);
         state.news.entry(epoch).or_default().add(tally);
+    }
+
+    /// Records rejected addresses, and returns how many are new within the hour. A program that keeps writing to one
+    /// dead address sends no spam.
+    pub(super) fn count_new_bounces(
+        &self,
+        epoch: Epoch,
+        addresses: impl Iterator<Item = AddressHash>,
+        now: UnixMillis,
+    ) -> u32 {
+        let (mut state, period, mut count) = (self.0.lock(), now / PERIOD_MS, 0);
+        for AddressHash(hash) in addresses {
+            if !(period.saturating_sub(PERIODS - 1)..=period).any(|at| state.bounced.contains(&(at, epoch, hash))) {
+                state.bounced.insert((period, epoch, hash));
+                count += 1;
+            }
+        }
+        while state.bounced.len() > BOUNCED_ADDRESSES_MAX {
+            state.bounced.pop_first();
+        }
+        count
     }
 
     /// The hold that the counts call for.
@@ -164,6 +188,14 @@ mod tests {
         assert_eq!((tallies.hold(ANN, hour), tallies.hold((ANN.0, 1), 0)), (None, None));
         tallies.add(ANN, &Tally::default(), hour);
         assert_eq!(tallies.0.lock().by_period.len(), 1);
+    }
+
+    #[test]
+    fn a_rejected_address_counts_once_per_hour_and_account() {
+        let (tallies, hour) = (Tallies::default(), PERIODS * PERIOD_MS);
+        let counts = [(ANN, 0), (ANN, hour - 1), (ANN, hour), ((AccountId(2), 0), hour)]
+            .map(|(epoch, now)| tallies.count_new_bounces(epoch, [7, 8, 7].into_iter().map(AddressHash), now));
+        assert_eq!(counts, [2, 0, 2, 2]);
     }
 
     #[test]

@@ -67,6 +67,7 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
         QueueAction::Release => (QueueChange::Release, Some(true)),
         QueueAction::Remove => (QueueChange::Remove, None),
     };
+    let is_broad_release = change == QueueChange::Release && from.is_none();
     let list =
         AdminCommand::QueueList { page: Page { after: cursor }, filter: QueueFilter { from, to, held, state, q } };
     let mut items = ask!(call, list, AdminReply::Queue(items) => items)?;
@@ -75,7 +76,12 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
     // What a user has scheduled is sent early only by its id.
     let now = humantime::format_rfc3339_seconds(SystemTime::now()).to_string();
     items.retain(|item| change != QueueChange::Retry || item.attempts > 0 || item.next_attempt <= now);
-    for QueueItem { id, .. } in items {
+    for item in items {
+        if is_broad_release && item.is_held_with_account() {
+            progress.refused.push(format!("{}: {}", item.id, QueueItem::HELD_TEXT));
+            continue;
+        }
+        let id = item.id;
         match call.run(AdminCommand::QueueChange { id, change: change.clone() }).await {
             Ok(_) | Err(Problem::Replayed) => progress.count += 1,
             Err(Problem::Failed(Kind::Refused | Kind::NotFound, reason)) => progress.refused.push(reason),
