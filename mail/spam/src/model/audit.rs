@@ -71,7 +71,12 @@ impl Audit {
             });
             // Contradiction is mutual. Ham loses only as a clear minority: in doubt, the others keep getting the mail.
             let blames_ham = match (ham.first(), spam.first()) {
-                (None, None) => break,
+                (None, None) => {
+                    for (sample, is_shared) in samples.iter().zip(&mut audit.is_shared) {
+                        *is_shared &= !validators.is_wanted_by_others(sample, &folds);
+                    }
+                    break;
+                }
                 (Some(worst), Some(rival)) => ham.len() < spam.len() && worst.contradicted > rival.contradicted,
                 (worst, _) => worst.is_some(),
             };
@@ -146,6 +151,15 @@ impl Validators {
         let suspect =
             |(account, margins)| Suspect::of(account, label, margins, self.typical[folds[&account]], samples.len());
         margins.into_iter().filter_map(suspect).collect()
+    }
+
+    /// Whether an account's spam is ham to the other folds, like a newsletter that one reader is tired of.
+    fn is_wanted_by_others(&self, sample: &Sample, folds: &BTreeMap<u64, usize>) -> bool {
+        let (Label::Spam, Some(account)) = (sample.label, sample.account) else { return false };
+        let fold = folds[&account];
+        let [Some(ham), Some(spam)] = self.typical[fold] else { return false };
+        // Folds that have mostly ham give low logits to spam too.
+        self.logits(sample)[fold] < ((ham + spam) / 2.0).min(-CONFIRMED_LOGIT)
     }
 
     fn logits(&self, sample: &Sample) -> [f32; FOLDS] {

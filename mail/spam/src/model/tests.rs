@@ -75,6 +75,14 @@ fn wrong_marks_count_only_for_their_account() {
 }
 
 #[test]
+fn one_mark_on_mail_that_others_want_counts_only_for_its_account() {
+    let model = model(&[marks(1, Ham, Spam, 0..1), honest(1, 50), honest(2, 50), honest(3, 50)].concat());
+    let points = [1, 2].map(|account| model.points(Some(account), &message(Ham, 0)).unwrap());
+    assert!(points[0] > 0 && points[1] < 0, "{points:?}");
+    assert_eq!((model.shared, model.distrusted()), ([150, 150], vec![]));
+}
+
+#[test]
 fn one_correction_changes_the_verdict_for_its_account() {
     for label in [Spam, Ham] {
         let model = model(&[honest(1, 100), marks(2, label.opposite(), label, 0..1)].concat());
