@@ -195,6 +195,15 @@ fn folders_are_learned_once_with_counts_of_what_is_left_out() {
 }
 
 #[test]
+fn mail_that_the_filter_let_through_is_learned_only_once_read() {
+    let site = Site::start(&[]);
+    site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "Missed", "Cheap watches."));
+    assert_eq!(site.json(&["spam", "learn", ANN])["skipped"]["unconfirmed"], 1);
+    run(&mut site.imap(ANN), &["SELECT INBOX", "STORE 1 +FLAGS (\\Seen)"]);
+    assert_eq!(site.json(&["spam", "learn", ANN])["ham"], 1);
+}
+
+#[test]
 fn traps_are_learned_and_take_no_mail_from_others() {
     const TRAP: &str = "trap@example.org";
     let site = Site::start(&[]);

@@ -71,11 +71,13 @@ impl SpamFilter {
         let doubtful = Flags::DELETED | if label == Label::Spam { NOT_JUNK } else { JUNK };
         for (row, flags) in batch {
             let is_unread_junk = label == Label::Spam && !flags.intersects(Flags::SEEN | JUNK);
+            let is_unread_inbox = label == Label::Ham && !flags.contains(Flags::SEEN);
             match self.read_stored(account, (row.hash, row.size), label, Origin::Import) {
                 None => counts.unreadable += 1,
                 Some(stored) if stored.is_own || flags.contains(Flags::DRAFT) => counts.own += 1,
                 // The filter must not learn its own mistakes.
                 Some(stored) if stored.was_judged_spam && is_unread_junk => counts.unconfirmed += 1,
+                Some(stored) if stored.was_judged && is_unread_inbox => counts.unconfirmed += 1,
                 Some(_) if flags.intersects(doubtful) => counts.unconfirmed += 1,
                 Some(stored) => samples.push(stored.sample),
             }

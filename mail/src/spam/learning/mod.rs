@@ -25,7 +25,7 @@ pub struct Counts {
     pub known: u64,
     /// The account's sent mail and drafts.
     pub own: u64,
-    /// Unread and put in Junk by the filter itself, flagged `\Deleted`, or with a keyword that contradicts its folder.
+    /// Unread and filed by the filter itself, flagged `\Deleted`, or with a keyword that contradicts its folder.
     pub unconfirmed: u64,
     /// Beyond the limit for one folder.
     pub older: u64,

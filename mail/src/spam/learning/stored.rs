@@ -26,6 +26,8 @@ pub(super) struct Stored {
     pub sample: Sample,
     /// The account wrote it.
     pub is_own: bool,
+    /// It got a verdict on arrival, unlike imported mail.
+    pub was_judged: bool,
     /// The filter put it in Junk.
     pub was_judged_spam: bool,
 }
@@ -56,10 +58,12 @@ impl SpamFilter {
             let sender = Sender::of_stored(&excerpt, &head);
             // Spam often forges its recipient's address.
             let may_be_forged = !sender.is_authenticated && came_from_outside(&head);
+            let verdict = Verdict::read(&head);
             Ok(Stored {
                 sample: sample(&excerpt, Some(account), label, origin, sender.hash()),
                 is_own: !may_be_forged && sender.address.is_some_and(|author| self.leads_only_to(&author, account)),
-                was_judged_spam: Verdict::read(&head).is_some_and(|verdict| verdict.is_spam),
+                was_judged: verdict.is_some(),
+                was_judged_spam: verdict.is_some_and(|verdict| verdict.is_spam),
             })
         };
         let read = Step::Score.run(hash.to_hex(), read)?;

@@ -49,7 +49,7 @@ pub fn learned(SpamLearned { spam, ham, skipped }: &SpamLearned) -> String {
         let reason = match reason.as_str() {
             "known" => "already learned",
             "own" => "sent mail or drafts",
-            "unconfirmed" => "filed in Junk by the filter and unread, deleted, or marked otherwise",
+            "unconfirmed" => "filed by the filter and unread, deleted, or marked otherwise",
             "older" => "older than the messages that are learned from one folder",
             other => other,
         };
