@@ -1,9 +1,11 @@
 //! Derives this node's model from the samples in its copy of the directory (I13), on a blocking thread.
 
 use super::SpamFilter;
-use crate::limits::spam::samples::{POLL_INTERVAL, SAMPLES_PER_READ, TRAINING_PAUSE_FACTOR, TRAINING_PAUSE_MAX};
+use crate::limits::spam::samples::{
+    FIRST_MODEL_WAIT_MAX, POLL_INTERVAL, SAMPLES_PER_READ, TRAINING_PAUSE_FACTOR, TRAINING_PAUSE_MAX,
+};
 use crate::replication::following::follow;
-use cluster::runtime::{Instant, blocking, sleep};
+use cluster::runtime::{Instant, blocking, sleep, timeout};
 use cluster::{Notice, ProposeError};
 use faults::Fault;
 use model::directory::spam::{self as rows, Label, StoredSample, Totals};
@@ -20,6 +22,7 @@ pub(super) struct Follower {
     training: Arc<tokio::sync::Mutex<Training>>,
     /// A snapshot may have replaced the rows, so equal sequence numbers no longer mean equal samples.
     must_reload: AtomicBool,
+    first_wait: tokio::sync::OnceCell<()>,
 }
 
 #[derive(Default)]
@@ -33,6 +36,18 @@ impl SpamFilter {
     /// The latest model of this node, which may be seconds behind the samples.
     pub fn model(&self) -> Model {
         self.follower.model.lock().clone()
+    }
+
+    /// The model to judge mail by. The first callers after a start share one bounded wait for its training.
+    pub(super) async fn trained_model(&self) -> Model {
+        let wait = || async {
+            // `poll_samples` reports errors.
+            if timeout(FIRST_MODEL_WAIT_MAX, self.refresh_model()).await.is_err() {
+                tracing::warn!("the spam model is still being trained, judging mail without waiting for it");
+            }
+        };
+        self.follower.first_wait.get_or_init(wait).await;
+        self.model()
     }
 
     /// The model of all samples that were acknowledged anywhere before the call. Also works while the filter is off.
@@ -74,11 +89,14 @@ impl SpamFilter {
         } else if current.totals == totals {
             return Ok(());
         }
-        let (follower, directory) = (Arc::clone(&self.follower), self.directory.clone());
+        let replica = self.cluster.export(GroupId::DIRECTORY).ok_or_else(|| ReadError("no local directory".into()))?;
+        let follower = Arc::clone(&self.follower);
         let trained = blocking(move || {
             // After an error or a panic, the next attempt starts from nothing.
             let mut training = std::mem::take(&mut *current);
-            directory.with_rows(|from| training.read_changes(from))?;
+            let view = replica.state().read().map_err(|error| ReadError(error.to_string()))?;
+            // The trainer keeps the samples, so the block cache would hold a second copy.
+            training.read_changes(&view.uncached())?;
             let model = training.trainer.model();
             *follower.model.lock() = model;
             *current = training;

@@ -105,7 +105,7 @@ impl SpamFilter {
         let row = id.and_then(|id| self.directory.account_by_id(id).ok().flatten());
         let account = id.zip(row).map(|(id, row)| Account { id, shard: row.shard, address: row.address });
         reasons.extend(self.account_reasons(account.as_ref(), &parsed.excerpt, sender).await);
-        let learned = self.model().points(id.map(|id| id.0), &parsed.features);
+        let learned = self.trained_model().await.points(id.map(|id| id.0), &parsed.features);
         reasons.extend(learned.filter(|tenths| *tenths != 0).map(|tenths| Reason::new(Cause::Model, tenths)));
         let verdict = Verdict::of(reasons, self.threshold());
         let Some(account) = account.filter(|_| verdict.can_be_rescued()) else { return verdict };

@@ -44,7 +44,7 @@ impl ReadView {
     }
 
     /// For a pass over all rows, which must not fill the block cache.
-    pub(crate) fn uncached(self) -> Self {
+    pub fn uncached(self) -> Self {
         ReadView { rows: Box::new(Uncached(self.rows)), ..self }
     }
 

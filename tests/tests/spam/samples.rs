@@ -119,3 +119,19 @@ fn a_restored_account_has_its_samples_and_lists() {
     site.run(&["restore", target, "--account", BOB]);
     assert_eq!((model(&site.node), lists()), before);
 }
+
+#[test]
+fn the_first_message_after_a_start_is_judged_by_the_model() {
+    let mut cluster = Cluster::first(Shape { relays: false });
+    cluster.add_account(ANN);
+    teach(cluster.node(0), ANN, 60);
+    // While the filter is off the node does not train, so the message arrives first.
+    run(cluster.node(0), &["settings", "set", "spam-filter", "false"]);
+    cluster.kill(0);
+    cluster.restart(0);
+    run(cluster.node(0), &["settings", "set", "spam-filter", "true"]);
+    cluster.smtp(0).unwrap().deliver(SENDER, &[ANN], message(SENDER, "offer", SPAM).as_bytes()).unwrap();
+    cluster
+        .wait_until("the message is in Junk", PATIENCE, || cluster.count(0, ANN, "Junk").is_ok_and(|count| count == 1));
+    cluster.finish();
+}

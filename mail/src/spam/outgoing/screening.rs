@@ -82,7 +82,7 @@ impl SpamFilter {
 
     /// By the shared weights alone: an intruder could train those of the account.
     async fn is_outgoing_spam(&self, message: MessageId, body: Arc<BodyReader>) -> Result<bool, Failure> {
-        let (model, threshold) = (self.model(), Points(self.threshold().0.saturating_add(MARGIN_TENTHS)));
+        let (model, threshold) = (self.trained_model().await, Points(self.threshold().0.saturating_add(MARGIN_TENTHS)));
         let judging = blocking(move || {
             let excerpt = Excerpt::read(&mut Source(&body))?;
             let mut reasons = spam::rules::of_message(&excerpt);
