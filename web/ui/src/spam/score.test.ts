@@ -20,6 +20,7 @@ test("reasons against a message are merged and sorted", () => {
 test("good mail keeps its warnings", () => {
   const score = parseScore(" no, -1 of 5;\r\n\texecutable=3\r\n\tmodel=-4");
   expect(score).toMatchObject({ isSpam: false, warnings: ["executable"] });
+  expect(parseScore(field("impersonation=0.5"))?.warnings).toEqual([]);
 });
 
 test("a field may lack reasons, but not its verdict", () => {

@@ -3,6 +3,8 @@ import { resultsOf, type HeaderField } from "../mail/verdict";
 
 /** Reasons that are shown in every folder. */
 const WARNINGS = ["impersonation", "lookalike-domain", "executable"] as const;
+/** A colleague's name on a list post or notification scores less. */
+const WARNING_POINTS_MIN = 1;
 /** Reasons share an explanation where the difference means nothing to a reader. */
 const EXPLANATIONS = [
   ...WARNINGS.map((name) => [name, new RegExp(`^${name}$`)] as const),
@@ -43,7 +45,8 @@ export function parseScore(value: string): Score | null {
     .filter(({ weight }) => weight > 0)
     .sort((one, other) => other.weight - one.weight);
   const against = [...new Set(reasons.map(({ name }) => explanationOf(name)))];
-  return { isSpam: answer === "yes", against, warnings: WARNINGS.filter((name) => against.includes(name)) };
+  const strong = reasons.filter(({ weight }) => weight >= WARNING_POINTS_MIN).map(({ name }) => name);
+  return { isSpam: answer === "yes", against, warnings: WARNINGS.filter((name) => strong.includes(name)) };
 }
 
 /** Only a field above the first Received field counts: a sender can put nothing there. */
