@@ -98,11 +98,7 @@ impl Excerpt {
         Self::with_structure(&scanner.finish(), source)
     }
 
-    /// Reads the excerpt of a message that has been scanned.
-    ///
-    /// # Errors
-    /// The reader's.
-    pub fn with_structure(structure: &Structure, source: &mut dyn ReadAt) -> io::Result<Self> {
+    fn with_structure(structure: &Structure, source: &mut dyn ReadAt) -> io::Result<Self> {
         let mut excerpt = Self::default();
         let Some(root) = structure.root() else { return Ok(excerpt) };
         excerpt.add_header(&mime::read_header(structure, root, source)?);

@@ -26,6 +26,9 @@ const JUNK_TENTHS: f32 = 50.0;
 /// Tenths for each unit of the logit below 0 and above [`JUNK_LOGIT`].
 const OUTER_SLOPE: f32 = 5.0;
 
+/// The caution with 16 times as much spam as ham.
+const IMBALANCE_LOGIT: f32 = 5.0;
+
 /// What a sample is an example of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Label {
@@ -76,6 +79,7 @@ impl Model {
         };
         let weights = self.weights.as_ref().filter(|_| has_enough(Label::Ham) && has_enough(Label::Spam))?;
         let logit = weights.logit(account, features);
+        let logit = logit - logit.clamp(0.0, self.caution());
         let inner = logit.clamp(0.0, JUNK_LOGIT);
         let tenths = inner / JUNK_LOGIT * JUNK_TENTHS + (logit - inner) * OUTER_SLOPE;
         Some(tenths.clamp(-JUNK_TENTHS, 2.0 * JUNK_TENTHS) as i32)
@@ -101,6 +105,12 @@ impl Model {
     /// A checksum of all weights, to compare nodes; 0 without samples. Reads 3 MB.
     pub fn digest(&self) -> u64 {
         self.weights.as_ref().map_or(0, |weights| weights.digest())
+    }
+
+    /// Taken off a positive logit, because a model that has seen mostly spam takes any unfamiliar mail for spam.
+    fn caution(&self) -> f32 {
+        let [ham, spam] = self.shared.map(|count| count.max(1) as f32);
+        IMBALANCE_LOGIT * ((spam / ham).max(1.0).sqrt().sqrt() - 1.0)
     }
 
     fn count(&mut self, label: Label, is_shared: bool) {

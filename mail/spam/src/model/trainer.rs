@@ -44,17 +44,13 @@ impl Trainer {
         self.samples.insert(sequence, sample);
     }
 
-    /// Removes a sample, if it is there.
-    pub fn remove(&mut self, sequence: u64) {
-        if self.samples.remove(&sequence).is_some() {
-            self.fit = None;
-        }
-    }
-
     /// Keeps the samples whose sequence number passes.
     pub fn retain(&mut self, mut keep: impl FnMut(u64) -> bool) {
-        let removed: Vec<u64> = self.samples.keys().copied().filter(|sequence| !keep(*sequence)).collect();
-        removed.into_iter().for_each(|sequence| self.remove(sequence));
+        let count = self.samples.len();
+        self.samples.retain(|sequence, _| keep(*sequence));
+        if self.samples.len() < count {
+            self.fit = None;
+        }
     }
 
     /// The model of the present samples. Blocks: at a checkpoint and after a removal, all are learned again.
@@ -88,7 +84,6 @@ impl Fit {
         for (sample, is_shared) in samples.iter().zip(is_shared) {
             model.count(sample.label, is_shared);
         }
-        weights.offset_imbalance(model.shared);
         samples.iter().for_each(|sample| weights.learn_personal(sample, &squares));
         Self { model, weights: Arc::new(weights), squares, learned: samples.len() }
     }

@@ -12,9 +12,6 @@ const MARGIN: f32 = 1.0;
 /// The size of a step of an account's part, relative to a shared one.
 const PERSONAL_RATE: f32 = 0.5;
 
-/// Taken off every logit when all samples are spam; nothing is when half are.
-const IMBALANCE_LOGIT: f32 = 1.5;
-
 /// Steps that an account's part takes for one sample.
 const PERSONAL_STEPS_MAX: usize = 8;
 
@@ -23,18 +20,11 @@ pub(super) struct Weights {
     shared: Vec<f32>,
     /// Each weight with its key, so that an account does not read another's. The larger weight keeps a contested slot.
     personal: Vec<(u32, f32)>,
-    /// Added to every logit.
-    bias: f32,
 }
 
 impl Weights {
     pub(super) fn new() -> Self {
-        Self { shared: vec![0.0; SHARED_SLOTS], personal: vec![(0, 0.0); PERSONAL_SLOTS], bias: 0.0 }
-    }
-
-    /// A model that has seen mostly spam takes any unfamiliar mail for spam. This offsets that.
-    pub(super) fn offset_imbalance(&mut self, [ham, spam]: [usize; 2]) {
-        self.bias = -IMBALANCE_LOGIT * spam.saturating_sub(ham) as f32 / spam.max(1) as f32;
+        Self { shared: vec![0.0; SHARED_SLOTS], personal: vec![(0, 0.0); PERSONAL_SLOTS] }
     }
 
     /// The log odds of spam.
@@ -47,13 +37,13 @@ impl Weights {
                 sum += if owner == key { weight } else { 0.0 };
             }
         }
-        sum * math::value(features) + self.bias
+        sum * math::value(features)
     }
 
     /// One step of AdaGrad. `squares` has the sum of squared gradients for each shared weight.
     /// `settling` slows common features further.
     pub(super) fn learn_shared(&mut self, sample: &Sample, squares: &mut [f32], settling: f32) {
-        let logit = self.logit(None, &sample.features) - self.bias - MARGIN * sample.label.sign();
+        let logit = self.logit(None, &sample.features) - MARGIN * sample.label.sign();
         let gradient = math::error(sample.label, logit) * math::value(&sample.features);
         for slot in sample.features.hashes().iter().map(|hash| math::slot(*hash, SHARED_SLOTS)) {
             squares[slot] += gradient * gradient;
