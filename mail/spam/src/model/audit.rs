@@ -26,6 +26,12 @@ const CONFIRMED_LOGIT: f32 = 1.0;
 /// A model of few samples confirms some wrong labels: about this many, times contradicted samples per other sample.
 const DOUBT: usize = 20;
 
+/// The estimate of right labels from which a distrusted account's samples are reviewed.
+const RIGHT_MIN: usize = 10;
+
+/// The logit from which a review shares a sample. Negative, since the review learns the right labels reversed too.
+const REVIEWED_LOGIT: f32 = -0.5;
+
 /// Times that the validators are trained. Each round distrusts the worst suspect, and the last one all that remain.
 const ROUNDS_MAX: usize = 5;
 
@@ -48,6 +54,7 @@ struct Validators {
 struct Suspect {
     account: u64,
     contradicted: usize,
+    is_partly_right: bool,
     /// Indexes of its samples that the other folds do not confirm.
     unconfirmed: Vec<usize>,
 }
@@ -61,8 +68,11 @@ impl Audit {
         }
         let accounts: BTreeSet<u64> = samples.iter().filter_map(|sample| sample.account).collect();
         let folds: BTreeMap<u64, usize> = accounts.into_iter().zip((0..FOLDS).cycle()).collect();
+        let fold = |sample: &Sample| sample.account.map(|account| folds[&account]);
+        let mut partly_right = BTreeSet::new();
         for round in 1..=ROUNDS_MAX {
-            let validators = Validators::train(samples, &audit.is_shared, &folds);
+            let shared = samples.iter().zip(&audit.is_shared).filter(|(_, is_shared)| **is_shared);
+            let validators = Validators::train(shared.map(|(sample, _)| (*sample, sample.label, fold(sample))));
             let [ham, spam] = [Label::Ham, Label::Spam].map(|label| {
                 let mut suspects = validators.suspects(label, samples, &folds);
                 suspects.retain(|suspect| !audit.distrusted.contains(&(suspect.account, label)));
@@ -83,10 +93,29 @@ impl Audit {
             let (label, suspects) = if blames_ham { (Label::Ham, ham) } else { (Label::Spam, spam) };
             for suspect in suspects.into_iter().take(if round < ROUNDS_MAX { 1 } else { usize::MAX }) {
                 audit.distrusted.insert((suspect.account, label));
+                partly_right.extend(suspect.is_partly_right.then_some((suspect.account, label)));
                 suspect.unconfirmed.into_iter().for_each(|index| audit.is_shared[index] = false);
             }
         }
+        if !partly_right.is_empty() {
+            audit.review(samples, &partly_right);
+        }
         audit
+    }
+
+    /// Recovers the right marks of distrusted accounts. Their unshared samples are mostly wrong, so validators learn
+    /// them with the opposite label, and a sample that still looks like its own label is shared.
+    fn review(&mut self, samples: &[&Sample], partly_right: &BTreeSet<(u64, Label)>) {
+        let fold = |index: usize| {
+            partly_right.contains(&(samples[index].account?, samples[index].label)).then_some(index % FOLDS)
+        };
+        let validators = Validators::train(samples.iter().enumerate().map(|(index, sample)| {
+            (*sample, if self.is_shared[index] { sample.label } else { sample.label.opposite() }, fold(index))
+        }));
+        for (index, sample) in samples.iter().enumerate() {
+            let Some(fold) = fold(index) else { continue };
+            self.is_shared[index] |= validators.logits(sample)[fold] * sample.label.sign() > REVIEWED_LOGIT;
+        }
     }
 }
 
@@ -109,28 +138,31 @@ impl Suspect {
         }
         // Half of the right labels lie above the median and hardly any wrong one, which gives their number.
         let right = same.map_or(0, |same| 2 * margins.iter().filter(|(_, margin)| *margin > same).count());
+        let is_partly_right = right >= RIGHT_MIN;
         let right = right.saturating_sub(DOUBT * contradicted / (total - margins.len()).max(1));
         margins.sort_by(|left, right| right.1.total_cmp(&left.1));
         let confirmed = right.min(margins.partition_point(|(_, margin)| *margin > CONFIRMED_LOGIT));
         Some(Self {
             account,
             contradicted,
+            is_partly_right,
             unconfirmed: margins[confirmed..].iter().map(|(index, _)| *index).collect(),
         })
     }
 }
 
 impl Validators {
-    fn train(samples: &[&Sample], is_shared: &[bool], folds: &BTreeMap<u64, usize>) -> Self {
+    /// Each sample comes with the label to learn, and the fold that must not see it.
+    fn train<'a>(samples: impl Iterator<Item = (&'a Sample, Label, Option<usize>)>) -> Self {
         let mut validators = Self { weights: vec![[0.0; FOLDS]; SLOTS], typical: Default::default() };
         let mut squares = vec![[0.0; FOLDS]; SLOTS];
         let mut seen: [[Vec<f32>; 2]; FOLDS] = Default::default();
-        for (sample, _) in samples.iter().zip(is_shared).filter(|(_, is_shared)| **is_shared) {
-            let (logits, own) = (validators.logits(sample), sample.account.map(|account| folds[&account]));
+        for (sample, label, own) in samples {
+            let logits = validators.logits(sample);
             let mut gradients = [0.0; FOLDS];
             for fold in (0..FOLDS).filter(|fold| Some(*fold) != own) {
-                gradients[fold] = math::error(sample.label, logits[fold]) * math::value(&sample.features);
-                seen[fold][sample.label as usize].push(logits[fold]);
+                gradients[fold] = math::error(label, logits[fold]) * math::value(&sample.features);
+                seen[fold][label as usize].push(logits[fold]);
             }
             for slot in sample.features.hashes().iter().map(|hash| math::slot(*hash, SLOTS)) {
                 let (weights, squares) = (&mut validators.weights[slot], &mut squares[slot]);

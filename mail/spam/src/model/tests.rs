@@ -55,7 +55,7 @@ fn weights_depend_only_on_the_samples_on_every_platform() {
     trainer.insert(0, samples[70].clone());
     for (count, sample) in (1..).zip(&samples) {
         trainer.insert(7 * count, sample.clone());
-        trainer.retain(|sequence| sequence > 0 || count < 147);
+        trainer.retain(|sequence| sequence > 0 || count < 150);
         trainer.model();
     }
     assert_eq!([trainer.model().digest(), model(&samples).digest()], [9_868_022_913_090_237_396; 2]);
@@ -88,4 +88,17 @@ fn one_correction_changes_the_verdict_for_its_account() {
         let model = model(&[honest(1, 100), marks(2, label.opposite(), label, 0..1)].concat());
         assert_eq!(model.points(Some(2), &message(label.opposite(), 0)) >= Some(50), label == Spam);
     }
+}
+
+#[test]
+fn a_surplus_of_spam_lowers_the_points_but_not_below_zero() {
+    let model = model(&[honest(1, 25), marks(1, Spam, Spam, 2000..7000)].concat());
+    assert_eq!(model.points(Some(1), &message(Spam, 0)), Some(0));
+}
+
+#[test]
+fn right_marks_of_a_distrusted_account_are_shared() {
+    let model = model(&[honest(1, 40), honest(2, 40), marks(2, Ham, Spam, 10_000..11_000)].concat());
+    assert_eq!(model.distrusted(), [2]);
+    assert!((70..=80).contains(&model.shared[Spam as usize]), "{:?}", model.shared);
 }
