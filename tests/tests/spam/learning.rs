@@ -6,7 +6,7 @@ use clients::clock;
 use clients::imap::Imap;
 use clients::smtp::Smtp;
 use serde_json::{Value, json};
-use tests::cluster::{PASSWORD, PATIENCE, wait_until};
+use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape, wait_until};
 use tests::node::Node;
 use tests::programs::{Program, installed};
 
@@ -100,6 +100,22 @@ fn an_upload_to_an_ordinary_folder_only_takes_a_correction_back() {
     }
     append(imap, "Junk", "", SENDER);
     expect_samples(&site, "correction", [3, 1]);
+}
+
+#[test]
+fn a_waiting_correction_can_be_taken_back_through_another_node() {
+    let mut cluster = Cluster::first(Shape { relays: false });
+    cluster.add_account(ANN);
+    cluster.grow();
+    let [first, second] = &mut [0, 1].map(|node| cluster.imap(node, ANN).unwrap());
+    append_many(first, "INBOX", 400);
+    run(second, &["SELECT INBOX"]);
+    run(first, &["SELECT INBOX", "STORE 1:* +FLAGS ($Junk)"]);
+    run(second, &["STORE 391:* -FLAGS ($Junk)"]);
+    cluster.wait_until("the last ten are learned as good", PATIENCE, || {
+        let status: Value = serde_json::from_slice(&cluster.node(0).cli(&["spam", "status", "--json"]).stdout).unwrap();
+        status["spam_samples"] == 390 && status["ham_samples"] == 10
+    });
 }
 
 #[test]

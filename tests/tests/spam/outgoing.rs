@@ -23,7 +23,6 @@ impl Senders {
         let (relay, dns) = (Sink::start().unwrap(), NameServer::start());
         let flags = ["--relay", &relay.address.to_string(), "--dns", &dns.address.to_string()];
         let site = Senders { cluster: Cluster::start_with(nodes, Shape { relays: false }, &flags), relay, _dns: dns };
-        site.run("settings set spam-filter true");
         site.cluster.add_account(ANN);
         site.cluster.add_account(BOB);
         site

@@ -42,7 +42,6 @@ fn common_model(cluster: &Cluster) -> (u64, String) {
 #[test]
 fn nodes_agree_after_a_join_a_restart_and_the_removal_of_an_account() {
     let mut cluster = Cluster::first(Shape { relays: false });
-    run(cluster.node(0), &["settings", "set", "spam-filter", "true"]);
     cluster.add_account(ANN);
     cluster.add_account(BOB);
     teach(cluster.node(0), ANN, 60);

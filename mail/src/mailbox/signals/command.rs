@@ -3,6 +3,7 @@
 use super::Observation;
 use super::state::{Role, State, junk_flags};
 use model::mailbox::copy_part::CopyPart;
+use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, FlagPatch, Patch};
 use model::mailbox::row::{self, MessageState};
 use model::mailbox::{MailboxCommand, NewMessage, StoreMode, lookup, view};
@@ -57,7 +58,7 @@ impl Upload {
 }
 
 /// The rows of one account.
-pub(super) struct AccountRows<'a> {
+pub(crate) struct AccountRows<'a> {
     pub from: &'a dyn Read,
     pub account: AccountId,
 }
@@ -83,6 +84,13 @@ impl AccountRows<'_> {
             MailboxCommand::Emails { changes, .. } => changes.changes.iter().map(|one| self.email(one)).collect(),
             _ => Ok(Vec::new()),
         }
+    }
+
+    /// The opposite of an earlier correction, if the user has taken it back since.
+    pub fn reversal(&self, earlier: Observation) -> Result<Option<Observation>, ReadError> {
+        let Some(email) = lookup::email(self.from, self.account, EmailId::of(&earlier.body))? else { return Ok(None) };
+        let (state, folders) = self.state_of(&email)?;
+        Ok(state.reversal(earlier.signal, folders.len()).map(|signal| Observation { signal, ..earlier }))
     }
 
     /// The role that counts for a message in all these folders.

@@ -4,11 +4,12 @@
 mod command;
 pub(crate) mod state;
 
+pub(crate) use command::AccountRows;
 pub use state::Signal;
 
 use super::Mailboxes;
 use crate::accounts::Account;
-use command::{AccountRows, Upload, may_signal};
+use command::{Upload, may_signal};
 use model::mailbox::MailboxCommand;
 use model::mailbox::email_set::EmailResult;
 use model::{AccountId, BodyHash, FolderId, Read, Reply};

@@ -96,6 +96,18 @@ impl State {
         }
     }
 
+    /// The signal that reverses `correction`, if this state clearly contradicts it. A message in several folders may
+    /// be on its way out of Junk.
+    pub(super) fn reversal(self, correction: Signal, folders: usize) -> Option<Signal> {
+        match (correction, self.role, folders) {
+            (Signal::Junk, Role::Ordinary, 1..) if !self.flags.contains(JUNK) => Some(Signal::Withdrawn),
+            (Signal::NotJunk | Signal::Withdrawn, Role::Junk, 1) if !self.flags.contains(NOT_JUNK) => {
+                Some(Signal::Junk)
+            }
+            _ => None,
+        }
+    }
+
     /// What the change to `after` means.
     pub(super) fn signal(self, after: State) -> Option<Signal> {
         let (gained, lost) = (after.flags & !self.flags, self.flags & !after.flags);
@@ -146,6 +158,21 @@ mod tests {
         ] {
             let [before, after] = [before, after].map(|(role, flags)| State { role, flags });
             assert_eq!(before.signal(after), signal, "{before:?} to {after:?}");
+        }
+    }
+
+    #[test]
+    fn only_a_clear_contradiction_reverses_a_correction() {
+        for (correction, role, flags, folders, expected) in [
+            (Signal::Junk, Ordinary, Flags::SEEN, 1, Some(Signal::Withdrawn)),
+            (Signal::Junk, Ordinary, JUNK, 1, None),
+            (Signal::Junk, Ordinary, Flags::NONE, 0, None),
+            (Signal::Junk, Trash, Flags::NONE, 1, None),
+            (Signal::NotJunk, Junk, Flags::NONE, 1, Some(Signal::Junk)),
+            (Signal::NotJunk, Junk, Flags::NONE, 2, None),
+            (Signal::NotJunk, Junk, NOT_JUNK, 1, None),
+        ] {
+            assert_eq!(State { role, flags }.reversal(correction, folders), expected, "{correction:?} in {role:?}");
         }
     }
 

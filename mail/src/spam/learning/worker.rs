@@ -2,7 +2,7 @@
 
 use super::backlog::Batch;
 use crate::limits::spam::learning::{BACKLOG_DRAIN_TIMEOUT, BATCH_PAUSE, STORE_ATTEMPTS, STORE_RETRY_WAIT};
-use crate::mailbox::signals::{Observation, Observer, Signal};
+use crate::mailbox::signals::{AccountRows, Observation, Observer, Signal};
 use crate::spam::SpamFilter;
 use cluster::runtime::{blocking, sleep, timeout};
 use model::AccountId;
@@ -44,7 +44,8 @@ impl SpamFilter {
         if dropped > 0 {
             tracing::warn!(messages = dropped, "the spam filter's backlog is full, not learning from some mail");
         }
-        if let Some((account, observations)) = observed.filter(|_| self.is_on()) {
+        let observed = observed.filter(|_| self.is_on());
+        if let Some((account, observations)) = observed.clone() {
             if observations.iter().any(|observation| observation.signal.only_reverses()) {
                 self.directory.catch_up().await;
             }
@@ -60,8 +61,21 @@ impl SpamFilter {
                 _ => {}
             }
         }
+        if let Some((account, observations)) = observed.filter(|_| !samples.is_empty()) {
+            self.queue_reversals(account, observations).await;
+        }
         self.learning.complete();
         true
+    }
+
+    /// Another node may have learned a later action first. The mailbox shows which came last.
+    async fn queue_reversals(&self, account: AccountId, learned: Vec<Observation>) {
+        let Ok(Some(row)) = self.directory.account_by_id(account) else { return };
+        let reversals = self.read_shard(row.shard, move |from| {
+            let rows = AccountRows { from, account };
+            learned.into_iter().filter_map(|earlier| rows.reversal(earlier).transpose()).collect()
+        });
+        self.learning.push(account, reversals.await.unwrap_or_default());
     }
 
     /// Blocks.
