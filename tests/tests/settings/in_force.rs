@@ -103,6 +103,8 @@ fn queued_mail(cluster: &Cluster) {
     for name in ["relayed", "routed", "dead"] {
         run(cluster.node(0), &format!("alias add {name}@example.org bob@{name}.test"));
     }
+    // This sender scores as spam, which is not forwarded.
+    change(cluster, "set spam-filter false");
     change(cluster, "set relay 127.0.0.1:9");
     change(cluster, "set queue-retry-first 1");
     for (node, to) in ["relayed@example.org", "routed@example.org", "dead@example.org"].into_iter().enumerate() {

@@ -155,7 +155,7 @@ fn refusals_are_traced_on_all_ports_and_before_any_recipient() {
 
 #[test]
 fn the_trace_names_the_folder_and_the_reason() {
-    let site = Site::start(&["--junk-score", "2"]);
+    let site = Site::start(&["--junk-score", "2", "--spam-filter=false"]);
     let filed = |source, from, to, subject, expected: &str| {
         assert!(site.send(source, from, to, subject), "{expected}");
         traced(&site.node, ANN, &[expected])
