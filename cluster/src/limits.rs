@@ -81,6 +81,8 @@ pub const CATCH_UP_LAG_MAX: u64 = 200;
 pub const PLACEMENT_INTERVAL: Duration = Duration::from_millis(250);
 /// Its interval otherwise.
 pub const PLACEMENT_INTERVAL_IDLE: Duration = Duration::from_secs(5);
+/// A leaving node that has not responded for this long is retired without handing over its bodies.
+pub const NODE_LOST_AFTER: Duration = Duration::from_secs(15);
 /// Groups whose placement changes concurrently.
 pub const PLACED_GROUPS_MAX: usize = 8;
 /// Interval of the leadership balancer.

@@ -2,32 +2,52 @@
 //! directory. The directory rejects a plan that is based on old rows, so a deposed leader does no harm.
 
 use crate::context::NodeContext;
-use crate::limits::{PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_IDLE};
+use crate::limits::{NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_IDLE};
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::replicas::{DirectoryRows, PlacementInput, Step, plan};
+use crate::runtime::Instant;
 use model::directory::members::MemberCommand;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::{GroupId, NodeId, Reply};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+/// Since when members have missed every poll of this leader.
+#[derive(Default)]
+struct Silence(BTreeMap<NodeId, Instant>);
+
+impl Silence {
+    /// Records the members that missed a poll, and returns those that count as lost.
+    fn record(&mut self, silent: impl Iterator<Item = NodeId>, now: Instant) -> BTreeSet<NodeId> {
+        self.0 = silent.map(|node| (node, self.0.get(&node).copied().unwrap_or(now))).collect();
+        self.0.iter().filter(|(_, since)| **since + NODE_LOST_AFTER <= now).map(|(node, _)| *node).collect()
+    }
+}
+
 /// Never returns.
 pub async fn run(context: Arc<NodeContext>) {
     let mut watch = context.directory.watch();
+    let mut silence = Silence::default();
     loop {
-        let is_busy = context.leads(GroupId::DIRECTORY) && round(&context).await;
+        let leads = context.leads(GroupId::DIRECTORY);
+        if !leads {
+            silence = Silence::default();
+        }
+        let is_busy = leads && round(&context, &mut silence).await;
         watch.changed(if is_busy { PLACEMENT_INTERVAL } else { PLACEMENT_INTERVAL_IDLE }).await;
     }
 }
 
 /// Plans once; returns whether changes are in progress.
-async fn round(context: &NodeContext) -> bool {
+async fn round(context: &NodeContext, silence: &mut Silence) -> bool {
     let Some(rows) = context.directory.rows().await else { return false };
     if rows.members().count() < 2 {
         return false;
     }
     let reports = poll_nodes(context).await;
-    let (steps, is_settled) = decide(&rows, reports.iter().map(|(node, (report, _))| (*node, report)));
+    let silent = rows.members().map(|(node, _)| node).filter(|node| !reports.contains_key(node));
+    let lost = silence.record(silent, Instant::now());
+    let (steps, is_settled) = decide(&rows, &lost, reports.iter().map(|(node, (report, _))| (*node, report)));
     for step in &steps {
         carry_out(context, step).await;
     }
@@ -36,13 +56,18 @@ async fn round(context: &NodeContext) -> bool {
 
 /// The next steps, and whether nothing is pending: every group matches its row except for unreachable nodes, and every
 /// node holds the directory.
-fn decide<'a>(rows: &DirectoryRows, reports: impl Iterator<Item = (NodeId, &'a StatusResponse)>) -> (Vec<Step>, bool) {
-    let (mut reachable, mut holding, mut observations) =
-        (BTreeSet::new(), BTreeSet::new(), BTreeMap::<GroupId, &ObservedGroup>::new());
+fn decide<'a>(
+    rows: &DirectoryRows,
+    lost: &BTreeSet<NodeId>,
+    reports: impl Iterator<Item = (NodeId, &'a StatusResponse)>,
+) -> (Vec<Step>, bool) {
+    // A node that only missed a poll may have the last sound copy of a body (I15).
+    let mut holding: BTreeSet<NodeId> = rows.nodes.keys().copied().filter(|node| !lost.contains(node)).collect();
+    let (mut reachable, mut observations) = (BTreeSet::new(), BTreeMap::<GroupId, &ObservedGroup>::new());
     for (node, report) in reports {
         reachable.insert(node);
-        if !report.status.groups.is_empty() {
-            holding.insert(node);
+        if report.status.groups.is_empty() {
+            holding.remove(&node);
         }
         for (group, observed) in &report.led {
             if observations.get(group).is_none_or(|other| other.term < observed.term) {
@@ -86,7 +111,7 @@ async fn carry_out(context: &NodeContext, step: &Step) {
 pub async fn rebalance(context: &NodeContext, dry_run: bool) -> Vec<Step> {
     let Some(rows) = context.directory.rows().await else { return Vec::new() };
     let reports = poll_nodes(context).await;
-    let (steps, _) = decide(&rows, reports.iter().map(|(node, (report, _))| (*node, report)));
+    let (steps, _) = decide(&rows, &BTreeSet::new(), reports.iter().map(|(node, (report, _))| (*node, report)));
     if !dry_run {
         for step in &steps {
             carry_out(context, step).await;

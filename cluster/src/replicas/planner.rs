@@ -21,7 +21,7 @@ pub struct PlacementInput<'a> {
     pub settled: &'a BTreeSet<GroupId>,
     /// Nodes that respond.
     pub reachable: &'a BTreeSet<NodeId>,
-    /// Nodes that still hold a replica, as far as they report it.
+    /// Nodes that may still hold a replica, and are not lost.
     pub holding: &'a BTreeSet<NodeId>,
 }
 
