@@ -141,7 +141,7 @@ test("screens for management", LONG, async (t) => {
     "Turn",
   ];
   for (const [role, paths, expected] of [
-    [["read-only"], ALL, looking],
+    [["read-only"], ALL, [...looking, "Corrections", "Verdicts"]],
     [["help-desk"], COMMON, assisting],
     [["domain-admin", "--domain", "example.org"], [...COMMON, "audit"], managing],
   ]) {
