@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 17;
+pub const FORMAT: u32 = 18;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,6 +88,8 @@ pub enum Feature {
     LoginSources,
     /// The built-in spam filter: its samples, senders, lists and settings.
     SpamFilter,
+    /// Larger limits, and what mail programs expect of folders, submissions and filters.
+    Conformance,
 }
 
 impl Feature {
@@ -111,6 +113,7 @@ impl Feature {
             Audit | Console => 15,
             LoginSources => 16,
             SpamFilter => 17,
+            Conformance => 18,
         }
     }
 
