@@ -105,6 +105,14 @@ impl SetError {
         SetError::new("invalidProperties", description).with("properties", json!(properties))
     }
 
+    /// The names and the description of an `invalidProperties`.
+    pub(super) fn properties(&self) -> Option<(&[Value], &str)> {
+        match (self.kind, &self.more) {
+            ("invalidProperties", Some((_, Value::Array(names)))) => Some((names, &self.description)),
+            _ => None,
+        }
+    }
+
     /// The account has no such blob.
     pub(super) fn blob_not_found(id: &str) -> SetError {
         SetError::new("blobNotFound", "no such blob").with("notFound", json!([id]))

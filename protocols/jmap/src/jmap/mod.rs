@@ -22,6 +22,7 @@ pub mod ids;
 mod mailbox;
 mod object;
 mod patch;
+mod properties;
 pub mod push;
 pub mod push_subscription;
 mod quota;

@@ -161,6 +161,8 @@ pub enum Of {
 pub struct SetAnswer {
     pub account_id: String,
     pub old_state: u64,
+    /// Ids whose update needs no change.
+    pub unchanged: Vec<String>,
     pub not_created: Map<String, Value>,
     pub not_updated: Map<String, Value>,
     pub not_destroyed: Map<String, Value>,
@@ -180,6 +182,7 @@ impl SetAnswer {
     /// The response, from the results of the changes.
     pub fn finish(mut self, state: u64, of: Vec<Of>, results: &[ObjectResult], names: &mut Created) -> Value {
         let (mut created, mut updated, mut destroyed) = (Map::new(), Map::new(), Vec::new());
+        updated.extend(self.unchanged.drain(..).map(|id| (id, Value::Null)));
         for (of, result) in of.into_iter().zip(results) {
             if let Some(error) = refused(*result) {
                 self.refuse(of, &error);
@@ -251,6 +254,11 @@ impl Planned {
         let (Of::Create(_, id, _) | Of::Update(id, _) | Of::Destroy(id)) = &of;
         self.changes.push(ObjectChange { id: id.as_bytes().to_vec(), action });
         self.of.push(of);
+    }
+
+    /// Reports an update that changes nothing, so that the state stays as it is.
+    pub fn unchanged(&mut self, id: String) {
+        self.answer.unchanged.push(id);
     }
 
     /// Bytes of the values.
