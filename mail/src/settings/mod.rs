@@ -10,6 +10,7 @@
 mod admin_from;
 mod definition;
 pub mod filter;
+mod origin;
 pub(crate) mod overrides;
 pub mod parse;
 pub mod relay;

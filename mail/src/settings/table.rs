@@ -2,7 +2,7 @@
 //! Names and the syntax of values are stored, so a parser must keep accepting what it has accepted.
 
 use super::section::{ALERTS, CLUSTER, INBOUND, OUTBOUND, REPORTS, STORAGE, TLS};
-use super::{Definition, Kind, parse, relay};
+use super::{Definition, Kind, origin, parse, relay};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -27,6 +27,25 @@ pub static TABLE: &[Definition] = &[
         help: "Network from which the admin console and the HTTP API can be used, or \"none\" to turn them off; may \
             be repeated [default: anywhere]",
         read: |all, text| all.admin_from.add(text),
+    },
+    Definition {
+        name: "cors-origin",
+        section: TLS,
+        kind: Kind::List,
+        value_name: "ORIGIN",
+        default: None,
+        help: "Origin of a web client that may use JMAP from a browser, such as https://webmail.example.org; may be \
+            repeated",
+        read: |all, text| origin::parse(text).map(|item| all.cors_origins.push(item)),
+    },
+    Definition {
+        name: "jmap-lenient-using",
+        section: TLS,
+        kind: Kind::Switch,
+        value_name: "BOOL",
+        default: Some("false"),
+        help: "Serve JMAP methods whose capability is missing from the request's \"using\", for clients that omit it",
+        read: |all, text| parse::boolean(text).map(|value| all.jmap_lenient_using = value),
     },
     Definition {
         name: "channel-binding",

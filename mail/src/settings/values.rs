@@ -19,6 +19,9 @@ pub struct Values {
     /// In A-labels.
     pub public_hostname: Option<String>,
     pub admin_from: AdminFrom,
+    /// As browsers write them in `Origin`.
+    pub cors_origins: Vec<String>,
+    pub jmap_lenient_using: bool,
     pub alert_to: AlertTo,
     /// An `http` or `https` URL. Secret.
     pub alert_webhook: Option<String>,

@@ -309,6 +309,8 @@ mod tests {
             public-hostname = "mail.example.org"
             alert-to = "none"
             admin-from = "10.0.0.0/8"
+            cors-origin = "https://webmail.example.org"
+            jmap-lenient-using = true
             alert-webhook = "https://hooks.example.org/a"
             arc-seal = true
             channel-binding = true

@@ -32,6 +32,14 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
       "Etwa 192.0.2.0/24 oder „none“. Wer sich aussperrt, setzt dies per Kommandozeile zurück.",
     ],
   ],
+  "cors-origin": [
+    ["Other web clients", "Sites that may use JMAP from a browser, such as https://webmail.example.org."],
+    ["Andere Webclients", "Seiten, die JMAP im Browser nutzen dürfen, etwa https://webmail.example.org."],
+  ],
+  "jmap-lenient-using": [
+    ["Lenient JMAP", "Serves methods whose capability a client omits from “using”."],
+    ["Nachsichtiges JMAP", "Führt auch Methoden aus, deren Capability in „using“ fehlt."],
+  ],
   "channel-binding": [
     ["Channel binding", "Offers SCRAM-SHA-256-PLUS. Clients that only know tls-unique cannot log in."],
     ["Kanalbindung", "Bietet SCRAM-SHA-256-PLUS an. Programme, die nur tls-unique kennen, scheitern dann."],
