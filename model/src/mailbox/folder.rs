@@ -1,9 +1,9 @@
-//! CREATE, DELETE, RENAME and SUBSCRIBE.
+//! CREATE, DELETE, RENAME and SUBSCRIBE, and changes of a folder's role and sort order.
 
 use super::index::FolderIndex;
 use super::name::{self, INBOX};
 use super::owner::Owner;
-use super::row::{self, FolderRow, SpecialUse};
+use super::row::{self, FolderRow, FolderSettings, SpecialUse};
 use super::{Place, Rules, copy, view};
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId};
@@ -57,6 +57,7 @@ pub fn insert(
         keywords: Vec::new(),
         special_use: new.special_use,
         index,
+        settings: FolderSettings::default(),
     };
     row::put_folder(txn, account, folder, &row);
     row::put_name(txn, account, new.name, folder);
@@ -202,6 +203,40 @@ fn set_name(txn: &mut dyn Txn, owner: &mut Owner, folder: FolderId, name: &str) 
         row::put_folder(txn, owner.account, folder, &row);
     }
     Ok(())
+}
+
+/// Changes the role and the sort order, where given. Another folder that has the role loses it in the same step.
+pub fn configure(
+    txn: &mut dyn Txn,
+    account: AccountId,
+    name: &str,
+    special_use: Option<Option<SpecialUse>>,
+    sort_order: Option<u32>,
+    outcome: &mut Outcome,
+) -> Result<Reply, ReadError> {
+    let Some(mut owner) = Owner::open(txn, account)? else { return Ok(Reply::Refused(Refusal::NoAccount)) };
+    let Some(before) = view::folder_by_name(txn, account, name)? else { return Ok(Reply::Refused(Refusal::NoFolder)) };
+    let mut row = before.row.clone();
+    if let Some(special_use) = special_use.filter(|special_use| *special_use != row.special_use) {
+        if row.name == INBOX {
+            return Ok(Reply::Refused(Refusal::Cannot));
+        }
+        if special_use.is_some()
+            && let Some(holder) = view::special(txn, account, special_use)?.filter(|holder| holder.id != before.id)
+        {
+            row::put_folder(txn, account, holder.id, &FolderRow { special_use: None, ..holder.row });
+            log(txn, &mut owner, holder.id, false)?;
+        }
+        (row.special_use, row.settings.role_from) = (special_use, row.uidnext);
+    }
+    row.settings.sort_order = sort_order.or(row.settings.sort_order);
+    if row != before.row {
+        row::put_folder(txn, account, before.id, &row);
+        log(txn, &mut owner, before.id, false)?;
+        owner.finish(txn)?;
+        outcome.changes.push(Change::FolderList(account));
+    }
+    Ok(Reply::Done)
 }
 
 /// Logs a change of a folder that is indexed; one that is removed counts no longer for its account.

@@ -22,6 +22,7 @@ mod owner;
 pub mod reap;
 mod resync;
 pub mod retained;
+pub mod role;
 pub mod row;
 pub mod seen;
 pub mod sharing;
@@ -411,6 +412,17 @@ pub enum MailboxCommand {
         /// Whether the bodies must leave the disks soon: see [`retained::erased_at`].
         is_urgent: bool,
     },
+    /// Changes a folder's role and sort order (format 18).
+    ConfigureFolder {
+        /// Owner.
+        account: AccountId,
+        /// Full name.
+        name: String,
+        /// `Some(None)` removes the role. Another folder that has the new role loses it.
+        special_use: Option<Option<SpecialUse>>,
+        /// `None` leaves it unchanged.
+        sort_order: Option<u32>,
+    },
 }
 
 impl MailboxCommand {
@@ -420,7 +432,9 @@ impl MailboxCommand {
         match self {
             CreateAccount { .. } | RemoveAccount { .. } | Reap { .. } => None,
             Deliver { .. } | Append { .. } | Store { .. } | Copy { .. } | Expunge { .. } => None,
-            CreateFolder { .. } | DeleteFolder { .. } | RenameFolder { .. } | Subscribe { .. } => None,
+            CreateFolder { special_use, .. } => special_use.and_then(SpecialUse::feature),
+            ConfigureFolder { .. } => Some(Feature::Conformance),
+            DeleteFolder { .. } | RenameFolder { .. } | Subscribe { .. } => None,
             CopyPart { .. } | UndoCopy { .. } | ReapPart { .. } => Some(Feature::CopyParts),
             Index { .. } | Objects { .. } | Emails { .. } => Some(Feature::AccountIndex),
             Submissions { changes, .. } if changes.record_submitter() => Some(Feature::SpamFilter),
@@ -527,6 +541,9 @@ pub fn apply(
         Expunge { account, folder, uids } => expunge::expunge(txn, place, (*account, *folder), uids.as_ref(), outcome),
         CreateFolder { account, name, special_use } => {
             folder::create(txn, place, *account, name, *special_use, outcome)
+        }
+        ConfigureFolder { account, name, special_use, sort_order } => {
+            folder::configure(txn, *account, name, *special_use, *sort_order, outcome)
         }
         DeleteFolder { account, name } => folder::delete(txn, place, *account, name, outcome),
         RenameFolder { account, from, to } => folder::rename(txn, place, *account, from, to, outcome),

@@ -25,6 +25,20 @@ pub enum SpecialUse {
     Sent,
     /// `\Trash`.
     Trash,
+    /// `\All`. This and the following ones need format 18. No role makes a folder virtual.
+    All,
+    /// `\Flagged`.
+    Flagged,
+    /// `\Important` (RFC 8457).
+    Important,
+    /// `\Memos` (RFC 9979).
+    Memos,
+    /// `\Scheduled` (RFC 9979).
+    Scheduled,
+    /// `\Snoozed` (RFC 9979).
+    Snoozed,
+    /// `\Templates`, which is not registered, but which JMAP clients use.
+    Templates,
 }
 
 /// An account as its shard knows it.
@@ -83,6 +97,18 @@ pub struct FolderRow {
     /// More counters; `None` in rows of formats before 5.
     #[serde(skip)]
     pub index: Option<FolderIndex>,
+    /// The default in rows of formats before 18.
+    #[serde(skip)]
+    pub settings: FolderSettings,
+}
+
+/// What `ConfigureFolder` adds to a folder's row.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct FolderSettings {
+    /// `sortOrder` (RFC 8621 section 2); `None` while it follows from the role.
+    pub sort_order: Option<u32>,
+    /// Messages below this UID were there before the folder got its role, so the role must not remove them.
+    pub role_from: Uid,
 }
 
 /// What never changes about a message in a folder.
@@ -131,6 +157,8 @@ pub(super) fn flags_in(value: &[u8]) -> Flags {
 
 /// The format of rows with an index; without one they keep their bytes.
 const INDEXED: u8 = 2;
+/// The format of folder rows with other than the default settings.
+const CONFIGURED: u8 = 3;
 
 fn encode<T: Serialize, I: Serialize>(row: &T, index: Option<&I>) -> Vec<u8> {
     index.map_or_else(|| codec::encode(row), |index| codec::encode_as(INDEXED, &(row, index)))
@@ -151,6 +179,9 @@ pub fn decode_account(value: &[u8]) -> Result<AccountRow, ReadError> {
 
 /// Reads the value of a folder's row.
 pub fn decode_folder(value: &[u8]) -> Result<FolderRow, ReadError> {
+    if value.first() == Some(&CONFIGURED) {
+        return codec::decode_as(CONFIGURED, value).map(|(row, index, settings)| FolderRow { index, settings, ..row });
+    }
     decode(value).map(|(row, index)| FolderRow { index, ..row })
 }
 
@@ -171,7 +202,12 @@ pub fn folder(from: &dyn Read, account: AccountId, folder: FolderId) -> Result<O
 
 /// Writes a folder's row.
 pub fn put_folder(txn: &mut dyn Txn, account: AccountId, folder: FolderId, row: &FolderRow) {
-    txn.put(&key::folder(account, folder), &encode(row, row.index.as_ref()));
+    let value = if row.settings == FolderSettings::default() {
+        encode(row, row.index.as_ref())
+    } else {
+        codec::encode_as(CONFIGURED, &(row, &row.index, row.settings))
+    };
+    txn.put(&key::folder(account, folder), &value);
 }
 
 /// A message's row.

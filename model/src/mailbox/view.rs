@@ -80,7 +80,9 @@ pub fn special(
     account: AccountId,
     special_use: Option<SpecialUse>,
 ) -> Result<Option<FolderView>, ReadError> {
-    Ok(folders(from, account)?.into_iter().find(|folder| folder.row.special_use == special_use))
+    let mut all = folders(from, account)?;
+    super::role::imply_snoozed(&mut all);
+    Ok(all.into_iter().find(|folder| folder.row.special_use == special_use))
 }
 
 /// Names subscribed to, ascending.

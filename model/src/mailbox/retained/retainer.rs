@@ -112,7 +112,8 @@ impl Retainer {
         (folder, row): (FolderId, &FolderRow),
         was: MessageState,
     ) -> Result<bool, ReadError> {
-        let is_draft = |flags: Flags| flags.contains(Flags::DRAFT) || row.special_use == Some(SpecialUse::Drafts);
+        let is_in_drafts = row.special_use == Some(SpecialUse::Drafts) && was.uid >= row.settings.role_from;
+        let is_draft = |flags: Flags| flags.contains(Flags::DRAFT) || is_in_drafts;
         if !is_draft(was.flags) {
             return Ok(false);
         }
