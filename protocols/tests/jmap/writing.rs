@@ -230,7 +230,7 @@ fn identities_and_the_vacation_response_are_kept() {
         all["list"].as_array().unwrap().iter().find(|one| one["id"] == "own").unwrap()["textSignature"].clone();
     assert_eq!((all["list"].as_array().unwrap().len(), signature), (2, json!("-- \nAnn")));
     let changes = account.call("Identity/changes", json!({ "sinceState": first["state"] })).unwrap();
-    assert_eq!(changes["created"].as_array().unwrap().len(), 2);
+    assert_eq!((&changes["created"], &changes["updated"]), (&json!([id]), &json!(["own"])));
     let stale = json!({ "ifInState": first["state"], "destroy": [id] });
     assert_eq!(account.call("Identity/set", stale), Err("stateMismatch".into()));
 

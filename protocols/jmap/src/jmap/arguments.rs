@@ -35,7 +35,7 @@ pub fn copy_target(from: &dyn Store, from_account_id: &str, account_id: &str) ->
 /// Checks the number of objects that a call changes.
 pub fn check_set_size(count: usize) -> Result<(), MethodError> {
     if count > OBJECTS_IN_SET_MAX {
-        let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} changes");
+        let text = format!("a call is limited to {OBJECTS_IN_SET_MAX} changes (maxObjectsInSet)");
         return Err(MethodError::new("requestTooLarge", text));
     }
     Ok(())

@@ -1,5 +1,6 @@
 //! Errors of JMAP: of a whole request, of one method call, of one object.
 
+use crate::limits::jmap::{CALLS_IN_REQUEST_MAX, REQUEST_BYTES_MAX, UPLOADS_AT_ONCE_MAX};
 use model::ReadError;
 use serde_json::{Map, Value, json};
 
@@ -16,7 +17,7 @@ pub enum RequestError {
     #[error("unsupported capability {0}")]
     UnknownCapability(String),
     /// It is beyond a bound of the core capability, which is named.
-    #[error("the request exceeds {0}")]
+    #[error("the request exceeds {}", with_value(.0))]
     Limit(&'static str),
 }
 
@@ -35,6 +36,15 @@ impl RequestError {
             problem.insert("limit".into(), json!(name));
         }
         problem
+    }
+}
+
+fn with_value(limit: &str) -> String {
+    match limit {
+        "maxSizeRequest" => format!("{limit} ({REQUEST_BYTES_MAX} octets)"),
+        "maxCallsInRequest" => format!("{limit} ({CALLS_IN_REQUEST_MAX})"),
+        "maxConcurrentUpload" => format!("{limit} ({UPLOADS_AT_ONCE_MAX})"),
+        _ => limit.to_owned(),
     }
 }
 

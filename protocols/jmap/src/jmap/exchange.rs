@@ -5,7 +5,7 @@ use super::arguments::copy_target;
 use super::compose::Composition;
 use super::email::create::NewEmail;
 use super::error::MethodError;
-use super::reference::{Response, check_twice, resolve};
+use super::reference::{Response, check_twice, resolve, resolve_targets};
 use super::request::{Call, Capability, Request};
 use super::store::Store;
 use super::submission::Outgoing;
@@ -111,6 +111,8 @@ pub enum Step {
     Answer(Value),
     /// It has its response, and the server adds this call (RFC 8621 section 7.5).
     AnswerAnd(Value, Call),
+    /// It has failed.
+    Fail(MethodError),
     /// It needs work done first.
     Do(Work, Next),
     /// It goes on in this account, or fails with this error if the user has no access to it.
@@ -242,7 +244,7 @@ impl Exchange {
                 Ok(Step::Enter(account, missing, next)) => {
                     (self.waiting, self.entering) = (Some((call, next)), Some((account, missing)));
                 }
-                Err(error) => self.respond(call, Err(error)),
+                Ok(Step::Fail(error)) | Err(error) => self.respond(call, Err(error)),
             }
         }
     }
@@ -302,6 +304,9 @@ impl Exchange {
         let has_account = capability != Capability::Core || call.method == "Blob/copy";
         if has_account && !self.created.is_empty() {
             blob_methods::resolve_created(&mut arguments, &self.created);
+        }
+        if call.method.ends_with("/set") {
+            resolve_targets(&mut arguments, &self.created);
         }
         let named = arguments.get(argument).and_then(Value::as_str).and_then(ids::parse_account);
         let user = store.guest().map_or(store.account(), |guest| guest.user);

@@ -101,5 +101,6 @@ pub fn condition<C: DeserializeOwned>(members: Map<String, Value>) -> Result<C, 
 }
 
 pub fn too_many_terms() -> MethodError {
-    MethodError::new("unsupportedFilter", "the filter has too many terms")
+    let text = format!("a filter is limited to {FILTER_TERMS_MAX} terms and {FILTER_DEPTH_MAX} levels");
+    MethodError::new("unsupportedFilter", text)
 }

@@ -5,6 +5,7 @@ use super::email::header_write;
 use super::error::{MethodError, SetError};
 use super::exchange::{Created, Step};
 use super::object::{self, Members, ObjectType, check_text};
+use super::properties::Invalid;
 use super::store::Store;
 use model::mailbox::journal::Kind;
 use serde_json::{Map, Value, json};
@@ -29,22 +30,25 @@ impl ObjectType for Identity {
         (OWN, own.as_object().cloned().unwrap_or_default())
     }
 
-    fn check(store: &dyn Store, object: &Members) -> Result<(), SetError> {
+    fn check(store: &dyn Store, object: &Members, invalid: &mut Invalid) {
         for name in ["name", "email", "textSignature", "htmlSignature"] {
-            check_text(object, name, false)?;
+            invalid.check(check_text(object, name, false));
         }
         for (name, field) in [("replyTo", "replyTo"), ("bcc", "bcc")] {
             let value = object.get(name).unwrap_or(&Value::Null);
             let property = HeaderProperty::parse(field).and_then(Result::ok);
             if property.and_then(|property| header_write::fields(&property, value)).is_none() {
-                return Err(SetError::invalid_properties([name], "must be a list of addresses"));
+                invalid.add(name, "must be a list of addresses");
             }
         }
         let email = object.get("email").and_then(Value::as_str).unwrap_or_default();
         if !store.may_send_as(email) {
-            return Err(SetError::new("forbiddenFrom", "this address does not belong to your account"));
+            invalid.check::<()>(Err(SetError::new("forbiddenFrom", "this address does not belong to your account")));
         }
-        Ok(())
+    }
+
+    fn default_of(property: &str) -> Value {
+        if matches!(property, "name" | "textSignature" | "htmlSignature") { json!("") } else { Value::Null }
     }
 
     fn server_set(id: &str) -> Members {
@@ -57,7 +61,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
 }
 
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    object::get_changes(store, Kind::IDENTITY, arguments)
+    object::changes_of::<Identity>(store, arguments)
 }
 
 pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) -> Result<Step, MethodError> {

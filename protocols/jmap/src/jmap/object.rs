@@ -1,13 +1,18 @@
 //! Types that are objects of the account (`model::mailbox::object`): what /get, /changes and /set of each have in common. Their
 //! values are kept as JSON.
 
-use super::arguments::{check_account, read};
+use super::arguments::{check_account, check_set_size, read};
 use super::error::{MethodError, SetError};
 use super::exchange::{Created, Done, Step, Work};
+use super::patch;
+use super::properties::Invalid;
 use super::standard::{self, Get, GetChanges, Wanted};
 use super::store::Store;
-use crate::limits::jmap::{OBJECTS_IN_SET_MAX, TRIES_MAX};
-use model::limits::OBJECTS_PER_KIND_MAX;
+use crate::limits::jmap::TRIES_MAX;
+use model::limits::{
+    OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECTS_CREATED_PER_HOUR_MAX,
+    OBJECTS_PER_KIND_MAX,
+};
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::mailbox::{MailboxCommand, changes};
@@ -35,7 +40,12 @@ pub trait ObjectType: 'static {
     fn given(store: &dyn Store) -> (&'static str, Members);
 
     /// Checks an object as it would be.
-    fn check(store: &dyn Store, object: &Members) -> Result<(), SetError>;
+    fn check(store: &dyn Store, object: &Members, invalid: &mut Invalid);
+
+    /// The value to which `null` resets a property.
+    fn default_of(_property: &str) -> Value {
+        Value::Null
+    }
 
     /// Properties that the server sets, beside the id.
     fn server_set(id: &str) -> Members;
@@ -94,9 +104,25 @@ pub fn get<T: ObjectType>(store: &dyn Store, arguments: Map<String, Value>) -> R
 
 /// /changes (RFC 8620 section 5.2).
 pub fn get_changes(store: &dyn Store, kind: Kind, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: GetChanges = read(arguments)?;
+    list_changes(store, kind, None, read(arguments)?)
+}
+
+/// /changes of a type whose given object has always existed, although its first update creates its row.
+pub fn changes_of<T: ObjectType>(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
+    list_changes(store, T::KIND, Some(T::given(store).0), read(arguments)?)
+}
+
+fn list_changes(
+    store: &dyn Store,
+    kind: Kind,
+    given: Option<&str>,
+    arguments: GetChanges,
+) -> Result<Value, MethodError> {
     let (since, most) = arguments.check(store)?;
-    let changes = changes::objects(store.rows(), store.account(), kind, &since, most)?;
+    let mut changes = changes::objects(store.rows(), store.account(), kind, &since, most)?;
+    if let (Some(changes), Some(given)) = (&mut changes, given) {
+        changes.updated.extend(changes.created.extract_if(.., |id| id.as_slice() == given.as_bytes()));
+    }
     arguments.response(store, changes, |id| String::from_utf8_lossy(&id).into_owned()).map(Value::Object)
 }
 
@@ -123,10 +149,7 @@ impl SetArguments {
     pub fn check(&self, store: &dyn Store, state: u64) -> Result<(), MethodError> {
         check_account(store, &self.account_id)?;
         let count = |map: &Option<BTreeMap<String, Members>>| map.as_ref().map_or(0, BTreeMap::len);
-        if count(&self.create) + count(&self.update) + self.destroy.as_ref().map_or(0, Vec::len) > OBJECTS_IN_SET_MAX {
-            let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} changes");
-            return Err(MethodError::new("requestTooLarge", text));
-        }
+        check_set_size(count(&self.create) + count(&self.update) + self.destroy.as_ref().map_or(0, Vec::len))?;
         match &self.if_in_state {
             Some(wanted) if *wanted != state.to_string() => Err(changed()),
             _ => Ok(()),
@@ -216,13 +239,21 @@ impl SetAnswer {
 pub fn refused(result: ObjectResult) -> Option<SetError> {
     Some(match result {
         ObjectResult::Done => return None,
-        ObjectResult::NotFound => not_found(),
+        // The server chooses the ids of new objects, so an invalid id is one that does not exist.
+        ObjectResult::NotFound | ObjectResult::Invalid => not_found(),
         ObjectResult::Exists => SetError::new("alreadyExists", "the object already exists"),
         ObjectResult::Stale => SetError::new("serverUnavailable", "the object was modified concurrently, try again"),
-        ObjectResult::Invalid => SetError::new("invalidProperties", "invalid id"),
-        ObjectResult::TooLarge => SetError::new("tooLarge", "the object exceeds the size limit"),
-        ObjectResult::OverQuota => SetError::new("overQuota", "the account has reached its object limit"),
-        ObjectResult::RateLimited => SetError::new("rateLimit", "too many objects created in the last hour"),
+        ObjectResult::TooLarge => {
+            SetError::new("tooLarge", format!("an object is limited to {OBJECT_BYTES_MAX} octets"))
+        }
+        ObjectResult::OverQuota => {
+            let limits = format!("{OBJECTS_PER_KIND_MAX} objects and {OBJECT_BYTES_PER_KIND_MAX} octets");
+            SetError::new("overQuota", format!("an account is limited to {limits} of one type"))
+        }
+        ObjectResult::RateLimited => {
+            let text = format!("at most {OBJECTS_CREATED_PER_HOUR_MAX} objects of one type can be created per hour");
+            SetError::new("rateLimit", text)
+        }
         ObjectResult::TooLate => SetError::new("cannotUnsend", "the message is already being sent, or cannot be sent"),
     })
 }
@@ -279,6 +310,10 @@ impl Planned {
         (arguments, tries): (SetArguments, u32),
         again: Again,
     ) -> Step {
+        if self.bytes() > OBJECT_BYTES_PER_ENTRY_MAX {
+            let text = format!("a call is limited to {OBJECT_BYTES_PER_ENTRY_MAX} octets of objects");
+            return Step::Fail(MethodError::new("requestTooLarge", text));
+        }
         let Planned { answer, of, changes } = self;
         let old_state = answer.old_state;
         let changes = ObjectChanges { kind, if_in_state: Some(old_state), changes };
@@ -291,6 +326,7 @@ impl Planned {
                 arguments.check_again(tries)?;
                 again(store, arguments, tries + 1)
             }
+            Some(Err(StoreError::DiskFull)) => Err(MethodError::new("serverFail", "the server's disk is full")),
             Some(_) => Err(unknown()),
         };
         Step::Do(Work::Changes(commands), Box::new(next))
@@ -309,9 +345,12 @@ fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32
     let mut planned = Planned::new(&arguments, state);
     for (name, members) in arguments.create.clone().unwrap_or_default() {
         let id = hex::encode(&store.random());
-        match merged::<T>(store, T::given(store).1, members).and_then(|object| creatable::<T>().map(|()| object)) {
+        match create::<T>(store, members.clone()) {
             Ok(object) => {
-                let mut shown = T::server_set(&id);
+                // RFC 8620 section 5.3: all that the client did not send.
+                let mut shown = object.clone();
+                shown.retain(|name, value| members.get(name) != Some(&*value));
+                shown.extend(T::server_set(&id));
                 shown.insert("id".into(), json!(id));
                 let action = ObjectAction::Create(encoded(&object));
                 planned.add(Of::Create(name, id, Value::Object(shown)), action);
@@ -321,18 +360,19 @@ fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32
     }
     for (id, members) in arguments.update.clone().unwrap_or_default() {
         let found = all.get(&id).ok_or_else(not_found);
-        let made = found.and_then(|(old, is_kept)| Ok((merged::<T>(store, old.clone(), members)?, *is_kept)));
-        let of = Of::Update(id, Value::Null);
+        let made = found.and_then(|(old, is_kept)| Ok((update::<T>(store, &id, old, members)?, *is_kept)));
+        let of = Of::Update(id.clone(), Value::Null);
         match made {
-            Ok((object, true)) => {
+            Ok((None, _)) => planned.unchanged(id),
+            Ok((Some(object), true)) => {
                 planned.add(of, ObjectAction::Update { value: encoded(&object), unchanged_since: None });
             }
-            Ok((object, false)) => planned.add(of, ObjectAction::Create(encoded(&object))),
+            Ok((Some(object), false)) => planned.add(of, ObjectAction::Create(encoded(&object))),
             Err(error) => planned.answer.refuse(of, &error),
         }
     }
     for id in arguments.destroy.clone().unwrap_or_default() {
-        if T::ONLY_ONE.is_some() || id == T::given(store).0 {
+        if id == T::given(store).0 {
             let kind = T::ONLY_ONE.unwrap_or("forbidden");
             planned.answer.refuse(Of::Destroy(id), &SetError::new(kind, "this object cannot be destroyed"));
         } else {
@@ -348,22 +388,41 @@ pub fn unknown() -> MethodError {
     MethodError::new("serverUnavailable", text)
 }
 
-fn creatable<T: ObjectType>() -> Result<(), SetError> {
-    T::ONLY_ONE.map_or(Ok(()), |kind| Err(SetError::new(kind, "only one object of this type can exist")))
-}
-
 /// An object's value.
 pub fn encoded(object: &Members) -> bytes::Bytes {
     serde_json::to_vec(object).unwrap_or_default().into()
 }
 
-/// An object with other members.
-fn merged<T: ObjectType>(store: &dyn Store, old: Members, new: Members) -> Result<Members, SetError> {
-    if let Some(name) = new.keys().find(|name| !T::PROPERTIES.contains(&name.as_str())) {
-        return Err(SetError::invalid_properties([name.as_str()], "this property cannot be set"));
+fn create<T: ObjectType>(store: &dyn Store, mut members: Members) -> Result<Members, SetError> {
+    if let Some(kind) = T::ONLY_ONE {
+        return Err(SetError::new(kind, "only one object of this type can exist"));
     }
-    let object = old.into_iter().chain(new).collect();
-    T::check(store, &object)?;
+    let mut invalid = Invalid::of_create(&mut members, T::PROPERTIES);
+    let object = patched::<T>(T::given(store).1, members)?;
+    T::check(store, &object, &mut invalid);
+    invalid.finish().map(|()| object)
+}
+
+/// The new value; `None` when the patch changes nothing.
+fn update<T: ObjectType>(
+    store: &dyn Store,
+    id: &str,
+    old: &Members,
+    mut patch: Members,
+) -> Result<Option<Members>, SetError> {
+    let mut invalid = Invalid::of_update(&mut patch, T::PROPERTIES, |_| Ok(show::<T>(id, old.clone())))?;
+    let new = Some(patched::<T>(old.clone(), patch)?).filter(|new| new != old);
+    if let Some(new) = &new {
+        T::check(store, new, &mut invalid);
+    }
+    invalid.finish().map(|()| new)
+}
+
+fn patched<T: ObjectType>(old: Members, patch: Members) -> Result<Members, SetError> {
+    let mut object = patch::apply(old, patch)?;
+    for name in T::PROPERTIES {
+        object.entry(*name).or_insert_with(|| T::default_of(name));
+    }
     Ok(object)
 }
 

@@ -24,6 +24,12 @@ pub fn apply(mut object: Members, patch: Members) -> Result<Members, SetError> {
     Ok(object)
 }
 
+/// For a type whose properties can only be replaced as a whole.
+pub fn refuse_paths(patch: &Members) -> Result<(), SetError> {
+    let path = patch.keys().find(|path| path.contains('/'));
+    path.map_or(Ok(()), |path| Err(invalid(path, "refers to a path that does not exist")))
+}
+
 fn invalid(path: &str, reason: &str) -> SetError {
     SetError::new("invalidPatch", format!("{path} {reason}"))
 }

@@ -1,9 +1,12 @@
 //! References to results of earlier calls (RFC 8620 section 3.7): `"#ids": { "resultOf": …, "name": …, "path": … }`.
 
 use super::error::MethodError;
+use super::exchange::Created;
 use super::patch::unescape;
+use crate::limits::jmap::REFERENCED_BYTES_MAX;
 use serde::Deserialize;
 use serde_json::{Map, Value};
+use std::collections::BTreeSet;
 
 /// A response to a call of the same request.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,7 +43,11 @@ pub fn resolve(
             MethodError::invalid_arguments(format!("{name} is not a valid result reference: {error}"))
         })?;
         let found = look_up(&reference, before, left).ok_or_else(|| {
-            MethodError::new("invalidResultReference", format!("{name} does not resolve to a result"))
+            let text = match *left {
+                0 => format!("the references of a request are limited to {REFERENCED_BYTES_MAX} octets of results"),
+                _ => format!("{name} does not resolve to a result"),
+            };
+            MethodError::new("invalidResultReference", text)
         })?;
         resolved.insert(plain.to_owned(), found);
     }
@@ -58,6 +65,30 @@ pub fn check_twice(arguments: &Map<String, Value>) -> Result<(), MethodError> {
     }
 }
 
+/// Replaces the creation ids of earlier calls in `update` and `destroy` of a /set (RFC 8620 section 5.3).
+pub fn resolve_targets(arguments: &mut Map<String, Value>, created: &Created) {
+    // A creation id that this call uses again no longer names the earlier object.
+    let reused: BTreeSet<String> =
+        arguments.get("create").and_then(Value::as_object).into_iter().flat_map(Map::keys).cloned().collect();
+    let id_of = |target: &str| created.get(target.strip_prefix('#').filter(|name| !reused.contains(*name))?).cloned();
+    if let Some(Value::Object(update)) = arguments.get_mut("update") {
+        let found: Vec<_> = update.keys().filter_map(|target| Some((target.clone(), id_of(target)?))).collect();
+        for (target, id) in found {
+            // Neither of two patches of one object may get lost.
+            if !update.contains_key(&id)
+                && let Some(patch) = update.remove(&target)
+            {
+                update.insert(id, patch);
+            }
+        }
+    }
+    for target in arguments.get_mut("destroy").and_then(Value::as_array_mut).into_iter().flatten() {
+        if let Some(id) = target.as_str().and_then(id_of) {
+            *target = Value::String(id);
+        }
+    }
+}
+
 fn look_up(reference: &ResultReference, before: &[Response], left: &mut usize) -> Option<Value> {
     let response = before.iter().find(|response| response.call == reference.result_of)?;
     if response.name != reference.name {
@@ -71,7 +102,10 @@ fn look_up(reference: &ResultReference, before: &[Response], left: &mut usize) -
 
 /// A copy, when there is room for it.
 fn copy(value: &Value, left: &mut usize) -> Option<Value> {
-    charge(value, left)?;
+    if charge(value, left).is_none() {
+        *left = 0;
+        return None;
+    }
     Some(value.clone())
 }
 

@@ -3,7 +3,7 @@
 use super::arguments::check_account;
 use super::error::MethodError;
 use super::store::Store;
-use crate::limits::jmap::{OBJECTS_IN_GET_MAX, RESULTS_MAX};
+use crate::limits::jmap::{COMPARATORS_MAX, OBJECTS_IN_GET_MAX, RESULTS_MAX};
 use model::mailbox::changes::{Changes, Since};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -23,7 +23,7 @@ pub struct Get {
 /// The ids that a /get names, each once.
 pub fn ids(ids: Vec<String>) -> Result<Vec<String>, MethodError> {
     if ids.len() > OBJECTS_IN_GET_MAX {
-        let text = format!("a request is limited to {OBJECTS_IN_GET_MAX} objects");
+        let text = format!("a call is limited to {OBJECTS_IN_GET_MAX} objects (maxObjectsInGet)");
         return Err(MethodError::new("requestTooLarge", text));
     }
     let mut seen = BTreeSet::new();
@@ -132,6 +132,14 @@ pub struct Comparator {
     pub property: String,
     #[serde(default = "yes")]
     pub is_ascending: bool,
+}
+
+/// Checks the number of comparators.
+pub fn check_sort_size(count: usize) -> Result<(), MethodError> {
+    if count > COMPARATORS_MAX {
+        return Err(MethodError::new("unsupportedSort", format!("a sort is limited to {COMPARATORS_MAX} properties")));
+    }
+    Ok(())
 }
 
 fn yes() -> bool {

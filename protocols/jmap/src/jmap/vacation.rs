@@ -1,8 +1,9 @@
 //! The vacation response (RFC 8621 section 8). It is kept here; delivery answers by it.
 
-use super::error::{MethodError, SetError};
+use super::error::MethodError;
 use super::exchange::{Created, Step};
 use super::object::{self, Members, ObjectType, check_text};
+use super::properties::Invalid;
 use super::store::Store;
 use chrono::DateTime;
 use model::mailbox::journal::Kind;
@@ -23,19 +24,18 @@ impl ObjectType for Vacation {
         ("singleton", off.as_object().cloned().unwrap_or_default())
     }
 
-    fn check(_: &dyn Store, object: &Members) -> Result<(), SetError> {
+    fn check(_: &dyn Store, object: &Members, invalid: &mut Invalid) {
         for name in ["subject", "textBody", "htmlBody"] {
-            check_text(object, name, true)?;
+            invalid.check(check_text(object, name, true));
         }
         for name in ["fromDate", "toDate"] {
             let date = object.get(name).unwrap_or(&Value::Null);
             if !date.is_null() && date.as_str().is_none_or(|date| DateTime::parse_from_rfc3339(date).is_err()) {
-                return Err(SetError::invalid_properties([name], "invalid date"));
+                invalid.add(name, "invalid date");
             }
         }
-        match object.get("isEnabled") {
-            Some(Value::Bool(_)) => Ok(()),
-            _ => Err(SetError::invalid_properties(["isEnabled"], "must be true or false")),
+        if !object.get("isEnabled").is_some_and(Value::is_boolean) {
+            invalid.add("isEnabled", "must be true or false");
         }
     }
 

@@ -1,9 +1,10 @@
 //! The address book (RFC 9610 section 2). Each account has one, which its owner can rename.
 
 use super::ADDRESS_BOOK;
-use crate::jmap::error::{MethodError, SetError};
+use crate::jmap::error::MethodError;
 use crate::jmap::exchange::{Created, Step};
 use crate::jmap::object::{self, Members, ObjectType, check_text};
+use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::limits::contacts::ADDRESS_BOOK_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
@@ -24,20 +25,22 @@ impl ObjectType for AddressBook {
         (ADDRESS_BOOK, book.as_object().cloned().unwrap_or_default())
     }
 
-    fn check(_: &dyn Store, object: &Members) -> Result<(), SetError> {
-        check_text(object, "name", false)?;
-        check_text(object, "description", true)?;
+    fn check(_: &dyn Store, object: &Members, invalid: &mut Invalid) {
+        invalid.check(check_text(object, "description", true));
         let name = object.get("name").and_then(Value::as_str).unwrap_or_default();
         if name.is_empty() || name.len() > ADDRESS_BOOK_NAME_BYTES_MAX {
-            return Err(SetError::invalid_properties(["name"], "the name must be 1 to 255 octets long"));
+            invalid.add("name", &format!("must be a string of 1 to {ADDRESS_BOOK_NAME_BYTES_MAX} octets"));
         }
         if object.get("sortOrder").and_then(Value::as_u64).is_none_or(|order| order >= 1 << 31) {
-            return Err(SetError::invalid_properties(["sortOrder"], "must be a number below 2^31"));
+            invalid.add("sortOrder", "must be a number below 2^31");
         }
-        match object.get("isSubscribed") {
-            Some(Value::Bool(_)) => Ok(()),
-            _ => Err(SetError::invalid_properties(["isSubscribed"], "must be true or false")),
+        if !object.get("isSubscribed").is_some_and(Value::is_boolean) {
+            invalid.add("isSubscribed", "must be true or false");
         }
+    }
+
+    fn default_of(property: &str) -> Value {
+        if property == "sortOrder" { json!(0) } else { Value::Null }
     }
 
     fn server_set(_: &str) -> Members {
@@ -52,7 +55,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
 }
 
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    object::get_changes(store, Kind::ADDRESS_BOOK, arguments)
+    object::changes_of::<AddressBook>(store, arguments)
 }
 
 pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) -> Result<Step, MethodError> {

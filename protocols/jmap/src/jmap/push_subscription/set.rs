@@ -8,10 +8,12 @@ use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
 use crate::jmap::ids;
 use crate::jmap::object::{Members, Of, SetAnswer, SetArguments, not_found, unknown};
+use crate::jmap::patch;
+use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::limits::jmap::{
     DEVICE_CLIENT_ID_BYTES_MAX, PUSH_LIFETIME_MS, PUSH_SUBSCRIPTIONS_MAX, PUSH_TYPE_BYTES_MAX, PUSH_TYPES_MAX,
-    TRIES_MAX,
+    PUSH_URL_BYTES_MAX, TRIES_MAX,
 };
 use chrono::DateTime;
 use model::mailbox::MailboxCommand;
@@ -56,7 +58,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
             .get(&id)
             .filter(|old| old.expires_at > store.now())
             .ok_or_else(not_found)
-            .and_then(|old| update(store, old.clone(), &members));
+            .and_then(|old| update(store, &id, old, members.clone()));
         match updated {
             Ok(new) => {
                 if members.get("expires").is_some_and(|wanted| *wanted != date(new.expires_at)) {
@@ -72,8 +74,9 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
     for (name, members) in arguments.create.clone().unwrap_or_default() {
         let id = hex::encode(&store.random());
         let is_full = count >= PUSH_SUBSCRIPTIONS_MAX;
-        let full = || SetError::new("overQuota", "the account has reached its push subscription limit");
-        match if is_full { Err(full()) } else { create(store, &members) } {
+        let full =
+            || SetError::new("overQuota", format!("an account is limited to {PUSH_SUBSCRIPTIONS_MAX} subscriptions"));
+        match if is_full { Err(full()) } else { create(store, members.clone()) } {
             Ok(new) => {
                 count += 1;
                 changes.push(change(&id, ObjectAction::Create(new.encode())));
@@ -121,54 +124,58 @@ fn invalid(name: &str, description: &str) -> SetError {
     SetError::invalid_properties([name], description)
 }
 
-fn create(store: &dyn Store, members: &Members) -> Result<PushSubscription, SetError> {
-    let known = ["deviceClientId", "url", "keys", "verificationCode", "expires", "types"];
-    if let Some(name) = members.keys().find(|name| !known.contains(&name.as_str())) {
-        return Err(invalid(name, "this property cannot be set"));
-    }
-    let text = |name: &str| members.get(name).and_then(Value::as_str).unwrap_or_default();
-    let (device, url) = (text("deviceClientId"), text("url"));
+fn create(store: &dyn Store, mut members: Members) -> Result<PushSubscription, SetError> {
+    let settable = ["deviceClientId", "url", "keys", "verificationCode", "expires", "types"];
+    let mut errors = Invalid::of_create(&mut members, &settable);
+    let value = |name: &str| members.get(name).unwrap_or(&Value::Null);
+    let [device, url] = ["deviceClientId", "url"].map(|name| value(name).as_str().unwrap_or_default());
     if device.is_empty() || device.len() > DEVICE_CLIENT_ID_BYTES_MAX {
-        return Err(invalid("deviceClientId", "must be a short, non-empty string"));
+        errors.add("deviceClientId", &format!("must be a string of 1 to {DEVICE_CLIENT_ID_BYTES_MAX} octets"));
     }
     if PushUrl::parse(url).is_none() {
-        return Err(invalid("url", "must be an absolute https:// URL"));
+        errors.add("url", &format!("must be an absolute https:// URL of at most {PUSH_URL_BYTES_MAX} octets"));
     }
-    if members.get("verificationCode").is_some_and(|code| !code.is_null()) {
-        return Err(invalid("verificationCode", "must be null until the server has sent a code"));
+    if !value("verificationCode").is_null() {
+        errors.add("verificationCode", "must be null until the server has sent a code");
     }
-    let null = &Value::Null;
-    Ok(PushSubscription {
+    let new = PushSubscription {
         device_client_id: device.to_owned(),
         url: url.to_owned(),
-        keys: keys(members.get("keys").unwrap_or(null))?,
-        expires_at: expiry(store.now(), members.get("expires").unwrap_or(null))?,
-        types: types(members.get("types").unwrap_or(null))?,
+        keys: errors.check(keys(value("keys"))).flatten(),
+        expires_at: errors.check(expiry(store.now(), value("expires"))).unwrap_or_default(),
+        types: errors.check(types(value("types"))).flatten(),
         code: hex::encode(&[store.random(), store.random()].concat()),
         is_verified: false,
         is_code_sent: false,
         credential: store.owner().credential.clone(),
-    })
+    };
+    errors.finish().map(|()| new)
 }
 
-fn update(store: &dyn Store, old: PushSubscription, members: &Members) -> Result<PushSubscription, SetError> {
-    let mut new = old;
+fn update(
+    store: &dyn Store,
+    id: &str,
+    old: &PushSubscription,
+    mut members: Members,
+) -> Result<PushSubscription, SetError> {
+    let fixed = json!({ "id": id, "deviceClientId": old.device_client_id, "url": old.url, "keys": old.keys });
+    let mut errors = Invalid::of_update(&mut members, &["expires", "types", "verificationCode"], |_| Ok(fixed))?;
+    patch::refuse_paths(&members)?;
+    let mut new = old.clone();
     new.credential = new.credential.or_else(|| store.owner().credential.clone());
-    for (name, value) in members {
-        match name.as_str() {
-            "expires" => new.expires_at = expiry(store.now(), value)?,
-            "types" => new.types = types(value)?,
-            "verificationCode" => match value.as_str() {
-                Some(code) if bool::from(code.as_bytes().ct_eq(new.code.as_bytes())) => new.is_verified = true,
-                None if value.is_null() && !new.is_verified => {}
-                _ => return Err(invalid(name, "wrong verification code")),
-            },
-            // RFC 8620 section 5.3: what cannot be changed may be repeated.
-            "deviceClientId" if *value == new.device_client_id => {}
-            _ => return Err(invalid(name, "this property cannot be changed")),
-        }
+    if let Some(value) = members.get("expires") {
+        new.expires_at = errors.check(expiry(store.now(), value)).unwrap_or_default();
     }
-    Ok(new)
+    if let Some(value) = members.get("types") {
+        new.types = errors.check(types(value)).flatten();
+    }
+    match members.get("verificationCode") {
+        Some(Value::String(code)) if bool::from(code.as_bytes().ct_eq(old.code.as_bytes())) => new.is_verified = true,
+        Some(Value::Null) if !old.is_verified => {}
+        Some(_) => errors.add("verificationCode", "wrong verification code"),
+        None => {}
+    }
+    errors.finish().map(|()| new)
 }
 
 fn keys(value: &Value) -> Result<Option<Keys>, SetError> {
@@ -202,7 +209,10 @@ fn expiry(now: UnixMillis, value: &Value) -> Result<UnixMillis, SetError> {
 }
 
 fn types(value: &Value) -> Result<Option<Vec<String>>, SetError> {
-    let refused = || invalid("types", "must be a list of types, or null");
+    let refused = || {
+        let text = format!("must be null or up to {PUSH_TYPES_MAX} names of at most {PUSH_TYPE_BYTES_MAX} octets");
+        invalid("types", &text)
+    };
     if value.is_null() {
         return Ok(None);
     }

@@ -5,9 +5,8 @@ use crate::jmap::arguments::{check_account, read};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
 use crate::jmap::request::Capability;
-use crate::jmap::standard::{Comparator, Query, QueryChanges};
+use crate::jmap::standard::{Comparator, Query, QueryChanges, check_sort_size};
 use crate::jmap::store::Store;
-use crate::limits::jmap::COMPARATORS_MAX;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
@@ -37,7 +36,8 @@ fn list(
     sort: Option<Vec<Comparator>>,
 ) -> Result<Vec<&'static str>, MethodError> {
     let sort = sort.unwrap_or_default();
-    if sort.len() > COMPARATORS_MAX || !sort.iter().all(|by| ["name", "used"].contains(&by.property.as_str())) {
+    check_sort_size(sort.len())?;
+    if !sort.iter().all(|by| ["name", "used"].contains(&by.property.as_str())) {
         return Err(MethodError::new("unsupportedSort", "quotas can only be sorted by name or used"));
     }
     let filter = Filter::<Condition>::read(filter)?;

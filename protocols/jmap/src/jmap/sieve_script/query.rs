@@ -5,9 +5,8 @@ use crate::jmap::arguments::{check_account, read};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
 use crate::jmap::object::Members;
-use crate::jmap::standard::{Comparator, Query};
+use crate::jmap::standard::{Comparator, Query, check_sort_size};
 use crate::jmap::store::Store;
-use crate::limits::jmap::COMPARATORS_MAX;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
@@ -31,9 +30,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     check_account(store, &arguments.account_id)?;
     let filter = Filter::<Condition>::read(arguments.filter.take())?;
     let sort = arguments.sort.take().unwrap_or_default();
-    if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", "too many sort properties"));
-    }
+    check_sort_size(sort.len())?;
     let mut list: Vec<(String, Members)> = all(store)?.into_iter().collect();
     list.retain(|(_, script)| filter.matches(&|condition: &Condition| condition.matches(script)));
     for Comparator { property, is_ascending } in sort.into_iter().rev() {

@@ -6,10 +6,11 @@ use crate::jmap::arguments::read;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Step};
 use crate::jmap::object::{Members, Of, Planned, SetAnswer, SetArguments, encoded, not_found};
+use crate::jmap::patch;
+use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::limits::jmap::SIEVE_SCRIPTS_MAX;
 use model::hex;
-use model::limits::OBJECT_BYTES_PER_ENTRY_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::ObjectAction;
 use protocols_base::limits::scripts::SCRIPT_OBJECT_BYTES_MAX;
@@ -17,6 +18,8 @@ use protocols_base::script_name::script_name;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
+
+const SETTABLE: [&str; 2] = ["name", "blobId"];
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -34,7 +37,18 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     {
         *id = known.clone();
     }
+    quirk_null_deactivates(&mut arguments);
     attempt(store, arguments, 1)
+}
+
+/// Drafts of RFC 9661 deactivated with `onSuccessActivateScript: null`. A client that writes `null` for every unused
+/// argument must keep its filters, so this applies only to a call that would otherwise do nothing.
+fn quirk_null_deactivates(arguments: &mut SetArguments) {
+    let has_changes = arguments.create.iter().chain(&arguments.update).any(|objects| !objects.is_empty())
+        || arguments.destroy.iter().any(|ids| !ids.is_empty());
+    if !has_changes && arguments.more.get("onSuccessActivateScript") == Some(&Value::Null) {
+        arguments.more.entry("onSuccessDeactivateScript").or_insert(Value::Bool(true));
+    }
 }
 
 fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Step, MethodError> {
@@ -50,14 +64,16 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
         }
     }
     for (id, members) in arguments.update.clone().unwrap_or_default() {
-        if let Err(error) = edits.update(store, &id, &members) {
-            planned.answer.refuse(Of::Update(id, Value::Null), &error);
+        match edits.update(store, &id, members) {
+            Ok(()) if edits.changed.contains_key(&id) => {}
+            Ok(()) => planned.unchanged(id),
+            Err(error) => planned.answer.refuse(Of::Update(id, Value::Null), &error),
         }
     }
     let mut names = BTreeMap::new();
     for (name, members) in arguments.create.clone().unwrap_or_default() {
         let id = hex::encode(&store.random());
-        match edits.create(store, &id, &members) {
+        match edits.create(store, &id, members) {
             Ok(()) => drop(names.insert(id, name)),
             Err(error) => {
                 planned.answer.refuse(Of::Create(name, id, Value::Null), &error);
@@ -78,10 +94,6 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
             }
         }
     }
-    if planned.bytes() > OBJECT_BYTES_PER_ENTRY_MAX {
-        let text = format!("a request is limited to {OBJECT_BYTES_PER_ENTRY_MAX} octets of scripts");
-        return Err(MethodError::new("requestTooLarge", text));
-    }
     Ok(planned.carry_out(store, Kind::SIEVE_SCRIPT, (arguments, tries), attempt))
 }
 
@@ -101,16 +113,18 @@ impl Edits {
         Ok(())
     }
 
-    fn create(&mut self, store: &dyn Store, id: &str, members: &Members) -> Result<(), SetError> {
+    fn create(&mut self, store: &dyn Store, id: &str, mut members: Members) -> Result<(), SetError> {
         if self.scripts.len() >= SIEVE_SCRIPTS_MAX {
             return Err(SetError::new("overQuota", format!("an account is limited to {SIEVE_SCRIPTS_MAX} scripts")));
         }
+        members.retain(|name, value| name != "isActive" || *value != Value::Bool(false));
+        let mut invalid = Invalid::of_create(&mut members, &SETTABLE);
         if !members.contains_key("blobId") {
-            return Err(SetError::invalid_properties(["blobId"], "the script is missing"));
+            invalid.add("blobId", "the script is missing");
         }
         let mut shown = json!({ "id": id, "isActive": false }).as_object().cloned().unwrap_or_default();
         let mut script = Members::from_iter([("isActive".to_owned(), json!(false))]);
-        self.apply(store, (id, members), &mut script, &mut shown)?;
+        self.apply(store, (id, members), invalid, &mut script, &mut shown)?;
         // ManageSieve knows scripts by their names, so each has one.
         if !script.contains_key("name") {
             script.insert("name".into(), json!(id));
@@ -119,10 +133,21 @@ impl Edits {
         self.keep(id, script, shown)
     }
 
-    fn update(&mut self, store: &dyn Store, id: &str, members: &Members) -> Result<(), SetError> {
-        let mut script = self.scripts.get(id).ok_or_else(not_found)?.clone();
-        let mut shown = Members::new();
-        self.apply(store, (id, members), &mut script, &mut shown)?;
+    fn update(&mut self, store: &dyn Store, id: &str, mut members: Members) -> Result<(), SetError> {
+        let old = self.scripts.get(id).ok_or_else(not_found)?;
+        let invalid =
+            Invalid::of_update(&mut members, &SETTABLE, |_| Ok(json!({ "id": id, "isActive": is_active(old) })))?;
+        // What is stored passes, even if it would be refused as new.
+        members.retain(|name, value| match name.as_str() {
+            "name" => *value != text(old, "name"),
+            "blobId" => *value != blob_id(text(old, "text")),
+            _ => true,
+        });
+        let (mut script, mut shown) = (old.clone(), Members::new());
+        self.apply(store, (id, members), invalid, &mut script, &mut shown)?;
+        if script == *old && shown.is_empty() {
+            return Ok(());
+        }
         self.keep(id, script, shown)
     }
 
@@ -130,43 +155,43 @@ impl Edits {
     fn apply(
         &self,
         store: &dyn Store,
-        (id, members): (&str, &Members),
+        (id, mut members): (&str, Members),
+        mut invalid: Invalid,
         script: &mut Members,
         shown: &mut Members,
     ) -> Result<(), SetError> {
-        for (property, value) in members {
-            match (property.as_str(), value) {
-                ("name", Value::Null) => {}
-                ("name", Value::String(name)) => {
-                    let name =
-                        script_name(name.clone()).map_err(|reason| SetError::invalid_properties(["name"], reason))?;
-                    let is_other = |(other, script): &(&String, &Members)| *other != id && text(script, "name") == name;
-                    if let Some((other, _)) = self.scripts.iter().find(is_other) {
-                        let error = SetError::new("alreadyExists", "a script with this name already exists");
-                        return Err(error.with("existingId", json!(other)));
-                    }
-                    script.insert("name".into(), json!(name));
-                }
-                ("blobId", Value::String(blob)) => {
-                    let text = checked(store, blob)?;
-                    let own = blob_id(&text);
-                    if own != *blob {
-                        shown.insert("blobId".into(), json!(own));
-                    }
-                    script.insert("text".into(), json!(text));
-                }
-                // Clients may repeat what the server has set (RFC 8620 section 5.3).
-                ("id", Value::String(same)) if same == id => {}
-                ("isActive", Value::Bool(same)) if *same == is_active(script) => {}
-                _ => return Err(SetError::invalid_properties([property.as_str()], "this property cannot be set")),
+        if let Some(blob) = invalid.take::<String>(&mut members, "blobId")
+            && let Some(text) = invalid.check(checked(store, &blob))
+        {
+            let own = blob_id(&text);
+            if own != blob {
+                shown.insert("blobId".into(), json!(own));
             }
+            script.insert("text".into(), json!(text));
         }
-        Ok(())
+        if let Some(Some(name)) = invalid.take::<Option<String>>(&mut members, "name")
+            && let Some(name) = invalid.check(self.free_name(id, name))
+        {
+            script.insert("name".into(), json!(name));
+        }
+        patch::refuse_paths(&members)?;
+        invalid.finish()
+    }
+
+    fn free_name(&self, id: &str, name: String) -> Result<String, SetError> {
+        let name = script_name(name).map_err(|reason| SetError::invalid_properties(["name"], reason))?;
+        let is_other = |(other, script): &(&String, &Members)| *other != id && text(script, "name") == name;
+        if let Some((other, _)) = self.scripts.iter().find(is_other) {
+            let error = SetError::new("alreadyExists", "a script with this name already exists");
+            return Err(error.with("existingId", json!(other)));
+        }
+        Ok(name)
     }
 
     fn keep(&mut self, id: &str, script: Members, shown: Members) -> Result<(), SetError> {
         if encoded(&script).len() > SCRIPT_OBJECT_BYTES_MAX {
-            return Err(SetError::new("tooLarge", "the script exceeds the size limit"));
+            let text = format!("a script with its name is limited to {SCRIPT_OBJECT_BYTES_MAX} octets as JSON");
+            return Err(SetError::new("tooLarge", text));
         }
         self.scripts.insert(id.to_owned(), script);
         self.changed.insert(id.to_owned(), shown);
