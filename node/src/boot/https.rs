@@ -35,7 +35,9 @@ pub fn start(
     });
     let api = ApiServices { admin, gate };
     let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
-    let jmap = JmapService::new(JmapOptions { passwords: services.passwords.clone(), mailboxes, outbox, keys });
+    let lenient_using = services.settings.live(|values| values.jmap_lenient_using);
+    let jmap =
+        JmapService::new(JmapOptions { passwords: services.passwords.clone(), mailboxes, outbox, keys, lenient_using });
     let remote = Remote(push::foreign(services)?);
     let links = Arc::new(services.passwords.clone());
     let sign_on = Arc::new(SingleSignOn {

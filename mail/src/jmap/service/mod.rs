@@ -20,6 +20,7 @@ use crate::auth::logins::Client;
 use crate::auth::passkeys::Passkeys;
 use crate::auth::passwords::{AuthError, Grant, Origin, PAGE, Passwords};
 use crate::ids::SessionId;
+use crate::live::Live;
 use crate::mailbox::Mailboxes;
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -51,6 +52,8 @@ pub struct JmapOptions {
     pub outbox: Outbox,
     /// For passkeys and the session resource.
     pub keys: Box<dyn HostKeys>,
+    /// The setting `jmap-lenient-using`.
+    pub lenient_using: Live<bool>,
 }
 
 /// Authenticates HTTP clients and hands out their accounts.
@@ -68,14 +71,16 @@ struct Backend {
     outbox: Outbox,
     uploads: Uploads,
     keys: Box<dyn HostKeys>,
+    lenient_using: Live<bool>,
 }
 
 impl JmapService {
     /// One for a node: it counts the concurrent uploads of each account.
     pub fn new(options: JmapOptions) -> JmapService {
-        let JmapOptions { passwords, mailboxes, outbox, keys } = options;
+        let JmapOptions { passwords, mailboxes, outbox, keys, lenient_using } = options;
         let passkeys = Passkeys::new(passwords.clone(), mailboxes.clone());
-        let backend = Backend { passwords, passkeys, mailboxes, outbox, uploads: Uploads::default(), keys };
+        let backend =
+            Backend { passwords, passkeys, mailboxes, outbox, uploads: Uploads::default(), keys, lenient_using };
         JmapService { backend: Arc::new(backend), logins: AtomicU64::new(1 << 48) }
     }
 

@@ -33,6 +33,7 @@ pub(super) struct UserMail {
 impl UserMail {
     /// Carries out a parsed request.
     pub(super) async fn carry_out(&self, request: Request) -> Result<Value, StoreError> {
+        let request = Request { is_lenient: self.backend.lenient_using.get(), ..request };
         let credential = self.grant.name();
         let Backend { mailboxes, outbox, .. } = &*self.backend;
         let exchange = mailboxes.exchange(&self.owner, Some(&credential), outbox, request);

@@ -169,6 +169,7 @@ impl From<Plan> for Step {
 /// See the module.
 pub struct Exchange {
     using: Vec<Capability>,
+    is_lenient: bool,
     calls: VecDeque<Call>,
     responses: Vec<Response>,
     created: Created,
@@ -186,6 +187,7 @@ impl Exchange {
     pub fn new(request: Request) -> Exchange {
         Exchange {
             using: request.using,
+            is_lenient: request.is_lenient,
             calls: request.calls.into(),
             responses: Vec::new(),
             wants_created: request.created.is_some(),
@@ -204,7 +206,7 @@ impl Exchange {
             let answer = email::set::Answer { is_import: true, ..Default::default() };
             Ok(answer.with_bodies(store, None, vec![(("message".into(), new), Ok(body))], Vec::new(), Vec::new()))
         });
-        let empty = Exchange::new(Request { using: Vec::new(), calls: Vec::new(), created: None });
+        let empty = Exchange::new(Request::default());
         Exchange { waiting: Some((call, Box::new(move |_, _, _| Ok(step)))), ..empty }
     }
 
@@ -287,13 +289,12 @@ impl Exchange {
     }
 
     fn call(&mut self, store: &dyn Store, call: &mut Call) -> Result<Step, MethodError> {
-        let Some((capability, method)) = find(&call.method).filter(|(capability, _)| self.using.contains(capability))
-        else {
-            return Err(MethodError::new(
-                "unknownMethod",
-                format!("unknown method {} for the capabilities in using", call.method),
-            ));
-        };
+        let unknown = |text| MethodError::new("unknownMethod", text);
+        let (capability, method) =
+            find(&call.method).ok_or_else(|| unknown(format!("unknown method {}", call.method)))?;
+        if !self.is_lenient && !self.using.contains(&capability) {
+            return Err(unknown(format!("{} needs {} in using", call.method, capability.uri())));
+        }
         check_twice(&call.arguments)?;
         let mut arguments = resolve(std::mem::take(&mut call.arguments), &self.responses, &mut self.references_left)?;
         let (argument, missing, unsupported) = match call.method.ends_with("/copy") {

@@ -80,10 +80,12 @@ pub struct Call {
 }
 
 /// A request.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Request {
     /// What it may use.
     pub using: Vec<Capability>,
+    /// Set by the server: methods are served even if `using` lacks their capability.
+    pub is_lenient: bool,
     /// Its calls, in order.
     pub calls: Vec<Call>,
     /// Ids of objects that were created under names of the client; `None` when it does not want them back.
@@ -120,7 +122,7 @@ impl Request {
         let known = |name: &String| offered(name).ok_or_else(|| RequestError::UnknownCapability(name.clone()));
         let using = raw.using.iter().map(known).collect::<Result<_, _>>()?;
         let calls = raw.method_calls.into_iter().map(|(method, arguments, id)| Call { method, arguments, id });
-        Ok(Request { using, calls: calls.collect(), created: raw.created_ids })
+        Ok(Request { using, is_lenient: false, calls: calls.collect(), created: raw.created_ids })
     }
 }
 
