@@ -24,6 +24,7 @@
 //! | `H` | account, type, modseq, object | latest change of an object |
 //! | `Y` | account, upload | upload (rows `Y` and `y`: format 6) |
 //! | `y` | upload | whose |
+//! | `^` | account | totals of its uploads (format 18) |
 //! | `I` | account | UIDVALIDITYs taken over from other servers (format 8) |
 //! | `R` | message id, account | delivered before (folder, uid) |
 //! | `Q` | message id | queue message |
@@ -260,6 +261,11 @@ pub fn upload(account: AccountId, upload: OperationId) -> Vec<u8> {
 /// `Y`: the prefix of an account's uploads.
 pub fn uploads_of(account: AccountId) -> Vec<u8> {
     of_account(b'Y', account)
+}
+
+/// `^`: the totals of an account's uploads.
+pub fn upload_usage(account: AccountId) -> Vec<u8> {
+    of_account(b'^', account)
 }
 
 /// `y`: whose upload it is.

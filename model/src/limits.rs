@@ -84,8 +84,10 @@ pub const SEEN_RANGES_MAX: usize = 10_000;
 pub const CHANGES_PER_KIND_MAX: u64 = 50_000;
 /// How long an upload stays: a long letter is written meanwhile (RFC 8620 section 6.1 asks for an hour at least).
 pub const UPLOAD_LIFETIME_MS: u64 = 24 * 3600 * 1000;
-/// Uploads of an account at a time, and so of a day: the attachments of many messages.
-pub const UPLOADS_PER_ACCOUNT_MAX: u64 = 1_000;
+/// Uploads of an account before the oldest are evicted: many batches of a migration that wait for their import.
+pub const UPLOADS_PER_ACCOUNT_MAX: u64 = 10_000;
+/// Uploads that one entry evicts: each is a name of a file removed. Changing it needs a new format.
+pub const UPLOADS_EVICTED_PER_ENTRY: usize = 1_000;
 /// Bytes of an account's uploads: ten of the largest messages.
 pub const UPLOAD_BYTES_PER_ACCOUNT_MAX: u64 = 1024 * 1024 * 1024;
 /// Uploads that one entry forgets: each is a name of a file removed.

@@ -81,3 +81,37 @@ fn uploads_end_with_their_time() {
     assert_eq!(upload::upload(&shard.rows, ANN, old).unwrap(), None);
     assert_eq!(upload::by_id(&shard.rows, new).unwrap().map(|upload| upload.hash), Some(body(2).hash));
 }
+
+fn upload_id(n: u64) -> OperationId {
+    OperationId::new(LOG_START_MS + n, [1; 10])
+}
+
+#[test]
+fn the_oldest_uploads_are_evicted_by_count_and_by_size() {
+    let (mut shard, quota) = (Group::shard(), upload::Quota { count: 3, bytes: 100 });
+    let sized = |size| model::BodyRef { size, inline: None, ..body(1) };
+    let add = |shard: &mut Group, n, size| {
+        let command = MailboxCommand::UploadEvicting { account: ANN, id: upload_id(n), body: sized(size), quota };
+        assert_eq!(shard.mailbox(command), Reply::Done);
+        (0..9).filter(|n| upload::by_id(&shard.rows, upload_id(*n)).unwrap().is_some()).collect::<Vec<_>>()
+    };
+    // Uploads of the earlier command count, and expired ones stop counting.
+    shard.mailbox(MailboxCommand::Upload { account: ANN, id: upload_id(1), body: sized(10) });
+    assert_eq!(add(&mut shard, 2, 10), [1, 2]);
+    shard.mailbox(MailboxCommand::Upload { account: ANN, id: OperationId::new(5, [1; 10]), body: sized(80) });
+    shard.mailbox(MailboxCommand::ForgetUploads);
+    assert_eq!(add(&mut shard, 3, 10), [1, 2, 3]);
+    assert_eq!(add(&mut shard, 4, 10), [2, 3, 4]);
+    assert_eq!(add(&mut shard, 5, 90), [4, 5]);
+    // From a node whose clock is behind.
+    assert_eq!(add(&mut shard, 0, 10), [0, 5]);
+    assert_eq!(add(&mut shard, 6, 10), [5, 6]);
+}
+
+#[test]
+fn the_upload_command_of_earlier_releases_is_still_refused_at_its_limit() {
+    let mut shard = Group::shard();
+    let mut add = |n| shard.mailbox(MailboxCommand::Upload { account: ANN, id: upload_id(n), body: body(1) });
+    assert!((0..1_000).all(|n| add(n) == Reply::Done));
+    assert_eq!(add(1_000), Reply::Refused(Refusal::Limit));
+}

@@ -114,6 +114,10 @@ impl MailService for FakeNode {
         async move { if is_known && password == PASSWORD { Ok(account) } else { Err(LoginError::Wrong) } }.boxed()
     }
 
+    fn allows_origin(&self, origin: &str) -> bool {
+        origin == "https://client.example"
+    }
+
     fn link_key(&self) -> [u8; 32] {
         LINK_KEY
     }
@@ -230,11 +234,21 @@ impl MailAccount for FakeAccount {
         future::pending().boxed()
     }
 
+    fn used_account_password(&self) -> bool {
+        false
+    }
+
     fn link_holder(&self, _: &str) -> String {
         "A1".to_owned()
     }
 
-    fn upload(self: Arc<Self>, _: String, media_type: String, content: Content) -> BoxFuture<'static, Answer> {
+    fn upload(
+        self: Arc<Self>,
+        _: String,
+        media_type: String,
+        _: Option<u64>,
+        content: Content,
+    ) -> BoxFuture<'static, Answer> {
         async move {
             let length = content.fold(0, |sum, piece| async move { sum + piece.map_or(0, |piece| piece.len()) }).await;
             let body = format!("{length} {media_type}").into_bytes();

@@ -98,6 +98,9 @@ pub trait MailService: Send + Sync + 'static {
         password: &'a str,
     ) -> BoxFuture<'a, Result<Arc<dyn MailAccount>, LoginError>>;
 
+    /// Whether the setting `cors-origin` lists this value of an `Origin` header.
+    fn allows_origin(&self, origin: &str) -> bool;
+
     /// The key by which addresses are signed that any node honours without a login.
     fn link_key(&self) -> [u8; 32];
 
@@ -196,11 +199,21 @@ pub trait MailAccount: Send + Sync + 'static {
     /// Completes with the reason when the login has ended: its credential was revoked, or the account was disabled or removed.
     fn ended(self: Arc<Self>) -> BoxFuture<'static, &'static str>;
 
+    /// Whether the client logged in with the account's own password, rather than a token or an app password.
+    fn used_account_password(&self) -> bool;
+
     /// Names this login in signed addresses of blobs in `account`; one segment of a path.
     fn link_holder(&self, account: &str) -> String;
 
     /// Keeps bytes that the client sends, for a message that it writes (RFC 8620 section 6.1).
-    fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer>;
+    /// `size` is its `Content-Length`.
+    fn upload(
+        self: Arc<Self>,
+        account: String,
+        media_type: String,
+        size: Option<u64>,
+        content: Content,
+    ) -> BoxFuture<'static, Answer>;
 
     /// Adds a message to the mail. `properties` are those of an EmailImport (RFC 8621 section 4.8) as JSON, without `blobId`. The answer
     /// has the Email's id, or why there is none.

@@ -423,6 +423,17 @@ pub enum MailboxCommand {
         /// `None` leaves it unchanged.
         sort_order: Option<u32>,
     },
+    /// As `Upload`, but evicts the account's oldest uploads instead of being refused (format 18).
+    UploadEvicting {
+        /// Owner.
+        account: AccountId,
+        /// Begins with the proposer's time.
+        id: OperationId,
+        /// Its bytes.
+        body: BodyRef,
+        /// What the account may hold afterwards.
+        quota: upload::Quota,
+    },
 }
 
 impl MailboxCommand {
@@ -433,7 +444,7 @@ impl MailboxCommand {
             CreateAccount { .. } | RemoveAccount { .. } | Reap { .. } => None,
             Deliver { .. } | Append { .. } | Store { .. } | Copy { .. } | Expunge { .. } => None,
             CreateFolder { special_use, .. } => special_use.and_then(SpecialUse::feature),
-            ConfigureFolder { .. } => Some(Feature::Conformance),
+            ConfigureFolder { .. } | UploadEvicting { .. } => Some(Feature::Conformance),
             DeleteFolder { .. } | RenameFolder { .. } | Subscribe { .. } => None,
             CopyPart { .. } | UndoCopy { .. } | ReapPart { .. } => Some(Feature::CopyParts),
             Index { .. } | Objects { .. } | Emails { .. } => Some(Feature::AccountIndex),
@@ -452,7 +463,7 @@ impl MailboxCommand {
     /// The bodies this command names.
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self {
-            MailboxCommand::Upload { body, .. } => vec![body],
+            MailboxCommand::Upload { body, .. } | MailboxCommand::UploadEvicting { body, .. } => vec![body],
             MailboxCommand::Submissions { changes, .. } => {
                 let queued = changes.changes.iter().filter_map(|change| match &change.effect {
                     Effect::Send(new) | Effect::SendFrom(new) => Some(new.iter().map(|new| &new.body)),
@@ -555,6 +566,9 @@ pub fn apply(
         Objects { account, changes } => object::change(txn, place, *account, changes, outcome),
         Emails { account, changes } => email_set::set(txn, place, *account, changes, keys, outcome),
         Upload { account, id, body } => upload::add(txn, *account, *id, body, outcome),
+        UploadEvicting { account, id, body, quota } => {
+            upload::add_evicting(txn, (*account, *id), body, *quota, outcome)
+        }
         ForgetUploads => upload::forget(txn, place, outcome),
         Submissions { account, changes } => submission::change(txn, place, *account, changes, outcome),
         File { message, bodies, recipients } => filing::file(txn, place, *message, (bodies, keys), recipients, outcome),

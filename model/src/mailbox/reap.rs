@@ -18,7 +18,7 @@ pub const REST: FolderId = FolderId(u64::MAX);
 /// Where messages of removed folders are remembered: no folder has this id either.
 pub const REMOVED_FOLDERS: FolderId = row::NO_FOLDER;
 /// Tables with rows of an account that belong to no folder (format 5).
-const TABLES_OF_REST: [u8; 10] = [b'E', b'L', b'T', b'J', b'W', b'V', b'S', b'H', b'Y', b'I'];
+const TABLES_OF_REST: [u8; 11] = [b'E', b'L', b'T', b'J', b'W', b'V', b'S', b'H', b'Y', b'I', b'^'];
 
 /// Removes up to a bound of rows of one garbage folder, then the folder, then a removed account.
 pub fn reap(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {

@@ -10,6 +10,7 @@ use model::mailbox::kept_uids::Adoption;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
+use model::mailbox::upload::Quota;
 use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, StoreMode};
 use model::{AccountId, FolderId, OperationId, UidSet};
 use proptest::prelude::*;
@@ -210,7 +211,10 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
             let adoption = Adoption { folder, messages: messages.into(), uidnext: messages + 1, uidvalidity, uidnext_there: 9 };
             MailboxCommand::Adopt { account, adoption }
         }),
-        2 => upload.prop_map(move |(id, body)| MailboxCommand::Upload { account, id, body }),
+        3 => (upload, 0u64..3).prop_map(move |((id, body), count)| match count {
+            0 => MailboxCommand::Upload { account, id, body },
+            _ => MailboxCommand::UploadEvicting { account, id, body, quota: Quota { count, ..Quota::CURRENT } },
+        }),
         1 => Just(MailboxCommand::ForgetUploads),
         // Ids of retained items depend on the log, so the test fills them in.
         2 => Just(MailboxCommand::Undelete { account, source: account, items: Vec::new() }),

@@ -12,6 +12,7 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
+use model::mailbox::upload::Quota;
 use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode};
 use model::queue::deliver_by::{ByMode, DeliverBy};
 use model::queue::row::{Content, DsnEnvelope, Lease, Notify, Progress, QueueRecipient, QueueRow};
@@ -135,6 +136,7 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         13 PurgeRetained { account, ids: vec![id(21)] },
         13 ExpireRetained { before: 22, is_urgent: true },
         13 Resync { is_first: true },
+        18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
         1 RemoveAccount { account },
         1 Reap { account },
     )

@@ -8,6 +8,7 @@ use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::thread::ThreadKeys;
+use model::mailbox::upload::Quota;
 use model::mailbox::{
     FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode, retained,
 };
@@ -222,7 +223,8 @@ fn later_command(at: u64, account: AccountId, folder: FolderId, dice: &dyn Fn(u6
         }),
         6 => emails(EmailChange::Destroy(EmailId::of(&any_body().hash))),
         // Half of the uploads have expired.
-        7 => MailboxCommand::Upload {
+        7 => MailboxCommand::UploadEvicting {
+            quota: Quota { count: 1 + at % 2, ..Quota::CURRENT },
             account,
             id: if dice(2) == 0 { operation(at) } else { OperationId::new(at, [0; 10]) },
             body: any_body(),
