@@ -109,10 +109,16 @@ pub const SCAN_ENTRIES_MAX: usize = 2_000;
 /// Bytes at the beginning of an image that say what it is.
 pub const IMAGE_HEAD_BYTES: usize = 12;
 
-/// Bytes of a request that are read after it was refused.
-pub const UNREAD_BYTES_MAX: usize = 64 * 1024;
-/// How long a refusal waits for them.
-pub const UNREAD_PATIENCE: Duration = Duration::from_secs(1);
+/// How long a refusal waits for the rest of its request.
+pub const DRAIN_BEFORE_RESPONSE: Duration = Duration::from_secs(1);
+/// How long the rest is still discarded afterwards, for clients that read only once they have sent everything.
+pub const DRAIN_AFTER_RESPONSE: Duration = Duration::from_secs(30);
+/// Bytes discarded in each of these periods: well over the largest message.
+pub const DRAINED_BYTES_MAX: usize = 256 * 1024 * 1024;
+/// Bytes per second at which a request may take longer than [`Bounds::request_timeout`]: a poor mobile uplink.
+pub const REQUEST_RATE_MIN: u32 = 4 * 1024;
+/// How long a browser may reuse a CORS preflight. Until then a removed origin can send, but not read responses.
+pub const PREFLIGHT_CACHE_SECONDS: u32 = 600;
 
 // The owner's account.
 

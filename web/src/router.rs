@@ -38,7 +38,7 @@ pub fn router(services: MailServices) -> Router {
     let MailServices { mail, discovery, remote, links, sign_on, api } = services;
     Router::new()
         .route("/healthz", get(|| async { "ok\n" }))
-        .merge(jmap::routes())
+        .merge(jmap::routes(mail.clone()))
         .merge(login::routes())
         .merge(sign_on::routes(sign_on))
         .merge(account::routes())

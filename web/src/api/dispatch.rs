@@ -56,7 +56,9 @@ impl Api {
         let call = self.read(route, peer, request, cookies).await?;
         let permits = if route.is_public { &self.public } else { &self.authenticated };
         let permit = permits.clone().try_acquire_owned();
-        let permit = permit.map_err(|_| Kind::Throttled.because("too many requests are running on this node"))?;
+        let permit = permit.map_err(|_| {
+            Kind::Throttled.because(format!("a node runs at most {API_REQUESTS_MAX} requests at a time"))
+        })?;
         let running = (route.handler)(call)?;
         // A closed connection drops this future, which must not stop a change halfway.
         let task = tokio::spawn(async move {

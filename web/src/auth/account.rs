@@ -5,9 +5,10 @@ use super::login::{Owner, not_logged_in, session_cookie};
 use super::passkey;
 use crate::handler::Mail;
 use crate::limits::{ACCOUNT_REQUEST_BYTES_MAX, PREFERENCES_BYTES_MAX};
+use crate::server::body_limit::BodyLimit;
 use crate::server::listener::Peer;
 use axum::body::Bytes;
-use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query};
+use axum::extract::{ConnectInfo, Path, Query};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post, put};
@@ -31,11 +32,11 @@ pub fn routes() -> Router<Mail> {
         .route("/account/spam", get(show_spam))
         .route("/account/spam/senders/{sender}", put(list_sender).delete(unlist_sender))
         .merge(passkey::account_routes())
-        .layer(DefaultBodyLimit::max(ACCOUNT_REQUEST_BYTES_MAX))
+        .body_limit(ACCOUNT_REQUEST_BYTES_MAX)
         .merge(
             Router::new()
                 .route("/account/preferences", get(preferences).put(set_preferences))
-                .layer(DefaultBodyLimit::max(PREFERENCES_BYTES_MAX)),
+                .body_limit(PREFERENCES_BYTES_MAX),
         )
 }
 

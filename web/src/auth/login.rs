@@ -4,12 +4,13 @@
 use super::passkey;
 use crate::handler::{Mail, server};
 use crate::limits::{CREDENTIALS_BYTES_MAX, LOGIN_BYTES_MAX, SESSION_SECONDS};
+use crate::server::body_limit::BodyLimit;
 use crate::server::listener::Peer;
-use axum::extract::{ConnectInfo, DefaultBodyLimit, FromRequestParts, State};
+use axum::extract::{ConnectInfo, FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
 use axum::response::{AppendHeaders, IntoResponse, Response};
-use axum::routing::{MethodRouter, post};
+use axum::routing::post;
 use axum::{Json, Router};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -25,12 +26,16 @@ const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 /// `/login` and `/logout`.
 pub fn routes() -> Router<Mail> {
-    let bounded = |route: MethodRouter<Mail>| route.layer(DefaultBodyLimit::max(LOGIN_BYTES_MAX));
     Router::new()
-        .route("/login", bounded(post(log_in)))
-        .route("/login/passkey", bounded(passkey::login_route()))
-        .route("/logout", bounded(post(log_out)))
+        .route("/login", post(log_in))
+        .route("/login/passkey", passkey::login_route())
+        .route("/logout", post(log_out))
+        .body_limit(LOGIN_BYTES_MAX)
 }
+
+/// Marks a request from a page that the setting `cors-origin` lists.
+#[derive(Clone, Copy)]
+pub struct ListedOrigin;
 
 /// The account that a request is authenticated as.
 pub struct User(pub Arc<dyn MailAccount>);
@@ -73,7 +78,13 @@ impl FromRequestParts<Mail> for User {
             None if parts.headers.contains_key(FETCH_SITE) => (Err(LoginError::Wrong), "Bearer"),
             None => (Err(LoginError::Wrong), "Basic"),
         };
-        account.map(User).map_err(|error| refused(error, scheme))
+        let account = account.map_err(|error| refused(error, scheme))?;
+        if parts.extensions.get::<ListedOrigin>().is_some() && account.used_account_password() {
+            let challenge = [(header::WWW_AUTHENTICATE, "Bearer realm=\"mail\"")];
+            let text = "web clients on other origins need an app password or a token\n";
+            return Err((StatusCode::UNAUTHORIZED, challenge, text).into_response());
+        }
+        Ok(User(account))
     }
 }
 

@@ -3,8 +3,9 @@
 use super::account::From;
 use crate::handler::Mail;
 use crate::limits::ACCOUNT_REQUEST_BYTES_MAX;
+use crate::server::body_limit::BodyLimit;
 use crate::server::listener::Peer;
-use axum::extract::{ConnectInfo, DefaultBodyLimit, State};
+use axum::extract::{ConnectInfo, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
@@ -28,7 +29,7 @@ pub fn routes(links: Links) -> Router<Mail> {
     Router::new()
         .route("/password-link/check", post(check))
         .route("/password-link/redeem", post(redeem))
-        .layer(DefaultBodyLimit::max(ACCOUNT_REQUEST_BYTES_MAX))
+        .body_limit(ACCOUNT_REQUEST_BYTES_MAX)
         .with_state(links)
 }
 

@@ -5,8 +5,9 @@
 use super::login::{SESSION_COOKIE, cookie, foreign_page, is_own_page, not_logged_in, session_cookie, set_cookie};
 use crate::handler::{Mail, server};
 use crate::limits::{SIGN_ON_BYTES_MAX, TICKET_COOKIE_SECONDS};
+use crate::server::body_limit::BodyLimit;
 use crate::server::listener::Peer;
-use axum::extract::{ConnectInfo, DefaultBodyLimit, State};
+use axum::extract::{ConnectInfo, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderName, StatusCode, header};
 use axum::response::{AppendHeaders, Html, IntoResponse, Response};
@@ -33,7 +34,7 @@ pub fn routes(service: Service) -> Router<Mail> {
     Router::new()
         .route("/login/sso", get(offer).post(advance))
         .route(SIGN_ON_CALLBACK, get(callback))
-        .layer(DefaultBodyLimit::max(SIGN_ON_BYTES_MAX))
+        .body_limit(SIGN_ON_BYTES_MAX)
         .with_state(service)
 }
 

@@ -5,8 +5,9 @@ use super::content;
 use crate::auth::login::User;
 use crate::handler::{Mail, respond};
 use crate::limits::{SCAN_ENTRIES_MAX, SCAN_REQUEST_BYTES_MAX};
+use crate::server::body_limit::BodyLimit;
 use axum::body::{Body, Bytes};
-use axum::extract::{DefaultBodyLimit, Path, Query};
+use axum::extract::{Path, Query};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
@@ -18,8 +19,9 @@ use serde::{Deserialize, Serialize};
 
 pub fn routes() -> Router<Mail> {
     Router::new()
+        .route("/mbox/scan", post(scan))
+        .body_limit(SCAN_REQUEST_BYTES_MAX)
         .route("/import/{account}", post(import))
-        .route("/mbox/scan", post(scan).layer(DefaultBodyLimit::max(SCAN_REQUEST_BYTES_MAX)))
 }
 
 #[derive(Deserialize)]
@@ -52,7 +54,7 @@ fn refuse_other_type(headers: &HeaderMap, required: &str) -> Option<Response> {
     is_other.then(|| (StatusCode::UNSUPPORTED_MEDIA_TYPE, format!("Content-Type must be {required}\n")).into_response())
 }
 
-/// One message, without an upload before: an account has a bounded number of uploads a day.
+/// One message, without an upload before: it takes one entry, and evicts no attachment of a draft.
 async fn import(
     User(account): User,
     Path(owner): Path<String>,

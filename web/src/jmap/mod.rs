@@ -2,6 +2,7 @@
 
 mod compress;
 mod contacts;
+mod cors;
 mod download;
 mod event_source;
 mod export;
@@ -14,22 +15,26 @@ pub use websocket::Stopping;
 
 use crate::auth::login::User;
 use crate::handler::{Mail, respond, server};
-use axum::Router;
+use crate::limits::REQUEST_BYTES_MAX;
+use crate::server::body_limit::too_large;
 use axum::body::{Body, Bytes};
 use axum::extract::Path;
+use axum::extract::rejection::BytesRejection;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get, post};
+use axum::{Router, middleware};
 use download::download;
 use event_source::events;
 use futures::StreamExt;
 use mail_api::mail::Content;
+use serde_json::json;
 use std::io;
 use websocket::websocket;
 
 /// All of them need a login.
-pub fn routes() -> Router<Mail> {
+pub fn routes(mail: Mail) -> Router<Mail> {
     Router::new()
         // RFC 8620 section 2.2: where clients look first.
         .route("/.well-known/jmap", get(session))
@@ -40,6 +45,7 @@ pub fn routes() -> Router<Mail> {
         // CONNECT opens one over HTTP/2 (RFC 8441 section 4).
         .route("/jmap/ws", any(websocket))
         .route("/jmap/download/{account}/{blob}/{name}", get(download))
+        .route_layer(middleware::from_fn_with_state(mail, cors::allow_listed))
         .merge(contacts::routes())
         .merge(export::routes())
         .merge(import::routes())
@@ -52,20 +58,31 @@ async fn session(User(account): User, parts: Parts) -> Response {
     }
 }
 
-async fn request(User(account): User, headers: HeaderMap, body: Bytes) -> Response {
+async fn request(User(account): User, headers: HeaderMap, body: Result<Bytes, BytesRejection>) -> Response {
     // Another type could be sent by a page of somebody else without being asked (RFC 8620 section 8.1 wants this one).
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("application/json") {
         return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json\n").into_response();
     }
-    compress::respond(&headers, account.request(body.into()).await).await
+    match body {
+        Ok(body) => compress::respond(&headers, account.request(body.into()).await).await,
+        // RFC 8620 section 3.6.1.
+        Err(rejection) if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE => too_large(&json!({
+            "type": "urn:ietf:params:jmap:error:limit",
+            "status": 413,
+            "limit": "maxSizeRequest",
+            "detail": format!("a request can have at most {REQUEST_BYTES_MAX} bytes (maxSizeRequest)"),
+        })),
+        Err(rejection) => rejection.into_response(),
+    }
 }
 
 /// RFC 8620 section 6.1. The type is what the client says, and never found out from the content.
 async fn upload(User(account): User, Path(owner): Path<String>, headers: HeaderMap, body: Body) -> Response {
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     let media_type = media_type.unwrap_or("application/octet-stream").to_owned();
-    respond(account.upload(owner, media_type, content(body)).await)
+    let size = headers.get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
+    respond(account.upload(owner, media_type, size, content(body)).await)
 }
 
 fn content(body: Body) -> Content {

@@ -2,7 +2,7 @@
 //! by side; their responses are sent in the order in which they are ready.
 
 use super::state_change::Types;
-use crate::auth::login::User;
+use crate::auth::login::{ListedOrigin, User};
 use crate::handler::server;
 use crate::limits::{
     PING_INTERVAL_MAX, REQUEST_BYTES_MAX, REQUESTS_PER_SOCKET_MAX, SOCKET_BUFFER_BYTES, SOCKET_MESSAGE_BYTES_MAX,
@@ -36,7 +36,7 @@ pub async fn websocket(
     upgrade: WebSocketUpgrade,
 ) -> Response {
     // RFC 6455 section 10.2: browsers let pages of any site connect, with the credentials they know for this one.
-    let origin = parts.headers.get(header::ORIGIN);
+    let origin = parts.headers.get(header::ORIGIN).filter(|_| parts.extensions.get::<ListedOrigin>().is_none());
     if origin.is_some_and(|origin| server(&parts).is_none_or(|server| origin.as_bytes() != server.as_bytes())) {
         return (StatusCode::FORBIDDEN, "cross-site connection rejected\n").into_response();
     }

@@ -2,7 +2,7 @@
 
 use super::connection_limiter::{Place, Places};
 use super::proxies::Proxies;
-use crate::limits::{ACCEPT_FAILURE_PAUSE, Bounds};
+use crate::limits::{ACCEPT_FAILURE_PAUSE, Bounds, REQUEST_RATE_MIN};
 use axum::extract::connect_info::Connected;
 use axum::serve::{IncomingStream, Listener};
 use std::io;
@@ -10,6 +10,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, Sleep, sleep, sleep_until};
@@ -116,6 +117,14 @@ impl BoundedStream {
         Ok(())
     }
 
+    /// Progress earns time, so that the largest upload can arrive over a slow line.
+    fn received(&mut self, bytes: usize) {
+        let (now, earned) = (Instant::now(), Duration::from_secs(bytes as u64) / REQUEST_RATE_MIN);
+        let end = (self.end.deadline() + earned).min(now + self.bounds.request_timeout);
+        self.end.as_mut().reset(end);
+        self.last_end = now + self.bounds.lifetime;
+    }
+
     /// A response follows a whole request: the time for the next one begins.
     fn responded(&mut self) {
         let end = (Instant::now() + self.bounds.request_timeout).min(self.last_end);
@@ -133,7 +142,7 @@ impl AsyncRead for BoundedStream {
         let before = buffer.filled().len();
         let read = pin!(&mut self.stream).poll_read(context, buffer);
         if buffer.filled().len() > before {
-            self.last_end = Instant::now() + self.bounds.lifetime;
+            self.received(buffer.filled().len() - before);
         }
         read
     }
@@ -155,5 +164,26 @@ impl AsyncWrite for BoundedStream {
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         pin!(&mut self.stream).poll_shutdown(context)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::limits::PEOPLE;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_upload_outlasts_the_request_timeout_and_a_trickle_does_not() {
+        let socket = Arc::new(TcpListener::bind("127.0.0.1:0").await.unwrap());
+        let _client = TcpStream::connect(socket.local_addr().unwrap()).await.unwrap();
+        let mut listener = BoundedListener::new(socket, PEOPLE, Proxies::default());
+        let (mut stream, _) = listener.accept().await;
+        for (rate, is_open) in [(REQUEST_RATE_MIN as usize, true), (100, false)] {
+            for _ in 0..2 * PEOPLE.request_timeout.as_secs() {
+                tokio::time::advance(Duration::from_secs(1)).await;
+                stream.received(rate);
+            }
+            assert_eq!(stream.end.deadline() > Instant::now(), is_open);
+        }
     }
 }

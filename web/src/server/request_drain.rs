@@ -1,27 +1,41 @@
-//! Reads what a handler left of a small request body before the response is sent. HTTP/2 ends the stream of a request that is answered
-//! early, and some clients then lose the response (curl: "stream error in the HTTP/2 framing layer").
+//! Discards what a handler left of a request body. Dropping it would reset the HTTP/2 stream or the HTTP/1 connection,
+//! and clients then lose the response (curl: "stream error in the HTTP/2 framing layer").
 
-use crate::limits::{UNREAD_BYTES_MAX, UNREAD_PATIENCE};
+use crate::limits::{DRAIN_AFTER_RESPONSE, DRAIN_BEFORE_RESPONSE, DRAINED_BYTES_MAX};
 use axum::body::{Body, BodyDataStream, Bytes};
 use axum::extract::Request;
-use axum::http::Method;
+use axum::http::{Method, Version, header};
 use axum::middleware::Next;
 use axum::response::Response;
 use futures::{Stream, StreamExt};
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
 use tokio::time::timeout;
 
 /// The body of a request, which the handler may drop before its end.
 #[derive(Clone)]
-struct Shared(Arc<Mutex<BodyDataStream>>);
+struct Shared(Arc<Mutex<State>>);
+
+struct State {
+    pieces: BodyDataStream,
+    /// The client sends nothing before `100 Continue`, which the first read triggers (RFC 9110 section 10.1.1).
+    awaits_continue: bool,
+}
+
+impl Shared {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
 
 impl Stream for Shared {
     type Item = Result<Bytes, axum::Error>;
 
     fn poll_next(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).poll_next_unpin(context)
+        let mut state = self.state();
+        state.awaits_continue = false;
+        state.pieces.poll_next_unpin(context)
     }
 }
 
@@ -32,20 +46,24 @@ pub async fn read_rest(request: Request, next: Next) -> Response {
         return next.run(request).await;
     }
     let (parts, body) = request.into_parts();
-    let mut shared = Shared(Arc::new(Mutex::new(body.into_data_stream())));
-    let response = next.run(Request::from_parts(parts, Body::from_stream(shared.clone()))).await;
-    let rest = async {
-        let mut left = UNREAD_BYTES_MAX;
-        while let Some(Ok(piece)) = shared.next().await {
-            left = left.saturating_sub(piece.len());
-            if left == 0 {
-                break;
-            }
-        }
-    };
-    // A client that is slow gets its response all the same.
-    let _ = timeout(UNREAD_PATIENCE, rest).await;
+    let awaits_continue = parts.version == Version::HTTP_11 && parts.headers.contains_key(header::EXPECT);
+    let body = Shared(Arc::new(Mutex::new(State { pieces: body.into_data_stream(), awaits_continue })));
+    let response = next.run(Request::from_parts(parts, Body::from_stream(body.clone()))).await;
+    let is_sending = !body.state().awaits_continue;
+    if is_sending && timeout(DRAIN_BEFORE_RESPONSE, discard(body.clone())).await.is_err() {
+        tokio::spawn(timeout(DRAIN_AFTER_RESPONSE, discard(body)));
+    }
     response
+}
+
+async fn discard(mut body: Shared) {
+    let mut bytes = 0;
+    while let Some(Ok(piece)) = body.next().await {
+        bytes += piece.len();
+        if bytes > DRAINED_BYTES_MAX {
+            break;
+        }
+    }
 }
 
 #[cfg(test)]

@@ -3,8 +3,9 @@
 
 use crate::handler::server;
 use crate::limits::AUTODISCOVER_REQUEST_BYTES_MAX;
+use crate::server::body_limit::BodyLimit;
 use axum::body::Bytes;
-use axum::extract::{DefaultBodyLimit, Path, Query, State};
+use axum::extract::{Path, Query, State};
 use axum::http::request::Parts;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -26,7 +27,7 @@ const OUTLOOK_SCHEMA: &str = "/outlook/responseschema/2006";
 pub fn routes() -> Router<Arc<dyn Discovery>> {
     let paths = ["/autodiscover/{*file}", "/Autodiscover/{*file}", "/AutoDiscover/{*file}"];
     let router = paths.into_iter().fold(Router::new(), |router, path| router.route(path, get(answer).post(answer)));
-    router.layer(DefaultBodyLimit::max(AUTODISCOVER_REQUEST_BYTES_MAX))
+    router.body_limit(AUTODISCOVER_REQUEST_BYTES_MAX)
 }
 
 async fn answer(
