@@ -85,10 +85,12 @@ pub enum Fault {
     StaleListingApplied = 36,
     /// A running node keeps removed samples in its spam model (I13).
     RemovedSamplesKept = 37,
+    /// Concurrent copies of a message do not wait for each other in a `duplicate` test.
+    DuplicatesUnclaimed = 38,
 }
 
 /// All of them.
-pub const ALL: [Fault; 37] = [
+pub const ALL: [Fault; 38] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -126,6 +128,7 @@ pub const ALL: [Fault; 37] = [
     Fault::TokenReadsStale,
     Fault::StaleListingApplied,
     Fault::RemovedSamplesKept,
+    Fault::DuplicatesUnclaimed,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -188,6 +191,7 @@ impl Fault {
             Fault::TokenReadsStale => "token-reads-stale",
             Fault::StaleListingApplied => "stale-listing-applied",
             Fault::RemovedSamplesKept => "removed-samples-kept",
+            Fault::DuplicatesUnclaimed => "duplicates-unclaimed",
         }
     }
 

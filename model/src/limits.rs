@@ -57,8 +57,12 @@ pub const EMAILS_PER_ENTRY_MAX: usize = 250;
 pub const FILED_COPIES_MAX: usize = 64;
 /// An object's id in bytes, within the 255 of a JMAP Id (RFC 8620 section 1.2).
 pub const OBJECT_ID_BYTES_MAX: usize = 64;
-/// An object in bytes: a large Sieve script or a card with a small picture.
+/// An object in bytes: a card with a small picture.
 pub const OBJECT_BYTES_MAX: usize = 256 * 1024;
+/// The object of a Sieve script in bytes, from format 18 on: over a thousand rules of the webmail.
+pub const LARGE_SCRIPT_BYTES_MAX: usize = 1000 * 1024;
+/// Bytes of the scripts that one entry changes: an activation rewrites two.
+pub const SCRIPT_BYTES_PER_ENTRY_MAX: usize = 2 * LARGE_SCRIPT_BYTES_MAX;
 /// Objects that one entry changes: a few milliseconds.
 pub const OBJECTS_PER_ENTRY_MAX: usize = 250;
 /// Bytes of the objects that one entry changes: no more than a large entry with messages.

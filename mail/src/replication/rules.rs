@@ -12,6 +12,12 @@ use model::{Command, Feature, GroupId};
 /// # Errors
 /// `Unavailable` when the body of a new message cannot be read, or while a node has a release that does not know the command.
 pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Result<Command, ProposeError> {
+    let command = match command {
+        MailboxCommand::Objects { account, changes } if changes.has_large_scripts() => {
+            MailboxCommand::LargeScripts { account, changes }
+        }
+        other => other,
+    };
     let format = cluster.active_format().await;
     if command.feature().is_some_and(|feature| !feature.is_in(format)) {
         return Err(ProposeError::Unavailable);

@@ -124,7 +124,7 @@ mod tests {
         fn edit(&mut self, edit: Edit) -> Result<(), ScriptError> {
             self.1 += 1;
             let changes = self.kept().plan(&edit, &[self.1])?;
-            let reply = self.0.apply(MailboxCommand::Objects { account: self.0.account, changes });
+            let reply = self.0.apply(MailboxCommand::LargeScripts { account: self.0.account, changes });
             let Reply::Objects { results, .. } = reply else { panic!("{reply:?}") };
             assert!(results.iter().all(|result| *result == ObjectResult::Done), "{results:?}");
             Ok(())

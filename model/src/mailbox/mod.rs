@@ -434,6 +434,13 @@ pub enum MailboxCommand {
         /// What the account may hold afterwards.
         quota: upload::Quota,
     },
+    /// As `Objects`, with the higher size limits of Sieve scripts (format 18).
+    LargeScripts {
+        /// Owner.
+        account: AccountId,
+        /// Of [`journal::Kind::SIEVE_SCRIPT`].
+        changes: ObjectChanges,
+    },
 }
 
 impl MailboxCommand {
@@ -450,6 +457,7 @@ impl MailboxCommand {
             Index { .. } | Objects { .. } | Emails { .. } => Some(Feature::AccountIndex),
             Submissions { changes, .. } if changes.record_submitter() => Some(Feature::SpamFilter),
             Upload { .. } | ForgetUploads | Submissions { .. } => Some(Feature::Submissions),
+            LargeScripts { .. } => Some(Feature::Conformance),
             File { .. } => Some(Feature::Filing),
             AppendAt { .. } | Adopt { .. } => Some(Feature::KeptUids),
             AppendPart { .. } => Some(Feature::AppendParts),
@@ -564,6 +572,7 @@ pub fn apply(
         UndoCopy { account, copy } => copy_part::undo_copy(txn, *account, *copy, outcome),
         Index { account, part } => upgrade::index(txn, *account, part),
         Objects { account, changes } => object::change(txn, place, *account, changes, outcome),
+        LargeScripts { account, changes } => object::change_scripts(txn, place, *account, changes, outcome),
         Emails { account, changes } => email_set::set(txn, place, *account, changes, keys, outcome),
         Upload { account, id, body } => upload::add(txn, *account, *id, body, outcome),
         UploadEvicting { account, id, body, quota } => {

@@ -11,8 +11,9 @@ use crate::codec;
 use crate::ids::{AccountId, ModSeq};
 use crate::key;
 use crate::limits::{
-    OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECT_ID_BYTES_MAX,
-    OBJECTS_CREATED_PER_HOUR_MAX, OBJECTS_PER_ENTRY_MAX, OBJECTS_PER_KIND_MAX,
+    LARGE_SCRIPT_BYTES_MAX, OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX,
+    OBJECT_ID_BYTES_MAX, OBJECTS_CREATED_PER_HOUR_MAX, OBJECTS_PER_ENTRY_MAX, OBJECTS_PER_KIND_MAX,
+    SCRIPT_BYTES_PER_ENTRY_MAX,
 };
 use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
@@ -32,6 +33,19 @@ pub struct ObjectChanges {
     pub if_in_state: Option<ModSeq>,
     /// Applied in order; each succeeds or fails on its own.
     pub changes: Vec<ObjectChange>,
+}
+
+impl ObjectChanges {
+    /// Whether these are scripts that only [`super::MailboxCommand::LargeScripts`] can store.
+    pub fn has_large_scripts(&self) -> bool {
+        self.kind == Kind::SIEVE_SCRIPT
+            && (self.sizes().any(|size| size > OBJECT_BYTES_MAX)
+                || self.sizes().sum::<usize>() > OBJECT_BYTES_PER_ENTRY_MAX)
+    }
+
+    fn sizes(&self) -> impl Iterator<Item = usize> {
+        self.changes.iter().filter_map(|change| change.action.value()).map(Bytes::len)
+    }
 }
 
 /// A change of one object.
@@ -105,11 +119,35 @@ pub fn change(
     batch: &ObjectChanges,
     outcome: &mut Outcome,
 ) -> Result<Reply, ReadError> {
-    let bytes: usize = batch.changes.iter().map(|change| change.action.value().map_or(0, Bytes::len)).sum();
+    change_within((OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX), txn, place, account, batch, outcome)
+}
+
+/// As [`change`], with the limits of Sieve scripts.
+pub(super) fn change_scripts(
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    batch: &ObjectChanges,
+    outcome: &mut Outcome,
+) -> Result<Reply, ReadError> {
+    if batch.kind != Kind::SIEVE_SCRIPT {
+        return Ok(Reply::Refused(Refusal::Invalid));
+    }
+    change_within((LARGE_SCRIPT_BYTES_MAX, SCRIPT_BYTES_PER_ENTRY_MAX), txn, place, account, batch, outcome)
+}
+
+fn change_within(
+    (object_bytes_max, entry_bytes_max): (usize, usize),
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    batch: &ObjectChanges,
+    outcome: &mut Outcome,
+) -> Result<Reply, ReadError> {
     if batch.kind < Kind::FIRST_OBJECT {
         return Ok(Reply::Refused(Refusal::Invalid));
     }
-    if batch.changes.len() > OBJECTS_PER_ENTRY_MAX || bytes > OBJECT_BYTES_PER_ENTRY_MAX {
+    if batch.changes.len() > OBJECTS_PER_ENTRY_MAX || batch.sizes().sum::<usize>() > entry_bytes_max {
         return Ok(Reply::Refused(Refusal::Limit));
     }
     let Some(mut changing) = Changing::open(txn, place, account, batch.kind)? else {
@@ -118,6 +156,7 @@ pub fn change(
     if batch.if_in_state.is_some_and(|state| state != changing.state()) {
         return Ok(Reply::Refused(Refusal::Stale));
     }
+    changing.bytes_max = object_bytes_max;
     for change in &batch.changes {
         changing.change(txn, change)?;
     }
@@ -134,6 +173,8 @@ pub(super) struct Changing {
     journal: Journal,
     kind: Kind,
     hour: u64,
+    /// Of one object.
+    bytes_max: usize,
     /// One result per change so far.
     pub results: Vec<ObjectResult>,
 }
@@ -147,7 +188,7 @@ impl Changing {
             owner.row_mut().index = Some(AccountIndex::unfinished());
         }
         let (journal, hour) = (Journal::open(txn, account, kind)?, place.now / HOUR_MS);
-        Ok(Some(Changing { owner, journal, kind, hour, results: Vec::new() }))
+        Ok(Some(Changing { owner, journal, kind, hour, bytes_max: OBJECT_BYTES_MAX, results: Vec::new() }))
     }
 
     /// The type's state.
@@ -159,7 +200,7 @@ impl Changing {
     pub fn change(&mut self, txn: &mut dyn Txn, change: &ObjectChange) -> Result<(), ReadError> {
         let now = self.owner.modseq().unwrap_or_default();
         let of = (self.owner.account, self.kind);
-        self.results.push(change_one(txn, (self.hour, now), &mut self.journal, of, change)?);
+        self.results.push(change_one(txn, (self.hour, now), &mut self.journal, of, change, self.bytes_max)?);
         Ok(())
     }
 
@@ -181,12 +222,13 @@ fn change_one(
     journal: &mut Journal,
     (account, kind): (AccountId, Kind),
     ObjectChange { id, action }: &ObjectChange,
+    bytes_max: usize,
 ) -> Result<ObjectResult, ReadError> {
     if id.is_empty() || id.len() > OBJECT_ID_BYTES_MAX {
         return Ok(ObjectResult::Invalid);
     }
     let before = object(txn, account, kind, id)?;
-    if let Err(result) = action.check(before.as_ref(), journal, hour) {
+    if let Err(result) = action.check(before.as_ref(), journal, hour, bytes_max) {
         return Ok(result);
     }
     let (created, changed, bytes) = before.map_or((now, 0, 0), |row| (row.created, row.changed, row.value.len()));
@@ -224,7 +266,13 @@ impl ObjectAction {
         }
     }
 
-    fn check(&self, before: Option<&ObjectRow>, journal: &Journal, hour: u64) -> Result<(), ObjectResult> {
+    fn check(
+        &self,
+        before: Option<&ObjectRow>,
+        journal: &Journal,
+        hour: u64,
+        bytes_max: usize,
+    ) -> Result<(), ObjectResult> {
         let row = &journal.row;
         let (old, size) = (before.map_or(0, |row| row.value.len()), self.value().map_or(0, Bytes::len));
         let bytes = row.bytes.saturating_sub(old as u64) + size as u64;
@@ -235,7 +283,7 @@ impl ObjectAction {
             (ObjectAction::Update { unchanged_since: Some(seen), .. }, Some(row)) if row.changed > *seen => {
                 Err(ObjectResult::Stale)
             }
-            _ if size > OBJECT_BYTES_MAX => Err(ObjectResult::TooLarge),
+            _ if size > bytes_max => Err(ObjectResult::TooLarge),
             _ if is_new && row.count >= OBJECTS_PER_KIND_MAX => Err(ObjectResult::OverQuota),
             _ if size > old && bytes > OBJECT_BYTES_PER_KIND_MAX => Err(ObjectResult::OverQuota),
             _ if is_new && hour <= row.hour && row.created_in_hour >= OBJECTS_CREATED_PER_HOUR_MAX => {

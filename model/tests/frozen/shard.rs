@@ -137,6 +137,10 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         13 ExpireRetained { before: 22, is_urgent: true },
         13 Resync { is_first: true },
         18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
+        18 LargeScripts {
+            account,
+            changes: ObjectChanges { kind: Kind::SIEVE_SCRIPT, if_in_state: Some(0), changes: vec![object()] },
+        },
         1 RemoveAccount { account },
         1 Reap { account },
     )

@@ -3,6 +3,9 @@
 use crate::limits::scripts::NAME_CHARACTERS_MAX;
 use unicode_normalization::UnicodeNormalization;
 
+const TOO_LONG: &str = "A script name is limited to 128 characters";
+const _: () = assert!(NAME_CHARACTERS_MAX == 128);
+
 /// The name in the form in which names are compared (RFC 5198 section 3: NFC).
 ///
 /// # Errors
@@ -10,7 +13,7 @@ use unicode_normalization::UnicodeNormalization;
 pub fn script_name(text: String) -> Result<String, &'static str> {
     // A letter and its accents count as one character in the end; a longer text need not be normalised to be refused.
     if text.chars().count() > 4 * NAME_CHARACTERS_MAX {
-        return Err("The name is too long");
+        return Err(TOO_LONG);
     }
     let name: String = text.nfc().collect();
     let is_prohibited = |character: char| character.is_control() || matches!(character, '\u{2028}' | '\u{2029}');
@@ -19,7 +22,7 @@ pub fn script_name(text: String) -> Result<String, &'static str> {
     } else if name.chars().any(is_prohibited) {
         Err("The name contains control characters")
     } else if name.chars().count() > NAME_CHARACTERS_MAX {
-        Err("The name is too long")
+        Err(TOO_LONG)
     } else {
         Ok(name)
     }

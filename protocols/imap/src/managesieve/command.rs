@@ -2,7 +2,6 @@
 
 use super::scripts::Request;
 use crate::imap::parser::cursor::{Cursor, ParseError, Parsed, syntax};
-use crate::limits::managesieve::SCRIPT_BYTES_MAX;
 use protocols_base::script_name::script_name;
 
 /// A command with its arguments.
@@ -83,10 +82,6 @@ fn valid(name: String) -> Parsed<String> {
 
 fn script(cursor: &mut Cursor<'_>) -> Parsed<Vec<u8>> {
     let script = string(cursor)?;
-    match script.len() {
-        // RFC 5804 section 2.6.
-        0 => syntax("The script is empty"),
-        length if length > SCRIPT_BYTES_MAX => syntax("The script is too large"),
-        _ => Ok(script),
-    }
+    // RFC 5804 section 2.6.
+    if script.is_empty() { syntax("The script is empty") } else { Ok(script) }
 }

@@ -12,6 +12,7 @@ use crate::limits::managesieve::{
 };
 use bytes::{Buf, BytesMut};
 use protocols_base::http_request;
+use protocols_base::limits::scripts::{SIEVE_SCRIPTS_MAX, size_refusal};
 use protocols_base::sasl::exchange::{self, Answer, Exchange, Turn};
 use protocols_base::sasl::{ChannelBinding, Denial, Failure, Mechanism, Revocation, wire};
 use zeroize::Zeroizing;
@@ -202,7 +203,7 @@ impl Session {
             Frame::Literal(head) => self.literal(head),
             Frame::TooLong { lost: false } => {
                 self.framer.clear();
-                self.fault("Command too long");
+                self.fault(&format!("A command is limited to {COMMAND_BYTES_MAX} bytes"));
             }
             Frame::TooLong { lost: true } | Frame::Endless => self.too_large(),
         }
@@ -228,7 +229,8 @@ impl Session {
     }
 
     fn too_large(&mut self) {
-        self.bye("QUOTA/MAXSIZE", "Literal exceeds the script size limit", CloseReason::TooLarge);
+        let text = format!("A command is limited to {COMMAND_BYTES_MAX} bytes, and a script to {SCRIPT_BYTES_MAX}");
+        self.bye("QUOTA/MAXSIZE", &text, CloseReason::TooLarge);
     }
 
     fn run(&mut self, line: &[u8]) {
@@ -256,6 +258,9 @@ impl Session {
             }
             // RFC 5804 section 2.5.
             Ok(Command::Scripts(Request::HaveSpace(_, size))) if size > SCRIPT_BYTES_MAX as u64 => {
+                self.refuse(&ScriptError::TooLarge);
+            }
+            Ok(Command::Scripts(Request::Put(_, text) | Request::Check(text))) if text.len() > SCRIPT_BYTES_MAX => {
                 self.refuse(&ScriptError::TooLarge);
             }
             Ok(Command::Scripts(request)) => self.ask(Mode::Call, Event::Call(request)),
@@ -350,12 +355,13 @@ impl Session {
     }
 
     fn refuse(&mut self, error: &ScriptError) {
+        let (too_many, too_large) = (format!("An account is limited to {SIEVE_SCRIPTS_MAX} scripts"), size_refusal());
         let (code, text) = match error {
             ScriptError::NonExistent => ("NONEXISTENT", "No such script"),
             ScriptError::AlreadyExists => ("ALREADYEXISTS", "A script with this name already exists"),
             ScriptError::Active => ("ACTIVE", "The active script cannot be deleted"),
-            ScriptError::TooMany => ("QUOTA/MAXSCRIPTS", "Too many scripts"),
-            ScriptError::TooLarge => ("QUOTA/MAXSIZE", "The script exceeds the size limit"),
+            ScriptError::TooMany => ("QUOTA/MAXSCRIPTS", &*too_many),
+            ScriptError::TooLarge => ("QUOTA/MAXSIZE", &*too_large),
             ScriptError::Invalid(reason) => ("", reason.as_str()),
             ScriptError::Unavailable => ("TRYLATER", "Cannot read or change scripts right now, try again later"),
         };

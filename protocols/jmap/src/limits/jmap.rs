@@ -61,8 +61,7 @@ pub const PUSH_SUBSCRIPTIONS_MAX: usize = 64;
 /// How long a push subscription lives without being renewed. RFC 8620 section 7.2 asks for 7 days at least; longer ones would be
 /// sent to clients that are gone.
 pub const PUSH_LIFETIME_MS: u64 = 7 * 24 * 3600 * 1000;
-/// Sieve scripts of an account: more than anybody can keep apart.
-pub const SIEVE_SCRIPTS_MAX: usize = 100;
+pub use protocols_base::limits::scripts::SIEVE_SCRIPTS_MAX;
 /// Bytes of the URL of a push subscription; those of push services have some 200.
 pub const PUSH_URL_BYTES_MAX: usize = 2_048;
 /// Bytes of `deviceClientId`: a hash fits several times.
