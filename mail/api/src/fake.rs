@@ -282,6 +282,10 @@ impl MailAccount for FakeAccount {
         async { Ok(found) }.boxed()
     }
 
+    fn parts(self: Arc<Self>, _: String, blobs: Vec<String>) -> BoxStream<'static, io::Result<Content>> {
+        stream::iter(blobs).map(|blob| blob_of(&blob).map(pieces).ok_or_else(|| io::ErrorKind::NotFound.into())).boxed()
+    }
+
     fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
         let cards: &[u8] = if is_version_4 { b"BEGIN:VCARD\r\nVERSION:4.0" } else { b"BEGIN:VCARD\r\nVERSION:3.0" };
         async move { Ok(pieces(cards)) }.boxed()

@@ -234,6 +234,10 @@ pub trait MailAccount: Send + Sync + 'static {
         range: Option<ByteRange>,
     ) -> BoxFuture<'static, io::Result<Option<Blob>>>;
 
+    /// The contents of blobs within one message, in this order. Unlike a download of each, it parses the message once.
+    /// Ends with `NotFound` at a blob that the user cannot read.
+    fn parts(self: Arc<Self>, account: String, blobs: Vec<String>) -> BoxStream<'static, io::Result<Content>>;
+
     /// The contacts as a vCard file (RFC 6350) of version 3.0 or 4.0.
     ///
     /// # Errors

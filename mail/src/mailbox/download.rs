@@ -4,6 +4,7 @@
 use super::blocking_io;
 use crate::limits::BODY_PIECE_BYTES;
 use cluster::BodyReader;
+use protocols::jmap::blob::Walker;
 use protocols::mime::{Decoder, ReadAt, TransferEncoding};
 use protocols::unpack::{Reader, View};
 use std::io;
@@ -11,8 +12,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 /// What holds the bytes of a blob.
+#[derive(Clone)]
 enum Held {
-    Body(BodyReader),
+    Body(Arc<BodyReader>),
     Bytes(Arc<Vec<u8>>),
 }
 
@@ -42,7 +44,7 @@ impl Download {
     pub(crate) fn whole(body: BodyReader) -> Download {
         let (left, encoding) = (0..body.len(), TransferEncoding::Identity);
         Download {
-            body: Held::Body(body),
+            body: Held::Body(Arc::new(body)),
             view: View::body(left.end),
             left,
             encoding,
@@ -66,6 +68,14 @@ impl Download {
     /// The decoded content of a range of a view of the body.
     pub(crate) fn decoding(self, view: View, range: Range<u64>, encoding: TransferEncoding) -> Download {
         Download { view, left: range, encoding, decoder: decoder(encoding), ..self }
+    }
+
+    /// Another download from the same open body: the content at the steps of a blob id, if there is any. Blocks.
+    pub(crate) fn at_steps(&self, walker: &mut Walker, steps: &[u32]) -> io::Result<Option<Download>> {
+        let mut body = self.body.clone();
+        let Some((view, encoding)) = walker.find(&mut body, steps)? else { return Ok(None) };
+        let left = 0..view.length();
+        Ok(Some(Download { body, view, left, encoding, decoder: decoder(encoding), wanted: 0..u64::MAX }))
     }
 
     /// Bytes of the blob, if they are not encoded.

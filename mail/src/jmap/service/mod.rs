@@ -5,6 +5,7 @@ mod account_settings;
 mod answers;
 mod contacts;
 mod events;
+mod parts;
 mod passkeys;
 mod revocation;
 mod shared;

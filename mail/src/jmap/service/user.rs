@@ -181,6 +181,10 @@ impl MailAccount for UserMail {
         .boxed()
     }
 
+    fn parts(self: Arc<Self>, account: String, blobs: Vec<String>) -> BoxStream<'static, io::Result<Content>> {
+        self.download_parts(&account, blobs)
+    }
+
     fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
         async move { Ok(self.until_revoked(self.clone().export_contacts(is_version_4).await?)) }.boxed()
     }

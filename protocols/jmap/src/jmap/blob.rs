@@ -1,6 +1,7 @@
 //! Blobs: where their bytes are, and how they are read (RFC 8620 section 6).
 
 use super::derived::Derived;
+pub use super::derived::Walker;
 use super::email::facts;
 use super::error::MethodError;
 use super::ids::{BlobId, BlobOf};

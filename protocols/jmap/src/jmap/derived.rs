@@ -4,7 +4,8 @@ use super::blob::Source;
 use super::ids::UNPACKED;
 use super::store::Store;
 use crate::unpack::{View, unpack};
-use protocols_base::mime::{Digest, TransferEncoding};
+use model::BodyHash;
+use protocols_base::mime::{Digest, ReadAt, Structure, TransferEncoding};
 use std::sync::OnceLock;
 use std::{fmt, io};
 
@@ -30,6 +31,66 @@ impl fmt::Debug for Derived {
     }
 }
 
+/// Finds parts of one body. It keeps the path to the last one, so that its siblings need no parsing.
+pub struct Walker {
+    hash: BodyHash,
+    /// The whole body, then what each step led to.
+    path: Vec<Level>,
+}
+
+struct Level {
+    step: u32,
+    view: View,
+    encoding: TransferEncoding,
+    /// The decoded bytes with their structure, once a part of them was needed.
+    message: Option<(View, Structure)>,
+}
+
+impl Walker {
+    /// For a body whose digest may be known.
+    pub fn new(hash: BodyHash, size: u64, digest: Option<Digest>) -> Walker {
+        let message = digest.map(|digest| (View::body(size), digest.structure));
+        Walker {
+            hash,
+            path: vec![Level { step: 0, view: View::body(size), encoding: TransferEncoding::Identity, message }],
+        }
+    }
+
+    /// The encoded bytes at the steps of a blob id; `None` when there is no such part.
+    ///
+    /// # Errors
+    /// When the body cannot be read.
+    pub fn find(&mut self, body: &mut dyn ReadAt, steps: &[u32]) -> io::Result<Option<(View, TransferEncoding)>> {
+        let shared = self.path[1..].iter().zip(steps).take_while(|(level, step)| level.step == **step).count();
+        self.path.truncate(shared + 1);
+        for (depth, step) in steps.iter().enumerate().skip(shared) {
+            let Some(level) = self.path[depth].child(body, &self.hash, *step)? else { return Ok(None) };
+            self.path.push(level);
+        }
+        Ok(self.path.last().map(|level| (level.view.clone(), level.encoding)))
+    }
+}
+
+impl Level {
+    fn child(&mut self, body: &mut dyn ReadAt, hash: &BodyHash, step: u32) -> io::Result<Option<Level>> {
+        let level = |view, encoding| Level { step, view, encoding, message: None };
+        if step == UNPACKED {
+            let container = self.view.clone().decoded(body, self.encoding)?;
+            return Ok(Some(level(unpack(container, body, &hash.0)?, TransferEncoding::Identity)));
+        }
+        if self.message.is_none() {
+            let message = self.view.clone().decoded(body, self.encoding)?;
+            let structure = message.digest(body)?.structure;
+            self.message = Some((message, structure));
+        }
+        Ok(self.message.as_ref().and_then(|(message, structure)| {
+            let part = structure.part(step)?;
+            let encoding = Some(part.transfer_encoding()).filter(|it| *it != TransferEncoding::Unknown);
+            Some(level(message.slice(part.body.clone()), encoding.unwrap_or(TransferEncoding::Identity)))
+        }))
+    }
+}
+
 impl Source {
     /// The blob at `steps` within this whole body, whose digest may be known.
     pub(super) fn follow(self, store: &dyn Store, digest: Option<Digest>, steps: &[u32]) -> io::Result<Option<Source>> {
@@ -45,23 +106,13 @@ impl Source {
     fn walk(
         &self,
         store: &dyn Store,
-        mut digest: Option<Digest>,
+        digest: Option<Digest>,
         steps: &[u32],
     ) -> io::Result<Option<(View, TransferEncoding)>> {
-        let (mut view, mut encoding) = (View::body(self.size), TransferEncoding::Identity);
-        for step in steps {
-            let (body, known) = (&mut *store.bytes(self.hash, self.size)?, digest.take());
-            let message = view.decoded(body, encoding)?;
-            (view, encoding) = if *step == UNPACKED {
-                (unpack(message, body, &self.hash.0)?, TransferEncoding::Identity)
-            } else {
-                let structure = known.map_or_else(|| message.digest(body), Ok)?.structure;
-                let Some(part) = structure.part(*step) else { return Ok(None) };
-                let encoding = Some(part.transfer_encoding()).filter(|it| *it != TransferEncoding::Unknown);
-                (message.slice(part.body.clone()), encoding.unwrap_or(TransferEncoding::Identity))
-            };
+        if steps.is_empty() {
+            return Ok(Some((View::body(self.size), TransferEncoding::Identity)));
         }
-        Ok(Some((view, encoding)))
+        Walker::new(self.hash, self.size, digest).find(&mut *store.bytes(self.hash, self.size)?, steps)
     }
 
     /// What `range` is a range of.

@@ -17,8 +17,8 @@ use zip::{Directory, Measure, Measuring};
 
 /// What is left to be written.
 struct Writing {
-    account: Arc<dyn MailAccount>,
-    owner: String,
+    /// Each file twice.
+    contents: BoxStream<'static, io::Result<Content>>,
     /// The last one first.
     left: Vec<Part>,
     names: Names,
@@ -31,9 +31,11 @@ pub async fn attachments(account: Arc<dyn MailAccount>, of: (&str, &str)) -> Res
     if left.is_empty() {
         return Err((StatusCode::NOT_FOUND, "the message has no attachments\n").into_response());
     }
+    let blobs = left.iter().flat_map(|part| std::iter::repeat_n(part.blob_id.clone().unwrap_or_default(), 2));
+    let contents = account.parts(of.0.to_owned(), blobs.collect());
     left.reverse();
-    let (owner, names, directory) = (of.0.to_owned(), Names::default(), Directory::default());
-    let pieces = stream::try_unfold(Some(Writing { account, owner, left, names, directory }), |writing| async {
+    let (names, directory) = (Names::default(), Directory::default());
+    let pieces = stream::try_unfold(Some(Writing { contents, left, names, directory }), |writing| async {
         let Some(writing) = writing else { return Ok(None) };
         writing.next().await.map(Some)
     });
@@ -51,22 +53,20 @@ impl Writing {
         let Some(part) = self.left.pop() else {
             return Ok((piece(self.directory.finish()), None));
         };
-        let blob = part.blob_id.unwrap_or_default();
-        let measure = self.measure(&blob).await?;
+        let measure = self.measure().await?;
         let name = self.names.give(part.name.as_deref().unwrap_or_else(|| usual_name(&part.media_type)));
         let header = self.directory.add(&name, measure).ok_or(io::ErrorKind::FileTooLarge)?;
-        let content = self.open(&blob).await?;
+        let content = self.open().await?;
         Ok((piece(header).chain(content).boxed(), Some(self)))
     }
 
-    async fn open(&self, blob: &str) -> io::Result<Content> {
-        let found = self.account.clone().download(self.owner.clone(), blob.to_owned(), None).await?;
-        // The message was deleted meanwhile: a broken download says so, an archive without the file would not.
-        Ok(found.ok_or(io::ErrorKind::NotFound)?.content)
+    /// Fails if the message was deleted meanwhile: a broken download shows that, an archive without the file would not.
+    async fn open(&mut self) -> io::Result<Content> {
+        self.contents.try_next().await?.ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
-    async fn measure(&self, blob: &str) -> io::Result<Measure> {
-        let (mut content, mut measuring) = (self.open(blob).await?, Measuring::default());
+    async fn measure(&mut self) -> io::Result<Measure> {
+        let (mut content, mut measuring) = (self.open().await?, Measuring::default());
         while let Some(piece) = content.try_next().await? {
             measuring.push(&piece);
         }
