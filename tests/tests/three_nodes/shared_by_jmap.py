@@ -242,7 +242,7 @@ def routes():
         equal(user.http(f"/message/{owner.id}/{hidden['id']}/unsubscribe", b"").read(), b"message not found\n")
     assert b"Subject: imported" in reader.http(f"/export/{owner.id}/{DONE}/x").read()
     for folder in [HIDDEN, DROPBOX, "Fffff"]:
-        equal(writer.http(f"/export/{owner.id}/{folder}/x").read(), b"")
+        equal(writer.http(f"/export/{owner.id}/{folder}/x").status, 404)
     equal(outcome(json.load(writer.http(import_path(owner.id, HIDDEN), message("no"), RFC822))), "invalidProperties")
     blob = json.load(writer.http(upload, b"mine"))["blobId"]
     equal([user.http(f"/jmap/download/{owner.id}/{blob}/x").status for user in [owner, *GUESTS]], [404, 404, 404, 200])

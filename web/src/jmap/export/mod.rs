@@ -59,7 +59,7 @@ struct Writing {
 
 /// The page was not read.
 enum Trouble {
-    /// The Email behind which it begins has left the folder.
+    /// The folder is not there for this user, or the Email behind which the page begins has left it.
     Gone,
     Other(Box<Response>),
 }
@@ -69,7 +69,7 @@ async fn export(
     Path((owner, mailbox, name)): Path<(String, String, String)>,
 ) -> Result<Response, Response> {
     let mut writing = Writing { account, owner, mailbox, left: VecDeque::new(), page: Vec::new() };
-    writing.read(None).await.map_err(|trouble| match trouble {
+    writing.start().await.map_err(|trouble| match trouble {
         Trouble::Gone => (StatusCode::NOT_FOUND, "folder not found\n").into_response(),
         Trouble::Other(response) => *response,
     })?;
@@ -85,7 +85,24 @@ async fn export(
 
 type Message = BoxStream<'static, io::Result<Vec<u8>>>;
 
+impl Trouble {
+    /// By the type of a method's error.
+    fn of(error: Option<&str>) -> Trouble {
+        if matches!(error, Some("anchorNotFound" | "accountNotFound" | "invalidArguments")) {
+            return Trouble::Gone;
+        }
+        let text = "cannot read the folder right now\n";
+        Trouble::Other(Box::new((StatusCode::SERVICE_UNAVAILABLE, text).into_response()))
+    }
+}
+
 impl Writing {
+    /// Reads the first page. A query finds no difference between an empty folder and a missing one.
+    async fn start(&mut self) -> Result<(), Trouble> {
+        self.read(None).await?;
+        if self.page.is_empty() { self.check_readable().await } else { Ok(()) }
+    }
+
     /// The next message that is still there.
     async fn next(mut self) -> io::Result<Option<(Message, Writing)>> {
         loop {
@@ -100,18 +117,21 @@ impl Writing {
             if let Some(blob) = found {
                 return Ok(Some((message(&item, blob.content), self)));
             }
-            self.check_readable().await?;
+            // A message may have been deleted meanwhile. If the folder is no longer shared, the download must fail.
+            self.check_readable().await.map_err(|_| io::Error::other("the folder is no longer readable"))?;
         }
     }
 
-    /// A message may have been deleted meanwhile. If the whole folder is no longer shared, the download must fail.
-    async fn check_readable(&self) -> io::Result<()> {
+    async fn check_readable(&self) -> Result<(), Trouble> {
         let get = json!({ "accountId": self.owner, "ids": [self.mailbox], "properties": ["myRights"] });
         let request = json!({ "using": USING, "methodCalls": [["Mailbox/get", get, "folder"]] });
         let answer = self.account.clone().request(request.to_string().into_bytes()).await;
         let response: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
-        let is_readable = response["methodResponses"][0][1]["list"][0]["myRights"]["mayReadItems"] == true;
-        if is_readable { Ok(()) } else { Err(io::Error::other("the folder is no longer readable")) }
+        let got = &response["methodResponses"][0][1];
+        if !got["list"].is_array() {
+            return Err(Trouble::of(got["type"].as_str()));
+        }
+        if got["list"][0]["myRights"]["mayReadItems"] == true { Ok(()) } else { Err(Trouble::Gone) }
     }
 
     /// Reads the next page. It begins behind the last Email of this one that is still in the folder.
@@ -155,12 +175,7 @@ impl Writing {
         let calls = response["methodResponses"].as_array().into_iter().flatten();
         let Some(got) = calls.clone().find(|call| call[0] == "Email/get") else {
             let mut errors = calls.filter_map(|call| call[1]["type"].as_str());
-            let is_gone = errors
-                .next()
-                .is_some_and(|error| ["anchorNotFound", "accountNotFound", "invalidArguments"].contains(&error));
-            let text = "cannot read the folder right now\n";
-            let unavailable = || Trouble::Other(Box::new((StatusCode::SERVICE_UNAVAILABLE, text).into_response()));
-            return Err(if is_gone { Trouble::Gone } else { unavailable() });
+            return Err(Trouble::of(errors.next()));
         };
         let items = got[1]["list"].as_array().into_iter().flatten();
         self.left = items.filter_map(|item| Item::deserialize(item).ok()).collect();
