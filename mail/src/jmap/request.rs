@@ -163,6 +163,7 @@ impl Mailboxes {
             state,
             bodies,
             indexes,
+            contact_queries: self.contact_queries.clone(),
             full_text,
             account,
             owner: person,

@@ -17,6 +17,7 @@ use model::mailbox::lookup::Email;
 use model::mailbox::sharing::Grantee;
 use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
 use protocols::Indexed;
+use protocols::jmap::contacts::QueryCache;
 use protocols::jmap::guest::Guest;
 use protocols::jmap::{EmailIndex, Owner, Store};
 use protocols::mime::{Digest, ReadAt};
@@ -33,6 +34,7 @@ pub struct AccountStore {
     pub state: GroupState,
     pub bodies: Arc<Bodies>,
     pub indexes: EmailIndexes,
+    pub contact_queries: QueryCache,
     pub full_text: Option<Arc<dyn FullText>>,
     pub account: AccountId,
     pub owner: Owner,
@@ -88,6 +90,10 @@ impl Store for AccountStore {
 
     fn emails(&self) -> Result<Arc<EmailIndex>, ReadError> {
         self.indexes.get(&self.view, self.account, self.guest())
+    }
+
+    fn contact_queries(&self) -> Option<&QueryCache> {
+        Some(&self.contact_queries)
     }
 
     fn search(&self, condition: &Condition) -> Option<Indexed> {

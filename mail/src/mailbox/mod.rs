@@ -53,6 +53,7 @@ use lookup::Lookup;
 use model::mailbox::{MailboxCommand, row};
 use model::{AccountId, FolderId, GroupId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
+use protocols::jmap::contacts::QueryCache;
 use signals::Observer;
 use snapshots::Snapshots;
 use sort_cache::Orders;
@@ -73,6 +74,7 @@ pub struct Mailboxes {
     pub(crate) turns: Turns,
     pub(crate) pieces: Pieces,
     pub(crate) email_indexes: EmailIndexes,
+    pub(crate) contact_queries: QueryCache,
     pub(crate) orders: Orders,
     pub(crate) full_text: Option<Arc<dyn FullText>>,
     trainer: Option<Arc<dyn Trainer>>,
@@ -97,6 +99,7 @@ impl Mailboxes {
             turns: Turns::new((processors / 2).max(1)),
             pieces,
             email_indexes: EmailIndexes::default(),
+            contact_queries: QueryCache::default(),
             orders: Orders::default(),
             full_text: None,
             trainer: None,

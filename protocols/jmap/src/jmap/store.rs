@@ -1,5 +1,6 @@
 //! The contract between JMAP's methods and whatever holds the mail.
 
+use super::contacts::QueryCache;
 use super::email::index::EmailIndex;
 use super::error::SetError;
 use super::guest::Guest;
@@ -55,6 +56,11 @@ pub trait Store {
     /// # Errors
     /// When rows cannot be read.
     fn emails(&self) -> Result<Arc<EmailIndex>, ReadError>;
+
+    /// Where results of ContactCard/query are kept between pages.
+    fn contact_queries(&self) -> Option<&QueryCache> {
+        None
+    }
 
     /// What the full-text index answers to a condition; `None` when it cannot help, and messages have to be read.
     fn search(&self, _condition: &Condition) -> Option<Indexed> {

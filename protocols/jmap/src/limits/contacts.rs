@@ -6,6 +6,8 @@ use model::limits::OBJECT_BYTES_MAX;
 pub const CARDS_PER_READ: usize = 64;
 /// Memory of the cards in one response: a thousand without pictures have a hundredth.
 pub const CARDS_BYTES_MAX: usize = 50_000_000;
+/// Query results that a node keeps for clients that page through them: 1.5 MB each for a full address book.
+pub const CACHED_QUERIES_MAX: usize = 16;
 /// Words that one condition looks for: more than somebody types.
 pub const QUERY_WORDS_MAX: usize = 32;
 /// Octets of the name of an address book (RFC 9610 section 2).

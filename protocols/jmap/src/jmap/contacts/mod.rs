@@ -6,7 +6,10 @@ pub mod export;
 pub(super) mod get;
 pub mod import;
 pub(super) mod query;
+mod query_cache;
 pub(super) mod set;
+
+pub use query_cache::QueryCache;
 
 use super::object::Members;
 use crate::limits::contacts::CARDS_PER_READ;

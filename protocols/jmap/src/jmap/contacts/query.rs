@@ -1,5 +1,6 @@
-//! ContactCard/query (RFC 9610 section 3.3). All cards of the account are read for each.
+//! ContactCard/query (RFC 9610 section 3.3). All cards of the account are read for the first page.
 
+use super::query_cache::{Ids, Key};
 use super::{decode, each};
 use crate::jmap::arguments::{Moment, check_account, read};
 use crate::jmap::error::MethodError;
@@ -13,7 +14,8 @@ use chrono::DateTime;
 use model::mailbox::journal::{self, Kind};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
+use sha2::{Digest, Sha256};
 use words::{Phrase, WordList};
 
 #[derive(Deserialize)]
@@ -164,20 +166,32 @@ fn key(card: &Members, property: &str) -> Result<String, MethodError> {
 }
 
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
+    let query = Sha256::digest(json!([arguments.get("filter"), arguments.get("sort")]).to_string()).into();
     let mut arguments: Query = read(arguments)?;
     check_account(store, &arguments.account_id)?;
     let filter = Filter::<Condition>::read(arguments.filter.take())?;
     let sort = arguments.sort.take().unwrap_or_default();
     if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", "too many sort properties"));
+        return Err(MethodError::new("unsupportedSort", format!("a sort is limited to {COMPARATORS_MAX} properties")));
     }
+    let state = journal::kind(store.rows(), store.account(), Kind::CONTACT_CARD)?.state;
+    let (cache, key) = (store.contact_queries(), Key { account: store.account(), state, query });
+    let ids = cache.and_then(|cache| cache.get(&key)).map_or_else(|| search(store, &filter, &sort), Ok)?;
+    let response = arguments.response(&state.to_string(), false, &ids[..])?;
+    let has_other_pages = response["ids"].as_array().is_some_and(|page| page.len() < ids.len());
+    if let Some(cache) = cache.filter(|_| has_other_pages) {
+        cache.insert(key, ids);
+    }
+    Ok(response)
+}
+
+fn search(store: &dyn Store, filter: &Filter<Condition>, sort: &[Comparator]) -> Result<Ids, MethodError> {
     let keys = |card: &Members| sort.iter().map(|by| key(card, &by.property)).collect::<Result<Vec<_>, _>>();
     // An order that does not exist is an error of an empty address book too.
     keys(&Members::new())?;
-    let is_everything = sort.is_empty() && matches!(&filter, Filter::And(terms) if terms.is_empty());
+    let is_everything = sort.is_empty() && matches!(filter, Filter::And(terms) if terms.is_empty());
     let mut list: Vec<(Vec<String>, String)> = Vec::new();
     each(store.rows(), store.account(), |id, row| {
-        // Programs read large address books page by page.
         if is_everything {
             return list.push((Vec::new(), id));
         }
@@ -195,7 +209,5 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
         );
         orders.find(|order| order.is_ne()).unwrap_or(std::cmp::Ordering::Equal)
     });
-    let ids: Vec<String> = list.into_iter().map(|(_, id)| id).collect();
-    let state = journal::kind(store.rows(), store.account(), Kind::CONTACT_CARD)?.state;
-    arguments.response(&state.to_string(), false, &ids)
+    Ok(list.into_iter().map(|(_, id)| id).collect())
 }
