@@ -256,3 +256,15 @@ proptest! {
         prop_assert_eq!(&client.state, &got["state"]);
     }
 }
+
+#[test]
+fn a_card_that_is_sent_back_whole_is_dated_only_if_it_changed() {
+    let mut account = Account::new();
+    let id = add(&mut account, json!({ "updated": "2001-01-01T00:00:00Z" }));
+    let mut card = account.call("ContactCard/get", json!({ "ids": [id] })).unwrap()["list"][0].take();
+    let same = set(&mut account, json!({ "update": { &id: card } }));
+    assert_eq!((&same["updated"], &same["newState"]), (&json!({ &id: null }), &same["oldState"]));
+    card["kind"] = json!("org");
+    let changed = set(&mut account, json!({ "update": { &id: card } }));
+    assert!(changed["updated"][&id]["updated"].is_string(), "{changed}");
+}

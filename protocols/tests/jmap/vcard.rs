@@ -188,3 +188,17 @@ const LINES: [&str; 16] = [
     "a.URL:",
     "LANGUAGE:",
 ];
+
+#[test]
+fn an_export_has_no_control_characters() {
+    let text = "a\0b\r\nc\rd\u{1b}";
+    let card = json!({
+        "@type": "Card", "version": "1.0", "uid": text, "name": { "full": text }, "keywords": { text: true },
+        "notes": { "1": { "note": text } }, "links": { "1": { "uri": text, "label": text } },
+    });
+    for is_version_4 in [false, true] {
+        let file = vcard::write(card.as_object().unwrap(), is_version_4).unwrap();
+        assert!(!file.replace("\r\n", "").contains(char::is_control) && !file.contains("\\r"), "{file:?}");
+        assert!(file.contains(":ab\\nc\\nd\r\n"), "{file:?}");
+    }
+}

@@ -5,6 +5,7 @@ use super::answers::{IntoAnswer, JSON, problem, unavailable};
 use crate::limits::CONTACTS_FILE_BYTES_MAX;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_api::mail::{Answer, Content};
+use model::limits::OBJECTS_PER_KIND_MAX;
 use protocols::imap::store::StoreError;
 use protocols::jmap::RequestError;
 use protocols::jmap::contacts::export;
@@ -47,7 +48,11 @@ impl UserMail {
                 Ok(Some(report)) => {
                     Answer { status: 200, media_type: JSON, body: json!(report).to_string().into_bytes() }
                 }
-                Ok(None) => problem(413, "about:blank", "the file exceeds the account's contact limit"),
+                Ok(None) => problem(
+                    413,
+                    "about:blank",
+                    &format!("the file exceeds the limit of {OBJECTS_PER_KIND_MAX} contacts per account"),
+                ),
                 Err(error) => unavailable(error),
             },
             Err(error) if error.kind() == io::ErrorKind::FileTooLarge => {

@@ -2,7 +2,7 @@
 
 use super::{Failure, Report, TransferClient, call, invalid, read};
 use model::AccountId;
-use model::limits::OBJECTS_PER_KIND_MAX;
+use model::limits::{OBJECT_BYTES_PER_KIND_MAX, OBJECTS_CREATED_PER_HOUR_MAX, OBJECTS_PER_KIND_MAX};
 use protocols::jmap::contacts::import::{self, Import};
 use protocols::vcard::Unreadable;
 use std::path::Path;
@@ -49,8 +49,10 @@ fn reason(code: &str) -> String {
     use Unreadable::{BadRow, Broken, Empty, NoEnd, SameUid, TooLarge};
     match ([BadRow, Broken, Empty, NoEnd, SameUid, TooLarge].iter().find(|known| known.code() == code), code) {
         (Some(known), _) => known.to_string(),
-        (None, "overQuota") => "the address book is full".to_owned(),
-        (None, "rateLimit") => "too many contacts were added within an hour".to_owned(),
+        (None, "overQuota") => format!(
+            "the address book is full (limits: {OBJECTS_PER_KIND_MAX} contacts, {OBJECT_BYTES_PER_KIND_MAX} bytes)"
+        ),
+        (None, "rateLimit") => format!("at most {OBJECTS_CREATED_PER_HOUR_MAX} contacts can be added per hour"),
         (None, code) => format!("rejected by the node: {code}"),
     }
 }

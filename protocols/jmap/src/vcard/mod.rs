@@ -14,6 +14,7 @@ use crate::limits::contacts::{
 };
 use calcard::jscontact::JSContact;
 use calcard::vcard::{VCard, VCardEntry, VCardKind, VCardParameterName, VCardProperty, VCardValue, VCardVersion};
+use model::limits::OBJECT_BYTES_MAX;
 use serde_json::{Map, Value};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -24,7 +25,12 @@ pub enum Unreadable {
     #[error("the card has no END line")]
     NoEnd,
     /// It is beyond a bound.
-    #[error("the card is too large")]
+    #[error(
+        "the card is too large (limits: {} bytes stored, {} bytes and {} lines in the file)",
+        OBJECT_BYTES_MAX,
+        VCARD_BYTES_MAX,
+        VCARD_PROPERTIES_MAX
+    )]
     TooLarge,
     /// It says nothing of anybody.
     #[error("the card has no name, address or number")]
@@ -134,7 +140,7 @@ fn parse(bytes: &[u8], remarks: &mut Remarks) -> Result<Map<String, Value>, Unre
 /// A card as vCard 3.0, which all programs read, or as 4.0, which loses nothing; `None` when it cannot be converted.
 pub fn write(card: &Map<String, Value>, is_version_4: bool) -> Option<String> {
     let version = if is_version_4 { VCardVersion::V4_0 } else { VCardVersion::V3_0 };
-    let json = Value::Object(card.clone()).to_string();
+    let json = without_controls(Value::Object(card.clone())).to_string();
     caught(|| {
         let mut card = JSContact::<String, String>::parse(&json).ok()?.into_vcard()?;
         if !is_version_4 {
@@ -145,6 +151,23 @@ pub fn write(card: &Map<String, Value>, is_version_4: bool) -> Option<String> {
         // A URI has no escapes (RFC 6350 section 6.2.4).
         Some(text.replace(";base64\\,", ";base64,"))
     })
+}
+
+/// A vCard has no control characters but tabs, and an escape only for LF (RFC 6350 sections 3.3 and 3.4).
+fn without_controls(value: Value) -> Value {
+    let clean = |text: &str| {
+        let mut text = text.replace("\r\n", "\n").replace('\r', "\n");
+        text.retain(|character| !character.is_ascii_control() || matches!(character, '\t' | '\n'));
+        text
+    };
+    match value {
+        Value::String(text) => clean(&text).into(),
+        Value::Array(items) => items.into_iter().map(without_controls).collect(),
+        Value::Object(members) => {
+            Value::Object(members.into_iter().map(|(name, value)| (clean(&name), without_controls(value))).collect())
+        }
+        other => other,
+    }
 }
 
 /// Takes away what newer documents have added to a property, and programs of vCard 3.0 stumble over.

@@ -2,8 +2,8 @@
 //! are.
 
 use super::ADDRESS_BOOK;
-use crate::jmap::error::SetError;
 use crate::jmap::object::Members;
+use crate::jmap::properties::Invalid;
 use crate::limits::contacts::UID_BYTES_MAX;
 use chrono::DateTime;
 use serde_json::Value;
@@ -34,26 +34,22 @@ const LISTS: [(&str, Option<&str>); 17] = [
     ("titles", Some("name")),
 ];
 
-pub fn card(card: &Members) -> Result<(), SetError> {
-    let wrong: Vec<&String> = card.iter().filter(|(name, value)| !fits(name, value)).map(|(name, _)| name).collect();
-    if !wrong.is_empty() {
-        return Err(SetError::invalid_properties(wrong, "does not have the form required by RFC 9553"));
+/// Records every property that is wrong or missing.
+pub fn card(card: &Members, invalid: &mut Invalid) {
+    for (name, _) in card.iter().filter(|(name, value)| !fits(name, value)) {
+        invalid.add(name, "does not have the form required by RFC 9553");
     }
     if card.get("@type").is_none_or(|kind| kind != "Card") {
-        return Err(SetError::invalid_properties(["@type"], "must be Card"));
+        invalid.add("@type", "must be Card");
     }
     let uid = card.get("uid").and_then(Value::as_str).unwrap_or_default();
     if uid.is_empty() || uid.len() > UID_BYTES_MAX {
-        return Err(SetError::invalid_properties(["uid"], "the uid must be 1 to 1024 octets long"));
+        invalid.add("uid", &format!("the uid must be 1 to {UID_BYTES_MAX} octets long"));
     }
     let books = card.get("addressBookIds").and_then(Value::as_object);
     if !books.is_some_and(|books| books.len() == 1 && books.contains_key(ADDRESS_BOOK)) {
-        return Err(SetError::invalid_properties(
-            ["addressBookIds"],
-            "cards must be in the account's only address book",
-        ));
+        invalid.add("addressBookIds", "cards must be in the account's only address book");
     }
-    Ok(())
 }
 
 /// Whether a property of a card has the form that its name asks for.

@@ -23,7 +23,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
     let ids = match arguments.ids {
         Some(ids) => standard::ids(ids)?,
         None if kind.count > OBJECTS_IN_GET_MAX as u64 => {
-            return Err(too_large("too many cards for one request"));
+            return Err(too_large(&format!("a request is limited to {OBJECTS_IN_GET_MAX} cards")));
         }
         None => {
             let mut ids = Vec::new();
@@ -40,7 +40,8 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
         let mut card = decode(&row);
         card.insert("id".into(), json!(id));
         let card = wanted.of(Value::Object(card));
-        charge(&card, &mut left).ok_or_else(|| too_large("the cards are too large for one response"))?;
+        charge(&card, &mut left)
+            .ok_or_else(|| too_large(&format!("a response is limited to {CARDS_BYTES_MAX} octets of cards")))?;
         list.push(card);
     }
     Ok(standard::got(&arguments.account_id, &kind.state.to_string(), list, not_found))

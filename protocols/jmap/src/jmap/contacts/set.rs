@@ -7,6 +7,7 @@ use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Step};
 use crate::jmap::object::{Members, Of, Planned, SetArguments, encoded, not_found};
 use crate::jmap::patch;
+use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::vcard::uuid;
 use model::limits::OBJECT_BYTES_PER_ENTRY_MAX;
@@ -32,7 +33,8 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
     }
     for (id, changes) in arguments.update.clone().unwrap_or_default() {
         match update(store, &id, changes) {
-            Ok((card, shown)) => {
+            Ok(None) => planned.unchanged(id),
+            Ok(Some((card, shown))) => {
                 let action = ObjectAction::Update { value: encoded(&card), unchanged_since: None };
                 planned.add(Of::Update(id, shown), action);
             }
@@ -51,8 +53,9 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
 
 /// The id of a new card, the card, and what the server has added to it.
 fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Members), SetError> {
+    let mut invalid = Invalid::default();
     if card.contains_key("id") {
-        return Err(SetError::invalid_properties(["id"], "the id is set by the server"));
+        invalid.add("id", "the id is set by the server");
     }
     let now = utc_date((store.now() / 1000).cast_signed());
     let usual = [
@@ -70,7 +73,8 @@ fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Memb
             shown.insert(name.to_owned(), value);
         }
     }
-    check::card(&card)?;
+    check::card(&card, &mut invalid);
+    invalid.finish()?;
     let id = id_of(card.get("uid").and_then(Value::as_str).unwrap_or_default());
     if object(store.rows(), store.account(), Kind::CONTACT_CARD, id.as_bytes()).map_err(MethodError::from)?.is_some() {
         return Err(SetError::new("alreadyExists", "a card with this uid already exists").with("existingId", json!(id)));
@@ -79,18 +83,24 @@ fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Memb
     Ok((id, card, shown))
 }
 
-/// The changed card, and what the server has set.
-fn update(store: &dyn Store, id: &str, changes: Members) -> Result<(Members, Value), SetError> {
+/// The changed card, and what the server has set; `None` if nothing changes.
+fn update(store: &dyn Store, id: &str, mut changes: Members) -> Result<Option<(Members, Value)>, SetError> {
     let row = object(store.rows(), store.account(), Kind::CONTACT_CARD, id.as_bytes()).map_err(MethodError::from)?;
     let old = decode(&row.ok_or_else(not_found)?);
-    let is_dated = changes.contains_key("updated");
-    let mut card = patch::apply(old.clone(), changes)?;
-    // Clients may repeat what cannot be changed (RFC 8620 section 5.3).
-    if card.remove("id").is_some_and(|given| given != id) {
-        return Err(SetError::invalid_properties(["id"], "the id cannot be changed"));
+    // A card that is sent back whole has the same effect as a patch of its differences (RFC 8620 section 5.3).
+    let is_dated = changes.get("updated").is_some_and(|given| old.get("updated") != Some(given));
+    let mut invalid = Invalid::default();
+    if changes.remove("id").is_some_and(|given| given != id) {
+        invalid.add("id", "the id cannot be changed");
     }
+    let mut card = patch::apply(old.clone(), changes)?;
     if card.get("uid") != old.get("uid") {
-        return Err(SetError::invalid_properties(["uid"], "the uid cannot be changed"));
+        invalid.add("uid", "the uid cannot be changed");
+    }
+    check::card(&card, &mut invalid);
+    invalid.finish()?;
+    if card == old {
+        return Ok(None);
     }
     let mut shown = Value::Null;
     if !is_dated {
@@ -98,8 +108,7 @@ fn update(store: &dyn Store, id: &str, changes: Members) -> Result<(Members, Val
         card.insert("updated".into(), now.clone());
         shown = json!({ "updated": now });
     }
-    check::card(&card)?;
-    Ok((card, shown))
+    Ok(Some((card, shown)))
 }
 
 /// A random UUID (RFC 9562 section 5.4) as a URN (RFC 9553 section 2.1.9).
