@@ -243,6 +243,12 @@ pub const MBOX_HEAD_BYTES: u64 = 2048;
 pub const MBOX_DEPTH_MAX: usize = 64;
 /// Notes with one cause that are listed for a file. The rest is counted: some apply to every message.
 pub const MBOX_NOTES_PER_CAUSE_MAX: u64 = 10;
+/// Bytes of an export's list of folders: twice what the longest names of a full account need.
+pub const FOLDER_LIST_BYTES_MAX: u64 = 50_000_000;
+/// Bytes of a folder's name in one file name of an export: of 255, the rest is for a number and an extension.
+pub const EXPORT_NAME_BYTES_MAX: usize = 220;
+/// Characters that are kept of a name that is too long for that: they fit in modified UTF-7 too.
+pub const EXPORT_SHORT_NAME_CHARACTERS: usize = 32;
 /// Bytes of Dovecot's subscriptions that are read: 400 for each folder that an account can have.
 pub const MBOX_SUBSCRIPTIONS_BYTES_MAX: u64 = 4_000_000;
 /// Unpacking an archive leaves as much free as it has written, up to this: the node may use the same disk.

@@ -2,7 +2,7 @@
 
 use super::known::Known;
 use super::line_ends::LineEnds;
-use super::names::{Target, targets};
+use super::names::{Target, exact_targets, targets};
 use super::progress::Progress;
 use super::report::Report;
 use super::source::{Item, Offer, Role, Source, SourceFolder, Stop, Taken};
@@ -69,7 +69,11 @@ fn plan(
 ) -> Vec<Target> {
     // With a folder beside the inbox, those below it stay there.
     let beside = (!source.may_prefix_inbox()).then(SourceFolder::default);
-    let mut targets = targets(&[folders, beside.as_slice()].concat(), here, wishes.below.as_deref());
+    let mut targets = if source.has_exact_names() {
+        exact_targets(folders, wishes.below.as_deref())
+    } else {
+        targets(&[folders, beside.as_slice()].concat(), here, wishes.below.as_deref())
+    };
     targets.truncate(folders.len());
     let mut noted = HashSet::new();
     for (folder, target) in folders.iter().zip(&targets) {

@@ -11,6 +11,7 @@
 
 mod export;
 mod folder_labels;
+mod folder_list;
 mod imap;
 mod intake;
 mod kept_uids;

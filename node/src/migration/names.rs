@@ -50,6 +50,13 @@ pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str
     plain.iter().map(target).collect()
 }
 
+/// Each folder goes under its own name.
+pub fn exact_targets(folders: &[SourceFolder], below: Option<&str>) -> Vec<Target> {
+    let prefix = below.map_or(String::new(), |below| format!("{below}{SEPARATOR}"));
+    let name = |folder: &SourceFolder| format!("{prefix}{}", plain_name(&folder.levels, false));
+    folders.iter().map(|folder| Target { name: name(folder), special_use: None }).collect()
+}
+
 /// The folder with this use: the server says so, or else its name does.
 fn with_use<'a>(
     folders: &[SourceFolder],

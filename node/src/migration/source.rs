@@ -100,6 +100,11 @@ pub trait Source {
         true
     }
 
+    /// Whether it is an export of mailnode, whose folders are neither moved nor merged by their use.
+    fn has_exact_names(&self) -> bool {
+        false
+    }
+
     /// UIDVALIDITY and UIDNEXT of the folder that was listed last, if it has any.
     fn uids(&self) -> Option<(u32, u32)> {
         None

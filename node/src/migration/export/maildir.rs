@@ -4,8 +4,7 @@ use super::FolderWriter;
 use crate::admin::{FolderItem, Labels, MessageItem};
 use model::Flags;
 use model::mailbox::maildir::flag_letters;
-use model::mailbox::name::{INBOX, SEPARATOR};
-use protocols::imap::mailbox_name;
+use model::mailbox::name::INBOX;
 use std::collections::HashMap;
 use std::fmt::Write as _;
 use std::fs::{self, File, FileTimes};
@@ -31,10 +30,8 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// A folder below the root of the Maildir.
-    pub fn open(root: &Path, folder: &FolderItem) -> io::Result<Writer> {
-        let path =
-            if folder.name == INBOX { root.to_owned() } else { root.join(format!(".{}", on_disk(&folder.name))) };
+    /// A folder in this directory.
+    pub fn open(path: PathBuf, folder: &FolderItem) -> io::Result<Writer> {
         for part in ["cur", "new", "tmp"] {
             fs::create_dir_all(path.join(part))?;
         }
@@ -121,18 +118,8 @@ impl FolderWriter for Writer {
 }
 
 /// The file that lists the folders with subscriptions.
-pub fn write_subscriptions(root: &Path, folders: &[FolderItem]) -> io::Result<()> {
-    let mut names = String::new();
-    for folder in folders.iter().filter(|folder| folder.subscribed) {
-        let _ = writeln!(names, "{}", on_disk(&folder.name));
-    }
-    fs::write(root.join("subscriptions"), names)
-}
-
-/// Levels in modified UTF-7 with dots between them; a dot within one becomes a line.
-fn on_disk(name: &str) -> String {
-    let level = |level| mailbox_name::encode(level, false).replace('.', "_");
-    name.split(SEPARATOR).map(level).collect::<Vec<_>>().join(".")
+pub fn write_subscriptions<'a>(root: &Path, stems: impl Iterator<Item = &'a str>) -> io::Result<()> {
+    fs::write(root.join("subscriptions"), stems.flat_map(|stem| [stem, "\n"]).collect::<String>())
 }
 
 #[cfg(test)]
@@ -155,7 +142,8 @@ mod tests {
         };
         let item = MessageItem { uid: 5, hash: "ab".repeat(32), size: 4, internal_date: 1_000, flags: 0 };
         let run = |labels: &Labels| {
-            let mut writer = Writer::open(directory.path(), &folder).unwrap();
+            let path = directory.path().join(".Entw&APw-rfe.v1_0");
+            let mut writer = Writer::open(path.clone(), &folder).unwrap();
             let has = writer.has(&item, labels).unwrap();
             if !has {
                 writer.begin(&item, labels).unwrap();
@@ -163,7 +151,6 @@ mod tests {
                 writer.end().unwrap();
             }
             Box::new(writer).finish().unwrap();
-            let path = directory.path().join(".Entw&APw-rfe.v1_0");
             let files: Vec<_> = fs::read_dir(path.join("cur")).unwrap().map(|entry| entry.unwrap().path()).collect();
             let uids = fs::read_to_string(path.join("dovecot-uidlist")).unwrap();
             assert!(uids.starts_with("3 V7 N9\n5 :1000.U5H"), "{uids}");
@@ -174,7 +161,5 @@ mod tests {
         };
         assert_eq!(run(&Labels { flags: 1, keywords: vec!["Work".to_owned()] }), (false, "Sa".to_owned()));
         assert_eq!(run(&Labels { flags: 5, keywords: vec!["Home".to_owned()] }), (true, "FSb".to_owned()));
-        write_subscriptions(directory.path(), &[folder]).unwrap();
-        assert_eq!(fs::read_to_string(directory.path().join("subscriptions")).unwrap(), "Entw&APw-rfe.v1_0\n");
     }
 }

@@ -2,10 +2,9 @@
 
 use super::super::mbox::FLAGS;
 use super::FolderWriter;
-use crate::admin::{FolderItem, Labels, MessageItem};
+use crate::admin::{Labels, MessageItem};
 use chrono::{DateTime, SecondsFormat};
 use model::Flags;
-use model::mailbox::name::SEPARATOR;
 use protocols::mbox::{Quoting, separator, status};
 use serde_json::{Map, Value};
 use std::fs::{self, File, OpenOptions};
@@ -23,11 +22,8 @@ pub struct Writer {
 
 impl Writer {
     /// A folder below the directory of the export.
-    pub fn open(root: &Path, folder: &FolderItem) -> io::Result<Writer> {
-        // A name cannot lead upwards, and a file whose name begins with a dot is hidden.
-        let level = |level: &str| if level.starts_with('.') { format!("_{level}") } else { level.to_owned() };
-        let name = folder.name.split(SEPARATOR).map(level).collect::<Vec<_>>().join("/");
-        let (path, part) = (root.join(format!("{name}.mbox")), root.join(format!("{name}.mbox.part")));
+    pub fn open(root: &Path, path: &str) -> io::Result<Writer> {
+        let (path, part) = (root.join(path), root.join(format!("{path}.part")));
         if path.exists() {
             let reason = format!("{} already exists", path.display());
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, reason));

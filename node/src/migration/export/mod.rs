@@ -2,7 +2,9 @@
 
 mod maildir;
 mod mbox;
+mod paths;
 
+use super::folder_list::{self, FOLDER_LIST};
 use super::progress::Progress;
 use super::report::Report;
 use super::source::Stop;
@@ -53,14 +55,24 @@ fn export_all(
     let failed = |error: io::Error| Stop::Source(format!("{}: {error}", directory.display()));
     std::fs::create_dir_all(directory).map_err(failed)?;
     let folders = node.folders()?;
+    let mut list = folder_list::read_if_present(std::fs::File::open(directory.join(FOLDER_LIST))).map_err(failed)?;
+    let stems = paths::assign(&folders, &list, format);
+    list.extend(stems.iter().map(|(name, stem)| (format.path_of(stem), name.clone())));
+    folder_list::write(directory, &list).map_err(failed)?;
     if format == ExportFormat::Maildir {
-        maildir::write_subscriptions(directory, &folders).map_err(failed)?;
+        let subscribed = folders.iter().filter(|folder| folder.subscribed).map(|folder| stems[&folder.name].as_str());
+        maildir::write_subscriptions(directory, subscribed).map_err(failed)?;
     }
     let mut progress = Progress::new(folders.iter().map(|folder| folder.messages).sum());
     for folder in &folders {
+        let stem = &stems[&folder.name];
+        let path = format.path_of(stem);
+        if !format.shows_name(stem, &folder.name) {
+            report.note(&folder.name, format!("written as {path}; `mailnode import` restores the name"));
+        }
         let writer: io::Result<Box<dyn FolderWriter>> = match format {
-            ExportFormat::Maildir => maildir::Writer::open(directory, folder).map(|it| Box::new(it) as _),
-            ExportFormat::Mbox => mbox::Writer::open(directory, folder).map(|it| Box::new(it) as _),
+            ExportFormat::Maildir => maildir::Writer::open(directory.join(path), folder).map(|it| Box::new(it) as _),
+            ExportFormat::Mbox => mbox::Writer::open(directory, &path).map(|it| Box::new(it) as _),
         };
         match writer {
             Ok(writer) => export_folder(node, folder, writer, (report, &mut progress))?,

@@ -12,6 +12,7 @@ mod message;
 mod side_files;
 mod strays;
 
+use super::folder_list::{self, FOLDER_LIST};
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
 use beneath::Beneath;
@@ -29,6 +30,7 @@ pub struct MaildirSource {
     /// UIDVALIDITY and UIDNEXT of that folder.
     uids: Option<(u32, u32)>,
     pop3_ids: Vec<(u32, String)>,
+    has_folder_list: bool,
 }
 
 impl MaildirSource {
@@ -38,7 +40,14 @@ impl MaildirSource {
     /// When it cannot be opened.
     pub fn open(root: &Path) -> Result<MaildirSource, Stop> {
         let top = Beneath::open(root).map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
-        Ok(MaildirSource { top, folders: Vec::new(), files: Vec::new(), uids: None, pop3_ids: Vec::new() })
+        Ok(MaildirSource {
+            top,
+            folders: Vec::new(),
+            files: Vec::new(),
+            uids: None,
+            pop3_ids: Vec::new(),
+            has_folder_list: false,
+        })
     }
 }
 
@@ -63,8 +72,13 @@ impl Source for MaildirSource {
             return Err(Stop::Source(format!("{place} is a Thunderbird folder; use `mailnode import mbox`")));
         }
         let subscribed = side_files::subscriptions(&self.top, &maildir, report);
+        let list = folder_list::read_if_present(self.top.file(&maildir.join(FOLDER_LIST)));
+        let list = list.map_err(|error| Stop::Source(format!("{root}: {error}")))?;
+        self.has_folder_list = !list.is_empty();
+        let listed =
+            |found: &Found| Some(folder_list::levels(list.get(found.path.strip_prefix(&maildir).ok()?.to_str()?)?));
         let folder = |found: &Found| SourceFolder {
-            levels: found.levels.clone(),
+            levels: listed(found).unwrap_or_else(|| found.levels.clone()),
             role: None,
             subscribed: subscribed.contains(&found.levels),
             messages: found.messages,
@@ -80,6 +94,10 @@ impl Source for MaildirSource {
         self.uids = uids.uidvalidity.map(|uidvalidity| (uidvalidity, uids.uidnext));
         self.pop3_ids = uids.pop3_ids;
         Ok(items)
+    }
+
+    fn has_exact_names(&self) -> bool {
+        self.has_folder_list
     }
 
     fn pop3_ids(&self) -> &[(u32, String)] {

@@ -1,5 +1,6 @@
 //! Files that are not messages of a folder: those of servers and desktops, and mail in the wrong place.
 
+use super::super::folder_list::FOLDER_LIST;
 use super::beneath::Beneath;
 use super::message::decompress;
 use crate::limits::MAILDIR_SNIFFED_BYTES;
@@ -8,7 +9,8 @@ use std::io::{self, Read};
 use std::path::Path;
 
 /// How the names of indexes and other state begin, after any dot.
-const STATE: [&str; 8] = [
+const STATE: [&str; 9] = [
+    FOLDER_LIST,
     "dovecot",
     "courier",
     "maildirfolder",

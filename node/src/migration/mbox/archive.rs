@@ -1,6 +1,7 @@
 //! Unpacks the mail of a zip, tar or gzip file into one temporary file, since folders are read out of order. That file
 //! has no name: nothing is left after a crash, and no name from the archive reaches the file system.
 
+use super::super::folder_list::FOLDER_LIST;
 use super::super::report::Report;
 use super::files::{Content, Kind, MailFile, NOT_REGULAR, TAKEOUT, decode_name, extension, read_head};
 use super::layout::{NOT_MBOX, SUBSCRIPTIONS, is_other_takeout_data};
@@ -134,7 +135,7 @@ impl Unpacker<'_> {
         file.kind = Kind::of(file.name(), &head);
         // A damaged folder of Thunderbird can only be recognised by its name.
         let may_be_mail = !matches!(file.kind, Kind::Other | Kind::Archive) || extension(file.name()).is_empty();
-        if (may_be_mail || file.name() == SUBSCRIPTIONS) && !is_other_takeout_data(&file.names) {
+        if (may_be_mail || [SUBSCRIPTIONS, FOLDER_LIST].contains(&file.name())) && !is_other_takeout_data(&file.names) {
             let (mut whole, mut spool) = (head.as_slice().chain(member), &*self.spool);
             let start = spool.stream_position()?;
             while io::copy(&mut whole.by_ref().take(MBOX_UNPACK_STEP_BYTES), &mut spool)? > 0 {

@@ -4,15 +4,17 @@
 //! Thunderbird   Mail/ACCOUNT/Work.sbd/Plans    beside Plans.msf; also below ImapMail
 //! Apple Mail    Work/Plans.mbox/mbox           beside table_of_contents
 //! Dovecot       Work/Plans                     with .imap and .subscriptions
-//! our export    Work/Plans.mbox
+//! our export    Work/Plans.mbox                with mailnode-folders.json
 //! Takeout       Takeout/Mail/NAME.mbox         the folders are in the messages
 //! ```
 
+use super::super::folder_list::{self, FOLDER_LIST};
 use super::super::report::Report;
 use super::super::source::SourceFolder;
 use super::files::{Content, Kind, MailFile, TAKEOUT, decode_name, extension};
 use crate::limits::MBOX_SUBSCRIPTIONS_BYTES_MAX;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::io::{self, Read, Seek, SeekFrom};
 use std::os::unix::fs::FileExt;
 
 pub const SUBSCRIPTIONS: &str = ".subscriptions";
@@ -40,8 +42,26 @@ struct Layout {
     subscriptions: Option<HashSet<Vec<String>>>,
 }
 
+/// The levels of folders by the names of their files.
+pub type Exported = HashMap<Vec<String>, Vec<String>>;
+
+/// The folders that exports among the files have listed.
+pub fn exported(files: &[MailFile]) -> io::Result<Exported> {
+    let mut exported = Exported::new();
+    for file in files {
+        let Some((_, parents)) = file.names.split_last().filter(|(name, _)| *name == FOLDER_LIST) else { continue };
+        let (mut list, range) = file.open()?;
+        list.seek(SeekFrom::Start(range.start))?;
+        for (path, name) in folder_list::read(list.take(range.end - range.start))? {
+            let names = parents.iter().cloned().chain(path.split('/').map(|name| decode_name(name.as_bytes())));
+            exported.insert(names.collect(), [parents.to_vec(), folder_list::levels(&name)].concat());
+        }
+    }
+    Ok(exported)
+}
+
 /// The mail files by name, each with its folder. Reports other files that might hold mail.
-pub fn arrange(mut files: Vec<MailFile>, report: &mut Report) -> Vec<(MailFile, SourceFolder)> {
+pub fn arrange(mut files: Vec<MailFile>, exported: &Exported, report: &mut Report) -> Vec<(MailFile, SourceFolder)> {
     files.sort_by(|one, other| one.names.cmp(&other.names));
     let layout = Layout::of(&files);
     let (mut arranged, mut reported) = (Vec::new(), HashSet::new());
@@ -49,6 +69,8 @@ pub fn arrange(mut files: Vec<MailFile>, report: &mut Report) -> Vec<(MailFile, 
         let directory = file.place.rsplit_once('/').map_or("", |(directory, _)| directory);
         if file.names.is_empty() {
             arranged.push((file, SourceFolder::default()));
+        } else if let Some(levels) = exported.get(&file.names).cloned() {
+            arranged.push((file, SourceFolder { levels, subscribed: true, ..SourceFolder::default() }));
         } else if layout.is_side_file(&file) {
             continue;
         } else if let Some(reason) = other_store(&file) {

@@ -14,6 +14,7 @@ use crate::admin::Labels;
 use crate::limits::MBOX_BATCH_MESSAGES;
 use chrono::{DateTime, Local};
 use files::MailFile;
+pub(super) use files::decode_name;
 use index::{Folder, Index};
 use model::Flags;
 use protocols::mbox::{Dialect, Entry};
@@ -46,6 +47,7 @@ pub struct MboxSource {
     files: Vec<MailFile>,
     folders: Vec<Folder>,
     batch: Option<Batch>,
+    has_folder_list: bool,
 }
 
 /// The messages that were listed last. They are all in one file.
@@ -72,7 +74,7 @@ impl MboxSource {
             MboxDialect::Mboxcl2 => Dialect::Mboxcl2,
         });
         let (path, files, folders) = (path.to_owned(), Vec::new(), Vec::new());
-        Ok(MboxSource { path, destination: folder, dialect, files, folders, batch: None })
+        Ok(MboxSource { path, destination: folder, dialect, files, folders, batch: None, has_folder_list: false })
     }
 
     fn next_batch(&mut self, folder: usize) -> Result<Option<Batch>, Stop> {
@@ -122,8 +124,10 @@ impl Source for MboxSource {
     fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
         let path = self.path.display();
         let listed = files::list(&self.path, report).map_err(|error| failed(&path, &error))?;
+        let exported = layout::exported(&listed).map_err(|error| failed(&path, &error))?;
+        self.has_folder_list = !exported.is_empty();
         let mut index = Index::new(self.destination.as_deref(), self.dialect);
-        for (number, (file, folder)) in layout::arrange(listed, report).into_iter().enumerate() {
+        for (number, (file, folder)) in layout::arrange(listed, &exported, report).into_iter().enumerate() {
             match index.add(number, &file, &folder, report) {
                 Err(error) if file.names.is_empty() => return Err(failed(&path, &error)),
                 Err(error) => report.problem(&file.place, error.to_string()),
@@ -140,6 +144,10 @@ impl Source for MboxSource {
 
     fn totals(&mut self, folder: usize, _: &mut Report) -> Result<(u64, u64), Stop> {
         Ok(self.folders.get(folder).map_or((0, 0), |folder| (folder.source.messages, folder.bytes)))
+    }
+
+    fn has_exact_names(&self) -> bool {
+        self.has_folder_list
     }
 
     fn may_prefix_inbox(&self) -> bool {
