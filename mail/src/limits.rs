@@ -245,3 +245,5 @@ pub const DKIM_RECORD_KEPT_MS: u64 = 7 * 24 * 3600 * 1000;
 pub const DKIM_KEYS_KEPT_MAX: usize = 16;
 /// Domains whose parsed keys are kept: each takes some 10 KiB.
 pub const DKIM_DOMAINS_REMEMBERED_MAX: usize = 1_000;
+/// ACLs or metadata objects that one change checks for deleted folders, on average.
+pub const ORPHAN_CHECKS_PER_CHANGE: u64 = 8;

@@ -128,7 +128,7 @@ impl Mailboxes {
             list.set(grantee.clone(), Grant { allowed: rights, ..before });
         };
         self.change_acl(owner, folder, edit).await?;
-        self.note_sharing(owner, &other).await?;
+        self.note_sharing(owner, &other, folder).await?;
         Ok(Reply::Done)
     }
 

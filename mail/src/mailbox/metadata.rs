@@ -3,9 +3,10 @@
 
 use super::Mailboxes;
 use crate::accounts::Account;
+use crate::limits::ORPHAN_CHECKS_PER_CHANGE;
 use bytes::Bytes;
 use model::limits::OBJECTS_PER_ENTRY_MAX;
-use model::mailbox::journal::Kind;
+use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectRow};
 use model::mailbox::row;
 use model::mailbox::view::folder_id;
@@ -151,11 +152,16 @@ pub(crate) fn decode(row: &ObjectRow) -> Result<Metadata, ReadError> {
     codec::decode(&row.value)
 }
 
-/// Objects of folders that are gone. A folder may be deleted by any protocol: what was noted about it goes with the
-/// next change.
+/// Objects of folders that are gone. A folder may be deleted by any protocol: what was noted about it goes with a later
+/// change. The more objects there are, the fewer changes check them, which keeps the average cost constant.
 pub(crate) fn orphans(from: &dyn Read, account: AccountId, kind: Kind) -> Result<Vec<Vec<u8>>, ReadError> {
+    let period = journal::kind(from, account, kind)?.count.div_ceil(ORPHAN_CHECKS_PER_CHANGE);
+    let modseq = row::account(from, account)?.and_then(|row| row.index).map_or(0, |index| index.modseq);
+    if modseq.checked_rem(period) != Some(0) {
+        return Ok(Vec::new());
+    }
     let mut gone = Vec::new();
-    for (id, _) in object::objects(from, account, kind, None, OBJECTS_PER_ENTRY_MAX - 1)? {
+    for (id, _) in object::objects(from, account, kind, None, usize::MAX)? {
         let folder = id.first_chunk().map(|bytes| FolderId(u64::from_be_bytes(*bytes)));
         if let Some(folder) = folder.filter(|folder| *folder != ACCOUNT)
             && row::folder(from, account, folder)?.is_none()
@@ -163,5 +169,6 @@ pub(crate) fn orphans(from: &dyn Read, account: AccountId, kind: Kind) -> Result
             gone.push(id);
         }
     }
+    gone.truncate(OBJECTS_PER_ENTRY_MAX - 1);
     Ok(gone)
 }

@@ -13,7 +13,7 @@ use model::directory::row::key;
 use model::directory::{DirectoryCommand, groups};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange};
-use model::mailbox::sharing::{Acl, Grantee, acls};
+use model::mailbox::sharing::{Acl, Grantee, is_shared_with};
 use model::txn::scan_prefix;
 use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, codec};
 use protocols::imap::store::StoreError;
@@ -89,25 +89,28 @@ impl Mailboxes {
         Err(StoreError::Unavailable)
     }
 
-    /// Notes whether an owner shares anything with a grantee. To be called after each change of a list, so that the
-    /// last one of several at a time finds the truth: what it removes in error it makes again.
+    /// Notes whether an owner shares anything with a grantee. To be called after each change of a `folder`'s list, so
+    /// that the last one of several at a time finds the truth: what it removes in error it makes again.
     ///
     /// # Errors
     /// As [`Mailboxes::change_acl`].
-    pub(crate) async fn note_sharing(&self, owner: &Account, other: &Other) -> Result<(), StoreError> {
-        if !self.shares_with(owner, other.grantee()).await? {
+    pub(crate) async fn note_sharing(
+        &self,
+        owner: &Account,
+        other: &Other,
+        folder: FolderId,
+    ) -> Result<(), StoreError> {
+        let is_shared = || {
+            let (account, grantee) = (owner.id, other.grantee());
+            self.read(owner.shard, move |from| is_shared_with(from, account, &grantee, folder))
+        };
+        if !is_shared().await? {
             self.hint(owner, other, false).await?;
+            if !is_shared().await? {
+                return Ok(());
+            }
         }
-        if self.shares_with(owner, other.grantee()).await? {
-            self.hint(owner, other, true).await?;
-        }
-        Ok(())
-    }
-
-    async fn shares_with(&self, owner: &Account, grantee: Grantee) -> Result<bool, StoreError> {
-        let account = owner.id;
-        let look = move |from: &dyn Read| Ok(acls(from, account)?.iter().any(|(_, acl)| acl.allows(&grantee)));
-        self.read(owner.shard, look).await
+        self.hint(owner, other, true).await
     }
 
     async fn hint(&self, owner: &Account, other: &Other, exists: bool) -> Result<(), StoreError> {

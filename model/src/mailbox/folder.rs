@@ -226,6 +226,7 @@ pub fn configure(
         {
             row::put_folder(txn, account, holder.id, &FolderRow { special_use: None, ..holder.row });
             log(txn, &mut owner, holder.id, false)?;
+            outcome.touched.push(Touch::Folder(account, holder.id));
         }
         (row.special_use, row.settings.role_from) = (special_use, row.uidnext);
     }
@@ -233,6 +234,8 @@ pub fn configure(
     if row != before.row {
         row::put_folder(txn, account, before.id, &row);
         log(txn, &mut owner, before.id, false)?;
+        // No file changes, but a restore from backup follows folders by their touches.
+        outcome.touched.push(Touch::Folder(account, before.id));
         owner.finish(txn)?;
         outcome.changes.push(Change::FolderList(account));
     }

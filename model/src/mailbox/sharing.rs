@@ -163,6 +163,32 @@ pub fn acls(from: &dyn Read, account: AccountId) -> Result<Vec<(FolderId, Acl)>,
         .collect()
 }
 
+/// Whether any list of an account allows a grantee anything. It reads growing windows from `near` and from the start,
+/// so that granting or revoking rights folder by folder, in either direction, reads few lists each time.
+pub fn is_shared_with(
+    from: &dyn Read,
+    account: AccountId,
+    grantee: &Grantee,
+    near: FolderId,
+) -> Result<bool, ReadError> {
+    let before_near = near.0.saturating_sub(1).to_be_bytes();
+    let mut count = 2;
+    loop {
+        for after in [Some(before_near.as_slice()), None] {
+            let rows = object::objects(from, account, Kind::ACL, after, count)?;
+            for (_, row) in &rows {
+                if codec::decode::<Acl>(&row.value)?.allows(grantee) {
+                    return Ok(true);
+                }
+            }
+            if after.is_none() && rows.len() < count {
+                return Ok(false);
+            }
+        }
+        count *= 4;
+    }
+}
+
 /// Owners of whom an account has been given rights, `count` at most. They may have taken them back.
 pub fn owners(from: &dyn Read, account: AccountId, count: usize) -> Result<Vec<AccountId>, ReadError> {
     let rows = object::objects(from, account, Kind::SHARED_BY, None, count)?;

@@ -42,7 +42,7 @@ impl MailboxSession {
                     acl.set(grantee.clone(), grant);
                 };
                 self.mailboxes.change_acl(&owner, folder, edit).await?;
-                self.mailboxes.note_sharing(&owner, &other).await?;
+                self.mailboxes.note_sharing(&owner, &other, folder).await?;
                 Ok(Reply::Done)
             }
         }
