@@ -1,5 +1,6 @@
 //! Removes mail that has been in Junk for `junk-retention`. The time counts from a message's SAVEDATE, and never from
 //! before expiry was switched on, which the directory's leader records. What is removed is retained for undelete.
+//! Mail that a folder had before it got the role never expires.
 
 use super::{timestamp, withheld_expiry};
 use crate::accounts::Proposer;
@@ -12,7 +13,7 @@ use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges};
 use model::mailbox::row::{self, MessageRow, SpecialUse};
 use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
-use model::txn::scan_prefix;
+use model::txn::prefix_end;
 use model::{AccountId, Flags, FolderId, GroupId, Read, ReadError, Reply, Uid, UidSet, codec, key};
 use protocols::imap::store::StoreError;
 use std::ops::ControlFlow;
@@ -122,10 +123,10 @@ async fn expire_account(filter: &SpamFilter, shard: GroupId, account: AccountId)
 /// The commands that remove one batch. A message's only copy goes in one conditional entry: after STORE and before
 /// EXPUNGE, its owner could rescue it with `\Deleted` set, and lose it later.
 fn plan(from: &dyn Read, account: AccountId, horizon: Horizon) -> Result<Vec<MailboxCommand>, ReadError> {
-    let junk = view::special(from, account, Some(SpecialUse::Junk))?.map(|junk| junk.id);
-    let (Some(folder), Some(index)) = (junk, lookup::index(from, account)?) else { return Ok(Vec::new()) };
+    let junk = view::special(from, account, Some(SpecialUse::Junk))?.map(|junk| (junk.id, junk.row.settings.role_from));
+    let (Some((folder, first)), Some(index)) = (junk, lookup::index(from, account)?) else { return Ok(Vec::new()) };
     let (mut changes, mut uids, mut commands) = (Vec::new(), UidSet::new(), Vec::new());
-    for (uid, id) in oldest(from, account, folder, horizon)? {
+    for (uid, id) in oldest(from, account, (folder, first), horizon)? {
         let is_only_copy = lookup::email(from, account, id)?.is_some_and(|email| email.locations.len() == 1);
         let is_deleted = row::state(from, account, folder, uid)?.is_some_and(|it| it.flags.contains(Flags::DELETED));
         if is_only_copy && !is_deleted {
@@ -147,15 +148,16 @@ fn plan(from: &dyn Read, account: AccountId, horizon: Horizon) -> Result<Vec<Mai
     Ok(commands)
 }
 
-/// A batch of expired messages. UIDs rise with SAVEDATE, so the scan ends at the first newer one.
+/// A batch of expired messages, from UID `first` on. UIDs rise with SAVEDATE, so the scan ends at the first newer one.
 fn oldest(
     from: &dyn Read,
     account: AccountId,
-    folder: FolderId,
+    (folder, first): (FolderId, Uid),
     horizon: Horizon,
 ) -> Result<Vec<(Uid, EmailId)>, ReadError> {
     let mut found = Vec::new();
-    scan_prefix(from, &key::in_folder(b'M', account, folder), &mut |key, value| {
+    let end = prefix_end(&key::in_folder(b'M', account, folder));
+    from.scan(&key::message(account, folder, first)..&end, &mut |key, value| {
         let row = codec::decode::<MessageRow>(value);
         if found.len() == FILES_PER_ENTRY
             || row.as_ref().is_ok_and(|row| (horizon.before..=horizon.now).contains(&row.saved_at))
@@ -176,6 +178,29 @@ mod tests {
     use super::*;
     use crate::mailbox::sample::Sample;
     use model::mailbox::Rules;
+
+    #[test]
+    fn mail_from_before_a_change_of_roles_stays() {
+        let mut sample = Sample::by(Rules::Format5);
+        sample.append("Archive", &["kept for years"]);
+        sample.append("Junk", &["in the former Junk"]);
+        let (account, special_use) = (sample.account, Some(Some(SpecialUse::Junk)));
+        sample.apply(MailboxCommand::ConfigureFolder {
+            account,
+            name: "Archive".into(),
+            special_use,
+            sort_order: None,
+        });
+        sample.append("Archive", &["new spam"]);
+        for command in plan(sample.rows(), account, Horizon { before: i64::MAX, now: i64::MAX }).unwrap() {
+            sample.apply(command);
+        }
+        for name in ["Archive", "Junk"] {
+            let folder = view::folder_id(sample.rows(), account, name).unwrap().unwrap();
+            let states = view::states(sample.rows(), account, folder).unwrap();
+            assert_eq!(states.iter().map(|state| state.uid).collect::<Vec<_>>(), [1], "{name}");
+        }
+    }
 
     #[test]
     fn copies_elsewhere_and_a_message_rescued_meanwhile_stay() {

@@ -2,7 +2,7 @@
 //! that a script that moved with the mail still finds its folders.
 
 use model::limits::{FOLDER_LEVEL_CHARACTERS_MAX, FOLDER_NAME_BYTES_MAX};
-use model::mailbox::name::{INBOX, SEPARATOR, is_within};
+use model::mailbox::name::{INBOX, SEPARATOR, is_forbidden, is_within, of_other_user};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
 use model::{AccountId, Read, ReadError};
@@ -38,8 +38,12 @@ impl Folders {
     }
 
     /// The name for a new folder: below its imported parent if there is one. Otherwise a dot is part of the name, as
-    /// in `example.com`, unless the name begins with `INBOX.`.
+    /// in `example.com`, unless the name begins with `INBOX.`. A name in the namespace of another account is returned
+    /// unchanged, for the caller to refuse.
     pub(crate) fn new_name(&self, name: &str) -> String {
+        if of_other_user(name).is_some() {
+            return name.to_owned();
+        }
         let separator = if name.contains(SEPARATOR) { SEPARATOR } else { DOT };
         if let Some(reading) = self.readings(name, separator).into_iter().find(|reading| self.has_parent(reading)) {
             return reading;
@@ -62,7 +66,8 @@ impl Folders {
         let is_meant = |special| usual_names(special).contains(&top.as_str());
         let special = self.0.iter().find(|(_, special)| special.is_some_and(is_meant));
         let special = special.map(|(folder, _)| format!("{folder}{rest}"));
-        [plain_name(&levels, false), lifted].into_iter().chain(special).collect()
+        let readings: Vec<String> = [plain_name(&levels, false), lifted].into_iter().chain(special).collect();
+        readings.iter().cloned().chain(readings.iter().filter_map(|reading| former_name(reading))).collect()
     }
 }
 
@@ -92,6 +97,7 @@ pub fn usual_names(special: SpecialUse) -> &'static [&'static str] {
         ],
         SpecialUse::Junk => &["junk", "spam", "junk email", "junk e-mail", "junk-e-mail", "bulk mail"],
         SpecialUse::Archive => &["archive", "archives", "archiv"],
+        _ => &[],
     }
 }
 
@@ -110,15 +116,25 @@ pub fn plain_name(levels: &[String], below_inbox: bool) -> String {
     if name.is_empty() {
         return "_".to_owned();
     }
+    if of_other_user(&name).is_some() {
+        name = name.replacen(SEPARATOR, "_/", 1);
+    }
     while name.len() > FOLDER_NAME_BYTES_MAX {
         name.pop();
     }
-    let name = name.trim_end_matches(SEPARATOR);
+    // The cut may have left a last level that is empty, `.` or `..`.
+    let name = ["/", "/.", "/.."].into_iter().find_map(|end| name.strip_suffix(end)).unwrap_or(&name);
     mailbox_name::decode(name.as_bytes(), true).unwrap_or_else(|| name.to_owned())
 }
 
+/// What releases before 0.11 made of a [`plain_name`], if that differs. Their folders must still be found.
+pub fn former_name(name: &str) -> Option<String> {
+    let reserved = Some(name.replacen("_/", "/", 1)).filter(|name| of_other_user(name).is_some());
+    Some(reserved.as_deref().unwrap_or(name).replace(['%', '*'], "_")).filter(|former| former != name)
+}
+
 fn plain_level(level: &str) -> String {
-    let is_unfit = |character: char| character.is_control() || "/%*\u{2028}\u{2029}".contains(character);
+    let is_unfit = |character: char| character == SEPARATOR || is_forbidden(character);
     let fit = |character| if is_unfit(character) { '_' } else { character };
     let level: String = level.chars().map(fit).take(FOLDER_LEVEL_CHARACTERS_MAX).collect();
     if matches!(level.as_str(), "" | "." | "..") { "_".to_owned() } else { level }

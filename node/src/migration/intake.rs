@@ -207,6 +207,8 @@ impl Intake {
             Some(here) => here,
             None => {
                 let (name, special_use) = (target.name.clone(), target.special_use);
+                model::mailbox::name::check_new(&name)
+                    .map_err(|reason| Stop::Source(format!("cannot create the folder {name:?}: {reason}")))?;
                 self.node.call(&TransferRequest::Create { name, special_use })?;
                 find(&mut self.node)?
                     .ok_or_else(|| Stop::Source(format!("{} was removed during the import", target.name)))?

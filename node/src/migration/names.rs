@@ -3,9 +3,10 @@
 use super::source::{Role, SourceFolder};
 use crate::admin::{FolderItem, FolderUse};
 pub use mail::mailbox::foreign_names::decode_level;
-use mail::mailbox::foreign_names::{plain_name, usual_names};
+use mail::mailbox::foreign_names::{former_name, plain_name, usual_names};
 use model::mailbox::name::{INBOX, SEPARATOR, is_within};
 use model::mailbox::row::SpecialUse;
+use std::collections::BTreeSet;
 
 const USES: [(FolderUse, SpecialUse); 5] = [
     (FolderUse::Sent, SpecialUse::Sent),
@@ -26,6 +27,23 @@ pub struct Target {
 
 /// Where each folder goes, in their order. `here` are the folders of the mailbox; `below` is a folder that all of them go into.
 pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
+    let mut targets = fresh_targets(folders, here, below);
+    let wanted: BTreeSet<String> = targets.iter().map(|target| target.name.clone()).collect();
+    let existing: BTreeSet<&String> = here.iter().map(|folder| &folder.name).collect();
+    // A repeated import continues in the folders that an earlier release created.
+    for target in &mut targets {
+        if let Some(former) = former_name(&target.name)
+            && existing.contains(&former)
+            && !existing.contains(&target.name)
+            && !wanted.contains(&former)
+        {
+            target.name = former;
+        }
+    }
+    targets
+}
+
+fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
     let below_inbox = is_all_below_inbox(folders);
     let plain: Vec<String> = folders.iter().map(|folder| plain_name(&folder.levels, below_inbox)).collect();
     if let Some(below) = below {
@@ -105,6 +123,15 @@ mod tests {
     }
 
     #[test]
+    fn wildcards_are_kept_unless_an_earlier_import_replaced_them() {
+        let folders = [folder("100% done", None), folder("100_ done", None)];
+        assert_eq!(names(&folders[..1]), ["100% done"]);
+        let earlier = [FolderItem { name: "100_ done".into(), ..here().remove(0) }];
+        assert_eq!(targets(&folders[..1], &earlier, None)[0].name, "100_ done");
+        assert_eq!(targets(&folders, &earlier, None)[0].name, "100% done");
+    }
+
+    #[test]
     fn each_use_has_one_folder() {
         let folders = [
             folder("INBOX", None),
@@ -133,7 +160,8 @@ mod tests {
     fn names_that_cannot_be_are_changed() {
         let odd =
             |levels: &[&str]| plain_name(&levels.iter().map(|&level| level.to_owned()).collect::<Vec<_>>(), false);
-        assert_eq!(odd(&["a/b", "..", "", "x*\0"]), "a_b/_/_/x__");
+        assert_eq!(odd(&["a/b", "..", "", "x*\0"]), "a_b/_/_/x*_");
+        assert_eq!(odd(&["Shared", "info@example.test", "x"]), "Shared_/info@example.test/x");
         assert_eq!(odd(&[]), "_");
         let long = odd(&["\u{1F4EC}".repeat(300).as_str(), "b", "c"]);
         assert!(model::mailbox::name::canonical(&long).is_some() && long.len() <= FOLDER_NAME_BYTES_MAX);

@@ -161,7 +161,7 @@ fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize
 }
 
 fn ensure_folder(live: &Live<'_>, owner: &Account, folder: &Folder) -> Result<FolderId> {
-    let (account, name) = (owner.id, folder.name.clone());
+    let (account, name, sort_order) = (owner.id, folder.name.clone(), folder.sort_order);
     if let Some(id) = view::folder_id(&live.read(owner.shard)?, account, &name)? {
         return Ok(id);
     }
@@ -171,6 +171,12 @@ fn ensure_folder(live: &Live<'_>, owner: &Account, folder: &Folder) -> Result<Fo
     let Reply::Folder { folder, .. } = create(folder.special_use).or_else(|_| create(None))? else {
         return Err(StoreError::Internal.into());
     };
+    if sort_order.is_some() {
+        live.change(
+            owner,
+            MailboxCommand::ConfigureFolder { account, name: name.clone(), special_use: None, sort_order },
+        )?;
+    }
     live.change(owner, MailboxCommand::Subscribe { account, name, on: true })?;
     Ok(folder)
 }

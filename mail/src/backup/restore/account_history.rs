@@ -142,6 +142,7 @@ pub struct Mail {
 pub struct Folder {
     pub name: String,
     pub special_use: Option<SpecialUse>,
+    pub sort_order: Option<u32>,
     pub is_deleted: bool,
 }
 
@@ -191,8 +192,8 @@ impl Mail {
             self.folders.entry(folder).and_modify(|known| known.is_deleted = true);
             return Ok(());
         };
-        let row::FolderRow { name, special_use, keywords, .. } = folder_row;
-        self.folders.insert(folder, Folder { name, special_use, is_deleted: false });
+        let row::FolderRow { name, special_use, keywords, settings, .. } = folder_row;
+        self.folders.insert(folder, Folder { name, special_use, sort_order: settings.sort_order, is_deleted: false });
         let Some(uid) = uid else { return Ok(()) };
         let key = key::message(account, folder, uid);
         let present = row::message(rows, account, folder, uid)?.zip(row::state(rows, account, folder, uid)?);

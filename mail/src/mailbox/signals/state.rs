@@ -35,7 +35,7 @@ pub(crate) enum Role {
     Trash,
     Ordinary,
     Junk,
-    /// Sent and Drafts.
+    /// For mail that the user wrote, such as Sent and Drafts.
     Own,
 }
 
@@ -44,8 +44,8 @@ impl Role {
         match folder.special_use.or_else(|| implied_use(&folder.name)) {
             Some(SpecialUse::Junk) => Role::Junk,
             Some(SpecialUse::Trash) => Role::Trash,
-            Some(SpecialUse::Sent | SpecialUse::Drafts) => Role::Own,
-            Some(SpecialUse::Archive) | None => Role::Ordinary,
+            Some(SpecialUse::Sent | SpecialUse::Drafts | SpecialUse::Scheduled | SpecialUse::Templates) => Role::Own,
+            _ => Role::Ordinary,
         }
     }
 }

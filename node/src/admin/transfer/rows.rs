@@ -14,7 +14,7 @@ pub fn folders(from: &dyn Read, account: AccountId) -> Result<Vec<FolderItem>, R
         id: folder.id.0,
         subscribed: subscribed.contains(&folder.row.name),
         name: folder.row.name,
-        special_use: folder.row.special_use.map(folder_use),
+        special_use: folder.row.special_use.and_then(folder_use),
         uidvalidity: folder.row.uidvalidity,
         uidnext: folder.row.uidnext,
         messages: folder.row.messages,
@@ -54,12 +54,14 @@ pub fn special(folder_use: FolderUse) -> SpecialUse {
     }
 }
 
-fn folder_use(special: SpecialUse) -> FolderUse {
-    match special {
+/// Imports merge only the folders that every account starts with.
+fn folder_use(special: SpecialUse) -> Option<FolderUse> {
+    Some(match special {
         SpecialUse::Archive => FolderUse::Archive,
         SpecialUse::Drafts => FolderUse::Drafts,
         SpecialUse::Junk => FolderUse::Junk,
         SpecialUse::Sent => FolderUse::Sent,
         SpecialUse::Trash => FolderUse::Trash,
-    }
+        _ => return None,
+    })
 }
