@@ -1,9 +1,11 @@
 //! Mailboxes (RFC 8621 section 2).
 
 pub mod get;
+mod given;
 pub mod query;
 mod rights;
 pub mod set;
+mod tree;
 
 use super::email::index_of;
 use super::error::MethodError;
@@ -11,14 +13,15 @@ use super::ids;
 use super::store::{Store, rights_in};
 use model::FolderId;
 use model::mailbox::changes::{self, Changes, Since};
-use model::mailbox::name::{INBOX, SEPARATOR, SNOOZED, parents};
+use model::mailbox::name::{INBOX, SEPARATOR, parents};
 use model::mailbox::row::{FolderRow, SpecialUse};
 use model::mailbox::sharing::Rights;
-use model::mailbox::{lookup, view};
+use model::mailbox::{lookup, role, view};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// A mailbox.
+#[derive(Clone)]
 pub struct Mailbox {
     pub id: FolderId,
     /// The last part of its path. A level above that is no mailbox itself stays in it.
@@ -35,6 +38,7 @@ pub fn all(store: &dyn Store) -> Result<Vec<Mailbox>, MethodError> {
     let (rows, account) = (store.rows(), store.account());
     let subscribed: BTreeSet<String> = view::subscriptions(rows, account)?.into_iter().collect();
     let mut folders = view::folders(rows, account)?;
+    role::imply_snoozed(&mut folders);
     folders.retain(|folder| rights_in(store, folder.id).contains(Rights::LOOKUP));
     let by_path: BTreeMap<&str, FolderId> =
         folders.iter().map(|folder| (folder.row.name.as_str(), folder.id)).collect();
@@ -47,7 +51,7 @@ pub fn all(store: &dyn Store) -> Result<Vec<Mailbox>, MethodError> {
     let places: Vec<_> = places.collect();
     let mailboxes = folders.into_iter().zip(places).map(|(folder, (name, parent))| Mailbox {
         id: folder.id,
-        name: if name == INBOX { "Inbox".into() } else { name },
+        name: if folder.row.name == INBOX { "Inbox".into() } else { name },
         parent,
         rights: rights_in(store, folder.id),
         is_subscribed: store.guest().is_some() || subscribed.contains(&folder.row.name),
@@ -57,7 +61,7 @@ pub fn all(store: &dyn Store) -> Result<Vec<Mailbox>, MethodError> {
 }
 
 /// The role of the mailbox where snoozed Emails wait (RFC 9979 section 3.1).
-pub const SNOOZED_ROLE: &str = "snoozed";
+pub const SNOOZED_ROLE: &str = SpecialUse::Snoozed.role();
 
 /// Changed mailboxes, `most` at most, and whether only counts changed; `None` when they cannot be calculated.
 fn changed(store: &dyn Store, since: &Since, most: usize) -> Result<Option<(Changes<FolderId>, bool)>, MethodError> {
@@ -79,14 +83,19 @@ fn changed(store: &dyn Store, since: &Since, most: usize) -> Result<Option<(Chan
     Ok(Some((changes, only_counts)).filter(|_| count <= most))
 }
 
-/// A role and where mailboxes with it stand in lists.
-const ROLES: [(&str, SpecialUse, u32); 5] = [
-    ("drafts", SpecialUse::Drafts, 2),
-    ("sent", SpecialUse::Sent, 3),
-    ("archive", SpecialUse::Archive, 4),
-    ("junk", SpecialUse::Junk, 5),
-    ("trash", SpecialUse::Trash, 6),
-];
+/// The `sortOrder` of a mailbox other than the inbox until a client sets one.
+fn default_order(role: Option<SpecialUse>) -> u32 {
+    match role {
+        // Behind the inbox, by name.
+        Some(SpecialUse::Snoozed) => 1,
+        Some(SpecialUse::Drafts) => 2,
+        Some(SpecialUse::Sent) => 3,
+        Some(SpecialUse::Archive) => 4,
+        Some(SpecialUse::Junk) => 5,
+        Some(SpecialUse::Trash) => 6,
+        _ => 10,
+    }
+}
 
 impl Mailbox {
     pub fn is_inbox(&self) -> bool {
@@ -94,20 +103,11 @@ impl Mailbox {
     }
 
     pub fn role(&self) -> Option<&'static str> {
-        self.role_and_order().map(|(role, _)| role)
+        if self.is_inbox() { Some("inbox") } else { self.row.special_use.map(SpecialUse::role) }
     }
 
     pub fn sort_order(&self) -> u32 {
-        self.role_and_order().map_or(10, |(_, order)| order)
-    }
-
-    fn role_and_order(&self) -> Option<(&'static str, u32)> {
-        match self.row.special_use {
-            _ if self.is_inbox() => Some(("inbox", 1)),
-            Some(kind) => ROLES.iter().find(|(_, other, _)| *other == kind).map(|(role, _, order)| (*role, *order)),
-            // Behind the inbox, by name.
-            None => (self.row.name == SNOOZED).then_some((SNOOZED_ROLE, 1)),
-        }
+        self.row.settings.sort_order.unwrap_or(if self.is_inbox() { 1 } else { default_order(self.row.special_use) })
     }
 
     /// As clients see it.

@@ -76,12 +76,17 @@ pub fn share_with(store: &dyn Store, folder: FolderId) -> Result<Value, MethodEr
 }
 
 /// Takes `shareWith` out of an update, and returns the entries that change.
-pub fn take_shares(store: &dyn Store, folder: FolderId, update: &mut Value) -> Result<Vec<Share>, SetError> {
-    let Some(update) = update.as_object_mut() else { return Ok(Vec::new()) };
+pub fn take_shares(
+    store: &dyn Store,
+    folder: FolderId,
+    update: &mut Map<String, Value>,
+) -> Result<Vec<Share>, SetError> {
     let (ours, rest): (Map<_, _>, Map<_, _>) =
         std::mem::take(update).into_iter().partition(|(path, _)| path.split('/').next() == Some(SHARE_WITH));
     *update = rest;
-    if ours.is_empty() {
+    // A user who may not share gets null, and may send that back.
+    let is_null = ours.len() == 1 && ours.get(SHARE_WITH) == Some(&Value::Null);
+    if ours.is_empty() || is_null && !rights_in(store, folder).contains(Rights::ADMINISTER) {
         return Ok(Vec::new());
     }
     require(rights_in(store, folder), Rights::ADMINISTER, "share")?;

@@ -1,22 +1,27 @@
-//! Mailbox/set (RFC 8621 section 2.5): plans folders that come, change and go, one command each.
+//! Mailbox/set (RFC 8621 section 2.5): orders the changes of a call, and reports what became of their commands.
 
+use super::given::{Given, SETTABLE};
 use super::rights::take_shares;
-use super::{Mailbox, ROLES, SNOOZED_ROLE, all, path};
-use crate::jmap::arguments::{check_account, check_set_size, present, read};
+use super::tree::{Commands, Tree, already_exists, not_found};
+use super::{Counts, all};
+use crate::jmap::arguments::{check_account, check_set_size, read};
 use crate::jmap::email::index_of;
 use crate::jmap::error::{MethodError, SetError};
-use crate::jmap::exchange::{Created, Done, Outcome, Plan, Step, Work};
+use crate::jmap::exchange::{Created, Done, Outcome, Plan, Share, Step, Work};
 use crate::jmap::ids;
+use crate::jmap::properties::Invalid;
 use crate::jmap::standard;
-use crate::jmap::store::{Store, require};
-use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
+use crate::jmap::store::Store;
+use model::limits::{FOLDERS_PER_ACCOUNT_MAX, SUBSCRIPTIONS_PER_ACCOUNT_MAX};
 use model::mailbox::MailboxCommand;
-use model::mailbox::name::{SEPARATOR, SNOOZED, canonical, is_within};
-use model::mailbox::sharing::Rights;
-use model::{AccountId, FolderId, Reply};
+use model::mailbox::name::BadName;
+use model::{FolderId, Reply};
+use protocols_base::limits::imap::ACL_ENTRIES_MAX;
 use protocols_base::store::StoreError;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use std::cell::OnceCell;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 #[derive(Deserialize)]
@@ -35,19 +40,6 @@ struct Arguments {
     on_destroy_remove_emails: bool,
 }
 
-/// Properties that a client may give. Those of the server are refused when they differ from what is.
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-struct Given {
-    name: Option<String>,
-    #[serde(default, deserialize_with = "present")]
-    parent_id: Option<Option<String>>,
-    #[serde(default, deserialize_with = "present")]
-    role: Option<Option<String>>,
-    sort_order: Option<u32>,
-    is_subscribed: Option<bool>,
-}
-
 /// Which object a command is for.
 #[derive(Clone)]
 enum Of {
@@ -56,13 +48,9 @@ enum Of {
     Destroy(String),
 }
 
-/// The tree as it will be when the commands so far are carried out.
-struct Tree {
-    account: AccountId,
-    is_guest: bool,
-    mailboxes: Vec<Mailbox>,
-    /// Paths of mailboxes that do not exist yet, by the client's names.
-    coming: BTreeMap<String, String>,
+#[derive(Default)]
+struct Planned {
+    shares: Vec<(Of, Share)>,
     commands: Vec<(Of, MailboxCommand)>,
     /// Updates that need no command.
     unchanged: Vec<Of>,
@@ -76,48 +64,17 @@ pub fn set(
 ) -> Result<Step, MethodError> {
     let arguments: Arguments = read(arguments)?;
     check_account(store, &arguments.account_id)?;
-    let (create, update) = (arguments.create.unwrap_or_default(), arguments.update.unwrap_or_default());
-    let destroy = arguments.destroy.unwrap_or_default();
-    check_set_size(create.len() + update.len() + destroy.len())?;
+    let changed: usize = arguments.create.iter().chain(&arguments.update).map(BTreeMap::len).sum();
+    check_set_size(changed + arguments.destroy.as_ref().map_or(0, Vec::len))?;
     let old_state = standard::state(store, index_of(store)?.mailboxes);
-    if arguments.if_in_state.is_some_and(|state| state != old_state) {
+    if arguments.if_in_state.as_ref().is_some_and(|state| *state != old_state) {
         return Err(MethodError::new("stateMismatch", "the mailboxes have changed"));
     }
-    let (mailboxes, coming) = (all(store)?, BTreeMap::new());
-    let mut tree = Tree {
-        account: store.account(),
-        is_guest: store.guest().is_some(),
-        unchanged: Vec::new(),
-        mailboxes,
-        coming,
-        commands: Vec::new(),
-        failed: Vec::new(),
-    };
-    for name in parents_first(&create) {
-        let of = Of::Create(name.clone());
-        let given = create.get(&name).cloned().unwrap_or_default();
-        let planned = tree.create(&name, given, created);
-        tree.note(of, planned);
-    }
-    let (mut shared, mut shares) = (Vec::new(), Vec::new());
-    for (id, mut patch) in update {
-        let folder = tree.find(&id, created).and_then(|at| tree.mailboxes.get(at)).map(|mailbox| mailbox.id);
-        let planned = folder.ok_or_else(not_found).and_then(|folder| {
-            let changed = take_shares(store, folder, &mut patch)?;
-            let commands = tree.update(&id, patch, created)?;
-            shares.extend(changed);
-            shared.resize(shares.len(), Of::Update(id.clone()));
-            Ok(commands)
-        });
-        tree.note(Of::Update(id), planned);
-    }
+    let Planned { shares, commands, unchanged, failed } = plan(store, &arguments, Tree::read(store, created)?);
     check_set_size(shares.len())?;
-    for id in destroy {
-        let planned = tree.destroy(&id, created, arguments.on_destroy_remove_emails);
-        tree.note(Of::Destroy(id), planned);
-    }
-    let (of, commands): (Vec<Of>, Vec<MailboxCommand>) = tree.commands.into_iter().unzip();
-    let (account_id, failed, unchanged) = (arguments.account_id, tree.failed, tree.unchanged);
+    let (shared, shares): (Vec<Of>, Vec<Share>) = shares.into_iter().unzip();
+    let (of, commands): (Vec<Of>, Vec<MailboxCommand>) = commands.into_iter().unzip();
+    let account_id = arguments.account_id;
     let after_shares = move |_: &dyn Store, done: Done, _: &mut Created| {
         let earlier = unchanged.into_iter().map(|of| (of, Ok(Reply::Done)));
         let earlier: Vec<(Of, Outcome)> = earlier.chain(shared.into_iter().zip(done.changes())).collect();
@@ -128,6 +85,27 @@ pub fn set(
         Ok(Plan { commands, finish: Box::new(finish) }.into())
     };
     Ok(Step::Do(Work::Shares(shares), Box::new(after_shares)))
+}
+
+/// Only the final state must be valid (RFC 8620 section 5.3), so a role can move or two can be swapped in one call.
+/// Assumes that each mailbox gives up its role, and plans again without those that keep it.
+fn plan(store: &dyn Store, arguments: &Arguments, mut start: Tree<'_>) -> Planned {
+    let roles = |tree: &Tree<'_>| -> Vec<_> {
+        tree.mailboxes.iter().filter_map(|mailbox| Some((mailbox.id, mailbox.row.special_use?))).collect()
+    };
+    let mut objects = arguments.create.iter().chain(&arguments.update).flat_map(BTreeMap::values);
+    if objects.any(|object| object["role"].is_string()) {
+        start.releasing = roles(&start);
+    }
+    loop {
+        let mut tree = start.clone();
+        let planned = Planned::new(store, arguments, &mut tree);
+        let kept = roles(&tree);
+        start.releasing.retain(|held| !kept.contains(held));
+        if start.releasing == tree.releasing {
+            return planned;
+        }
+    }
 }
 
 /// The client's names of new mailboxes, each behind the one it is to lie in.
@@ -144,184 +122,77 @@ fn parents_first(create: &BTreeMap<String, Value>) -> Vec<String> {
     names
 }
 
-impl Tree {
-    fn note(&mut self, of: Of, planned: Result<Vec<MailboxCommand>, SetError>) {
+impl Planned {
+    fn new(store: &dyn Store, arguments: &Arguments, tree: &mut Tree<'_>) -> Planned {
+        let (mut planned, counts) = (Planned::default(), OnceCell::new());
+        if let Some(objects) = &arguments.create {
+            for name in parents_first(objects) {
+                let commands = create(tree, &name, objects.get(&name).unwrap_or(&Value::Null));
+                planned.note(Of::Create(name), commands);
+            }
+        }
+        for (id, patch) in arguments.update.iter().flatten() {
+            let commands = planned.update(store, tree, &counts, id, patch);
+            planned.note(Of::Update(id.clone()), commands);
+        }
+        // Children first.
+        let mut destroy: Vec<&String> = arguments.destroy.iter().flatten().collect();
+        destroy.sort_by_cached_key(|id| (Reverse(tree.find(id).map_or(0, |found| found.row.name.len())), *id));
+        destroy.dedup();
+        for id in destroy {
+            planned.note(Of::Destroy(id.clone()), tree.destroy(id, arguments.on_destroy_remove_emails));
+        }
+        planned
+    }
+
+    fn update(
+        &mut self,
+        store: &dyn Store,
+        tree: &mut Tree<'_>,
+        counts: &OnceCell<Result<Counts, MethodError>>,
+        id: &str,
+        patch: &Value,
+    ) -> Commands {
+        let mailbox = tree.find(id)?.clone();
+        let mut patch =
+            patch.as_object().cloned().ok_or_else(|| SetError::new("invalidPatch", "a patch must be an object"))?;
+        let shares = take_shares(store, mailbox.id, &mut patch);
+        let mut invalid = Invalid::of_update(&mut patch, &SETTABLE, |_| {
+            Ok(mailbox.show(counts.get_or_init(|| Counts::new(store)).as_ref().map_err(MethodError::clone)?))
+        })?;
+        let shares = invalid.check(shares).unwrap_or_default();
+        let commands = tree.update(&mailbox, Given::read(patch, &mut invalid)?, invalid)?;
+        self.shares.extend(shares.into_iter().map(|share| (Of::Update(id.to_owned()), share)));
+        Ok(commands)
+    }
+
+    fn note(&mut self, of: Of, planned: Commands) {
         match planned {
             Ok(commands) if commands.is_empty() => self.unchanged.push(of),
             Ok(commands) => self.commands.extend(commands.into_iter().map(|command| (of.clone(), command))),
             Err(error) => self.failed.push((of, error)),
         }
     }
-
-    fn find(&self, id: &str, created: &BTreeMap<String, String>) -> Option<usize> {
-        let id = id.strip_prefix('#').map_or(Some(id), |name| created.get(name).map(String::as_str))?;
-        let id = ids::parse_mailbox(id)?;
-        self.mailboxes.iter().position(|mailbox| mailbox.id == id)
-    }
-
-    /// The path of a parent.
-    fn parent(&self, id: Option<&String>, created: &BTreeMap<String, String>) -> Result<Option<String>, SetError> {
-        let Some(id) = id else { return Ok(None) };
-        let coming = id.strip_prefix('#').and_then(|name| self.coming.get(name).cloned());
-        let existing =
-            || self.find(id, created).and_then(|at| self.mailboxes.get(at)).map(|found| found.row.name.clone());
-        let path = coming.or_else(existing);
-        path.map(Some).ok_or_else(|| SetError::invalid_properties(["parentId"], "no such mailbox"))
-    }
-
-    /// RFC 4314 section 4: a guest needs the right `k` in the parent. A parent that is being created inherits it.
-    fn check_parent(&self, path: &str) -> Result<(), SetError> {
-        let parent = path.rsplit_once(SEPARATOR).map_or("", |(parent, _)| parent);
-        if !self.is_guest || self.coming.values().any(|coming| coming == parent) {
-            return Ok(());
-        }
-        let parent = self.mailboxes.iter().find(|mailbox| mailbox.row.name == parent);
-        require(parent.map_or(Rights::NONE, |parent| parent.rights), Rights::CREATE, "add to the parent of")
-    }
-
-    fn check_path(&self, path: &str, name: &str) -> Result<(), SetError> {
-        let invalid = |text: &str| Err(SetError::invalid_properties(["name"], text));
-        if name.contains(SEPARATOR) || canonical(path).is_none() {
-            return invalid("the name is empty or contains a slash or a control character");
-        }
-        if name.chars().count() > FOLDER_LEVEL_CHARACTERS_MAX {
-            return invalid("the name is too long");
-        }
-        self.check_parent(path)?;
-        let is_same = |other: &str| canonical(other) == canonical(path);
-        if self.mailboxes.iter().any(|mailbox| is_same(&mailbox.row.name))
-            || self.coming.values().any(|other| is_same(other))
-        {
-            return Err(SetError::new("alreadyExists", "a mailbox with this name already exists in the parent"));
-        }
-        Ok(())
-    }
-
-    fn create(
-        &mut self,
-        client_name: &str,
-        given: Value,
-        created: &BTreeMap<String, String>,
-    ) -> Result<Vec<MailboxCommand>, SetError> {
-        let given: Given = parse(given)?;
-        let name = given.name.ok_or_else(|| SetError::invalid_properties(["name"], "a mailbox name is required"))?;
-        let path = path(self.parent(given.parent_id.flatten().as_ref(), created)?.as_deref(), &name);
-        self.check_path(&path, &name)?;
-        let role = match given.role.flatten() {
-            None => None,
-            Some(_) if self.is_guest => return Err(SetError::new("forbidden", "only the owner may assign roles")),
-            // Its name makes it that mailbox.
-            Some(role) if role == SNOOZED_ROLE && path == SNOOZED => None,
-            Some(role) => {
-                let known = ROLES.iter().find(|(known, ..)| *known == role);
-                let is_free = !self.mailboxes.iter().any(|mailbox| mailbox.role() == Some(role.as_str()));
-                let refused = || SetError::invalid_properties(["role"], "the role is unsupported or already in use");
-                Some(known.filter(|_| is_free).map(|(_, kind, _)| *kind).ok_or_else(refused)?)
-            }
-        };
-        let account = self.account;
-        let mut commands = vec![MailboxCommand::CreateFolder { account, name: path.clone(), special_use: role }];
-        if given.is_subscribed != Some(false) && !self.is_guest {
-            commands.push(MailboxCommand::Subscribe { account, name: path.clone(), on: true });
-        }
-        self.coming.insert(client_name.to_owned(), path);
-        Ok(commands)
-    }
-
-    fn update(
-        &mut self,
-        id: &str,
-        patch: Value,
-        created: &BTreeMap<String, String>,
-    ) -> Result<Vec<MailboxCommand>, SetError> {
-        let at = self.find(id, created).ok_or_else(not_found)?;
-        let given: Given = parse(patch)?;
-        let Some(mailbox) = self.mailboxes.get(at) else { return Err(not_found()) };
-        let (old, is_inbox) = (mailbox.row.name.clone(), mailbox.is_inbox());
-        let fixed = [
-            ("role", given.role.is_some_and(|role| role.as_deref() != mailbox.role())),
-            ("isSubscribed", self.is_guest && given.is_subscribed == Some(false)),
-            ("sortOrder", given.sort_order.is_some_and(|order| order != mailbox.sort_order())),
-        ];
-        let changed: Vec<&str> =
-            fixed.into_iter().filter(|(_, is_changed)| *is_changed).map(|(name, _)| name).collect();
-        if !changed.is_empty() {
-            return Err(SetError::invalid_properties(changed, "this property cannot be changed"));
-        }
-        let name = given.name.unwrap_or_else(|| mailbox.name.clone());
-        let parent = match &given.parent_id {
-            Some(parent) => self.parent(parent.as_ref(), created)?,
-            None => old.strip_suffix(&mailbox.name).and_then(|rest| rest.strip_suffix(SEPARATOR)).map(str::to_owned),
-        };
-        let (account, subscribed) = (self.account, mailbox.is_subscribed);
-        let new = if is_inbox && name == mailbox.name && parent.is_none() {
-            old.clone()
-        } else {
-            path(parent.as_deref(), &name)
-        };
-        let mut commands = Vec::new();
-        if new != old {
-            require(mailbox.rights, Rights::DELETE, "rename")?;
-            if is_inbox {
-                return Err(SetError::new("forbidden", "the inbox cannot be renamed or moved"));
-            }
-            if parent.is_some_and(|parent| is_within(&parent, &old)) {
-                return Err(SetError::invalid_properties(["parentId"], "a mailbox cannot be moved into itself"));
-            }
-            if canonical(&new) != canonical(&old) {
-                self.check_path(&new, &name)?;
-            }
-            commands.push(MailboxCommand::RenameFolder { account, from: old.clone(), to: new.clone() });
-            for mailbox in self.mailboxes.iter_mut().filter(|mailbox| is_within(&mailbox.row.name, &old)) {
-                mailbox.row.name = format!("{new}{}", mailbox.row.name.get(old.len()..).unwrap_or_default());
-            }
-        }
-        if let Some(on) = given.is_subscribed.filter(|on| !self.is_guest && (*on != subscribed || new != old)) {
-            commands.push(MailboxCommand::Subscribe { account, name: new, on });
-        }
-        Ok(commands)
-    }
-
-    fn destroy(
-        &mut self,
-        id: &str,
-        created: &BTreeMap<String, String>,
-        remove_emails: bool,
-    ) -> Result<Vec<MailboxCommand>, SetError> {
-        let at = self.find(id, created).ok_or_else(not_found)?;
-        let Some(mailbox) = self.mailboxes.get(at) else { return Err(not_found()) };
-        require(mailbox.rights, Rights::DELETE, "delete")?;
-        if mailbox.is_inbox() {
-            return Err(SetError::new("forbidden", "the inbox cannot be deleted"));
-        }
-        let name = mailbox.row.name.clone();
-        let is_below = |other: &&str| **other != name && is_within(other, &name);
-        let others = self.mailboxes.iter().map(|other| other.row.name.as_str());
-        if others.chain(self.coming.values().map(String::as_str)).any(|other| is_below(&other)) {
-            return Err(SetError::new("mailboxHasChild", "the mailbox has child mailboxes"));
-        }
-        if mailbox.row.messages > mailbox.row.deleted && !remove_emails {
-            return Err(SetError::new("mailboxHasEmail", "the mailbox is not empty"));
-        }
-        self.mailboxes.remove(at);
-        Ok(vec![MailboxCommand::DeleteFolder { account: self.account, name }])
-    }
 }
 
-fn parse(given: Value) -> Result<Given, SetError> {
-    serde_json::from_value(given).map_err(|error| SetError::new("invalidProperties", error.to_string()))
-}
-
-fn not_found() -> SetError {
-    SetError::new("notFound", "no such mailbox")
+fn create(tree: &mut Tree<'_>, creation_id: &str, object: &Value) -> Commands {
+    let mut object = object.as_object().cloned().unwrap_or_default();
+    let mut invalid = Invalid::of_create(&mut object, &SETTABLE);
+    tree.create(creation_id, Given::read(object, &mut invalid)?, invalid)
 }
 
 fn refused(error: StoreError) -> Result<SetError, MethodError> {
     Ok(match error {
-        StoreError::AlreadyExists => SetError::new("alreadyExists", "a mailbox with this name already exists"),
+        StoreError::AlreadyExists => already_exists(),
         StoreError::NonExistent => not_found(),
-        StoreError::Limit => SetError::new("overQuota", "the account has reached its limit of mailboxes or of shares"),
-        StoreError::NameTooLong => SetError::invalid_properties(["name"], "the full path is too long"),
+        StoreError::Limit => {
+            let text = format!(
+                "an account can have {SUBSCRIPTIONS_PER_ACCOUNT_MAX} subscriptions, and a mailbox {ACL_ENTRIES_MAX} \
+                 entries in shareWith"
+            );
+            SetError::new("overQuota", text)
+        }
+        StoreError::NameTooLong => SetError::invalid_properties(["name"], BadName::TooLong.to_string()),
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
         StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal => {
             let text = "the outcome is unknown: check the mailboxes before retrying";
@@ -349,8 +220,12 @@ fn respond(
             (Of::Update(id), Ok(_)) if not_updated.contains_key(&id) => {}
             (Of::Update(id), Ok(_)) => drop(updated.entry(id).or_insert(Value::Null)),
             (Of::Destroy(id), Ok(_)) => destroyed.push(id),
-            // The mailbox is there, though not as subscribed as it was wanted.
-            (Of::Create(name), Err(_)) if created.contains_key(&name) => {}
+            // The mailbox is there, and the response shows the properties that it got.
+            (Of::Create(name), Err(_)) if created.contains_key(&name) || not_created.contains_key(&name) => {}
+            (Of::Create(name), Err(StoreError::Limit)) => {
+                let text = format!("an account can have {FOLDERS_PER_ACCOUNT_MAX} mailboxes at most");
+                not_created.insert(name, SetError::new("overQuota", text).to_json());
+            }
             (Of::Create(name), Err(error)) => drop(not_created.insert(name, refused(error)?.to_json())),
             (Of::Update(id), Err(error)) => {
                 updated.remove(&id);
@@ -388,8 +263,11 @@ fn show_created(
     created: &mut Map<String, Value>,
     names: &mut BTreeMap<String, String>,
 ) -> Result<(), MethodError> {
+    if created.is_empty() {
+        return Ok(());
+    }
     let mailboxes = all(store)?;
-    let counts = super::Counts::new(store)?;
+    let counts = Counts::new(store)?;
     for (name, folder) in created.iter_mut() {
         let id = FolderId(folder.as_u64().unwrap_or_default());
         names.insert(name.clone(), ids::mailbox(id));
