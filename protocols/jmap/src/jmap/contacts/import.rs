@@ -101,7 +101,7 @@ impl Import {
         let account = json!(ids::account(self.account));
         let arguments = Map::from_iter([("accountId".to_owned(), account), ("create".to_owned(), create.into())]);
         let call = Call { method: "ContactCard/set".to_owned(), arguments, id: String::new() };
-        Some(Request { using: vec![Capability::Contacts], calls: vec![call], created: None })
+        Some(Request { using: vec![Capability::Contacts], calls: vec![call], ..Request::default() })
     }
 
     /// The next card that may become a contact, with its bytes.
