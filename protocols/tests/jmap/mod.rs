@@ -14,6 +14,7 @@ mod parts;
 mod push_subscriptions;
 mod quotas;
 mod requests;
+mod set_rules;
 mod sieve_scripts;
 mod vcard;
 mod writing;

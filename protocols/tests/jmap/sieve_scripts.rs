@@ -71,6 +71,19 @@ fn at_most_one_script_is_active_and_it_is_not_destroyed() {
 }
 
 #[test]
+fn activating_null_deactivates_only_in_a_call_without_changes() {
+    let mut account = Account::new();
+    let id = add(&mut account, "a", "keep;", true);
+    set(&mut account, json!({}));
+    set(&mut account, json!({ "update": { &id: { "name": "b" } }, "onSuccessActivateScript": null }));
+    set(&mut account, json!({ "onSuccessActivateScript": null, "onSuccessDeactivateScript": false }));
+    assert_eq!(names(&mut account), "b*");
+    let response = set(&mut account, json!({ "onSuccessActivateScript": null }));
+    assert_eq!(response["updated"], json!({ &id: { "isActive": false } }));
+    assert_eq!(names(&mut account), "b");
+}
+
+#[test]
 fn names_are_unique_and_bad_scripts_are_refused_with_the_places_of_their_errors() {
     let mut account = Account::new();
     let id = add(&mut account, "a", "keep;", false);

@@ -8,6 +8,7 @@ mod generated;
 mod gsasl;
 mod jmap;
 mod jmap_clients;
+mod jmap_set;
 mod logins;
 mod managesieve;
 mod mbsync;

@@ -1,0 +1,20 @@
+//! What all JMAP types have in common: the rules of /set, whose table is in `jmap_set.py`, and the check of `using`.
+
+use super::world::World;
+use tests::cluster::{PATIENCE, wait_until};
+
+#[test]
+fn every_type_follows_the_rules_of_set() {
+    let Some(world) = World::start_with(&[], &["--push-networks", "127.0.0.1/32"]) else { return };
+    world.add_account("bob@example.org");
+    world.python("jmap_set.py").args(["rules"]).run().ok();
+}
+
+#[test]
+fn a_setting_serves_methods_whose_capability_is_missing_in_using() {
+    let Some(world) = World::start(&[]) else { return };
+    let outcomes = || world.python("jmap_set.py").args(["using"]).run().ok();
+    assert_eq!(outcomes(), "unknownMethod unknownMethod unknownMethod\n");
+    world.cli(&["settings", "set", "jmap-lenient-using", "true"]);
+    wait_until("the setting applies to HTTP and WebSocket", PATIENCE, || outcomes() == "unknownMethod ok ok\n");
+}
