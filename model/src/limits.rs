@@ -112,8 +112,14 @@ pub const UIDS_SKIPPED: u32 = 1_000_000;
 pub const UIDVALIDITY_LEAD_MAX: u32 = 24 * 3600;
 /// Recipients of one queue message (RFC 5321 section 4.5.3.1.8 asks for at least 100).
 pub const RECIPIENTS_MAX: usize = 1_000;
-/// Targets of one alias.
-pub const ALIAS_TARGETS_MAX: usize = 1_000;
+/// Targets of one alias, and the recipients that it reaches through other aliases and groups: all staff of a large site.
+pub const ALIAS_TARGETS_MAX: usize = 20_000;
+/// Targets of one alias before format 18.
+pub const ALIAS_TARGETS_BEFORE_FORMAT_18_MAX: usize = 1_000;
+/// Bytes of all targets of one alias: they fit into one API request, and twice into an admin reply.
+pub const ALIAS_BYTES_MAX: usize = 900_000;
+/// Targets of an account's forwarding. One of them can be a list.
+pub const FORWARD_TARGETS_MAX: usize = 1_000;
 /// Alias to alias steps followed before it counts as a loop.
 pub const ALIAS_DEPTH_MAX: usize = 10;
 /// An address in bytes: local part, domain and the sign between.

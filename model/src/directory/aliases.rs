@@ -1,8 +1,9 @@
 //! Aliases and lists: their members, and who may write to them.
 
 use super::row::{AliasRow, key};
-use super::{domain_of, is_address, is_over_bounds, put, refused, send_as, view};
-use crate::limits::ALIAS_TARGETS_MAX;
+use super::{domain_of, groups, is_address, is_over_bounds, put, refused, send_as, view};
+use crate::format::Feature;
+use crate::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
@@ -24,17 +25,35 @@ pub fn senders(from: &dyn Read, address: &str) -> Result<Option<Senders>, ReadEr
     view::read(from, &key::list_senders(address))
 }
 
-/// Why mail cannot be sent on to these addresses.
-pub(super) fn validate_targets(txn: &dyn Txn, targets: &[String]) -> Result<Option<Refusal>, ReadError> {
-    if targets.is_empty() || !targets.iter().all(|target| is_address(target)) {
-        return Ok(Some(Refusal::Invalid));
+/// What the targets of an alias or a forwarding may be.
+pub(super) struct TargetRules {
+    pub count_max: usize,
+    pub allows_groups: bool,
+}
+
+impl TargetRules {
+    /// The active format is a row of this group, so all replicas change the rules at the same entry (I3).
+    fn of_aliases(from: &dyn Read) -> Result<TargetRules, ReadError> {
+        Ok(match view::supports(from, Feature::Conformance)? {
+            true => TargetRules { count_max: ALIAS_TARGETS_MAX, allows_groups: true },
+            false => TargetRules { count_max: ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, allows_groups: false },
+        })
     }
-    for target in targets {
-        if is_over_bounds(txn, target)? {
-            return Ok(Some(Refusal::Limit));
+
+    /// Why mail cannot be sent on to these targets.
+    pub fn validate(&self, txn: &dyn Txn, targets: &[String]) -> Result<Option<Refusal>, ReadError> {
+        let addresses = targets.iter().filter(|target| !self.allows_groups || groups::of_target(target).is_none());
+        if targets.is_empty() || !addresses.clone().all(|target| is_address(target)) {
+            return Ok(Some(Refusal::Invalid));
         }
+        for target in addresses {
+            if is_over_bounds(txn, target)? {
+                return Ok(Some(Refusal::Limit));
+            }
+        }
+        let bytes: usize = targets.iter().map(String::len).sum();
+        Ok((targets.len() > self.count_max || bytes > ALIAS_BYTES_MAX).then_some(Refusal::Limit))
     }
-    Ok((targets.len() > ALIAS_TARGETS_MAX).then_some(Refusal::Limit))
 }
 
 /// A list that is replaced stays restricted.
@@ -42,7 +61,7 @@ pub(super) fn set(txn: &mut dyn Txn, address: &str, targets: &[String]) -> Resul
     if !is_address(address) {
         return refused(Refusal::Invalid);
     }
-    if let Some(refusal) = validate_targets(txn, targets)? {
+    if let Some(refusal) = TargetRules::of_aliases(txn)?.validate(txn, targets)? {
         return refused(refusal);
     }
     if is_over_bounds(txn, address)? {
@@ -74,18 +93,15 @@ pub(super) fn change_members(
     remove: &[String],
 ) -> Result<Reply, ReadError> {
     let Some(AliasRow { mut targets }) = view::alias(txn, address)? else { return refused(Refusal::NotFound) };
-    if add.len().max(remove.len()) > ALIAS_TARGETS_MAX {
+    if add.len().max(remove.len()) > TargetRules::of_aliases(txn)?.count_max {
         return refused(Refusal::Limit);
     }
-    if !remove.iter().all(|member| targets.contains(member)) {
+    let mut members = BTreeSet::from_iter(targets.iter().cloned());
+    if !BTreeSet::from_iter(remove).into_iter().all(|member| members.remove(member)) {
         return refused(Refusal::Stale);
     }
-    targets.retain(|member| !remove.contains(member));
-    for member in add {
-        if !targets.contains(member) {
-            targets.push(member.clone());
-        }
-    }
+    targets.retain(|member| members.contains(member));
+    targets.extend(add.iter().filter(|&member| members.insert(member.clone())).cloned());
     if targets.is_empty() {
         return refused(Refusal::Cannot);
     }

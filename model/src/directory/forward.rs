@@ -4,6 +4,7 @@ use super::row::key;
 use super::{aliases, put_or_delete, refused, view};
 use crate::ids::AccountId;
 use crate::key::number_at;
+use crate::limits::FORWARD_TARGETS_MAX;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
@@ -32,8 +33,9 @@ pub(super) fn set(txn: &mut dyn Txn, account: AccountId, forward: Option<&Forwar
     if view::account(txn, account)?.is_none() {
         return refused(Refusal::NoAccount);
     }
+    let rules = aliases::TargetRules { count_max: FORWARD_TARGETS_MAX, allows_groups: false };
     if let Some(forward) = forward
-        && let Some(refusal) = aliases::validate_targets(txn, &forward.targets)?
+        && let Some(refusal) = rules.validate(txn, &forward.targets)?
     {
         return refused(refusal);
     }

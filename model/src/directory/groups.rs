@@ -1,5 +1,5 @@
-//! Groups of accounts, which access control lists of mailboxes name. Each membership is a setting of the cluster of its own, so that no
-//! two changes of a group overwrite each other. A group exists while it has members.
+//! Groups of accounts, which aliases and access control lists name. Each membership is a setting of the cluster of its
+//! own, so that no two changes of a group overwrite each other. A group exists while it has members.
 
 use super::row::key;
 use crate::ids::AccountId;
@@ -10,6 +10,14 @@ use std::ops::ControlFlow;
 
 /// What the names of the settings begin with; account and group follow.
 const MEMBER: &str = "group-member ";
+
+/// Begins a target of an alias that is a group.
+pub const TARGET_PREFIX: &str = "group:";
+
+/// The group that a target of an alias names. Such a target has no `@`, so it is never an address.
+pub fn of_target(target: &str) -> Option<String> {
+    target.strip_prefix(TARGET_PREFIX).and_then(name)
+}
 
 /// The name of a group as it is kept: in lower case. `None` when it has other characters than letters, digits, `.`, `_` and `-`, or too
 /// many.
@@ -48,6 +56,28 @@ pub fn members(directory: &dyn Read) -> Result<BTreeSet<(String, AccountId)>, Re
         }
     })?;
     Ok(members)
+}
+
+/// Looks up the members of groups. Memberships are stored by account, so the first lookup reads them all.
+#[derive(Default)]
+pub struct Memberships(Option<BTreeSet<(String, AccountId)>>);
+
+impl Memberships {
+    /// The addresses of a group's members.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    pub fn addresses(&mut self, directory: &dyn Read, group: &str) -> Result<Vec<String>, ReadError> {
+        let all = match &mut self.0 {
+            Some(all) => all,
+            unread => unread.insert(members(directory)?),
+        };
+        let mut addresses = Vec::new();
+        for (_, account) in all.range((group.to_owned(), AccountId(0))..).take_while(|(name, _)| name == group) {
+            addresses.extend(super::view::account(directory, *account)?.map(|row| row.address));
+        }
+        Ok(addresses)
+    }
 }
 
 /// Visits what follows `start` in the names of settings.

@@ -90,7 +90,7 @@ pub enum DirectoryCommand {
     SetAlias {
         /// The alias.
         address: String,
-        /// Addresses, local or not.
+        /// Addresses, local or not. From format 18 on also groups: see [`groups::of_target`].
         targets: Vec<String>,
     },
     /// Forgets an alias.

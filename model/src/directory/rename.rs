@@ -8,6 +8,7 @@ use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use faults::Fault;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A row that can name an account by its address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -94,7 +95,7 @@ fn replace(
     addresses: impl IntoIterator<Item = String>,
     (old, new): (&str, &str),
 ) -> Result<Vec<String>, ReadError> {
-    let mut replaced = Vec::new();
+    let (mut replaced, mut seen) = (Vec::new(), BTreeSet::new());
     for mut address in addresses {
         if let Some((_, folder)) = view::named_by(from, &address)?.filter(|(name, _)| name == old)
             && let Some(updated) = view::with_subaddress(new, folder)
@@ -102,7 +103,7 @@ fn replace(
         {
             address = updated;
         }
-        if !replaced.contains(&address) {
+        if seen.insert(address.clone()) {
             replaced.push(address);
         }
     }

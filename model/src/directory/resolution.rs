@@ -1,7 +1,7 @@
-//! Follows an address through aliases, domain aliases, catch-all addresses and forwarding.
+//! Follows an address through aliases, groups, domain aliases, catch-all addresses and forwarding.
 
 use super::row::key;
-use super::{aliases, domain_aliases, domain_of, forward, is_within_bounds, rename, view};
+use super::{aliases, domain_aliases, domain_of, forward, groups, is_within_bounds, rename, view};
 use crate::ids::AccountId;
 use crate::limits::ALIAS_DEPTH_MAX;
 use crate::txn::{Read, ReadError};
@@ -85,6 +85,7 @@ struct Walk<'a> {
     forwarding: Vec<AccountId>,
     /// Without it, lists that contain each other would take exponential time.
     visited: BTreeMap<(String, Step), Reached>,
+    memberships: groups::Memberships,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,8 +97,8 @@ struct Step {
 
 impl Walk<'_> {
     fn run(from: &dyn Read, address: &str, forwards: bool) -> Result<Result<Expansion, NoTarget>, ReadError> {
-        let (targets, restricted, forwarding, visited) = Default::default();
-        let mut walk = Walk { from, forwards, targets, restricted, forwarding, visited };
+        let (targets, restricted, forwarding, visited, memberships) = Default::default();
+        let mut walk = Walk { from, forwards, targets, restricted, forwarding, visited, memberships };
         let reached = walk.visit(address, Step { depth: 0, is_admitted: !forwards })?;
         Ok(reached.map(|()| Expansion { targets: Vec::from_iter(walk.targets), restricted: walk.restricted }))
     }
@@ -105,6 +106,10 @@ impl Walk<'_> {
     fn visit(&mut self, address: &str, step: Step) -> Result<Reached, ReadError> {
         if step.depth > ALIAS_DEPTH_MAX {
             return Ok(Err(NoTarget::Loop));
+        }
+        if let Some(group) = groups::of_target(address).filter(|_| step.depth > 0) {
+            let members = self.memberships.addresses(self.from, &group)?;
+            return self.follow(members, step);
         }
         let name = domain_of(address);
         let Some(domain) = view::domain(self.from, name)? else {

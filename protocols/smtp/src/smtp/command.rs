@@ -7,6 +7,7 @@ use super::envelope::{Mail, Recipient};
 use super::reply::{EnhancedCode, Reply};
 use crate::limits::smtp::HELO_BYTES_MAX;
 use protocols_base::address::{AddressError, Path, parse_path};
+use protocols_base::limits::address::{DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX};
 
 /// One command.
 #[derive(Debug, PartialEq, Eq)]
@@ -177,9 +178,11 @@ fn address_reply(error: AddressError, subject: u16, detail: u16) -> Reply {
         AddressError::NoDomain => "The address has no domain",
         AddressError::LocalPart => "The part before @ is not valid",
         AddressError::Domain => "The domain of the address is not valid",
-        AddressError::TooLong => "The address is too long",
+        AddressError::TooLong => {
+            &format!("The address is too long (limit: {LOCAL_PART_BYTES_MAX} bytes before @, {DOMAIN_BYTES_MAX} after)")
+        }
     };
-    Reply::new(501, EnhancedCode::new(5, subject, detail), text)
+    Reply::new(501, EnhancedCode::new(5, subject, detail), text.to_owned())
 }
 
 /// ```abnf

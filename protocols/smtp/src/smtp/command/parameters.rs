@@ -4,6 +4,7 @@ use super::super::envelope::{Body, Mail, Notify, OriginalRecipient, Return};
 use super::super::reply::{EnhancedCode, Reply};
 use super::super::xtext;
 use crate::limits::smtp::{ENVELOPE_ID_BYTES_MAX, ORIGINAL_RECIPIENT_BYTES_MAX};
+use std::borrow::Cow;
 
 /// ```abnf
 /// esmtp-param = esmtp-keyword ["=" esmtp-value]                  ; RFC 5321 section 4.1.2
@@ -63,7 +64,7 @@ pub(super) fn recipient(text: &str) -> Result<(Option<Notify>, Option<OriginalRe
     Ok((wanted, original))
 }
 
-fn bad(text: &'static str) -> Reply {
+fn bad(text: impl Into<Cow<'static, str>>) -> Reply {
     Reply::new(501, EnhancedCode::new(5, 5, 4), text)
 }
 
@@ -94,7 +95,7 @@ fn ret(value: &str) -> Result<Return, Reply> {
 
 fn envelope_id(value: &str) -> Result<String, Reply> {
     if value.is_empty() || value.len() > ENVELOPE_ID_BYTES_MAX {
-        return Err(bad("ENVID is empty or too long"));
+        return Err(bad(format!("ENVID is empty or too long (limit: {ENVELOPE_ID_BYTES_MAX} bytes)")));
     }
     // RFC 3461 section 4.4: decoded, it is printable ASCII.
     xtext::decode(value).filter(|id| id.is_ascii()).ok_or_else(|| bad("ENVID is not xtext"))
@@ -111,7 +112,7 @@ fn notify(value: &str) -> Result<Notify, Reply> {
 fn original_recipient(value: &str) -> Result<OriginalRecipient, Reply> {
     let fault = || bad("ORCPT must be type;address");
     if value.len() > ORIGINAL_RECIPIENT_BYTES_MAX {
-        return Err(bad("ORCPT is too long"));
+        return Err(bad(format!("ORCPT is too long (limit: {ORIGINAL_RECIPIENT_BYTES_MAX} bytes)")));
     }
     let (address_type, encoded) = value.split_once(';').ok_or_else(fault)?;
     let is_atom = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';

@@ -108,7 +108,7 @@ impl Server {
         let length = match self.input.line(AUTH_LINE_BYTES_MAX) {
             Line::Partial => return self.starve(Mode::Sasl(exchange)),
             Line::TooLong => {
-                let text = "Authentication exchange line is too long";
+                let text = format!("Authentication exchange line is too long (limit: {AUTH_LINE_BYTES_MAX} bytes)");
                 self.skip_rest_of_line(Reply::new(500, EnhancedCode::new(5, 5, 6), text));
                 return Step::Again;
             }

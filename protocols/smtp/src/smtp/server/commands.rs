@@ -3,7 +3,7 @@
 use super::super::command::{self, Command, CommandError, Hello, RecipientArguments};
 use super::super::envelope::{Body, Envelope, Mail, Recipient};
 use super::super::reply::{EnhancedCode, Reply};
-use super::content::Content;
+use super::content::{Content, too_big};
 use super::event::{Abort, CloseReason, Event, Verdict};
 use super::{ChunkSize, Mode, Server, Service, Step, Tls, Transaction, Waiting};
 use crate::limits::smtp::{
@@ -45,7 +45,8 @@ impl Server {
                 return self.starve(Mode::Commands);
             }
             Line::TooLong => {
-                let reply = Reply::new(500, EnhancedCode::new(5, 5, 2), "Line too long");
+                let reply =
+                    Reply::new(500, EnhancedCode::new(5, 5, 2), format!("Line too long (limit: {bytes_max} bytes)"));
                 self.skip_rest_of_line(reply);
             }
             Line::BareLineEnd(length) => {
@@ -80,7 +81,8 @@ impl Server {
         let end = memchr::memchr(b'\n', self.input.pending());
         self.session.skipped_bytes += end.map_or(self.input.pending().len(), |end| end + 1);
         if self.session.skipped_bytes > SKIPPED_LINE_BYTES_MAX {
-            let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), "Line too long, closing connection");
+            let text = format!("No line end within {SKIPPED_LINE_BYTES_MAX} bytes, closing connection");
+            let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), text);
             self.close_with(&reply, CloseReason::OutOfStep);
             return Step::Again;
         }
@@ -207,7 +209,7 @@ impl Server {
         }
         // RFC 1870 section 6.1.
         if mail.size.is_some_and(|size| size > self.config.message_bytes_max) {
-            return self.reply(&too_big());
+            return self.reply(&too_big(self.config.message_bytes_max));
         }
         self.events.push_back(Event::CheckMail(Box::new(mail.clone())));
         self.mode = Mode::Waiting(Waiting::Mail(Box::new(mail)));
@@ -240,7 +242,8 @@ impl Server {
         let most = if envelope.authenticated.is_some() { SUBMITTED_RECIPIENTS_MAX } else { RECIPIENTS_MAX };
         // RFC 5321 section 4.5.3.1.10: the client sends the rest in another transaction.
         if envelope.recipients.len() >= most {
-            return self.reply(&Reply::new(452, EnhancedCode::new(4, 5, 3), "Too many recipients"));
+            let text = format!("Too many recipients (limit: {most} per message)");
+            return self.reply(&Reply::new(452, EnhancedCode::new(4, 5, 3), text));
         }
         let smtputf8 = envelope.mail.smtputf8;
         let recipient = match arguments {
@@ -316,7 +319,7 @@ impl Server {
     /// RFC 3030 section 2: whatever is wrong, the octets that follow belong to the chunk and are read.
     fn bdat(&mut self, size: ChunkSize) {
         if size.bytes > self.config.message_bytes_max.saturating_add(DISCARD_BYTES_MAX) {
-            return self.close_with(&too_big(), CloseReason::OutOfStep);
+            return self.close_with(&too_big(self.config.message_bytes_max), CloseReason::OutOfStep);
         }
         match std::mem::replace(&mut self.transaction, Transaction::None) {
             Transaction::Envelope(envelope) if !envelope.recipients.is_empty() => {
@@ -357,9 +360,4 @@ impl Server {
             }
         }
     }
-}
-
-/// RFC 1870 section 6.1.
-fn too_big() -> Reply {
-    Reply::new(552, EnhancedCode::new(5, 3, 4), "Message too big")
 }

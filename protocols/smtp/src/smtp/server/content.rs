@@ -6,7 +6,7 @@ use super::super::header_peek::HeaderPeek;
 use super::super::reply::{EnhancedCode, Reply};
 use super::event::{Abort, CloseReason, Event, Verdict};
 use super::{ChunkSize, Mode, Server, Service, Step, Transaction, Waiting};
-use crate::limits::smtp::{DISCARD_BYTES_MAX, HEADER_BYTES_MAX, HOPS_MAX};
+use crate::limits::smtp::{DISCARD_BYTES_MAX, HEADER_BYTES_MAX, HOPS_MAX, TEXT_LINE_BYTES_MAX};
 use bytes::Bytes;
 use std::collections::VecDeque;
 
@@ -161,16 +161,25 @@ fn push_chunk(bytes: Bytes, events: &mut VecDeque<Event>) {
     }
 }
 
-fn fault_reply(fault: Abort) -> Reply {
-    let (code, enhanced, text) = match fault {
-        Abort::BareLineEnd => (554, EnhancedCode::new(5, 5, 2), "Bare CR or LF in the message"),
-        Abort::LineTooLong => (554, EnhancedCode::new(5, 6, 0), "A line of the message is too long"),
-        Abort::TooBig => (552, EnhancedCode::new(5, 3, 4), "Message too big"),
-        Abort::HeaderTooBig => (554, EnhancedCode::new(5, 6, 0), "The header of the message is too big"),
-        Abort::Loop => (554, EnhancedCode::new(5, 4, 6), "Too many hops, mail loop detected"),
-        Abort::Reset | Abort::SessionEnd => (451, EnhancedCode::new(4, 3, 0), "Message aborted"),
-    };
-    Reply::new(code, enhanced, text)
+/// RFC 1870 section 6.1.
+pub(super) fn too_big(bytes_max: u64) -> Reply {
+    Reply::new(552, EnhancedCode::new(5, 3, 4), format!("Message too big (limit: {bytes_max} bytes)"))
+}
+
+fn fault_reply(fault: Abort, bytes_max: u64) -> Reply {
+    let failed = |subject, detail, text: String| Reply::new(554, EnhancedCode::new(5, subject, detail), text);
+    match fault {
+        Abort::BareLineEnd => failed(5, 2, "Bare CR or LF in the message".to_owned()),
+        Abort::LineTooLong => {
+            failed(6, 0, format!("A line of the message is too long (limit: {TEXT_LINE_BYTES_MAX} bytes)"))
+        }
+        Abort::TooBig => too_big(bytes_max),
+        Abort::HeaderTooBig => {
+            failed(6, 0, format!("The header of the message is too big (limit: {HEADER_BYTES_MAX} bytes)"))
+        }
+        Abort::Loop => failed(4, 6, format!("Too many hops, mail loop detected (limit: {HOPS_MAX} hops)")),
+        Abort::Reset | Abort::SessionEnd => Reply::new(451, EnhancedCode::new(4, 3, 0), "Message aborted"),
+    }
 }
 
 impl Server {

@@ -366,27 +366,28 @@ impl Server {
         self.reply(reply);
         self.send_now |= reply.code() == 500;
         self.session.errors += 1;
-        self.end_when(self.session.errors >= ERRORS_MAX);
+        self.end_at_limit(self.session.errors, ERRORS_MAX, "errors");
     }
 
     fn count_idle_command(&mut self) {
         self.session.idle_commands += 1;
-        self.end_when(self.session.idle_commands >= IDLE_COMMANDS_MAX);
+        self.end_at_limit(self.session.idle_commands, IDLE_COMMANDS_MAX, "commands without mail");
     }
 
     fn count_refused_recipient(&mut self) {
         self.session.refused_recipients += 1;
-        self.end_when(self.session.refused_recipients >= REFUSED_RECIPIENTS_MAX);
+        self.end_at_limit(self.session.refused_recipients, REFUSED_RECIPIENTS_MAX, "refused recipients");
     }
 
     fn count_auth_failure(&mut self) {
         self.session.auth_failures += 1;
-        self.end_when(self.session.auth_failures >= AUTH_FAILURES_MAX);
+        self.end_at_limit(self.session.auth_failures, AUTH_FAILURES_MAX, "failed logins");
     }
 
-    fn end_when(&mut self, over_bound: bool) {
-        if over_bound && !matches!(self.mode, Mode::Closed) {
-            let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), "Too many errors, closing connection");
+    fn end_at_limit(&mut self, count: u32, limit: u32, counted: &str) {
+        if count >= limit && !matches!(self.mode, Mode::Closed) {
+            let text = format!("Too many errors, closing connection (limit: {limit} {counted})");
+            let reply = Reply::new(421, EnhancedCode::new(4, 7, 0), text);
             self.close_with(&reply, CloseReason::TooManyErrors);
         }
     }
