@@ -22,8 +22,9 @@ use std::time::Duration;
 
 // Names and logins.
 
-/// Addresses whose resolution is remembered before the memory is emptied: about 200 bytes each.
-pub const RESOLUTIONS_REMEMBERED_MAX: usize = 20_000;
+/// Targets of remembered resolutions before the memory is emptied: 100 to 200 bytes each. The largest list fits three
+/// times: resolved, expanded, and member by member.
+pub const TARGETS_REMEMBERED_MAX: usize = 80_000;
 /// How long a "no" waits for this node's copy of the directory to be up to date: an election and a round trip.
 pub const DIRECTORY_CATCH_UP_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a verified password is taken again without hashing it: clients reconnect often, and a hash costs 20 ms.

@@ -27,6 +27,8 @@ struct State {
     recipients_max: u32,
     /// Recipients that the other nodes have not been told of.
     news: HashMap<Key, u32>,
+    /// When the log last warned of each account.
+    warned_at: HashMap<AccountId, UnixMillis>,
 }
 
 impl SendingRate {
@@ -37,7 +39,12 @@ impl SendingRate {
 
     /// The same with a limit that may change.
     pub fn following(recipients_per_hour: Live<u32>) -> SendingRate {
-        let state = State { counters: Counters::new(rule(1), ACCOUNTS_MAX), recipients_max: 1, news: HashMap::new() };
+        let state = State {
+            counters: Counters::new(rule(1), ACCOUNTS_MAX),
+            recipients_max: 1,
+            news: HashMap::new(),
+            warned_at: HashMap::new(),
+        };
         SendingRate { recipients_per_hour, state: Arc::new(Mutex::new(state)) }
     }
 
@@ -62,6 +69,21 @@ impl SendingRate {
             *untold = untold.saturating_add(recipients);
         }
         has_room
+    }
+
+    /// The recipients per hour; 0 is no limit.
+    pub fn limit(&self) -> u32 {
+        self.recipients_per_hour.get()
+    }
+
+    /// Warns that an account is at the limit, at most once an hour.
+    pub fn log_refusal(&self, account: AccountId, address: &str, now: UnixMillis) {
+        let (limit, mut state) = (self.limit(), self.state.lock());
+        state.warned_at.retain(|_, at| now.saturating_sub(*at) < HOUR_MS);
+        state.warned_at.entry(account).or_insert_with(|| {
+            tracing::warn!(account = address, limit, "rate limit: too many recipients within an hour");
+            now
+        });
     }
 
     /// What the other nodes have not been told, as a notice.

@@ -1,17 +1,20 @@
 //! Aliases and lists: their members, and who may write to them.
 
-use super::arguments::{address, new_address, target_address, target_addresses};
+use super::arguments::{address, member, new_address};
 use super::errors::{NOT_LOCAL, explained, too_many_targets, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grant;
 use super::{Admin, references};
-use crate::directory::login_name;
+use crate::directory::{Directory, login_name};
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::recipients::Fanout;
 use mail_api::admin::{AddressChange, AdminError, AdminReply, AliasItem, Page};
 use model::directory::aliases::{self, Senders};
-use model::directory::{DirectoryCommand, view};
-use model::limits::SEND_AS_PER_ACCOUNT_MAX;
-use model::{Feature, Read, ReadError, Refusal};
+use model::directory::{DirectoryCommand, groups, view};
+use model::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX, SEND_AS_PER_ACCOUNT_MAX};
+use model::overlay::Overlay;
+use model::{Feature, Outcome, Read, ReadError, Refusal};
+use std::collections::BTreeMap;
 
 const NO_ALIAS: &str = "no such alias, see: mailnode alias list";
 const ANYONE: &str = "anyone";
@@ -19,14 +22,44 @@ const MEMBERS: &str = "members";
 const ACCOUNTS: &str = "accounts";
 
 pub(super) async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AdminReply, AdminError> {
-    let (targets, address) = (target_addresses(admin, targets)?, new_address(admin, alias)?);
+    let (directory, typed) = (admin.services.directory.clone(), targets.to_vec());
+    let parse =
+        move |_: &dyn Read| Ok(typed.iter().map(|text| member(&directory, text)).collect::<Result<Vec<_>, _>>());
+    let (targets, address) = (admin.read_directory(parse).await??, new_address(admin, alias)?);
+    check_deliverable(admin, &address, targets.clone()).await?;
     let replaced = members(admin, &address)?.filter(|old| *old != targets).unwrap_or_default();
-    let limits = too_many_targets("an alias");
+    let limits = limits();
     let wording =
         [(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, "already exists as an account"), (Refusal::Limit, &limits)];
     let command = DirectoryCommand::SetAlias { address, targets: targets.clone() };
     explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     redirected(admin, replaced, targets).await
+}
+
+fn limits() -> String {
+    format!("{}, and {ALIAS_BYTES_MAX} bytes in all", too_many_targets("an alias", ALIAS_TARGETS_MAX))
+}
+
+/// Refuses targets with which the alias could take no mail. If a nested list or a group grows later, RCPT is refused.
+async fn check_deliverable(admin: &Admin, alias: &str, targets: Vec<String>) -> Result<(), AdminError> {
+    if targets.len() > ALIAS_TARGETS_MAX || targets.iter().map(String::len).sum::<usize>() > ALIAS_BYTES_MAX {
+        return Err(AdminError::Refused(format!("{alias}: {}", limits())));
+    }
+    if targets.len() > ALIAS_TARGETS_BEFORE_FORMAT_18_MAX || targets.iter().any(|to| groups::of_target(to).is_some()) {
+        let change = format!("giving an alias a group or more than {ALIAS_TARGETS_BEFORE_FORMAT_18_MAX} targets");
+        admin.needs_format(Feature::Conformance, &change).await?;
+    }
+    let address = alias.to_owned();
+    let expand = move |rows: &dyn Read| {
+        let (mut changed, command) =
+            (Overlay::new(rows), DirectoryCommand::SetAlias { address: address.clone(), targets });
+        model::directory::apply(&mut changed, 0, &command, &mut Outcome::default())?;
+        Ok(view::expand(&changed, &address)?.map(|expansion| expansion.targets).unwrap_or_default())
+    };
+    let reached = admin.read_directory(expand).await?;
+    Fanout::check_list(&reached, alias.len()).map_err(|limit| {
+        AdminError::Refused(format!("{alias}: the list would be too large with {} members ({limit})", reached.len()))
+    })
 }
 
 /// The reply to a change that has made mail go to `targets`.
@@ -85,27 +118,49 @@ pub(super) async fn change_members(
     is_adding: bool,
 ) -> Result<AdminReply, AdminError> {
     admin.needs_format(Feature::Lists, "changing single members of an alias").await?;
-    let (address, refused) = (address(admin, alias)?, |reason: &str| AdminError::Refused(format!("{alias}: {reason}")));
+    let address = address(admin, alias)?;
     let present = members(admin, &address)?.ok_or_else(|| AdminError::NotFound(format!("{alias}: {NO_ALIAS}")))?;
-    let (mut add, mut remove) = (Vec::new(), Vec::new());
-    for typed in typed {
-        let member = if present.contains(typed) { typed.clone() } else { target_address(admin, typed)? };
-        // Remote addresses are stored as typed, but compared case-insensitively.
-        let same = present.iter().filter(|other| other.eq_ignore_ascii_case(&member));
-        match (is_adding, same.clone().next()) {
-            (true, known) => add.push(known.unwrap_or(&member).clone()),
-            (false, Some(_)) => remove.extend(same.cloned()),
-            (false, None) => return Err(refused(&format!("{member} is not a member, nothing removed"))),
-        }
-    }
+    let (directory, listed, typed) = (admin.services.directory.clone(), present.clone(), typed.to_vec());
+    let (known, unknown) = admin.read_directory(move |_| Ok(find_members(&directory, &listed, &typed))).await??;
+    let (add, remove) = if is_adding {
+        check_deliverable(admin, &address, [present, unknown.clone()].concat()).await?;
+        ([known, unknown].concat(), Vec::new())
+    } else if let Some(member) = unknown.first() {
+        return Err(AdminError::Refused(format!("{alias}: {member} is not a member, nothing removed")));
+    } else {
+        (Vec::new(), known)
+    };
     let command = DirectoryCommand::ChangeMembers { address, add: add.clone(), remove };
     let wording = [
         (Refusal::NotFound, NO_ALIAS),
         (Refusal::Cannot, "an alias needs at least one member; to remove it, use: mailnode alias remove"),
-        (Refusal::Limit, &too_many_targets("an alias")),
+        (Refusal::Limit, &limits()),
     ];
     explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     redirected(admin, Vec::new(), add).await
+}
+
+/// Those of `present` that were typed, and the other typed ones. Remote addresses are stored as typed, but compared
+/// case-insensitively.
+fn find_members(
+    directory: &Directory,
+    present: &[String],
+    typed: &[String],
+) -> Result<(Vec<String>, Vec<String>), AdminError> {
+    let mut spellings: BTreeMap<String, Vec<&String>> = BTreeMap::new();
+    for member in present {
+        spellings.entry(member.to_ascii_lowercase()).or_default().push(member);
+    }
+    let (mut known, mut unknown) = (Vec::new(), Vec::new());
+    for typed in typed {
+        let is_stored = spellings.get(&typed.to_ascii_lowercase()).is_some_and(|same| same.contains(&typed));
+        let member = if is_stored { typed.clone() } else { member(directory, typed)? };
+        match spellings.insert(member.to_ascii_lowercase(), Vec::new()) {
+            Some(same) => known.extend(same.into_iter().cloned()),
+            None => unknown.push(member),
+        }
+    }
+    Ok((known, unknown))
 }
 
 fn members(admin: &Admin, address: &str) -> Result<Option<Vec<String>>, AdminError> {

@@ -3,12 +3,14 @@
 use super::Admin;
 use super::errors::unreadable;
 use crate::directory::{
-    AddressError, local_domain, normalise_address, normalise_domain, normalise_new_address, normalise_target, unquoted,
+    AddressError, Directory, local_domain, normalise_address, normalise_domain, normalise_new_address,
+    normalise_target, unquoted,
 };
 use mail_api::admin::AdminError;
 use model::AccountId;
 use model::directory::row::AccountRow;
-use model::directory::view;
+use model::directory::{groups, view};
+use model::limits::GROUP_NAME_BYTES_MAX;
 
 /// An address as the directory keeps it.
 pub(super) fn address(admin: &Admin, text: &str) -> Result<String, AdminError> {
@@ -28,7 +30,27 @@ pub(super) fn new_address(admin: &Admin, text: &str) -> Result<String, AdminErro
 
 /// An address that an alias or catch-all leads to.
 pub(super) fn target_address(admin: &Admin, text: &str) -> Result<String, AdminError> {
-    let directory = &admin.services.directory;
+    normalised_target(&admin.services.directory, text)
+}
+
+/// A member of an alias: an address or `group:NAME`.
+pub(super) fn member(directory: &Directory, text: &str) -> Result<String, AdminError> {
+    match text.strip_prefix(groups::TARGET_PREFIX) {
+        Some(name) => Ok(format!("{}{}", groups::TARGET_PREFIX, group(name)?)),
+        None => normalised_target(directory, text),
+    }
+}
+
+/// The name of a group as the directory keeps it.
+pub(super) fn group(text: &str) -> Result<String, AdminError> {
+    groups::name(text).ok_or_else(|| {
+        AdminError::Refused(format!(
+            "{text}: a group name must have 1 to {GROUP_NAME_BYTES_MAX} letters, digits, '.', '_' and '-'"
+        ))
+    })
+}
+
+fn normalised_target(directory: &Directory, text: &str) -> Result<String, AdminError> {
     // An account or alias whose own name has a `+` is meant itself.
     if let Some(stored) = directory.stored_address(text).map_err(unreadable)? {
         return Ok(stored);

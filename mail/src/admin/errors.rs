@@ -2,7 +2,7 @@
 
 use cluster::ProposeError;
 use mail_api::admin::AdminError;
-use model::limits::{ALIAS_TARGETS_MAX, LOCAL_PART_BYTES_MAX};
+use model::limits::LOCAL_PART_BYTES_MAX;
 use model::{ReadError, Refusal, Reply};
 
 pub(super) const NO_ACCOUNT: &str = "no such account, see: mailnode account list";
@@ -10,9 +10,9 @@ pub(super) const NO_DOMAIN: &str = "no such domain, see: mailnode domain list";
 pub(super) const NO_LEADER: &str = "too few nodes are reachable, or no leader is elected yet; see: mailnode status";
 pub(super) const NOT_LOCAL: &str = "its domain is not local; add it with: mailnode domain add";
 
-pub(super) fn too_many_targets(what: &str) -> String {
+pub(super) fn too_many_targets(what: &str, limit: usize) -> String {
     format!(
-        "{what} can have at most {ALIAS_TARGETS_MAX} targets, each with a local part of \
+        "{what} can have at most {limit} targets, each with a local part of \
          at most {LOCAL_PART_BYTES_MAX} octets"
     )
 }

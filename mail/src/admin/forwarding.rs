@@ -8,6 +8,7 @@ use super::errors::{explained, too_many_targets, unreadable};
 use mail_api::admin::{AdminError, AdminReply, Forwarding};
 use model::directory::DirectoryCommand;
 use model::directory::forward::{self, Forward};
+use model::limits::FORWARD_TARGETS_MAX;
 use model::{Feature, Refusal};
 
 pub(super) async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<AdminReply, AdminError> {
@@ -20,6 +21,6 @@ pub(super) async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> R
     let old = admin.services.directory.with_rows(|rows| forward::of(rows, account)).map_err(unreadable)?;
     let forward = new.map(|new| Forward { targets: targets.clone(), keeps_copy: new.keeps_copy });
     let reply = admin.try_to_change_directory(DirectoryCommand::SetForward { account, forward }).await?;
-    explained(reply, name, &[(Refusal::Limit, &too_many_targets("a forwarding"))])?;
+    explained(reply, name, &[(Refusal::Limit, &too_many_targets("a forwarding", FORWARD_TARGETS_MAX))])?;
     redirected(admin, old.map(|old| old.targets).filter(|old| *old != targets).unwrap_or_default(), targets).await
 }

@@ -1,4 +1,4 @@
-//! Groups of accounts, which users name when they share mailboxes.
+//! Groups of accounts, for shared mailboxes and for lists.
 
 use super::Admin;
 use super::errors::unreadable;
@@ -9,10 +9,7 @@ use model::directory::{DirectoryCommand, groups, view};
 /// Adds accounts to a group or removes them. All addresses are looked up before anything changes.
 pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: bool) -> Result<AdminReply, AdminError> {
     let refused = |about: &str, reason: &str| AdminError::Refused(format!("{about}: {reason}"));
-    let group = groups::name(name);
-    let group = group.ok_or_else(|| {
-        refused(name, "a group name must be short and contain only letters, digits, '.', '_' and '-'")
-    })?;
+    let group = super::arguments::group(name)?;
     let known = admin.read_directory(groups::members).await?;
     let known = known.into_iter().filter(|(other, _)| *other == group).map(|(_, account)| account);
     let known: Vec<AccountId> = known.collect();

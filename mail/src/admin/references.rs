@@ -1,9 +1,9 @@
 //! Finds what names an address, and targets that lead nowhere.
 
-use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, DEAD_ENDS_NAMED_MAX};
 use model::directory::rename::{Referrer, refers_to};
 use model::directory::view::{self, NoTarget};
-use model::directory::{aliases, forward};
+use model::directory::{aliases, forward, groups};
 use model::{Read, ReadError};
 
 /// An alias, catch-all or forwarding that names an address.
@@ -50,8 +50,14 @@ pub(super) fn to(rows: &dyn Read, address: &str) -> Result<Vec<Reference>, ReadE
 
 /// The targets that reach no one, or only a catch-all, each with the reason.
 pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(String, &'static str)>, ReadError> {
-    let mut dead = Vec::new();
+    let (mut dead, mut memberships) = (Vec::new(), groups::Memberships::default());
     for target in targets {
+        if let Some(group) = groups::of_target(target) {
+            if memberships.addresses(rows, &group)?.is_empty() {
+                dead.push((target.clone(), "there is no such group"));
+            }
+            continue;
+        }
         let reason = match view::resolve(rows, target)? {
             Ok(_) if view::named_by(rows, target)?.is_none() => {
                 "there is no such account or alias, so the catch-all gets its mail"
@@ -66,7 +72,10 @@ pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(Stri
     Ok(dead)
 }
 
-/// A sentence for each of the [`dead_ends`].
+/// A sentence for each of the first [`dead_ends`].
 pub(super) fn warnings(rows: &dyn Read, targets: &[String]) -> Result<Vec<String>, ReadError> {
-    Ok(dead_ends(rows, targets)?.iter().map(|(target, reason)| format!("{target} leads nowhere: {reason}")).collect())
+    let dead = dead_ends(rows, targets)?;
+    let (named, rest) = dead.split_at(dead.len().min(DEAD_ENDS_NAMED_MAX));
+    let more = (!rest.is_empty()).then(|| format!("{} more targets lead nowhere", rest.len()));
+    Ok(named.iter().map(|(target, reason)| format!("{target} leads nowhere: {reason}")).chain(more).collect())
 }

@@ -30,7 +30,7 @@ pub(super) fn rows_withholding(
     let outside = |held: bool| recipients(&chosen, |target| outside(target).filter(|_| is_withheld(target) == held));
     let parts = [
         (&message.outside_body, outside(false), message.quarantine.as_deref()),
-        (&message.local_body, recipients(&chosen, local), message.quarantine.as_deref()),
+        (&message.local_body, local_recipients(&chosen), message.quarantine.as_deref()),
         (&message.outside_body, outside(true), withheld.map(|withheld| withheld.reason.as_str())),
     ];
     let parts = parts.into_iter().filter_map(|(body, recipients, hold)| Some((body.as_ref()?, recipients, hold)));
@@ -106,12 +106,25 @@ fn sibling(id: MessageId, number: u8) -> MessageId {
     MessageId { 0: bytes }
 }
 
+/// A mailbox gets each row once (I7). So with several rows, an account is named under its first sub-address only.
+fn local_recipients(chosen: &[&Resolved]) -> Vec<QueueRecipient> {
+    let all = recipients(chosen, local);
+    if all.len() <= RECIPIENTS_MAX {
+        return all;
+    }
+    let mut seen = BTreeSet::new();
+    recipients(chosen, |target| match target {
+        Target::Account { account, .. } if seen.insert(*account) => local(target),
+        _ => None,
+    })
+}
+
 /// One queue recipient per unique address that `address_of` finds.
-fn recipients(chosen: &[&Resolved], address_of: impl Fn(&Target) -> Option<String>) -> Vec<QueueRecipient> {
+fn recipients(chosen: &[&Resolved], mut address_of: impl FnMut(&Target) -> Option<String>) -> Vec<QueueRecipient> {
     let mut seen = BTreeSet::new();
     let mut all = Vec::new();
     for to in chosen {
-        for address in to.targets.iter().filter_map(&address_of) {
+        for address in to.targets.iter().filter_map(&mut address_of) {
             if seen.insert(address.clone()) {
                 all.push(queue_recipient(&to.recipient, address));
             }
@@ -238,6 +251,16 @@ mod tests {
         assert_eq!(rows.iter().map(|new| new.message).collect::<BTreeSet<_>>().len(), 4);
         let one = |count| split(vec![rows[0].row.recipients[0].clone(); count]).len();
         assert_eq!([one(0), one(1), one(1_000), one(1_001), one(2_500)], [0, 1, 1, 2, 3]);
+    }
+
+    #[test]
+    fn an_account_is_in_one_row_only() {
+        let member =
+            |id| Target::Account { account: AccountId(id), address: format!("u{id}@example.org"), folder: None };
+        let list = resolved("all@example.org", (1..=1_500).map(member).collect());
+        let message = message(vec![list, resolved("ann+x@example.org", vec![ann(Some("x"))])]);
+        let rows = rows(&message, |_| true, &Retry::default());
+        assert_eq!(rows.iter().map(|new| new.row.recipients.len()).collect::<Vec<_>>(), [1_000, 500]);
     }
 
     #[test]

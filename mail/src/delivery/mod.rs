@@ -20,7 +20,7 @@ pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};
 
 use crate::directory::Directory;
-use crate::limits::queue::QUEUE_SHARD_TURN_MS;
+use crate::limits::queue::{INLINE_ROWS_MAX, QUEUE_SHARD_TURN_MS};
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::live::Live;
 use crate::metrics::Metrics;
@@ -31,11 +31,12 @@ use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
 use crate::spam::SpamFilter;
 use crate::{TRACE, ids};
+use cluster::limits::ENTRY_BYTES_MAX;
 use cluster::{Clock, Cluster, ProposeError, Push};
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
 use model::queue::{NewQueued, QueueCommand, small_body};
-use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, Reply as Applied, UnixMillis};
+use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied, UnixMillis};
 use protocols::smtp::{EnhancedCode, Mail, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -158,9 +159,10 @@ impl Delivery {
         };
         let results = match direct {
             Ok(Some((shard, targets))) => self.deliver_directly(message, shard, targets, answers).await,
-            Ok(None) => {
-                self.enqueue(message, handling, |_| true).await.map(|()| vec![Ok(()); message.recipients.len()])
-            }
+            Ok(None) => self
+                .enqueue(message, message.id, handling, |_| true)
+                .await
+                .map(|()| vec![Ok(()); message.recipients.len()]),
             Err(reply) => Err(reply),
         };
         let taken = results.as_ref().is_ok_and(|results| results.iter().any(Result::is_ok));
@@ -223,13 +225,45 @@ impl Delivery {
         };
         let results: Vec<Result<(), Reply>> =
             message.recipients.iter().map(|to| to.targets.iter().try_for_each(of_target)).collect();
-        let some_failed = results.iter().any(Result::is_err) && results.iter().any(Result::is_ok);
-        if answers == Answers::Each || !some_failed {
-            return Ok(results);
+        // One answer cannot say both, for the members of a list or for several recipients, and a client that tried again
+        // would deliver twice. The queue tries those that failed, and reports to the sender.
+        let is_any_delivered = |to: &Resolved| match answers {
+            Answers::One => outcome.iter().any(Result::is_ok),
+            Answers::Each => to.targets.iter().any(|target| of_target(target).is_ok()),
+        };
+        let is_queued: Vec<bool> = message
+            .recipients
+            .iter()
+            .zip(&results)
+            .map(|(to, result)| result.is_err() && is_any_delivered(to))
+            .collect();
+        if is_queued.contains(&true) {
+            // The delivery has used the message's id as its operation id.
+            let operation = ids::operation(self.clock.now());
+            self.enqueue(message, operation, &Handling::default(), |place| is_queued.get(place) == Some(&true)).await?;
         }
-        // One answer cannot say both: the queue tries those that failed, and tells the sender.
-        self.enqueue(message, &Handling::default(), |place| results.get(place).is_some_and(Result::is_err)).await?;
-        Ok(vec![Ok(()); results.len()])
+        Ok(results
+            .into_iter()
+            .zip(is_queued)
+            .map(|(result, is_queued)| if is_queued { Ok(()) } else { result })
+            .collect())
+    }
+
+    /// Stages the small bodies of a message with many rows as files: the entry would carry a copy for each row.
+    ///
+    /// # Errors
+    /// The reply when they cannot be staged.
+    pub async fn share_bodies(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
+        if queued.len() <= INLINE_ROWS_MAX {
+            return Ok(queued);
+        }
+        let mut bodies: Vec<BodyRef> = queued.iter().map(|new| new.body.clone()).collect();
+        bodies.dedup_by_key(|body| body.hash);
+        for body in bodies {
+            let file = self.as_file(body).await.map_err(|error| filtering::unread(&error))?;
+            queued.iter_mut().filter(|new| new.body.hash == file.hash).for_each(|new| new.body = file.clone());
+        }
+        Ok(queued)
     }
 
     /// The queue rows of a message. Their first attempt is not before `send_at`.
@@ -246,12 +280,12 @@ impl Delivery {
     async fn enqueue(
         &self,
         message: &Message,
+        operation: OperationId,
         handling: &Handling,
         wanted: impl Fn(usize) -> bool,
     ) -> Result<(), Reply> {
         let queued = enqueue::rows_withholding(message, wanted, handling.withheld.as_ref(), &self.retry.get());
-        let whole = queued.iter().map(|new| new.row.recipients.len()).sum::<usize>() >= message.recipients.len();
-        let operation = if whole { message.id } else { ids::operation(self.clock.now()) };
+        let queued = self.share_bodies(queued).await?;
         let is_small = small_body::fit(&queued) && self.cluster.supports(Feature::SmallQueueBodies).await;
         let command = if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) };
         let command = Command::Queue(match (handling.submitter, self.spam()) {
@@ -264,7 +298,7 @@ impl Delivery {
                 tracing::debug!(target: TRACE, id = %message.id, shard = shard.0, "queued, on a majority of the replicas");
                 Ok(())
             }
-            Ok(_) => Err(Reply::new(452, EnhancedCode::new(4, 5, 3), "Too many recipients")),
+            Ok(_) => Err(unavailable()),
             Err(error) => Err(self.refusal(shard, &error)),
         }
     }
@@ -282,7 +316,10 @@ impl Delivery {
     /// The reply to a message whose entry for `shard` was not carried out, or perhaps was.
     fn refusal(&self, shard: GroupId, error: &ProposeError) -> Reply {
         match error {
-            ProposeError::TooLarge { .. } => Reply::new(452, EnhancedCode::new(4, 5, 3), "Too many recipients at once"),
+            ProposeError::TooLarge { .. } => {
+                let text = format!("Too many recipients at once (limit: {ENTRY_BYTES_MAX} bytes per delivery)");
+                Reply::new(554, EnhancedCode::new(5, 5, 3), text)
+            }
             ProposeError::DiskFull => Reply::new(452, EnhancedCode::new(4, 3, 1), "The disk is full, try again later"),
             _ if self.cluster.has_lost_quorum(shard) => no_quorum(),
             _ => unavailable(),

@@ -153,12 +153,13 @@ impl Delivery {
 
 fn room(quota: Quota, used: Usage, more: Usage) -> Room {
     if !quota.has_room(Usage::default(), more) {
-        let text = "The message is larger than the mailbox quota";
+        let text = format!("The message is larger than the mailbox quota ({})", limits(quota));
         return Room::None(Reply::new(552, EnhancedCode::new(5, 2, 3), text));
     }
     if !quota.has_room(used, more) {
         // RFC 3463 section 3.3: X.2.2, mailbox full. Its owner can make room while the sender tries again.
-        return Room::None(Reply::new(452, EnhancedCode::new(4, 2, 2), "The mailbox is full, try again later"));
+        let text = format!("The mailbox is full, try again later (quota: {})", limits(quota));
+        return Room::None(Reply::new(452, EnhancedCode::new(4, 2, 2), text));
     }
     let part = |limit: Option<u64>| {
         limit.map(|limit| limit / 100 * QUOTA_WARNING_PERCENT + limit % 100 * QUOTA_WARNING_PERCENT / 100)
@@ -166,4 +167,9 @@ fn room(quota: Quota, used: Usage, more: Usage) -> Room {
     let warned = Quota { bytes: part(quota.bytes), messages: part(quota.messages) };
     let is_crossed = warned.has_room(used, Usage::default()) && !warned.has_room(used, more);
     if is_crossed { Room::Little(quota) } else { Room::Enough }
+}
+
+fn limits(quota: Quota) -> String {
+    let limits = [(quota.bytes, "bytes"), (quota.messages, "messages")].into_iter();
+    limits.filter_map(|(limit, unit)| Some(format!("{} {unit}", limit?))).collect::<Vec<_>>().join(", ")
 }

@@ -7,7 +7,7 @@ use super::{Delivery, Message, enqueue, listed, shard_for, unavailable};
 use crate::TRACE;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::optional::Step;
-use crate::recipients::{LocalTarget, Resolved, Sender};
+use crate::recipients::{Fanout, LocalTarget, Resolved, Sender};
 use crate::replication::propose::propose_until;
 use crate::scripts::{Arrival, Filters};
 use cluster::runtime::blocking;
@@ -103,8 +103,13 @@ impl Sent {
         content: Content,
     ) -> Result<Sent, Reply> {
         let (policy, mut resolved) = (filters.policy(delivery.clock.now()), Vec::new());
+        let mut fanout = Fanout::default();
         for recipient in recipients {
-            resolved.push(policy.check_recipient(Sender { account: Some(account), address: None }, &recipient).await?);
+            let to = policy.check_recipient(Sender { account: Some(account), address: None }, &recipient).await?;
+            let too_many =
+                |limit| Reply::new(550, EnhancedCode::new(5, 5, 3), format!("Too many recipients ({limit})"));
+            fanout.try_add(&to).map_err(too_many)?;
+            resolved.push(to);
         }
         let leads = |outside: bool| {
             resolved.iter().flat_map(|to| &to.targets).any(|to| matches!(to, Target::Outside(_)) == outside)
@@ -136,7 +141,7 @@ impl Delivery {
                 outside_body: outside_body.clone(),
                 quarantine: None,
             };
-            let messages = enqueue::rows(&message, |_| true, &self.retry.get());
+            let messages = self.share_bodies(enqueue::rows(&message, |_| true, &self.retry.get())).await?;
             let command = Command::Queue(match mail.deliver_by {
                 Some(by) => QueueCommand::EnqueueBy { by, messages },
                 None => QueueCommand::Enqueue(messages),

@@ -16,7 +16,7 @@ pub use names::{
     normalise_target, unquoted,
 };
 
-use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_CATCH_UP_TIMEOUT, READ_AGAIN_WAIT, RESOLUTIONS_REMEMBERED_MAX};
+use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_CATCH_UP_TIMEOUT, READ_AGAIN_WAIT, TARGETS_REMEMBERED_MAX};
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, DirectoryState, ProposeError};
 use futures::FutureExt;
@@ -71,6 +71,14 @@ struct Found {
     generation: u64,
     targets: HashMap<String, Arc<[Target]>>,
     expansions: HashMap<String, Arc<Expansion>>,
+    /// The targets in both maps. Every sub-address of a list is an answer of its own.
+    size: usize,
+}
+
+impl Found {
+    fn clear(&mut self) {
+        *self = Found { generation: self.generation, ..Found::default() };
+    }
 }
 
 /// Where an address leads.
@@ -101,7 +109,7 @@ impl Directory {
     /// # Errors
     /// When the rows cannot be read.
     pub fn resolve(&self, address: &str) -> Result<Resolution, ReadError> {
-        let found = self.look_up(address, |found| &mut found.targets, view::resolve)?;
+        let found = self.look_up(address, |found| &mut found.targets, <[Target]>::len, view::resolve)?;
         Ok(found.map_or_else(Resolution::Nowhere, Resolution::Targets))
     }
 
@@ -110,13 +118,32 @@ impl Directory {
     /// # Errors
     /// When the rows cannot be read.
     pub fn expand(&self, address: &str) -> Result<Result<Arc<Expansion>, NoTarget>, ReadError> {
-        self.look_up(address, |found| &mut found.expansions, view::expand)
+        self.look_up(address, |found| &mut found.expansions, |all: &Expansion| all.targets.len(), view::expand)
+    }
+
+    /// Whether `address` may be an alias with many members, without expanding it.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn may_be_list(&self, address: &str) -> Result<bool, ReadError> {
+        let Ok(address) = normalise_address(address) else { return Ok(false) };
+        if let Some(known) = self.shared.found.lock().expansions.get(&address) {
+            return Ok(known.targets.len() > 1);
+        }
+        if !self.has_domain(domain_of(&address))? {
+            return Ok(false);
+        }
+        self.with_rows(|rows| match view::named_by(rows, &address)? {
+            Some((name, _)) => Ok(view::account_id(rows, &name)?.is_none()),
+            None => Ok(false),
+        })
     }
 
     fn look_up<T: ?Sized, R: Into<Arc<T>>>(
         &self,
         address: &str,
         cache: impl Fn(&mut Found) -> &mut HashMap<String, Arc<T>>,
+        size: impl Fn(&T) -> usize,
         read: impl Fn(&dyn model::Read, &str) -> Result<Result<R, NoTarget>, ReadError>,
     ) -> Result<Result<Arc<T>, NoTarget>, ReadError> {
         let Ok(normalised) = normalise_address(address) else { return Ok(Err(NoTarget::NotLocal)) };
@@ -138,11 +165,11 @@ impl Directory {
         if let Ok(answer) = &answer
             && found.generation == generation
         {
-            let cache = cache(&mut found);
-            if cache.len() >= RESOLUTIONS_REMEMBERED_MAX {
-                cache.clear();
+            if found.size + size(answer) > TARGETS_REMEMBERED_MAX {
+                found.clear();
             }
-            cache.insert(older.unwrap_or(normalised), Arc::clone(answer));
+            found.size += size(answer);
+            cache(&mut found).insert(older.unwrap_or(normalised), Arc::clone(answer));
         }
         Ok(answer)
     }
@@ -243,8 +270,7 @@ impl Directory {
     pub fn forget_answers(&self) {
         let mut found = self.shared.found.lock();
         found.generation += 1;
-        found.targets.clear();
-        found.expansions.clear();
+        found.clear();
     }
 }
 

@@ -4,7 +4,6 @@ use super::{ContentFilter, InboundSession, sender_policy};
 use crate::accounts::Account;
 use crate::metrics::Refusal;
 use crate::recipients::Sender;
-use protocols::limits::smtp::{RECIPIENTS_MAX, SUBMITTED_RECIPIENTS_MAX};
 use protocols::smtp::server::Service;
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
 
@@ -16,10 +15,9 @@ impl<F: ContentFilter> InboundSession<F> {
     /// The reply that refuses the sender.
     pub async fn check_mail(&mut self, helo: &str, user: Option<&Account>, mail: &Mail) -> Result<(), Reply> {
         self.sender.clone_from(&mail.sender);
-        self.recipients.clear();
+        self.reset();
         self.traps.clear();
         self.submitter = user.filter(|_| self.service == Service::Submission).map(|user| user.id);
-        self.targets = 0;
         self.announced_bytes = mail.size;
         self.message = None;
         sender_policy::check_sender(&self.services, self.service, user, mail).await?;
@@ -56,21 +54,20 @@ impl<F: ContentFilter> InboundSession<F> {
             // A user's message to several people goes to the others at once; the queue tries this one again.
             metrics.count(Refusal::Quota, self.services.delivery.check_room(&resolved, self.announced_bytes))?;
         }
-        let targets = self.targets + resolved.targets.len();
-        let most = if user.is_some() { SUBMITTED_RECIPIENTS_MAX } else { RECIPIENTS_MAX };
-        // A large alias counts with all it leads to (RFC 5321 section 4.5.3.1.10).
-        if targets > most {
-            return Err(Reply::new(452, EnhancedCode::new(4, 5, 3), "Too many recipients"));
+        // It fits into a transaction of its own (RFC 5321 section 4.5.3.1.10).
+        if let Err(limit) = self.fanout.check(&resolved) {
+            return Err(Reply::new(452, EnhancedCode::new(4, 5, 3), format!("Too many recipients ({limit})")));
         }
         if let Some(user) = user
             && !self.services.sending.take(user.id, 1, self.services.clock.now())
         {
-            tracing::warn!(account = user.address, session = %self.id, "rate limit: too many recipients within an hour");
-            let text = "Too many recipients within an hour, try again later";
+            self.services.sending.log_refusal(user.id, &user.address, self.services.clock.now());
+            let limit = self.services.sending.limit();
+            let text = format!("Too many recipients within an hour, try again later (recipients-per-hour: {limit})");
             return metrics.count(Refusal::SendingRate, Err(Reply::new(450, EnhancedCode::new(4, 7, 1), text)));
         }
         self.ask_greylist_and_filters(recipient).await?;
-        self.targets = targets;
+        self.fanout.add(&resolved);
         self.recipients.push(resolved);
         Ok(())
     }

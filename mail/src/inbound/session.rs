@@ -9,7 +9,7 @@ use super::{ContentFilter, Inbound, sender_policy};
 use crate::accounts::Account;
 use crate::delivery::{Answers, Handling, Message};
 use crate::ids::{self, SessionId};
-use crate::recipients::Resolved;
+use crate::recipients::{Fanout, Resolved};
 use crate::trace::RECEIVING;
 use model::limits::RECIPIENTS_MAX;
 use model::{AccountId, MessageId};
@@ -32,9 +32,9 @@ pub struct InboundSession<F> {
     pub(super) peer: IpAddr,
     /// Set for a public host that connects to the MX service.
     pub(super) host: Option<Host>,
-    /// The accepted recipients of the transaction, and the number of targets that they resolve to.
+    /// The accepted recipients of the transaction, and what they expand to.
     pub(super) recipients: Vec<Resolved>,
-    pub(super) targets: usize,
+    pub(super) fanout: Fanout,
     /// The places of spam traps among the accepted RCPT commands, ascending. They are not in `recipients`.
     pub(super) traps: Vec<usize>,
     /// The account that submits the transaction's message.
@@ -67,7 +67,7 @@ impl<F: ContentFilter> InboundSession<F> {
             peer,
             host,
             recipients: Vec::new(),
-            targets: 0,
+            fanout: Fanout::default(),
             traps: Vec::new(),
             submitter: None,
             sender: None,
@@ -101,6 +101,7 @@ impl<F: ContentFilter> InboundSession<F> {
     /// Forgets the recipients of the transaction.
     pub fn reset(&mut self) {
         self.recipients.clear();
+        self.fanout = Fanout::default();
     }
 
     /// DATA or the first BDAT.
@@ -111,6 +112,7 @@ impl<F: ContentFilter> InboundSession<F> {
         self.failure = None;
         let now = self.services.clock.now();
         let recipients = std::mem::take(&mut self.recipients);
+        self.fanout = Fanout::default();
         let (peer, id) = ((self.peer, self.service), ids::operation(now));
         (self.message, self.message_bytes, self.is_refusal_logged) = (Some(id), None, false);
         self.names = HeaderNames::default();

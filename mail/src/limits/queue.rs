@@ -105,3 +105,11 @@ pub const TURN_PATIENCE: Duration = Duration::from_secs(5 * 60);
 
 /// Usage, in percent of the quota, at which the owner of a mailbox is warned.
 pub const QUOTA_WARNING_PERCENT: u64 = 90;
+/// Recipients of a message with the members of its lists, each as often as it is listed: about 4 MB in a session.
+pub const EXPANDED_RECIPIENTS_MAX: usize = 40_000;
+/// Bytes of a message's queue recipients. The rest of the entry is for small bodies and a JMAP submission.
+pub const ENVELOPE_BYTES_MAX: usize = 1_700_000;
+/// Queue rows of a message that each carry a small body in the entry: the local, the outside and the held part.
+pub const INLINE_ROWS_MAX: usize = 3;
+/// Recipients of a queue row that are looked up on an async worker: about a millisecond.
+pub const SORTED_INLINE_MAX: usize = 100;

@@ -18,11 +18,11 @@ use crate::dkim::Signatures;
 use crate::ids;
 use crate::limits::queue::{
     CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, FAILURE_NOTE_AFTER, NOTE_AFTER, QUEUE_TROUBLE_WAIT,
-    REPORT_PATIENCE,
+    REPORT_PATIENCE, SORTED_INLINE_MAX,
 };
 use crate::replication::propose::propose_through;
 use cluster::ProposeError;
-use cluster::runtime::{Instant, sleep, sleep_until, timeout};
+use cluster::runtime::{Instant, blocking, sleep, sleep_until, timeout};
 use futures::future::{BoxFuture, FutureExt as _, join};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use model::queue::QueueCommand;
@@ -247,7 +247,13 @@ impl Worker {
     ) -> FuturesUnordered<BoxFuture<'a, Vec<RecipientResult>>> {
         // Recipients of several domains that were grouped for a relay must go there, even if the routes change now.
         let sender = self.outside.get();
-        let Sorted { results, local, mut outside } = sort(&job.row, &self.directory, &*sender);
+        let Sorted { results, local, mut outside } = if job.row.recipients.len() > SORTED_INLINE_MAX {
+            let (row, directory, sender) = (job.row.clone(), self.directory.clone(), Arc::clone(&sender));
+            // Recipients without a result stay pending.
+            blocking(move || sort(&row, &directory, &*sender)).await.unwrap_or_default()
+        } else {
+            sort(&job.row, &self.directory, &*sender)
+        };
         self.learn(job, known, results);
         if turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL) {
             // These led to mailboxes here when the message was claimed, and the claim is too short for another server (I7).

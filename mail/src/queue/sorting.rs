@@ -9,6 +9,7 @@ use model::directory::view::{NoTarget, Target};
 use model::queue::row::{QueueRecipient, QueueRow};
 use protocols::address::Address;
 use protocols::smtp::Recipient;
+use std::cmp::Ordering;
 use std::collections::HashSet;
 
 /// The recipients of a message, sorted.
@@ -37,7 +38,7 @@ pub struct Group {
 
 enum Way {
     Decided(Obstacle),
-    Local(Vec<LocalTarget>),
+    Local(Vec<LocalTarget>, Recipient),
     Outside(Recipient),
 }
 
@@ -47,7 +48,7 @@ pub fn sort(row: &QueueRow, directory: &Directory, outside: &dyn Outside) -> Sor
     for (place, kept) in (0_u32..).zip(&row.recipients).filter(|(_, kept)| kept.progress.is_pending()) {
         match way(kept, directory) {
             Way::Decided(obstacle) => sorted.results.push(obstacle.result(place)),
-            Way::Local(targets) => sorted.local.push((place, targets)),
+            Way::Local(targets, to) => sorted.local.push((place, with_original_recipient(targets, &to, directory))),
             Way::Outside(recipient) => sorted.add(place, recipient, outside),
         }
     }
@@ -104,8 +105,9 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
     // The directory keeps local parts without quotes.
     match directory.resolve(&format!("{}@{}", address.local_part(), address.domain())) {
         Ok(Resolution::Targets(targets)) => {
-            match local_targets(as_written(address, &targets).iter().map(|target| (address, target))) {
-                Some(targets) => Way::Local(with_original_recipient(targets, &recipient, directory)),
+            let local = local_targets(as_written(address, &targets).iter().map(|target| (address, target)));
+            match local {
+                Some(targets) => Way::Local(targets, recipient),
                 // Addresses are expanded when a message is accepted; this one became an alias to the outside since.
                 None => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved")),
             }
@@ -129,7 +131,11 @@ fn with_original_recipient(mut targets: Vec<LocalTarget>, to: &Recipient, direct
         return targets;
     };
     for target in &mut targets {
-        if reached.iter().any(|one| matches!(one, Target::Account { account, .. } if *account == target.account)) {
+        let order = |one: &Target| match one {
+            Target::Account { account, .. } => account.cmp(&target.account),
+            Target::Outside(_) => Ordering::Greater,
+        };
+        if reached.binary_search_by(order).is_ok() {
             target.recipient = original.clone();
         }
     }

@@ -1,11 +1,13 @@
 //! Resolves envelope addresses against the directory: who may use a sender address, and where a recipient leads.
 //! Used by delivery, Sieve and the queue; imports none of them.
 
+mod fanout;
 mod lists;
 mod policy;
 mod srs;
 mod targets;
 
+pub use fanout::{Fanout, FanoutLimit};
 pub use lists::Sender;
 pub use policy::Policy;
 pub use srs::outgoing_sender;

@@ -2,11 +2,13 @@
 
 use super::lists::{Sender, admits};
 use super::srs::first_sender;
-use super::{Resolved, as_written};
+use super::{Fanout, Resolved, as_written};
 use crate::directory::{Directory, Resolution, normalise_address};
 use crate::sources::sync::is_awaited;
+use cluster::runtime::blocking;
 use model::directory::send_as::{self, FromCheck};
 use model::directory::view::{self, Expansion, NoTarget, Target};
+use model::limits::ALIAS_DEPTH_MAX;
 use model::{AccountId, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Recipient, Reply};
@@ -111,10 +113,10 @@ impl Policy<'_> {
     /// # Errors
     /// The reply that refuses it.
     pub async fn check_recipient(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
-        match self.resolve_recipient(sender, recipient) {
+        match self.look_up(sender, recipient).await {
             Err(reply) if reply.is_permanent() => {
                 if self.directory.catch_up().await {
-                    self.resolve_recipient(sender, recipient)
+                    self.look_up(sender, recipient).await
                 } else {
                     Err(Reply::new(
                         451,
@@ -125,6 +127,21 @@ impl Policy<'_> {
             }
             resolved => resolved,
         }
+    }
+
+    /// Lists are expanded on a blocking thread.
+    async fn look_up(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
+        let plain = format!("{}@{}", recipient.address.local_part(), recipient.address.domain());
+        if !self.directory.may_be_list(&plain).map_err(|error| unreadable(&error))? {
+            return self.resolve_recipient(sender, recipient);
+        }
+        let (directory, hostname, now) = (self.directory.clone(), self.hostname.to_owned(), self.now);
+        let (account, address, recipient) = (sender.account, sender.address.cloned(), recipient.clone());
+        let resolved = blocking(move || {
+            let policy = Policy { directory: &directory, hostname: &hostname, now };
+            policy.resolve_recipient(Sender { account, address: address.as_ref() }, &recipient)
+        });
+        resolved.await.map_err(|error| unreadable(&model::ReadError(error.to_string())))?
     }
 
     fn resolve_recipient(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
@@ -154,10 +171,15 @@ impl Policy<'_> {
             }
             Err(NoTarget::Unknown) => return Err(self.unknown_user(address)),
             Err(NoTarget::Loop) => {
-                return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), "Alias loop detected"));
+                let text = format!("Alias loop detected (limit: {ALIAS_DEPTH_MAX} nested aliases)");
+                return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), text));
             }
         };
-        Ok(Resolved { recipient: recipient.clone(), targets })
+        let resolved = Resolved { recipient: recipient.clone(), targets };
+        // RFC 3463 X.2.4, list expansion. X.5.3 would make clients try another transaction.
+        let too_large = |limit| Reply::new(550, EnhancedCode::new(5, 2, 4), format!("The list is too large ({limit})"));
+        Fanout::default().check(&resolved).map_err(too_large)?;
+        Ok(resolved)
     }
 
     fn unknown_user(&self, address: &Address) -> Reply {

@@ -5,6 +5,7 @@ use model::directory::view::Target;
 use model::{AccountId, BodyRef};
 use protocols::address::Address;
 use protocols::smtp::Recipient;
+use std::collections::BTreeSet;
 
 /// A recipient and the places its address leads to, at least one.
 #[derive(Clone, Debug)]
@@ -35,11 +36,11 @@ pub struct LocalTarget {
 /// The mailboxes among `targets`, each with the address that leads there: each account once, the first folder named for it; `None` when
 /// one leads outside.
 pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)>) -> Option<Vec<LocalTarget>> {
-    let mut unique: Vec<LocalTarget> = Vec::new();
+    let (mut unique, mut seen) = (Vec::new(), BTreeSet::new());
     for (recipient, target) in targets {
         match target {
             Target::Outside(_) => return None,
-            Target::Account { account, .. } if unique.iter().any(|known| known.account == *account) => {}
+            Target::Account { account, .. } if !seen.insert(*account) => {}
             Target::Account { account, address, folder } => {
                 let (recipient, folder) = (recipient.clone(), folder.clone());
                 unique.push(LocalTarget {
