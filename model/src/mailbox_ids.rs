@@ -120,6 +120,8 @@ impl Kind {
     pub const URL_KEY: Kind = Kind(41);
     /// Unique ids that imported messages had for POP3 on another server.
     pub const POP3_IDS: Kind = Kind(42);
+    /// Private metadata of other users on this account's mailboxes, by the ids of the folder and the user.
+    pub const GUEST_METADATA: Kind = Kind(47);
     /// The first of 256 types for what users have read in mailboxes of others ([`crate::mailbox::seen`]).
     pub const FIRST_SEEN: Kind = Kind(256);
 }

@@ -1,9 +1,25 @@
 //! What the mail stores of all protocols have in common: their errors, and the answers of the full-text index.
 
+use model::directory::quota::Quota;
 use model::mailbox::email::EmailId;
 
 /// Whether an Email is as asked; `None` when only its text can say.
 pub type Indexed = Box<dyn Fn(EmailId) -> Option<bool> + Send + Sync>;
+
+/// A limit with its value, as a refusal names it to an IMAP, POP3 or ManageSieve client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("Limit exceeded: at most {max} {what}")]
+pub struct Limit {
+    max: u64,
+    what: &'static str,
+}
+
+impl Limit {
+    /// `what` follows the number, in ASCII without quotes: "keywords in a mailbox".
+    pub fn new(max: impl TryInto<u64>, what: &'static str) -> Self {
+        Self { max: max.try_into().unwrap_or(u64::MAX), what }
+    }
+}
 
 /// Why the store refused. Each has its response code in IMAP (RFC 5530).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -20,6 +36,15 @@ pub enum StoreError {
     /// A bound on counts (folders, keywords, messages).
     #[error("limit reached")]
     Limit,
+    /// [`Self::Limit`], when it is known which one.
+    #[error(transparent)]
+    Exceeded(#[from] Limit),
+    /// [`Self::OverQuota`] with the account's quota.
+    #[error("quota exceeded")]
+    QuotaExceeded(Quota),
+    /// The mailbox exists, but the user who opened it may no longer read it.
+    #[error("access revoked")]
+    AccessRevoked,
     /// The message is greater than the store takes.
     #[error("message too big")]
     TooBig,
