@@ -10,25 +10,12 @@ const SYSTEM_FLAGS: [(&str, Flags); 5] = [
     ("Draft", Flags::DRAFT),
 ];
 
-/// Those of RFC 6154 section 2 that mailboxes can have: `All` and `Flagged` would be virtual mailboxes.
-const SPECIAL_USES: [(&str, SpecialUse); 5] = [
-    ("Archive", SpecialUse::Archive),
-    ("Drafts", SpecialUse::Drafts),
-    ("Junk", SpecialUse::Junk),
-    ("Sent", SpecialUse::Sent),
-    ("Trash", SpecialUse::Trash),
-];
-
 /// The system flag of this name, in any case.
 pub fn system_flag(name: &str) -> Option<Flags> {
-    find(&SYSTEM_FLAGS, name)
+    SYSTEM_FLAGS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, flag)| *flag)
 }
 
 /// The special use of this name, in any case.
 pub fn special_use(name: &str) -> Option<SpecialUse> {
-    find(&SPECIAL_USES, name)
-}
-
-fn find<T: Copy>(known: &[(&str, T)], name: &str) -> Option<T> {
-    known.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| *value)
+    SpecialUse::named(name)
 }

@@ -181,6 +181,8 @@ impl Core {
     /// The items of an untagged FETCH about flags that changed.
     pub fn unsolicited_items(&self) -> encode::StateItems {
         let Implied { uid, modseq, uid_only } = self.implied();
+        // RFC 5465 section 5.1.
+        let uid = uid || self.watch.is_some() && !uid_only;
         encode::StateItems { uid, flags: true, modseq, uid_only }
     }
 

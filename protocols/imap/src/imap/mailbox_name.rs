@@ -5,19 +5,12 @@ use base64::Engine as _;
 use base64::alphabet::Alphabet;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 
-use model::limits::{FOLDER_LEVEL_CHARACTERS_MAX, FOLDER_NAME_BYTES_MAX};
+pub use model::mailbox::name::{BadName, OTHER_USERS, SHARED, of_other_user};
 
 /// Between the levels of a name.
 pub const DELIMITER: char = '/';
 /// The one name every account has (RFC 9051 section 5.1).
 pub const INBOX: &str = "INBOX";
-
-/// What the names of other users' mailboxes begin with: the owner's address follows, then the name that the owner
-/// knows.
-pub const OTHER_USERS: &str = "Other Users/";
-
-/// The same for mailboxes that belong to no person (RFC 2342 section 5).
-pub const SHARED: &str = "Shared/";
 
 /// RFC 3501 section 5.1.3: `,` in place of `/`, no padding.
 const MODIFIED_BASE64: GeneralPurpose = GeneralPurpose::new(
@@ -60,44 +53,12 @@ fn canonical(name: String) -> String {
     name
 }
 
-/// Why there can be no mailbox with a name.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BadName {
-    /// An empty level, a wildcard, a character that ends lines.
-    Invalid,
-    /// Over [`FOLDER_NAME_BYTES_MAX`].
-    TooLong,
-    /// A level is over [`FOLDER_LEVEL_CHARACTERS_MAX`].
-    LevelTooLong,
-}
-
-/// Whether a mailbox may be created under this name.
+/// Whether a mailbox may be created under this name. In another account, the name that its owner sees counts.
+///
+/// quirk_unnormalised_names: a name is kept as the client composed it, since the client looks for the same octets again.
 pub fn check_new(name: &str) -> Result<(), BadName> {
-    if name.len() > FOLDER_NAME_BYTES_MAX {
-        return Err(BadName::TooLong);
-    }
-    // RFC 6855 section 3 rules out U+2028 and U+2029. quirk_unnormalised_names: a name is kept as the client composed it,
-    // since a client that wrote it looks for the same octets again.
-    if name.contains(['%', '*', '\u{2028}', '\u{2029}']) {
-        return Err(BadName::Invalid);
-    }
-    for level in name.split(DELIMITER) {
-        if matches!(level, "" | "." | "..") {
-            return Err(BadName::Invalid);
-        }
-        if level.chars().count() > FOLDER_LEVEL_CHARACTERS_MAX {
-            return Err(BadName::LevelTooLong);
-        }
-    }
-    Ok(())
-}
-
-/// The owner's address and the owner's name of a mailbox of another user or of nobody, which is empty for the level above all of
-/// them.
-pub fn of_other_user(name: &str) -> Option<(&str, &str)> {
-    let rest = name.strip_prefix(OTHER_USERS).or_else(|| name.strip_prefix(SHARED))?;
-    let (address, own_name) = rest.split_once(DELIMITER).unwrap_or((rest, ""));
-    address.contains('@').then_some((address, own_name))
+    let own_name = of_other_user(name).map(|(_, own_name)| own_name).filter(|own_name| !own_name.is_empty());
+    model::mailbox::name::check_new(own_name.unwrap_or(name))
 }
 
 /// Whether `name` lies below `parent`.
@@ -186,10 +147,11 @@ mod tests {
 
     #[test]
     fn names_that_cannot_be_made() {
-        for bad in ["", "/a", "a//b", "a/", "a%", "*", "..", "a\u{2028}"] {
+        for bad in ["", "/a", "a//b", "a/", "..", "a\u{2028}"] {
             assert_eq!(check_new(bad), Err(BadName::Invalid), "{bad:?}");
         }
-        assert_eq!(check_new("a b/c.d"), Ok(()));
+        assert_eq!(check_new("Shared/a@b/100% done/c.*"), Ok(()));
+        assert_eq!(check_new("Shared/a@b/Shared/c@d"), Err(BadName::Reserved));
         assert_eq!(check_new(&"\u{1F4EC}".repeat(255)), Ok(()));
         assert_eq!(check_new(&"l".repeat(256)), Err(BadName::LevelTooLong));
         assert_eq!(check_new(&format!("{}l", "l/".repeat(500))), Ok(()));

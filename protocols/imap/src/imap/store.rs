@@ -12,7 +12,7 @@ use super::search::SearchPlan;
 pub use super::types::{
     Changes, FlagNames, Flags, FolderId, MessageState, ModSeq, Rights, Selected, SpecialUse, StoreMode, Uid, UidSet,
 };
-pub use protocols_base::store::StoreError;
+pub use protocols_base::store::{Limit, StoreError};
 
 /// One request to the store. Answer each with the [`Reply`] its comment names, or with a [`StoreError`].
 #[derive(Clone, Debug)]
@@ -94,7 +94,7 @@ pub enum Request {
         /// Names in lower case.
         entries: Vec<String>,
     },
-    /// Change that, all entries or none. → [`Reply::Done`]; [`StoreError::Limit`] when there would be too many.
+    /// Change that, all entries or none. → [`Reply::Done`]; [`StoreError::Exceeded`] when there would be too many.
     SetMetadata {
         /// `None`: the server.
         mailbox: Option<String>,
@@ -158,6 +158,8 @@ pub enum Request {
         internaldate: Option<i64>,
         /// Bytes that will follow; 0 when the message comes in parts.
         size_bytes: u64,
+        /// The message that REPLACE expunges afterwards: it does not count against the quota (RFC 8508 section 3.4).
+        replaces: Option<(FolderId, Uid)>,
     },
     /// Add a part of a stored message to the message begun, unchanged (RFC 4469 section 3). → [`Reply::PartAppended`].
     /// [`StoreError::NonExistent`], [`StoreError::Gone`] or [`StoreError::Cannot`] when there is no such mailbox, message or part.

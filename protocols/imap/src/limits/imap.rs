@@ -30,7 +30,7 @@ pub const APPEND_URLS_MAX: usize = 1000;
 /// Keywords named in one command: each is compared with the others. A folder can have fewer, which is for the store to say.
 pub const KEYWORDS_MAX: usize = 1000;
 /// Bytes of one keyword.
-pub const KEYWORD_BYTES_MAX: usize = 255;
+pub const KEYWORD_BYTES_MAX: usize = model::limits::KEYWORD_BYTES_MAX;
 /// Ranges of one sequence set; a 64 KiB command holds no more.
 pub const SEQUENCE_RANGES_MAX: usize = 32 * 1024;
 /// Nesting of search keys, which is followed by recursion. Only a change between AND, OR and NOT nests: chains and

@@ -20,10 +20,11 @@ pub(super) enum Command {
 ///
 /// # Errors
 /// Says what is wrong, for the client.
-pub(super) fn parse(bytes: &[u8]) -> Result<Command, &'static str> {
+pub(super) fn parse(bytes: &[u8]) -> Result<Command, String> {
     command(&mut Cursor::new(bytes)).map_err(|error| match error {
-        ParseError::Syntax(text) => text,
-        ParseError::BadMailboxName | ParseError::BadSpecialUse => "Invalid argument",
+        ParseError::Syntax(text) => text.to_owned(),
+        ParseError::Exceeded(limit) => limit.to_string(),
+        ParseError::BadMailboxName | ParseError::BadSpecialUse => "Invalid argument".to_owned(),
     })
 }
 

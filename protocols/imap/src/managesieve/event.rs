@@ -3,6 +3,7 @@
 use super::scripts::Request;
 use protocols_base::sasl::Denial;
 use protocols_base::sasl::exchange::Question;
+use protocols_base::store::Limit;
 
 /// What the driver has to do next.
 #[derive(Debug, PartialEq, Eq)]
@@ -35,6 +36,8 @@ pub enum Refusal {
     Denied(Denial),
     /// The session was that of another account before.
     AnotherAccount,
+    /// The account has all the sessions it may have.
+    TooManySessions(Limit),
     /// Not now.
     Unavailable,
 }

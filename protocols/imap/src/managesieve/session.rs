@@ -8,13 +8,14 @@ use super::scripts::{Reply, Request, ScriptError};
 use crate::imap::parser::cursor::Cursor;
 use crate::imap::parser::framing::{Frame, Framer, LiteralHead};
 use crate::limits::managesieve::{
-    BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX,
+    BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX, SCRIPTS_MAX,
 };
 use bytes::{Buf, BytesMut};
 use protocols_base::http_request;
 use protocols_base::limits::scripts::{SIEVE_SCRIPTS_MAX, size_refusal};
 use protocols_base::sasl::exchange::{self, Answer, Exchange, Turn};
 use protocols_base::sasl::{ChannelBinding, Denial, Failure, Mechanism, Revocation, wire};
+use protocols_base::store::Limit;
 use zeroize::Zeroizing;
 
 /// One ManageSieve connection. See the module's documentation for how to drive it.
@@ -263,8 +264,11 @@ impl Session {
             Ok(Command::Scripts(Request::Put(_, text) | Request::Check(text))) if text.len() > SCRIPT_BYTES_MAX => {
                 self.refuse(&ScriptError::TooLarge);
             }
+            Ok(Command::Scripts(Request::Put(_, text) | Request::Check(text))) if text.len() > SCRIPT_BYTES_MAX => {
+                self.refuse(&ScriptError::TooLarge);
+            }
             Ok(Command::Scripts(request)) => self.ask(Mode::Call, Event::Call(request)),
-            Err(reason) => self.fault(reason),
+            Err(reason) => self.fault(&reason),
         }
     }
 
@@ -345,11 +349,13 @@ impl Session {
             Refusal::Denied(Denial::Disabled) => ("", "This account is disabled, contact your administrator"),
             Refusal::Denied(Denial::AppPassword) => ("", "This account requires an app password for mail clients"),
             Refusal::AnotherAccount => ("", "Open a new connection to use another account"),
+            Refusal::TooManySessions(limit) => ("TRYLATER", &*limit.to_string()),
             Refusal::Unavailable => ("TRYLATER", "Scripts are temporarily unavailable, try again later"),
         };
         self.login_failures += 1;
         if self.login_failures >= LOGIN_FAILURES_MAX {
-            return self.bye("", "Too many failed authentication attempts", CloseReason::TooManyErrors);
+            let limit = Limit::new(LOGIN_FAILURES_MAX, "failed logins on a connection");
+            return self.bye("", &limit.to_string(), CloseReason::TooManyErrors);
         }
         finish("NO", code, text, &mut self.output);
     }
@@ -377,7 +383,8 @@ impl Session {
     fn fault(&mut self, text: &str) {
         self.bad_commands += 1;
         if self.bad_commands >= BAD_COMMANDS_MAX {
-            return self.bye("", "Too many bad commands", CloseReason::TooManyErrors);
+            let limit = Limit::new(BAD_COMMANDS_MAX, "invalid commands in a row");
+            return self.bye("", &limit.to_string(), CloseReason::TooManyErrors);
         }
         finish("NO", "", text, &mut self.output);
     }

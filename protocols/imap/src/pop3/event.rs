@@ -3,6 +3,7 @@
 use model::{Uid, UidSet};
 use protocols_base::sasl::Denial;
 use protocols_base::sasl::exchange::Question;
+use protocols_base::store::Limit;
 
 /// What the driver has to do next. The session stops until an event that names a method is answered by it.
 #[derive(Debug, PartialEq, Eq)]
@@ -48,7 +49,7 @@ pub enum Refusal {
     /// There is no such account any more.
     NoAccount,
     /// The account has all the sessions it may have.
-    TooManySessions,
+    TooManySessions(Limit),
     /// The message was deleted by another session.
     Gone,
     /// Not now: no quorum, no answer in time, or an outcome that is unknown (I8, I10).

@@ -13,7 +13,7 @@ use crate::imap::parser::append::{AppendMessage, AppendPiece, AppendStart, Appen
 use crate::imap::parser::cursor::ParseError;
 use crate::imap::parser::framing::LiteralHead;
 use crate::imap::parser::url::message_url;
-use crate::imap::store::{PartFolder, PartSource, Reply, Request, StoreError};
+use crate::imap::store::{Limit, PartFolder, PartSource, Reply, Request, StoreError};
 use crate::limits::imap::{APPEND_CHUNK_BYTES_MAX, APPEND_DRAIN_BYTES_MAX, APPEND_MESSAGES_MAX, APPEND_URLS_MAX};
 
 /// An APPEND in progress.
@@ -169,8 +169,10 @@ impl Append {
         let size_bytes = self.literal.filter(|_| !message.catenate).map_or(0, |head| head.size_bytes);
         let refusal = match size_bytes {
             _ if self.messages > 1 && self.replacing.is_some() => Some(Finish::bad("REPLACE accepts only one message")),
-            _ if size_bytes > core.config.append_bytes_max => Some(Finish::refused(StoreError::TooBig)),
-            _ if self.messages > APPEND_MESSAGES_MAX => Some(Finish::refused(StoreError::Limit)),
+            _ if size_bytes > core.config.append_bytes_max => Some(too_big(core)),
+            _ if self.messages > APPEND_MESSAGES_MAX => {
+                Some(Finish::exceeded(Limit::new(APPEND_MESSAGES_MAX, "messages in one APPEND")))
+            }
             0 if !message.catenate => Some(empty_message()),
             _ => None,
         };
@@ -183,6 +185,7 @@ impl Append {
             flags: message.flags,
             internaldate: message.internaldate,
             size_bytes,
+            replaces: self.replacing.as_ref().map(Replacing::message),
         })
     }
 
@@ -190,7 +193,7 @@ impl Append {
     fn copy(&mut self, core: &Core, url: String) -> Next {
         self.urls += 1;
         if self.urls > APPEND_URLS_MAX {
-            return self.fail(Finish::refused(StoreError::Limit));
+            return self.fail(Finish::exceeded(Limit::new(APPEND_URLS_MAX, "URLs in a command")));
         }
         let selected = core.selected.as_ref().map(|snapshot| snapshot.folder);
         let named = message_url(&url).and_then(|named| {
@@ -215,7 +218,7 @@ impl Append {
     fn content(&mut self, core: &Core, head: LiteralHead) -> Next {
         if self.bytes.saturating_add(head.size_bytes) > core.config.append_bytes_max {
             self.literal = Some(head);
-            return self.fail(Finish::refused(StoreError::TooBig));
+            return self.fail(too_big(core));
         }
         self.bytes += head.size_bytes;
         self.state = State::Literal { left: head.size_bytes };
@@ -244,6 +247,7 @@ impl Append {
                 self.begun = true;
                 self.advance(core)
             }
+            (State::Starting | State::Copying(_), Err(StoreError::TooBig)) => self.fail(too_big(core)),
             (State::Starting, Err(error)) => self.fail(Finish::refused_target(error)),
             (State::Copying(_), Ok(Reply::PartAppended { size_bytes })) => {
                 self.bytes += size_bytes;
@@ -316,15 +320,19 @@ impl Append {
             return self.fail(failure);
         }
         match append_line(line, self.line_start(), literal.is_some()) {
-            Ok((_, AppendTail::Argument)) => self.fail(Finish::bad("Literal too large")),
+            Ok((_, AppendTail::Argument)) => self.fail(Finish::command_too_long()),
             Ok((pieces, _)) => {
                 (self.pieces, self.state) = (pieces.into(), State::Ready);
                 self.advance(core)
             }
-            Err(ParseError::Syntax(text)) => self.fail(Finish::bad(text)),
+            Err(error @ (ParseError::Syntax(_) | ParseError::Exceeded(_))) => self.fail(Finish::unparsed(error)),
             Err(_) => self.fail(Finish::bad("Invalid APPEND arguments")),
         }
     }
+}
+
+fn too_big(core: &Core) -> Finish {
+    Finish::refused(StoreError::TooBig).with_text(Limit::new(core.config.append_bytes_max, "bytes in a message"))
 }
 
 /// RFC 3502 section 6.3.11: a message of no octets cancels the command.

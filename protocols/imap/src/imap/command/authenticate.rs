@@ -5,7 +5,8 @@ use super::capability::{capabilities, readable_passwords_allowed, sha1_mechanism
 use super::step::{Finish, News, Step, call};
 use crate::imap::core::Core;
 use crate::imap::output::Output;
-use crate::imap::store::{Request, StoreError};
+use crate::imap::store::{Limit, Request, StoreError};
+use crate::limits::imap::LOGIN_FAILURES_MAX;
 use protocols_base::sasl::{self, Failure, Material, Mechanism, Password, ScramKeys, wire};
 
 pub(super) fn start(core: &mut Core, mechanism: String, initial: Option<Vec<u8>>) -> Step {
@@ -203,9 +204,8 @@ impl Exchange {
 fn failed(core: &mut Core) -> Step {
     core.login_failures += 1;
     let finish = Finish::no("[AUTHENTICATIONFAILED]", "Authentication failed").news(News::Hold);
-    if core.login_failures >= crate::limits::imap::LOGIN_FAILURES_MAX {
-        core.line("BYE Too many failed logins");
-        return Step::Close(finish);
+    if core.login_failures >= LOGIN_FAILURES_MAX {
+        return Step::Goodbye(finish, Limit::new(LOGIN_FAILURES_MAX, "failed logins on a connection").to_string());
     }
     finish.into()
 }

@@ -1,6 +1,6 @@
 //! DELETE (RFC 9051 section 6.3.5).
 
-use super::step::{Finish, Step, call_done};
+use super::step::{Finish, News, Step, call_done};
 use crate::imap::mailbox_name::INBOX;
 use crate::imap::store::{Request, StoreError};
 
@@ -8,7 +8,9 @@ pub(super) fn start(name: String) -> Step {
     if name == INBOX {
         return Finish::no("[CANNOT]", "INBOX cannot be deleted").into();
     }
-    call_done(Request::Delete { name }, Finish::ok("DELETE completed"), |error| match error {
+    // It may be the selected mailbox. Without news, the client can still close it or select another one.
+    let done = Finish::ok("DELETE completed").news(News::Hold);
+    call_done(Request::Delete { name }, done, |error| match error {
         // The name only holds children (RFC 9051 sections 6.3.5 and 7.1).
         StoreError::Cannot => Finish::no("[HASCHILDREN]", "Mailbox has children, delete them first"),
         error => Finish::refused(error),

@@ -45,8 +45,10 @@ pub(super) fn close(core: &mut Core) -> Step {
         return leave(core, "CLOSE completed");
     }
     call(Request::Expunge { folder, uids }, |core, reply| match reply {
-        // RFC 4314 section 4: without the right to expunge, CLOSE does not.
-        Ok(_) | Err(StoreError::NotPermitted) => leave(core, "CLOSE completed"),
+        // RFC 4314 section 4: without the right to expunge, CLOSE does not. A deleted mailbox can be closed too.
+        Ok(_) | Err(StoreError::NotPermitted | StoreError::AccessRevoked | StoreError::NonExistent) => {
+            leave(core, "CLOSE completed")
+        }
         Err(error) => Finish::refused(error).into(),
     })
 }

@@ -4,7 +4,7 @@ use super::step::{Finish, Step, call};
 use crate::imap::core::Core;
 use crate::imap::parser::command::Command;
 use crate::imap::parser::search::{Charset, SearchArguments, SearchKey, stored_search};
-use crate::imap::store::{Metadata, Reply, Request};
+use crate::imap::store::{Limit, Metadata, Reply, Request};
 use crate::limits::imap::{COMMAND_BYTES_MAX, FILTER_PASSES_MAX};
 
 /// Where searches are: a client's own come first.
@@ -52,10 +52,7 @@ pub(super) fn resolve(mut command: Command, then: impl FnOnce(&mut Core, Command
             let key = std::mem::replace(&mut arguments.key, SearchKey::All);
             match (Filters { metadata: &metadata, bytes_left: COMMAND_BYTES_MAX }).insert(key, 0) {
                 Ok(key) => arguments.key = key,
-                Err(name) => {
-                    let code = format!("[UNDEFINED-FILTER {name}]");
-                    return Finish::no("", "No such filter").with_code(code).into();
-                }
+                Err(refusal) => return refusal.into(),
             }
         }
         then(core, command)
@@ -70,29 +67,36 @@ struct Filters<'a> {
 
 impl Filters<'_> {
     /// `passes`: how many filters this key is inside of. An error names a filter that does not exist, or that cannot be used.
-    fn insert(&mut self, key: SearchKey, passes: usize) -> Result<SearchKey, String> {
+    fn insert(&mut self, key: SearchKey, passes: usize) -> Result<SearchKey, Finish> {
         Ok(match key {
             SearchKey::And(keys) => SearchKey::And(self.insert_all(keys, passes)?),
             SearchKey::Or(keys) => SearchKey::Or(self.insert_all(keys, passes)?),
             SearchKey::Not(key) => SearchKey::Not(Box::new(self.insert(*key, passes)?)),
-            SearchKey::Filter(name) => match self.stored(&name).filter(|_| passes < FILTER_PASSES_MAX) {
-                Some(stored) => self.insert(stored, passes + 1)?,
-                None => return Err(name),
-            },
+            SearchKey::Filter(name) => {
+                let stored = self.stored(&name, passes);
+                let stored = stored.map_err(|refusal| refusal.with_code(format!("[UNDEFINED-FILTER {name}]")))?;
+                self.insert(stored, passes + 1)?
+            }
             key => key,
         })
     }
 
-    fn insert_all(&mut self, keys: Vec<SearchKey>, passes: usize) -> Result<Vec<SearchKey>, String> {
+    fn insert_all(&mut self, keys: Vec<SearchKey>, passes: usize) -> Result<Vec<SearchKey>, Finish> {
         keys.into_iter().map(|key| self.insert(key, passes)).collect()
     }
 
-    fn stored(&mut self, name: &str) -> Option<SearchKey> {
+    fn stored(&mut self, name: &str, passes: usize) -> Result<SearchKey, Finish> {
+        if passes >= FILTER_PASSES_MAX {
+            return Err(Finish::exceeded(Limit::new(FILTER_PASSES_MAX, "levels of nested filters")));
+        }
+        let undefined = || Finish::no("", "No such filter");
+        let too_long = || Finish::exceeded(Limit::new(COMMAND_BYTES_MAX, "bytes in the filters of a search"));
         // Names of entries are in lower case.
         let name = name.to_ascii_lowercase();
-        let value = PLACES.iter().find_map(|place| self.metadata.get(&format!("{place}{name}")))?;
-        self.bytes_left = self.bytes_left.checked_sub(value.len())?;
-        stored_search(value).ok()
+        let value =
+            PLACES.iter().find_map(|place| self.metadata.get(&format!("{place}{name}"))).ok_or_else(undefined)?;
+        self.bytes_left = self.bytes_left.checked_sub(value.len()).ok_or_else(too_long)?;
+        stored_search(value).map_err(|_| undefined())
     }
 }
 

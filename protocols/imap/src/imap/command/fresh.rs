@@ -48,6 +48,10 @@ pub(super) fn wanted(core: &Core, command: &Command) -> Option<Wanted> {
         }
         // Which messages are marked is what others may have changed.
         Command::Expunge(_) => (true, true, false),
+        // RFC 5465 section 3.1: accumulated changes are sent, even of kinds that the new events leave out.
+        Command::Notify(arguments) => {
+            (arguments.is_set && arguments.selected.as_ref().is_none_or(|events| !events.flags), true, true)
+        }
         _ => return None,
     };
     is_due.then_some(Wanted { tells_expunges, reads })
@@ -81,9 +85,7 @@ pub(super) fn start(core: &mut Core, wanted: Wanted, then: sync::Then) -> Step {
             core.changed |= is_held;
             sync::tell(core, applied, then)
         }
-        (Err(StoreError::NonExistent), Some(_)) => {
-            sync::deleted(core, Finish::no("[NONEXISTENT]", "Selected mailbox was deleted"))
-        }
+        (Err(error @ (StoreError::NonExistent | StoreError::AccessRevoked)), Some(_)) => sync::lost(core, error, None),
         (Err(_), Some(_)) if wanted.reads => {
             core.stale = true;
             then(core)

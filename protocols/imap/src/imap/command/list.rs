@@ -13,7 +13,7 @@ use crate::imap::core::Core;
 use crate::imap::encode;
 use crate::imap::mailbox_name::DELIMITER;
 use crate::imap::parser::list::{ListArguments, ListSelect};
-use crate::imap::store::{MailboxInfo, MailboxStatus, Metadata, Reply, Request, Rights, SpecialUse, StoreError};
+use crate::imap::store::{MailboxInfo, MailboxStatus, Metadata, Reply, Request, Rights, StoreError};
 use crate::limits::imap::{LIST_METADATA_AT_ONCE, LIST_SLICE_STEPS};
 
 pub(super) fn start(core: &mut Core, arguments: ListArguments) -> Step {
@@ -284,7 +284,9 @@ pub(super) fn attributes(line: &Line, arguments: &ListArguments) -> Vec<&'static
     let mut attributes = Vec::new();
     match &line.info {
         Some(info) => {
-            if info.no_select {
+            // RFC 5819 section 2: the attribute explains why no STATUS response follows.
+            let is_unreadable = info.folder.is_some() && !info.rights.contains(Rights::READ);
+            if info.no_select || is_unreadable && !arguments.returning.status.is_empty() {
                 attributes.push("\\Noselect");
             } else if info.folder.is_none() {
                 attributes.push("\\NonExistent");
@@ -299,19 +301,9 @@ pub(super) fn attributes(line: &Line, arguments: &ListArguments) -> Vec<&'static
     attributes.push(if line.has_children { "\\HasChildren" } else { "\\HasNoChildren" });
     // RFC 6154 section 2: attributes of use may go with a plain LIST as well, and clients look for them there.
     if let Some(special_use) = line.info.as_ref().and_then(|info| info.special_use) {
-        attributes.push(special_use_name(special_use));
+        attributes.push(special_use.attribute());
     }
     attributes
-}
-
-fn special_use_name(special_use: SpecialUse) -> &'static str {
-    match special_use {
-        SpecialUse::Archive => "\\Archive",
-        SpecialUse::Drafts => "\\Drafts",
-        SpecialUse::Junk => "\\Junk",
-        SpecialUse::Sent => "\\Sent",
-        SpecialUse::Trash => "\\Trash",
-    }
 }
 
 /// ```text

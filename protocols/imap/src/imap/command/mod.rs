@@ -23,7 +23,7 @@ mod list;
 mod list_match;
 mod logout;
 mod lsub;
-mod metadata;
+pub(crate) mod metadata;
 mod namespace;
 mod new_messages;
 pub(crate) mod news;

@@ -11,10 +11,12 @@ use crate::imap::core::Core;
 use crate::imap::mailbox_name::is_below;
 use crate::imap::parser::list::{ListArguments, ListReturn, ListSelect, StatusItem};
 use crate::imap::parser::notify::{Events, NotifyArguments};
-use crate::imap::store::{AccountChanges, FolderId, MailboxInfo, MailboxStatus, Reply, Request, Rights, StoreError};
+use crate::imap::store::{
+    AccountChanges, FolderId, Limit, MailboxInfo, MailboxStatus, Reply, Request, Rights, StoreError,
+};
 use crate::imap::types::{Uid, UidSet};
 use crate::imap::watch::Watch;
-use crate::limits::imap::{METADATA_ENTRIES_MAX, NOTIFY_MAILBOXES_MAX, NOTIFY_OWN_NAMES_MAX};
+use crate::limits::imap::{METADATA_ENTRIES_MAX, NOTIFY_ENTRIES_MAX, NOTIFY_MAILBOXES_MAX, NOTIFY_OWN_NAMES_MAX};
 
 const SUPPORTED: &str = "[BADEVENT (MessageNew MessageExpunge FlagChange MailboxName SubscriptionChange \
     MailboxMetadataChange ServerMetadataChange)]";
@@ -44,11 +46,10 @@ fn replace(core: &mut Core, watch: Watch, finish: Finish) -> Step {
 }
 
 fn begin(core: &mut Core, mut watch: Watch, changes: AccountChanges, with_status: bool, done: Finish) -> Step {
-    let mailboxes = changes.mailboxes.unwrap_or_default();
-    if mailboxes.len() > NOTIFY_MAILBOXES_MAX || changes.has_too_much_metadata {
-        let finish = Finish::no("[NOTIFICATIONOVERFLOW]", "Too many mailboxes for notifications");
-        return replace(core, Watch::default(), finish);
+    if let Some(limit) = overflow(&changes) {
+        return replace(core, Watch::default(), Finish::exceeded(limit).with_code("[NOTIFICATIONOVERFLOW]"));
     }
+    let mailboxes = changes.mailboxes.unwrap_or_default();
     watch.list(&mailboxes);
     watch.modseq = changes.modseq;
     core.account_changed = false;
@@ -60,16 +61,26 @@ fn begin(core: &mut Core, mut watch: Watch, changes: AccountChanges, with_status
         let folder = Some(status.folder).filter(|folder| with_status && Some(*folder) != selected);
         let Some(info) = folder.and_then(|folder| by_folder.get(&Some(folder))) else { continue };
         let events = watch.events(info);
+        // RFC 5465 section 3.1: with FlagChange it is enough that the server supports CONDSTORE.
+        let has_modseq = core.features.condstore || events.flags;
         if events.messages {
-            told.push_back(Event::Status(info.name.clone(), items(core, events), *status));
+            told.push_back(Event::Status(info.name.clone(), items(events, has_modseq), *status));
         }
     }
     core.watch = Some(Box::new(watch));
     Box::new(Telling { told, finish: done }).resume(core)
 }
 
+/// The limit that keeps the account from being watched, if any.
+fn overflow(changes: &AccountChanges) -> Option<Limit> {
+    if changes.mailboxes.as_ref().is_some_and(|mailboxes| mailboxes.len() > NOTIFY_MAILBOXES_MAX) {
+        return Some(Limit::new(NOTIFY_MAILBOXES_MAX, "mailboxes with NOTIFY"));
+    }
+    changes.has_too_much_metadata.then(|| Limit::new(NOTIFY_ENTRIES_MAX, "metadata entries with NOTIFY"))
+}
+
 /// RFC 5465 sections 3.1 and 5: what a STATUS response has to have.
-fn items(core: &Core, events: Events) -> Vec<StatusItem> {
+fn items(events: Events, has_modseq: bool) -> Vec<StatusItem> {
     let mut items = Vec::new();
     if events.messages {
         items.extend([StatusItem::Messages, StatusItem::UidNext]);
@@ -78,7 +89,7 @@ fn items(core: &Core, events: Events) -> Vec<StatusItem> {
     if events.flags {
         items.push(StatusItem::Unseen);
     }
-    if core.features.condstore {
+    if has_modseq {
         items.push(StatusItem::HighestModSeq);
     }
     items
@@ -110,10 +121,9 @@ pub(super) fn tell_account(core: &mut Core, finish: Finish) -> Step {
 fn news(core: &mut Core, changes: AccountChanges) -> VecDeque<Event> {
     let Some(mut watch) = core.watch.take() else { return VecDeque::new() };
     let mut told = VecDeque::new();
-    let count = changes.mailboxes.as_ref().map_or(0, Vec::len);
-    if count > NOTIFY_MAILBOXES_MAX || changes.has_too_much_metadata {
+    if let Some(limit) = overflow(&changes) {
         // RFC 5465 section 5.8.
-        core.line("OK [NOTIFICATIONOVERFLOW] Too many mailboxes for notifications");
+        core.line(&format!("OK [NOTIFICATIONOVERFLOW] {limit}"));
         core.watch = Some(Box::default());
         return told;
     }
@@ -127,7 +137,7 @@ fn news(core: &mut Core, changes: AccountChanges) -> VecDeque<Event> {
         let wanted = watch.events(&info);
         let (messages, flags) = (happened.messages && wanted.messages, happened.flags && wanted.flags);
         if messages || flags {
-            let items = items(core, Events { messages, flags, ..Events::default() });
+            let items = items(Events { messages, flags, ..Events::default() }, core.features.condstore);
             told.push_back(Event::Status(info.name, items, status));
         }
     }

@@ -5,12 +5,12 @@ use super::step::{Finish, News};
 use crate::imap::core::Core;
 use crate::imap::parser::append::Replaced;
 use crate::imap::parser::command::Addressing;
-use crate::imap::store::{FlagNames, Flags, FolderId, Reply, Request, Rights, StoreError, StoreMode, UidSet};
+use crate::imap::store::{FlagNames, Flags, FolderId, Reply, Request, Rights, StoreError, StoreMode, Uid, UidSet};
 
 /// A message about to be replaced.
 pub(crate) struct Replacing {
     folder: FolderId,
-    uids: UidSet,
+    uid: Uid,
     /// It has `\Deleted`.
     is_marked: bool,
 }
@@ -33,20 +33,21 @@ impl Replacing {
             Addressing::Uid => snapshot.position(replaced.number).and_then(|at| snapshot.messages().get(at)),
         };
         match message {
-            Some(state) => {
-                let uids = UidSet::range(state.uid, state.uid);
-                Ok(Replacing { folder: snapshot.folder, uids, is_marked: false })
-            }
+            Some(state) => Ok(Replacing { folder: snapshot.folder, uid: state.uid, is_marked: false }),
             None if replaced.addressing == Addressing::Sequence => Err(Finish::bad("Invalid message number")),
             None => Err(Finish::refused(StoreError::Gone)),
         }
+    }
+
+    pub fn message(&self) -> (FolderId, Uid) {
+        (self.folder, self.uid)
     }
 
     /// The new message is stored.
     pub fn begin(&self) -> Request {
         Request::Store {
             folder: self.folder,
-            uids: self.uids.clone(),
+            uids: UidSet::range(self.uid, self.uid),
             action: StoreMode::Add,
             flags: FlagNames { system: Flags::DELETED, keywords: Vec::new() },
             unchanged_since: None,
@@ -57,7 +58,7 @@ impl Replacing {
     pub fn reply(&mut self, reply: Result<Reply, StoreError>) -> Next {
         match reply {
             Ok(_) if !std::mem::replace(&mut self.is_marked, true) => {
-                Next::Call(Request::Expunge { folder: self.folder, uids: self.uids.clone() })
+                Next::Call(Request::Expunge { folder: self.folder, uids: UidSet::range(self.uid, self.uid) })
             }
             Ok(_) => Next::Finish(Finish::ok("REPLACE completed").news(News::AskWithModSeq)),
             Err(error) => Next::Finish(Finish::refused(error)),

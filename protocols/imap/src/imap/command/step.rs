@@ -4,8 +4,10 @@ use std::borrow::Cow;
 
 use crate::imap::core::Core;
 use crate::imap::mailbox_name::BadName;
-use crate::imap::store::{Reply, Request, StoreError};
-use model::limits::{FOLDER_LEVEL_CHARACTERS_MAX, FOLDER_NAME_BYTES_MAX};
+use crate::imap::parser::cursor::ParseError;
+use crate::imap::store::{Limit, Reply, Request, StoreError};
+use crate::limits::imap::COMMAND_BYTES_MAX;
+use model::directory::quota::Quota;
 use protocols_base::sasl::{Failure, Password};
 
 /// What happens next in a command.
@@ -34,6 +36,8 @@ pub(crate) enum Step {
     Decompress(Finish),
     /// Finish, then close.
     Close(Finish),
+    /// Finish, then send BYE with this reason and close. Clients stop reading at a BYE that they did not ask for.
+    Goodbye(Finish, String),
 }
 
 /// A command that waits.
@@ -85,6 +89,30 @@ impl Finish {
         Self { status: "BAD", code: "".into(), text: text.into(), news: News::Hold }
     }
 
+    /// A command that cannot be parsed.
+    pub fn unparsed(error: ParseError) -> Self {
+        match error {
+            ParseError::Syntax(text) => Self::bad(text),
+            ParseError::Exceeded(limit) => Self::bad("").with_text(limit),
+            ParseError::BadMailboxName => Self::undecodable_name(),
+            ParseError::BadSpecialUse => Self::refused(StoreError::UseAttribute),
+        }
+    }
+
+    pub fn command_too_long() -> Self {
+        Self::bad("").with_text(Limit::new(COMMAND_BYTES_MAX, "bytes in a command"))
+    }
+
+    pub fn exceeded(limit: Limit) -> Self {
+        Self::no("[LIMIT]", "").with_text(limit)
+    }
+
+    fn quota_exceeded(quota: Quota) -> Self {
+        let limits = [(quota.bytes, "bytes"), (quota.messages, "messages")];
+        let limits: Vec<_> = limits.into_iter().filter_map(|(max, unit)| Some(format!("{} {unit}", max?))).collect();
+        Self::no("[OVERQUOTA]", "").with_text(format!("Quota exceeded: at most {}", limits.join(" and ")))
+    }
+
     /// RFC 9586 section 3: sequence numbers are not allowed any more.
     pub fn uid_required() -> Self {
         Self::bad("Message numbers are not allowed with UIDONLY").with_code("[UIDREQUIRED]")
@@ -102,6 +130,9 @@ impl Finish {
             StoreError::AlreadyExists => Self::no("[ALREADYEXISTS]", "Mailbox already exists"),
             StoreError::OverQuota => Self::no("[OVERQUOTA]", "Quota exceeded"),
             StoreError::Limit => Self::no("[LIMIT]", "Server limit reached"),
+            StoreError::Exceeded(limit) => Self::exceeded(limit),
+            StoreError::QuotaExceeded(quota) => Self::quota_exceeded(quota),
+            StoreError::AccessRevoked => Self::no("[NOPERM]", "The right to read the selected mailbox was revoked"),
             StoreError::NameTooLong => Self::bad_name(BadName::TooLong),
             StoreError::Gone => Self::no("[EXPUNGEISSUED]", "Some of the messages no longer exist"),
             StoreError::TooBig => Self::no("[TOOBIG]", "Message is too large"),
@@ -128,18 +159,11 @@ impl Finish {
 
     /// Why there can be no mailbox with a name.
     pub fn bad_name(bad: BadName) -> Self {
-        let (code, text) = match bad {
-            BadName::Invalid => ("[CANNOT]", Cow::Borrowed("Invalid mailbox name")),
-            BadName::TooLong => {
-                ("[LIMIT]", format!("Mailbox name is longer than {FOLDER_NAME_BYTES_MAX} bytes").into())
-            }
-            BadName::LevelTooLong => {
-                let text =
-                    format!("A level of the mailbox name is longer than {FOLDER_LEVEL_CHARACTERS_MAX} characters");
-                ("[LIMIT]", text.into())
-            }
+        let code = match bad {
+            BadName::Invalid | BadName::Reserved => "[CANNOT]",
+            BadName::TooLong | BadName::LevelTooLong => "[LIMIT]",
         };
-        Self { text, ..Self::no(code, "") }
+        Self::no(code, "").with_text(format!("Invalid mailbox name: {bad}"))
     }
 
     /// [`Finish::refused`] for commands that put messages into a mailbox (RFC 9051 section 7.1, TRYCREATE).
@@ -152,6 +176,11 @@ impl Finish {
 
     pub fn with_code(mut self, code: impl Into<Cow<'static, str>>) -> Self {
         self.code = code.into();
+        self
+    }
+
+    pub fn with_text(mut self, text: impl std::fmt::Display) -> Self {
+        self.text = text.to_string().into();
         self
     }
 

@@ -36,7 +36,9 @@ pub(super) fn start(core: &mut Core, finish: Finish) -> Step {
             let applied = snapshot.apply(*changes);
             tell(core, applied, Box::new(move |core| end(core, finish)))
         }
-        (Err(StoreError::NonExistent), Some(_)) => deleted(core, finish),
+        (Err(error @ (StoreError::NonExistent | StoreError::AccessRevoked)), Some(_)) => {
+            lost(core, error, Some(finish))
+        }
         // The command itself is done; the news will come another time.
         _ => {
             core.stale = true;
@@ -50,11 +52,16 @@ pub(super) fn changes_of(snapshot: &Snapshot, after_store: bool) -> Request {
     Request::Changes { folder: snapshot.folder, since: snapshot.highest_modseq, after_store }
 }
 
-/// The mailbox was deleted under the session; RFC 2180 section 3.3: the way clients cope with best.
-pub(super) fn deleted(core: &mut Core, finish: Finish) -> Step {
+/// The selected mailbox was deleted or may no longer be read. RFC 2180 section 3.3: clients cope best with BYE.
+/// `finish` is the result of a command that has already run.
+pub(super) fn lost(core: &mut Core, error: StoreError, finish: Option<Finish>) -> Step {
     core.selected = None;
-    core.line("BYE Selected mailbox was deleted");
-    Step::Close(Finish { news: News::Hold, ..finish })
+    let refusal = match error {
+        StoreError::NonExistent => Finish::no("[NONEXISTENT]", "Selected mailbox was deleted"),
+        error => Finish::refused(error),
+    };
+    let reason = refusal.text.to_string();
+    Step::Goodbye(finish.unwrap_or(refusal), reason)
 }
 
 /// The end of a command whose news are told.

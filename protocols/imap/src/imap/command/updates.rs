@@ -16,7 +16,7 @@ use crate::imap::parser::search::SearchKey;
 use crate::imap::parser::sequence::{SequenceEnd, SequenceSet};
 use crate::imap::search::compile;
 use crate::imap::snapshot::{Applied, Snapshot};
-use crate::imap::store::{Reply, Request, StoreError, Uid};
+use crate::imap::store::{Limit, Reply, Request, StoreError, Uid};
 use crate::imap::types::UidSet;
 use crate::limits::imap::{CONTEXT_KEYS_MAX, CONTEXT_RESULTS_MAX, CONTEXTS_MAX};
 
@@ -60,11 +60,20 @@ pub(super) fn begin(core: &mut Core, update: Update, tag: &str, addressing: Addr
         // THREAD has no RETURN.
         Some(Order::Thread(_)) => return,
     };
-    let size = found.size() + size(snapshot);
-    if is_complex || size > CONTEXT_RESULTS_MAX || snapshot.contexts.list().len() >= CONTEXTS_MAX {
-        return core.line(&format!("NO [NOUPDATE \"{tag}\"] Update limit exceeded"));
-    }
-    snapshot.contexts.add(Context { tag: tag.to_owned(), addressing, key, found, items });
+    let limit = if is_complex {
+        Limit::new(CONTEXT_KEYS_MAX, "keys in a search with UPDATE")
+    } else if found.size() + size(snapshot) > CONTEXT_RESULTS_MAX {
+        results_limit()
+    } else if snapshot.contexts.list().len() >= CONTEXTS_MAX {
+        Limit::new(CONTEXTS_MAX, "searches with UPDATE")
+    } else {
+        return snapshot.contexts.add(Context { tag: tag.to_owned(), addressing, key, found, items });
+    };
+    core.line(&format!("NO [NOUPDATE \"{tag}\"] {limit}"));
+}
+
+fn results_limit() -> Limit {
+    Limit::new(CONTEXT_RESULTS_MAX, "UID ranges in all results with UPDATE")
 }
 
 /// RFC 5267 section 4.3.
@@ -193,7 +202,7 @@ impl Updating {
     fn told(mut self: Box<Self>, core: &mut Core, places: &Places) -> Step {
         self.write(core, "ADDTO", places);
         if core.selected.as_ref().is_some_and(|snapshot| size(snapshot) > CONTEXT_RESULTS_MAX) {
-            return give_up(core, self.finish);
+            return give_up(core, self.finish, &results_limit().to_string());
         }
         self.next += 1;
         self.resume(core)
@@ -201,10 +210,10 @@ impl Updating {
 }
 
 /// No result is kept up to date any more.
-fn give_up(core: &mut Core, finish: Finish) -> Step {
+fn give_up(core: &mut Core, finish: Finish, reason: &str) -> Step {
     let tags = core.selected.as_mut().map(|snapshot| snapshot.contexts.cancel_all()).unwrap_or_default();
     for tag in tags {
-        core.line(&format!("NO [NOUPDATE \"{tag}\"] This result is no longer kept up to date"));
+        core.line(&format!("NO [NOUPDATE \"{tag}\"] {reason}"));
     }
     finish.into()
 }
@@ -241,7 +250,7 @@ impl Running for Updating {
                 let places = context.map(|context| context.found.add_sorted(&added, &sorted)).unwrap_or_default();
                 self.told(core, &places)
             }
-            _ => give_up(core, self.finish),
+            _ => give_up(core, self.finish, "This result is no longer kept up to date"),
         }
     }
 }

@@ -4,12 +4,15 @@
 use std::borrow::Cow;
 
 use crate::limits::imap::TAG_BYTES_MAX;
+use protocols_base::store::Limit;
 
 /// Why a command cannot be understood.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ParseError {
     /// Answered with BAD and this text.
     Syntax(&'static str),
+    /// Answered with BAD and the limit.
+    Exceeded(Limit),
     /// An argument names a mailbox in octets that are no name: such a mailbox does not exist and cannot be made, which is
     /// no error of syntax.
     BadMailboxName,
@@ -23,6 +26,11 @@ pub type Parsed<T> = Result<T, ParseError>;
 /// Shorthand for a syntax error.
 pub fn syntax<T>(text: &'static str) -> Parsed<T> {
     Err(ParseError::Syntax(text))
+}
+
+/// Shorthand for an argument beyond a limit.
+pub fn exceeded<T>(max: impl TryInto<u64>, what: &'static str) -> Parsed<T> {
+    Err(ParseError::Exceeded(Limit::new(max, what)))
 }
 
 /// A position in a command.
@@ -105,7 +113,7 @@ impl<'a> Cursor<'a> {
     pub fn tag(&mut self) -> Parsed<&'a str> {
         let tag = self.ascii_run(|byte| is_astring_char(byte) && byte != b'+', "Invalid tag")?;
         if tag.len() > TAG_BYTES_MAX {
-            return syntax("Tag too long");
+            return exceeded(TAG_BYTES_MAX, "bytes in a tag");
         }
         Ok(tag)
     }
@@ -123,7 +131,7 @@ impl<'a> Cursor<'a> {
     pub fn number(&mut self) -> Parsed<u32> {
         match u32::try_from(self.number64()?) {
             Ok(number) => Ok(number),
-            Err(_) => syntax("Number too large"),
+            Err(_) => exceeded(u32::MAX, "for this number"),
         }
     }
 
@@ -134,7 +142,7 @@ impl<'a> Cursor<'a> {
         let digits = self.ascii_run(|byte| byte.is_ascii_digit(), "Expected a number")?;
         match digits.parse::<u64>() {
             Ok(number) if i64::try_from(number).is_ok() => Ok(number),
-            _ => syntax("Number too large"),
+            _ => exceeded(i64::MAX, "for any number"),
         }
     }
 

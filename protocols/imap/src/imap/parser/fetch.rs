@@ -1,6 +1,6 @@
 //! FETCH items and modifiers.
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::partial::PartialRange;
 use super::sequence::{SequenceSet, sequence_set};
 use crate::imap::fetch::{FetchItem, Section, SectionText};
@@ -91,7 +91,7 @@ pub(super) fn item_list(cursor: &mut Cursor<'_>) -> Parsed<Vec<FetchItem>> {
             return Ok(items);
         }
         if items.len() >= FETCH_ITEMS_MAX {
-            return syntax("Too many fetch items");
+            return exceeded(FETCH_ITEMS_MAX, "fetch items");
         }
         cursor.space()?;
     }
@@ -217,7 +217,7 @@ fn section_part(cursor: &mut Cursor<'_>) -> Parsed<(Vec<u32>, bool)> {
             return Ok((path, false));
         }
         if path.len() >= SECTION_DEPTH_MAX {
-            return syntax("Section too deep");
+            return exceeded(SECTION_DEPTH_MAX, "part numbers in a section");
         }
     }
     let dot = !path.is_empty();
@@ -234,7 +234,7 @@ fn header_list(cursor: &mut Cursor<'_>) -> Parsed<Vec<String>> {
     let mut names = Vec::new();
     loop {
         if names.len() >= HEADER_NAMES_MAX {
-            return syntax("Too many header names");
+            return exceeded(HEADER_NAMES_MAX, "header names in a section");
         }
         names.push(cursor.astring_text()?);
         if cursor.skip(b')') {

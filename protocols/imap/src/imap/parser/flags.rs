@@ -1,6 +1,6 @@
 //! Flags and mailbox names as arguments.
 
-use super::cursor::{Cursor, ParseError, Parsed, syntax};
+use super::cursor::{Cursor, ParseError, Parsed, exceeded, syntax};
 use crate::imap::attributes::system_flag;
 use crate::imap::mailbox_name;
 use crate::imap::types::FlagNames;
@@ -62,12 +62,12 @@ fn flag(cursor: &mut Cursor<'_>, flags: &mut FlagNames) -> Parsed<()> {
     }
     let keyword = cursor.atom()?;
     if keyword.len() > KEYWORD_BYTES_MAX {
-        return syntax("Keyword too long");
+        return exceeded(KEYWORD_BYTES_MAX, "bytes in a keyword");
     }
     let known = flags.keywords.iter().any(|known| known.eq_ignore_ascii_case(keyword));
     if !known {
         if flags.keywords.len() >= KEYWORDS_MAX {
-            return syntax("Too many keywords");
+            return exceeded(KEYWORDS_MAX, "keywords in a command");
         }
         flags.keywords.push(keyword.to_owned());
     }

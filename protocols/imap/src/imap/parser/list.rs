@@ -1,6 +1,6 @@
 //! LIST with its extensions, and STATUS items.
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::metadata::entries;
 use crate::imap::mailbox_name;
 use crate::limits::imap::LIST_PATTERNS_MAX;
@@ -105,7 +105,7 @@ pub fn list(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<ListArguments> {
                 break;
             }
             if arguments.patterns.len() >= LIST_PATTERNS_MAX {
-                return syntax("Too many patterns");
+                return exceeded(LIST_PATTERNS_MAX, "patterns in LIST");
             }
             cursor.space()?;
         }

@@ -1,6 +1,6 @@
 //! Which mailboxes NOTIFY watches and ESEARCH searches (RFC 5465 section 6, RFC 7377 section 2.2).
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::flags::mailbox;
 use super::search::{SearchArguments, program, returning};
 use crate::imap::mailbox_name::{DELIMITER, is_below, of_other_user};
@@ -74,7 +74,7 @@ fn names(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<Vec<String>> {
             return Ok(names);
         }
         if names.len() >= FILTER_NAMES_MAX {
-            return syntax("Too many mailboxes");
+            return exceeded(FILTER_NAMES_MAX, "names in a mailbox specifier");
         }
         cursor.space()?;
     }

@@ -1,6 +1,6 @@
 //! GETMETADATA and SETMETADATA (RFC 5464 section 5).
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::flags::mailbox;
 use crate::limits::imap::METADATA_ENTRIES_MAX;
 
@@ -68,7 +68,7 @@ pub fn entries(cursor: &mut Cursor<'_>) -> Parsed<Vec<String>> {
     loop {
         entries.push(entry(cursor)?);
         if entries.len() > METADATA_ENTRIES_MAX {
-            return syntax("Too many entries");
+            return exceeded(METADATA_ENTRIES_MAX, "metadata entries in a command");
         }
         if cursor.skip(b')') {
             return Ok(entries);
@@ -90,7 +90,7 @@ pub fn set_metadata(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<SetMetadata> 
         cursor.space()?;
         set.entries.push((name, cursor.nstring()?.map(|value| value.into_owned())));
         if set.entries.len() > METADATA_ENTRIES_MAX {
-            return syntax("Too many entries");
+            return exceeded(METADATA_ENTRIES_MAX, "metadata entries in a command");
         }
         if cursor.skip(b')') {
             return Ok(set);

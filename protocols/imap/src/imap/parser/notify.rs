@@ -1,6 +1,6 @@
 //! NOTIFY (RFC 5465): which events of which mailboxes the client wants to hear of.
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::fetch::item_list;
 use super::mailboxes::{MailboxFilter, mailbox_filter};
 use crate::imap::fetch::FetchItem;
@@ -44,6 +44,8 @@ pub struct SelectedEvents {
 /// Arguments of NOTIFY SET; those of NOTIFY NONE are the default.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NotifyArguments {
+    /// `SET`
+    pub is_set: bool,
     /// `STATUS`: also say how the mailboxes are now.
     pub status: bool,
     /// `None`: no events of the selected mailbox are wanted.
@@ -66,6 +68,7 @@ pub fn notify(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<NotifyArguments> {
     if !cursor.skip_word("SET ") {
         return syntax("Expected SET or NONE");
     }
+    arguments.is_set = true;
     arguments.status = cursor.skip_word("STATUS ");
     let (mut groups, mut has_selected) = (0, false);
     loop {
@@ -95,7 +98,7 @@ pub fn notify(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<NotifyArguments> {
             return Ok(arguments);
         }
         if groups >= EVENT_GROUPS_MAX {
-            return syntax("Too many events");
+            return exceeded(EVENT_GROUPS_MAX, "event groups in NOTIFY");
         }
         cursor.space()?;
     }
@@ -158,6 +161,7 @@ mod tests {
         let selected = SelectedEvents { delayed: true, flags: false, items: vec![FetchItem::Uid] };
         let names = Events { names: true, ..Events::default() };
         let expected = NotifyArguments {
+            is_set: true,
             status: true,
             selected: Some(selected),
             others: vec![

@@ -1,6 +1,6 @@
 //! SETQUOTA (RFC 9208 section 4.1.3).
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded};
 
 /// Resources that one command names: more than there are.
 const RESOURCES_MAX: usize = 16;
@@ -31,7 +31,7 @@ pub fn set_quota(cursor: &mut Cursor<'_>) -> Parsed<SetQuota> {
         cursor.space()?;
         set.limits.push((name, cursor.number64()?));
         if set.limits.len() > RESOURCES_MAX {
-            return syntax("Too many limits");
+            return exceeded(RESOURCES_MAX, "resources in SETQUOTA");
         }
     }
     Ok(set)

@@ -1,6 +1,6 @@
 //! SEARCH: return options, charset and keys, as written.
 
-use super::cursor::{Cursor, Parsed, syntax, utf8};
+use super::cursor::{Cursor, Parsed, exceeded, syntax, utf8};
 use super::date::date;
 use super::fetch::item_list;
 use super::partial::PartialRange;
@@ -153,6 +153,15 @@ pub fn stored_search(value: &[u8]) -> Parsed<SearchKey> {
     Ok(arguments.key)
 }
 
+impl SearchReturn {
+    /// RFC 9051 section 6.4.4: without a result option ALL is assumed. UPDATE and CONTEXT do not count as one, since
+    /// they have no effect on the others (RFC 5267 section 4.3).
+    fn or_all(self) -> Self {
+        let has_none = self == Self { update: self.update, ..Self::default() };
+        Self { all: self.all || has_none, ..self }
+    }
+}
+
 /// RETURN options and the items of `UPDATE`.
 pub(super) type Returning = (SearchReturn, Vec<FetchItem>);
 
@@ -200,9 +209,7 @@ fn return_options(cursor: &mut Cursor<'_>) -> Parsed<Returning> {
     cursor.expect(b'(', "Expected RETURN options")?;
     let (mut options, mut update_items) = (SearchReturn::default(), Vec::new());
     if cursor.skip(b')') {
-        // RFC 9051 section 6.4.4: without options ALL is assumed.
-        options.all = true;
-        return Ok((options, update_items));
+        return Ok((options.or_all(), update_items));
     }
     loop {
         match cursor.atom()?.to_ascii_uppercase().as_str() {
@@ -231,7 +238,7 @@ fn return_options(cursor: &mut Cursor<'_>) -> Parsed<Returning> {
             return syntax("PARTIAL and ALL are mutually exclusive");
         }
         if cursor.skip(b')') {
-            return Ok((options, update_items));
+            return Ok((options.or_all(), update_items));
         }
         cursor.space()?;
     }
@@ -277,7 +284,7 @@ impl KeyParser<'_, '_> {
     fn close(&mut self, open: &mut Vec<Open>, mut key: Nested) -> Parsed<Option<Nested>> {
         while let Some(waiting) = open.pop() {
             if key.depth > SEARCH_DEPTH_MAX {
-                return syntax("Search program too deep");
+                return exceeded(SEARCH_DEPTH_MAX, "levels of nested search keys");
             }
             key = match waiting {
                 Open::Not => key.negated(),
@@ -494,8 +501,8 @@ mod tests {
     fn what_nests_is_bounded() {
         let nested = |depth: usize| parse(&format!("{}SEEN{}", "OR 1 (2 ".repeat(depth), ")".repeat(depth)));
         assert!(nested(SEARCH_DEPTH_MAX / 2 - 1).is_ok());
-        assert_eq!(nested(SEARCH_DEPTH_MAX), syntax("Search program too deep"));
-        assert_eq!(nested(5_000), syntax("Search program too deep"));
+        assert_eq!(nested(SEARCH_DEPTH_MAX), exceeded(SEARCH_DEPTH_MAX, "levels of nested search keys"));
+        assert_eq!(nested(5_000), exceeded(SEARCH_DEPTH_MAX, "levels of nested search keys"));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Sequence sets as written; what they mean depends on the snapshot.
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use crate::imap::types::UidSet;
 use crate::limits::imap::SEQUENCE_RANGES_MAX;
 
@@ -41,7 +41,7 @@ pub fn sequence_set(cursor: &mut Cursor<'_>) -> Parsed<SequenceSet> {
             return Ok(SequenceSet::Ranges(ranges));
         }
         if ranges.len() >= SEQUENCE_RANGES_MAX {
-            return syntax("Too many ranges");
+            return exceeded(SEQUENCE_RANGES_MAX, "ranges in a sequence set");
         }
     }
 }

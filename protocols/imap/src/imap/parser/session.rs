@@ -1,7 +1,7 @@
 //! Commands about the session itself: who it is, what it may use.
 
 use super::command::Command;
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use crate::limits::imap::{CLIENT_ID_TOKEN_BYTES_MAX, CLIENT_ID_TYPE_BYTES_MAX, ID_STRINGS_MAX};
 use protocols_base::sasl::Password;
 
@@ -71,7 +71,7 @@ fn id_parameters(cursor: &mut Cursor<'_>) -> Parsed<Vec<String>> {
     cursor.expect(b'(', "Expected a list")?;
     while !cursor.skip(b')') {
         if strings.len() >= ID_STRINGS_MAX {
-            return syntax("Too many ID parameters");
+            return exceeded(ID_STRINGS_MAX / 2, "ID parameters");
         }
         let value = cursor.nstring()?.unwrap_or_default();
         strings.push(String::from_utf8_lossy(&value).into_owned());
@@ -90,8 +90,13 @@ fn client_id(cursor: &mut Cursor<'_>) -> Parsed<String> {
         String::from_utf8_lossy(cursor.take_while(|byte| byte.is_ascii_alphanumeric() || byte == b'-')).into_owned();
     cursor.space()?;
     let token = String::from_utf8_lossy(cursor.take_while(|byte| byte.is_ascii_graphic()));
-    if !(1..=CLIENT_ID_TYPE_BYTES_MAX).contains(&kind.len()) || !(1..=CLIENT_ID_TOKEN_BYTES_MAX).contains(&token.len())
-    {
+    if kind.len() > CLIENT_ID_TYPE_BYTES_MAX {
+        return exceeded(CLIENT_ID_TYPE_BYTES_MAX, "bytes in the type of CLIENTID");
+    }
+    if token.len() > CLIENT_ID_TOKEN_BYTES_MAX {
+        return exceeded(CLIENT_ID_TOKEN_BYTES_MAX, "bytes in the token of CLIENTID");
+    }
+    if kind.is_empty() || token.is_empty() {
         return syntax("Invalid client identity");
     }
     Ok(format!("{kind} {token}"))

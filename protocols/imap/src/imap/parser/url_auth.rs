@@ -1,6 +1,6 @@
 //! URLs that let others read a part of a message (RFC 4467), and the commands that take them.
 
-use super::cursor::{Cursor, Parsed, syntax};
+use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::flags::mailbox;
 use super::url::{MessageUrl, message_url, split, split_last};
 use crate::limits::imap::APPEND_URLS_MAX;
@@ -123,7 +123,7 @@ pub fn fetch(cursor: &mut Cursor<'_>) -> Parsed<Vec<String>> {
 
 fn goes_on(cursor: &mut Cursor<'_>, count: usize) -> Parsed<bool> {
     let goes_on = cursor.skip(b' ');
-    if goes_on && count >= APPEND_URLS_MAX { syntax("Too many URLs") } else { Ok(goes_on) }
+    if goes_on && count >= APPEND_URLS_MAX { exceeded(APPEND_URLS_MAX, "URLs in a command") } else { Ok(goes_on) }
 }
 
 /// ```text

@@ -8,12 +8,12 @@ use super::{Phase, Session};
 use crate::imap::command::append::{self, Append};
 use crate::imap::command::replace::Replacing;
 use crate::imap::command::step::Finish;
-use crate::imap::command::{self, idle};
+use crate::imap::command::{self, idle, metadata};
 use crate::imap::output::Output;
 use crate::imap::parser::append::{AppendHead, AppendPiece, Replaced, append_head};
 use crate::imap::parser::command::{command as parse_command, split_tag};
-use crate::imap::parser::cursor::ParseError;
 use crate::imap::parser::framing::{Frame, LiteralHead};
+use crate::imap::store::Limit;
 use crate::limits::imap::{COMMAND_BYTES_MAX, CONTINUATION_BYTES_MAX};
 use protocols_base::http_request;
 
@@ -45,10 +45,10 @@ impl Session {
             Frame::TooLong { lost } => {
                 let kept = Zeroizing::new(self.framer.command().to_vec());
                 if !self.turn_away_http(&kept) {
-                    self.refuse_command(Finish::bad("Command line too long"), lost);
+                    self.refuse_command(Finish::command_too_long(), lost);
                 }
             }
-            Frame::Endless => self.refuse_command(Finish::bad("Command line too long"), true),
+            Frame::Endless => self.refuse_command(Finish::command_too_long(), true),
         }
         true
     }
@@ -74,7 +74,7 @@ impl Session {
             Err(error) => {
                 let tag = split_tag(line).map_or("*", |(tag, _)| tag).to_owned();
                 self.phase = Phase::Command { tag };
-                self.finish(refused(error));
+                self.finish(Finish::unparsed(error));
             }
         }
     }
@@ -101,7 +101,7 @@ impl Session {
         self.phase = Phase::Command { tag: tag.clone() };
         let step = match parsed {
             Ok(command) => command::start(&mut self.core, &tag, command),
-            Err(error) => refused(error).into(),
+            Err(error) => Finish::unparsed(error).into(),
         };
         self.step(step);
     }
@@ -110,19 +110,25 @@ impl Session {
     fn literal(&mut self, head: LiteralHead) {
         let before = self.framer.command().get(..head.start).unwrap_or_default();
         match append_head(before, self.core.utf8(), true) {
+            Ok(AppendHead::No) if self.core.authenticated && metadata::is_long_value(before, head.size_bytes) => {
+                self.refuse_literal(metadata::value_too_long(), head);
+            }
             Ok(AppendHead::No) => self.argument_literal(head),
             Ok(AppendHead::Append { tag, mailbox, pieces, replaced, .. }) => {
                 self.framer.clear();
                 self.begin_append(tag, mailbox, (pieces, replaced), Some(head));
             }
-            Err(error) => {
-                let tag = self.tag_so_far();
-                self.framer.clear();
-                let (append, next) = Append::refuse(tag, refused(error), head);
-                self.phase = Phase::Append(Box::new(append));
-                self.append(next);
-            }
+            Err(error) => self.refuse_literal(Finish::unparsed(error), head),
         }
+    }
+
+    /// Fails the command, after discarding what the client sends without waiting.
+    fn refuse_literal(&mut self, failure: Finish, head: LiteralHead) {
+        let tag = self.tag_so_far();
+        self.framer.clear();
+        let (append, next) = Append::refuse(tag, failure, head);
+        self.phase = Phase::Append(Box::new(append));
+        self.append(next);
     }
 
     /// An argument as a literal is kept with its command, within the command's bound.
@@ -136,7 +142,7 @@ impl Session {
                 }
             }
             // RFC 7888 section 4: a synchronising literal that is refused never comes; another cannot be stopped.
-            _ => self.refuse_command(Finish::bad("Literal too large"), !head.synchronising),
+            _ => self.refuse_command(Finish::command_too_long(), !head.synchronising),
         }
     }
 
@@ -164,7 +170,8 @@ impl Session {
                 Zeroizing::new(b"too long".to_vec())
             }
             Frame::Endless => {
-                self.refuse_command(Finish::bad("Line too long"), true);
+                let limit = Limit::new(CONTINUATION_BYTES_MAX, "bytes in a continuation line");
+                self.refuse_command(Finish::bad("").with_text(limit), true);
                 return true;
             }
         };
@@ -212,7 +219,7 @@ impl Session {
                 frame @ (Frame::TooLong { .. } | Frame::Endless) => {
                     self.framer.clear();
                     let lost = frame != Frame::TooLong { lost: false };
-                    let failure = Finish::bad("Command line too long");
+                    let failure = Finish::command_too_long();
                     if lost { append::Next::Lost(failure) } else { append::Next::Abort(failure) }
                 }
             }
@@ -253,13 +260,5 @@ impl Session {
             }
             self.phase = Phase::Command { tag: std::mem::take(&mut append.tag) };
         }
-    }
-}
-
-fn refused(error: ParseError) -> Finish {
-    match error {
-        ParseError::Syntax(text) => Finish::bad(text),
-        ParseError::BadMailboxName => Finish::undecodable_name(),
-        ParseError::BadSpecialUse => Finish::no("[USEATTR]", "Special use not allowed for this mailbox"),
     }
 }

@@ -14,7 +14,7 @@ use super::command::{capability, news};
 use super::core::{Config, Core};
 use super::output::Output;
 use super::parser::framing::Framer;
-use super::store::{Reply, StoreError};
+use super::store::{Limit, Reply, StoreError};
 use crate::limits::imap::{BAD_COMMANDS_MAX, WRITE_BYTES_MAX};
 use protocols_base::sasl::{ChannelBinding, Material, Revocation, ScramKeys};
 
@@ -363,10 +363,14 @@ impl Session {
                 self.phase = Phase::SwitchCompression;
             }
             Step::Close(finish) => {
+                self.write_tagged(&finish);
+                self.phase = Phase::Closing;
+            }
+            Step::Goodbye(finish, reason) => {
                 if self.in_command() {
                     self.write_tagged(&finish);
                 }
-                self.phase = Phase::Closing;
+                self.say_goodbye(&format!("BYE {reason}"));
             }
         }
     }
@@ -403,7 +407,8 @@ impl Session {
         self.phase = Phase::Line;
         self.core.bad_commands = if bad { self.core.bad_commands + 1 } else { 0 };
         if self.core.bad_commands >= BAD_COMMANDS_MAX {
-            return self.say_goodbye("BYE Too many invalid commands");
+            let limit = Limit::new(BAD_COMMANDS_MAX, "invalid commands in a row");
+            return self.say_goodbye(&format!("BYE {limit}"));
         }
         self.after_command();
     }

@@ -6,6 +6,7 @@ use crate::pop3::event::{CloseReason, Event, Refusal};
 use crate::pop3::maildrop::Maildrop;
 use protocols_base::sasl::exchange::{self, Answer, Exchange, Turn};
 use protocols_base::sasl::{ChannelBinding, Denial, Mechanism, wire};
+use protocols_base::store::Limit;
 
 /// RFC 3206 section 5: a policy keeps the client out.
 const PRIVACY_REQUIRED: &str = "[AUTH] Plaintext authentication is not allowed without TLS";
@@ -128,15 +129,17 @@ impl Session {
     }
 
     fn login_refused(&mut self, refusal: Refusal) {
-        self.error(match refusal {
+        let text = match refusal {
             Refusal::Denied(Denial::Disabled) => "[AUTH] This account is disabled, contact your administrator",
             Refusal::Denied(Denial::AppPassword) => "[AUTH] This account requires an app password for mail clients",
-            Refusal::TooManySessions => "[SYS/TEMP] Too many sessions for this account, try again later",
+            Refusal::TooManySessions(limit) => &format!("[SYS/TEMP] {limit}, try again later"),
             Refusal::Gone | Refusal::NoAccount => "[AUTH] Authentication failed",
             Refusal::Unavailable => "[SYS/TEMP] The mailbox cannot be opened now, try again later",
-        });
+        };
+        self.error(text);
         self.login_failures += 1;
         if self.login_failures >= LOGIN_FAILURES_MAX {
+            self.error(&Limit::new(LOGIN_FAILURES_MAX, "failed logins on a connection").to_string());
             self.close(CloseReason::TooManyErrors);
         }
     }

@@ -19,6 +19,7 @@ use protocols_base::input::{Input, Line};
 use protocols_base::limits::lines::OUTPUT_BYTES_MAX;
 use protocols_base::sasl::Revocation;
 use protocols_base::sasl::exchange::Exchange;
+use protocols_base::store::Limit;
 use zeroize::Zeroizing;
 
 /// One POP3 connection. See the module's documentation for how to drive it.
@@ -216,7 +217,7 @@ impl Session {
             // As Dovecot: no message text comes this way that a lone LF could cut.
             Line::Complete(length) | Line::BareLineEnd(length) => length,
             Line::TooLong => {
-                self.error("Line too long");
+                self.error(&Limit::new(bytes_max, "bytes in a line").to_string());
                 self.close(CloseReason::LineTooLong);
                 return None;
             }
@@ -329,7 +330,7 @@ impl Session {
         self.error(text);
         self.bad_commands += 1;
         if self.bad_commands >= BAD_COMMANDS_MAX {
-            self.error("Too many bad commands");
+            self.error(&Limit::new(BAD_COMMANDS_MAX, "invalid commands in a row").to_string());
             self.close(CloseReason::TooManyErrors);
         }
     }
