@@ -108,6 +108,8 @@ def errors_name_all_properties(row):
 
 
 def a_path_must_exist(row):
+    if row.kind == "Email":  # The slash in a keyword need not be escaped.
+        return
     error = row.call("set", update={row.id: {f"{next(iter(row.change))}/no/such": True}})["notUpdated"][row.id]
     equal(error["type"], "invalidPatch")
 

@@ -9,6 +9,7 @@ use crate::jmap::email::set::{Answer, Of, exists};
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, SeenChange, Step, Work};
 use crate::jmap::store::Store;
+use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::email::{EmailId, Location};
 use model::mailbox::email_set::EmailChange;
 use model::mailbox::sharing::Rights;
@@ -154,6 +155,9 @@ fn refused(error: StoreError) -> Result<SetError, MethodError> {
     Ok(match error {
         StoreError::Gone => SetError::new("serverUnavailable", "another client has changed the mailbox, try again"),
         StoreError::NonExistent => SetError::invalid_properties(["mailboxIds"], "no such mailbox"),
+        StoreError::Limit => {
+            SetError::new("tooManyKeywords", format!("a mailbox is limited to {KEYWORDS_PER_FOLDER_MAX} keywords"))
+        }
         StoreError::OverQuota | StoreError::DiskFull => SetError::new("overQuota", error.to_string()),
         StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal => {
             let text = "the outcome is unknown: check the Emails before retrying";
