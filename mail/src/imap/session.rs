@@ -5,6 +5,7 @@ mod acl;
 mod appending;
 mod changing;
 mod guest;
+mod limits;
 mod listing;
 mod selected;
 mod selecting;
@@ -17,7 +18,7 @@ use super::{search, sort_thread, views};
 use crate::accounts::Account;
 use crate::auth::passwords::{AuthError, Passwords};
 use crate::limits::READ_PATIENCE;
-use crate::mailbox::{Mailboxes, metadata, on_blocking_thread, unread};
+use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
 use appending::Appending;
 use changing::Storing;
 use model::directory::quota::Quota;
@@ -67,9 +68,6 @@ impl Identities for Passwords {
         self.account_by_id(account)
     }
 }
-
-/// The entries of a mailbox's metadata that all its users see (RFC 5464 section 3.2).
-const SHARED: &str = "/shared/";
 
 /// A session's store.
 pub struct MailboxSession {
@@ -169,16 +167,18 @@ impl MailboxSession {
         }
     }
 
-    /// A refusal with its reason, when that is a lost quorum.
+    /// A refusal with its reason, when that is a quota or a lost quorum.
     fn explained(&self, error: StoreError) -> StoreError {
+        let error = self.owner.as_ref().map_or(error, |owner| self.mailboxes.name_quota(owner, error));
         if error == StoreError::Unavailable && self.has_lost_quorum() { StoreError::NoQuorum } else { error }
     }
 
     /// Answers any request but [`Request::Fetch`], which is [`Self::fetch`]'s.
     pub async fn answer(&mut self, request: Request) -> Answer {
+        let limit = limits::of(&request);
         let answer = self.answer_request(request).await;
         self.note_quorum();
-        answer.map_err(|error| self.explained(error))
+        answer.map_err(|error| self.explained(limit.map_or(error, |limit| limits::named(error, limit))))
     }
 
     async fn answer_request(&mut self, mut request: Request) -> Answer {
@@ -209,24 +209,13 @@ impl MailboxSession {
             Request::Peek { name } => self.peek(name).await,
             Request::List => self.list().await,
             Request::Metadata { mailbox } => {
-                let (owner, is_own) = (self.owner()?, self.works_on_own());
-                let mut metadata = self.mailboxes.metadata(&owner, mailbox).await?;
-                metadata.retain(|name, _| is_own || name.starts_with(SHARED));
-                Ok(Reply::Metadata(metadata))
-            }
-            Request::SetMetadata { entries, .. }
-                if !self.works_on_own() && !entries.iter().all(|(name, _)| name.starts_with(SHARED)) =>
-            {
-                Err(StoreError::NotPermitted)
+                self.mailboxes.metadata(&*self.owner()?, self.guest(), mailbox).await.map(Reply::Metadata)
             }
             Request::SetMetadata { mailbox, entries } => {
                 let owner = self.owner()?;
-                self.mailboxes.set_metadata(&owner, mailbox, entries).await.map(|()| Reply::Done)
+                self.mailboxes.set_metadata(&owner, self.guest(), mailbox, entries).await.map(|()| Reply::Done)
             }
-            Request::MetadataOf { mailboxes, entries } => {
-                let look = move |from: &dyn Read, account| metadata::of_several(from, account, &mailboxes, &entries);
-                self.read(look).await.map(Reply::MetadataOf)
-            }
+            Request::MetadataOf { mailboxes, entries } => self.metadata_of(mailboxes, &entries).await,
             Request::AuthorizeUrl(url) => self.authorize_url(*url).await.map(Reply::UrlAuthorized),
             Request::FetchUrl(url) => self.fetch_url(*url).await.map(Reply::UrlData),
             Request::ResetUrlKeys { mailbox } => self.reset_url_keys(mailbox).await.map(|()| Reply::Done),
@@ -255,8 +244,8 @@ impl MailboxSession {
             Request::Expunge { uids, .. } => self.expunge(folder, uids).await,
             Request::Copy { uids, absent, to, .. } => self.copy(folder, uids, absent, &to, false).await,
             Request::Move { uids, absent, to, .. } => self.copy(folder, uids, absent, &to, true).await,
-            Request::AppendStart { mailbox, flags, internaldate, size_bytes } => {
-                self.append_start(mailbox, permitted(flags, rights), internaldate, size_bytes).await
+            Request::AppendStart { mailbox, flags, internaldate, size_bytes, replaces } => {
+                self.append_start(mailbox, permitted(flags, rights), internaldate, size_bytes, replaces).await
             }
             Request::AppendPart(mut source) => {
                 if matches!(source.folder, PartFolder::Id(_)) {
@@ -455,11 +444,10 @@ impl MailboxSession {
         Ok(Reply::Changes(Box::new(changes)))
     }
 
-    /// RENAME makes missing parents, which count as any folder does.
     async fn rename(&self, from: String, to: String) -> Answer {
-        let name = to.clone();
-        if !self.read(move |rows, account| views::has_room_for_parents(rows, account, &name)).await? {
-            return Err(StoreError::Limit);
+        let (old, new) = (from.clone(), to.clone());
+        if let Some(refusal) = self.read(move |rows, account| views::rename_refusal(rows, account, &old, &new)).await? {
+            return Err(refusal);
         }
         self.done(|account| MailboxCommand::RenameFolder { account, from, to }).await
     }

@@ -4,12 +4,14 @@
 use crate::limits::FOLDERS_TOGETHER_MIN;
 use crate::mailbox::snapshots::Snapshots;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
+use model::mailbox::name::{self, INBOX, OTHER_USERS, SHARED};
+use model::mailbox::role::imply_snoozed;
 use model::mailbox::row::{self, FolderRow, MessageState};
 use model::mailbox::view::{self, FolderView};
 use model::txn::prefix_end;
 use model::{AccountId, Flags, FolderId, ModSeq, Read, ReadError, UidSet, key};
 use protocols::imap::store::{
-    AccountChanges, Changes, MailboxInfo, MailboxStatus, Rights, Selected, StatusWant, Stored,
+    AccountChanges, Changes, MailboxInfo, MailboxStatus, Rights, Selected, StatusWant, StoreError, Stored,
 };
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -17,13 +19,25 @@ use std::sync::Arc;
 
 pub use model::mailbox::view::folder_id;
 
-/// Whether the parents of `name` that are missing can be made.
-pub fn has_room_for_parents(from: &dyn Read, account: AccountId, name: &str) -> Result<bool, ReadError> {
+/// What apply does not check of a RENAME: that no child gets a reserved name, and that missing parents can be made.
+pub fn rename_refusal(
+    from: &dyn Read,
+    account: AccountId,
+    old: &str,
+    new: &str,
+) -> Result<Option<StoreError>, ReadError> {
+    if old != INBOX && [OTHER_USERS, SHARED].contains(&format!("{new}/").as_str()) {
+        let is_reserved = |below: &str| name::of_other_user(&format!("{new}{below}")).is_some();
+        if view::folders(from, account)?.iter().filter_map(|folder| folder.row.name.strip_prefix(old)).any(is_reserved)
+        {
+            return Ok(Some(StoreError::Cannot));
+        }
+    }
     let mut folders = row::account(from, account)?.map_or(0, |row| row.folders);
-    for parent in model::mailbox::name::parents(name) {
+    for parent in name::parents(new) {
         folders += u64::from(row::named(from, account, parent)?.is_none());
     }
-    Ok(folders <= FOLDERS_PER_ACCOUNT_MAX)
+    Ok((folders > FOLDERS_PER_ACCOUNT_MAX).then_some(StoreError::Limit))
 }
 
 /// SELECT: the snapshot, with what vanished since when the client's UIDVALIDITY still holds (RFC 7162 section 3.2.5).
@@ -184,7 +198,9 @@ fn stored_by(from: &dyn Read, account: AccountId, folder: FolderId, done: &Store
 pub fn mailboxes(from: &dyn Read, account: AccountId) -> Result<Vec<MailboxInfo>, ReadError> {
     let mut subscribed: BTreeSet<String> = view::subscriptions(from, account)?.into_iter().collect();
     let mut all = Vec::new();
-    for folder in view::folders(from, account)? {
+    let mut folders = view::folders(from, account)?;
+    imply_snoozed(&mut folders);
+    for folder in folders {
         all.push(MailboxInfo {
             subscribed: subscribed.remove(&folder.row.name),
             name: folder.row.name,
@@ -221,7 +237,7 @@ pub fn statuses(
     }
     let folders = view::folders(from, account)?;
     let found = |name: &String| {
-        let name = model::mailbox::name::canonical(name)?;
+        let name = name::canonical(name)?;
         // By name ascending.
         let at = folders.binary_search_by(|folder| folder.row.name.as_str().cmp(&name)).ok()?;
         folders.get(at)

@@ -80,6 +80,7 @@ pub struct Mailboxes {
     trainer: Option<Arc<dyn Trainer>>,
     observer: Option<Arc<dyn Observer>>,
     message_bytes_max: Live<u64>,
+    enforces_quota: bool,
     /// What runs in the background ends with the last handle.
     _running: Arc<DropGuard>,
     stop: CancellationToken,
@@ -104,6 +105,7 @@ impl Mailboxes {
             full_text: None,
             trainer: None,
             observer: None,
+            enforces_quota: true,
             message_bytes_max: crate::limits::MESSAGE_BYTES_MAX.into(),
             proposer: proposer.clone(),
         };

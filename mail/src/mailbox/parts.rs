@@ -12,7 +12,7 @@ use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, NewMessage, view};
 use model::{AccountId, Feature, FolderId, OperationId, Read, ReadError, Reply, Uid, UidSet};
-use protocols::imap::store::{Copied, StoreError};
+use protocols::imap::store::{Copied, Limit, StoreError};
 
 /// What a part may hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,7 +131,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
 /// Appends all messages or none; returns the folder's UIDVALIDITY and their UIDs in order.
 ///
 /// # Errors
-/// As [`Mailboxes::change`]; `Limit` for more than one entry while a node has a release that does not know parts.
+/// As [`Mailboxes::change`]; `Exceeded` for more than one entry while a node has a release that does not know parts.
 pub async fn append(
     mailboxes: &Mailboxes,
     owner: &Account,
@@ -145,7 +145,7 @@ pub async fn append(
         );
     }
     if !proposer.cluster.supports(Feature::AppendParts).await {
-        return Err(StoreError::Limit);
+        return Err(Limit::new(APPENDED_AT_ONCE_MAX, "messages in one APPEND until all nodes are upgraded").into());
     }
     let more = Usage { bytes: messages.iter().map(|new| new.body.size).sum(), messages: messages.len() as u64 };
     mailboxes.check_room(owner, more).await?;

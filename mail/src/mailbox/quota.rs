@@ -2,7 +2,7 @@
 
 use super::Mailboxes;
 use crate::accounts::{Account, Proposer};
-use crate::limits::PROPOSAL_DEADLINE;
+use crate::limits::{PROPOSAL_DEADLINE, QUOTA_GRACE_FACTOR};
 use crate::quota::{read_directory, usage_of};
 use crate::replication::propose::propose_until;
 use model::directory::quota::{Quota, Scope, Usage};
@@ -10,8 +10,9 @@ use model::directory::row::SettingValue;
 use model::directory::{DirectoryCommand, view as directory_view};
 use model::mailbox::copy_part::CopyPart;
 use model::mailbox::email_set::EmailChange;
+use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::{MailboxCommand, view};
-use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, Reply, UidSet};
+use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::StoreError;
 
 impl Mailboxes {
@@ -39,17 +40,22 @@ impl Mailboxes {
                 });
                 Added::Known(sum(created))
             }
-            MailboxCommand::Copy { source, uids, remove: false, .. }
-            | MailboxCommand::CopyPart { part: CopyPart { source, uids, .. }, .. } => Added::Copies(*source, uids),
+            MailboxCommand::Copy { source, destination, uids, remove: false, .. }
+            | MailboxCommand::CopyPart { part: CopyPart { source, destination, uids, .. }, .. } => {
+                Added::Copies { source: *source, destination: *destination, uids }
+            }
             _ => return Ok(()),
         };
         match added {
             Added::Known(Usage { messages: 0, .. }) => Ok(()),
             Added::Known(more) => self.check_room(owner, more).await,
-            Added::Copies(source, uids) => {
+            Added::Copies { source, destination, uids } => {
                 let (account, uids) = (owner.id, uids.clone());
                 let read = move |from: &dyn Read| {
                     let more = usage_of_messages(from, (account, source), &uids)?;
+                    let role = row::folder(from, account, destination)?.and_then(|row| row.special_use);
+                    let is_deletion = role == Some(SpecialUse::Trash) && source != destination;
+                    let quota = if is_deletion { with_grace(quota) } else { quota };
                     Ok(quota.has_room(usage_of(from, account)?, more))
                 };
                 if self.read(owner.shard, read).await? { Ok(()) } else { Err(StoreError::OverQuota) }
@@ -65,6 +71,39 @@ impl Mailboxes {
         let Some(quota) = self.limit(owner)? else { return Ok(()) };
         let used = self.look_up(owner.shard, |from| usage_of(from, owner.id)).await?;
         if quota.has_room(used, more) { Ok(()) } else { Err(StoreError::OverQuota) }
+    }
+
+    /// As [`Self::check_room`] for a message that replaces another: only the difference counts (RFC 8508 section 3.4).
+    pub(crate) async fn check_room_to_replace(
+        &self,
+        owner: &Account,
+        (folder, uid): (FolderId, Uid),
+        size_bytes: u64,
+    ) -> Result<(), StoreError> {
+        let Some(quota) = self.limit(owner)? else { return Ok(()) };
+        let look = |from: &dyn Read| Ok((usage_of(from, owner.id)?, row::message(from, owner.id, folder, uid)?));
+        let (used, old) = self.look_up(owner.shard, look).await?;
+        let freed = sum(old.map(|row| row.size));
+        let left = Usage {
+            bytes: used.bytes.saturating_sub(freed.bytes),
+            messages: used.messages.saturating_sub(freed.messages),
+        };
+        // Bounded even without growth, because the old message stays if the session ends between the two steps.
+        let quota = if size_bytes <= freed.bytes { with_grace(quota) } else { quota };
+        if quota.has_room(left, sum([size_bytes])) { Ok(()) } else { Err(StoreError::OverQuota) }
+    }
+
+    /// A handle for a change whose caller has checked the quota.
+    pub(crate) fn without_quota(&self) -> Mailboxes {
+        Mailboxes { enforces_quota: false, ..self.clone() }
+    }
+
+    /// Adds the account's quota to `OverQuota`.
+    pub(crate) fn name_quota(&self, owner: &Account, error: StoreError) -> StoreError {
+        match error {
+            StoreError::OverQuota => self.limit(owner).ok().flatten().map_or(error, StoreError::QuotaExceeded),
+            error => error,
+        }
     }
 
     /// The quota of an account.
@@ -111,7 +150,7 @@ impl Mailboxes {
 
     /// As [`Self::quota`]; `None` when nothing is limited.
     pub(crate) fn limit(&self, owner: &Account) -> Result<Option<Quota>, StoreError> {
-        Ok(Some(self.quota(owner)?).filter(|quota| quota.is_limited()))
+        Ok(Some(self.quota(owner)?).filter(|quota| self.enforces_quota && quota.is_limited()))
     }
 }
 
@@ -119,7 +158,16 @@ impl Mailboxes {
 enum Added<'a> {
     Known(Usage),
     /// Copies of these messages.
-    Copies(FolderId, &'a UidSet),
+    Copies {
+        source: FolderId,
+        destination: FolderId,
+        uids: &'a UidSet,
+    },
+}
+
+fn with_grace(quota: Quota) -> Quota {
+    let raised = |limit: u64| limit.saturating_mul(QUOTA_GRACE_FACTOR);
+    Quota { bytes: quota.bytes.map(raised), messages: quota.messages.map(raised) }
 }
 
 fn sum(sizes: impl IntoIterator<Item = u64>) -> Usage {

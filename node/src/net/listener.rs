@@ -12,6 +12,7 @@ use crate::tls::Tls;
 use futures::FutureExt;
 use mail::ids::SessionId;
 use mail::metrics::Metrics;
+use protocols::imap::store::Limit;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
 use std::net::SocketAddr;
 use std::panic::AssertUnwindSafe;
@@ -223,7 +224,8 @@ async fn accept_loop(listener: ActorRef<ListenerMessage>, start: ListenerStart) 
                     _ => refusals.log(start.spec.name, peer, reason),
                 }
                 start.spec.protocol.turned_away(peer.ip(), reason);
-                turn_away(&stream, start.spec.security, &*start.spec.protocol, reason);
+                let limit = start.permits.limit(start.spec.protocol.pool(), reason);
+                turn_away(&stream, start.spec.security, &*start.spec.protocol, reason, limit);
             }
         }
     }
@@ -255,9 +257,16 @@ fn admit(start: &ListenerStart, peer: SocketAddr) -> Result<Admission, Refused> 
 }
 
 /// Says the protocol's word for "come back later" into the fresh socket's empty buffer, never waiting for the peer.
-pub(super) fn turn_away(stream: &TcpStream, security: Security, protocol: &dyn Protocol, reason: Refused) {
+pub(super) fn turn_away(
+    stream: &TcpStream,
+    security: Security,
+    protocol: &dyn Protocol,
+    reason: Refused,
+    limit: Limit,
+) {
     if security != Security::Implicit {
-        let line = if reason == Refused::Closed { protocol.closed_line() } else { protocol.busy_line() };
+        let line =
+            if reason == Refused::Closed { protocol.closed_line().to_owned() } else { protocol.limit_line(limit) };
         // A peer that cannot even take one line learns it from the closed connection.
         let _ = stream.try_write(line.as_bytes());
     }

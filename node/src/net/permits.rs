@@ -10,11 +10,12 @@ mod strangers;
 mod tests;
 
 use crate::limits::sessions::{
-    DESCRIPTORS_RESERVED, IMAP_POOL, LMTP_POOL, MANAGESIEVE_POOL, POOL_SESSIONS_MIN, POP3_POOL, PoolBounds, RELAY_POOL,
-    SUBMISSION_POOL,
+    CONNECTIONS_RULE, DESCRIPTORS_RESERVED, IMAP_POOL, LMTP_POOL, MANAGESIEVE_POOL, POOL_SESSIONS_MIN, POP3_POOL,
+    PoolBounds, RELAY_POOL, SUBMISSION_POOL,
 };
 use mail::auth::passwords::Watch;
 use parking_lot::Mutex;
+use protocols::imap::store::Limit;
 use protocols::sasl::Revocation;
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -88,6 +89,28 @@ struct Places {
     strangers: Strangers,
     /// How many sessions each account has.
     by_account: ByAccount,
+}
+
+impl Places {
+    fn limit(&self, reason: Refused) -> Limit {
+        let bounds = &self.bounds;
+        match reason {
+            Refused::Full if self.in_use < bounds.sessions_max => {
+                Limit::new(bounds.strangers_max, "connections before login")
+            }
+            Refused::Full | Refused::Closed => Limit::new(bounds.sessions_max, "connections"),
+            Refused::TooManyFromAddress => {
+                Limit::new(bounds.per_address_max, "connections from one address before login")
+            }
+            Refused::TooManyFromNetwork => {
+                Limit::new(bounds.per_network_max, "connections from one network before login")
+            }
+            Refused::TooOftenFromAddress => {
+                Limit::new(CONNECTIONS_RULE.failures_max, "recent connections from one address without login")
+            }
+            Refused::TooManyOfAccount => Limit::new(bounds.per_account_max, "sessions of one account"),
+        }
+    }
 }
 
 type ByAccount = HashMap<Box<str>, usize>;
@@ -201,6 +224,11 @@ impl Permits {
         Ok(Permit { shared: Arc::clone(&self.shared), pool, number, displaced, watch, watch_changed, account })
     }
 
+    /// The limit behind a refusal.
+    pub fn limit(&self, pool: Pool, reason: Refused) -> Limit {
+        self.shared.places(pool).lock().limit(reason)
+    }
+
     /// Permits that are out, those of displaced sessions that have not ended yet included.
     pub fn in_use(&self) -> usize {
         self.shared.total.load(Ordering::Acquire)
@@ -251,6 +279,11 @@ impl Permit {
     /// The pool it is of.
     pub fn pool(&self) -> Pool {
         self.pool
+    }
+
+    /// The limit behind a refusal.
+    pub fn limit(&self, reason: Refused) -> Limit {
+        self.shared.places(self.pool).lock().limit(reason)
     }
 
     /// Counts a session that came through a balancer under its client's address; once.

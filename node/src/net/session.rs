@@ -3,6 +3,7 @@
 use super::{Connection, Permit, Pool, Refused, TlsInfo, Traffic};
 use futures::future::BoxFuture;
 use mail::ids::SessionId;
+use protocols::imap::store::Limit;
 use protocols::sasl::Revocation;
 use std::fmt;
 use std::io;
@@ -25,6 +26,11 @@ pub trait Protocol: Send + Sync + 'static {
 
     /// The complete line (with CRLF) that tells a client of a full node to come back later.
     fn busy_line(&self) -> &'static str;
+
+    /// [`Self::busy_line`] with the limit that was reached, for protocols that name it.
+    fn limit_line(&self, _limit: Limit) -> String {
+        self.busy_line().to_owned()
+    }
 
     /// The complete line that sends a client to another node, when this one is draining.
     fn closed_line(&self) -> &'static str {

@@ -123,7 +123,7 @@ impl SessionStart {
                 if let Err(reason) = context.permit.count(source.ip()) {
                     ended.is_quiet = true;
                     protocol.turned_away(source.ip(), reason);
-                    turn_away(&stream, security, &*protocol, reason);
+                    turn_away(&stream, security, &*protocol, reason, context.permit.limit(reason));
                     return Err(SessionEnd::Refused("too many sessions from this address"));
                 }
             }

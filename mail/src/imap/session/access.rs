@@ -6,8 +6,9 @@ use super::super::sharing::owner_and_id;
 use super::super::views;
 use super::{MailboxSession, unreadable};
 use crate::accounts::Account;
-use model::mailbox::name;
+use crate::mailbox::metadata::is_shared;
 use model::mailbox::sharing::{self, Acl};
+use model::mailbox::{name, row};
 use model::{AccountId, FolderId, Read, ReadError};
 use protocols::imap::mailbox_name::of_other_user;
 use protocols::imap::store::{AclAction, PartFolder, Request, Rights, StoreError};
@@ -43,7 +44,7 @@ const READ: Needs = Needs::all(Rights::READ);
 /// To change flags: which, depends on the flags.
 const FLAG: Needs = Needs { all: Rights::READ, any: Rights::SEEN.with(Rights::WRITE).with(Rights::DELETE_MESSAGES) };
 /// RFC 6851 section 4.2: those of STORE and EXPUNGE; the target is checked by itself.
-const MOVE: Needs = Needs::all(Rights::READ.with(Rights::DELETE_MESSAGES).with(Rights::EXPUNGE));
+pub(super) const MOVE: Needs = Needs::all(Rights::READ.with(Rights::DELETE_MESSAGES).with(Rights::EXPUNGE));
 /// MYRIGHTS.
 const ANY: Needs = Needs {
     all: Rights::NONE,
@@ -54,8 +55,8 @@ const ANY: Needs = Needs {
         .with(Rights::DELETE)
         .with(Rights::ADMINISTER),
 };
-/// RFC 5464 section 4.
-const SEE_METADATA: Needs = Needs {
+/// RFC 5464 section 3.3.
+pub(super) const SEE_METADATA: Needs = Needs {
     all: Rights::LOOKUP,
     any: Rights::READ.with(Rights::SEEN).with(Rights::WRITE).with(Rights::INSERT).with(Rights::POST),
 };
@@ -90,7 +91,6 @@ fn subject(request: &mut Request) -> Subject<'_> {
         | Request::Status { .. }
         | Request::Quota
         | Request::SetQuota { .. }
-        // Of others' mailboxes there are none.
         | Request::MetadataOf { .. }
         // Their names are in the URLs, whose tokens count.
         | Request::AuthorizeUrl(_)
@@ -103,8 +103,9 @@ fn subject(request: &mut Request) -> Subject<'_> {
         Request::Select { name, .. } | Request::Peek { name } => Subject::Named(name, READ),
         Request::Changes { folder, .. } | Request::Vanished { folder, .. } => Subject::Known(*folder, READ),
         Request::Metadata { mailbox: Some(name) } => Subject::Named(name, SEE_METADATA),
-        Request::SetMetadata { mailbox: Some(name), .. } => {
-            Subject::Named(name, Needs::all(Rights::LOOKUP | Rights::WRITE))
+        Request::SetMetadata { mailbox: Some(name), entries } => {
+let has_shared = entries.iter().any(|(entry, _)| is_shared(entry));
+Subject::Named(name, if has_shared { Needs::all(Rights::LOOKUP | Rights::WRITE) } else { SEE_METADATA })
         }
         Request::Create { name, .. } => Subject::New(name),
         Request::Delete { name } => Subject::Named(name, Needs::all(Rights::DELETE)),
@@ -194,14 +195,17 @@ impl MailboxSession {
         Ok(Place { owner, name: own_name.to_owned(), folder: FolderId(0), rights })
     }
 
-    /// The mailbox with an id that this session was given. One that the user may not read any more is as good as
-    /// deleted.
-    async fn place_of(&self, shown: FolderId, needs: Needs) -> Result<Place, StoreError> {
+    /// The mailbox with an id that this session was given.
+    pub(super) async fn place_of(&self, shown: FolderId, needs: Needs) -> Result<Place, StoreError> {
         let Some((account, folder)) = owner_and_id(shown) else { return Ok(Place { folder: shown, ..self.own("")? }) };
         let owner = self.identities.by_id(account).map_err(unreadable)?.ok_or(StoreError::NonExistent)?;
         let rights = self.rights(&owner, |_, _| Ok(Some(folder))).await?;
         if !rights.contains(Rights::READ) {
-            return Err(StoreError::NonExistent);
+            let look = |from: &dyn Read| {
+                Ok(row::folder(from, account, folder)?.is_none() || views::is_gone(from, account, folder)?)
+            };
+            let is_deleted = self.mailboxes.look_up(owner.shard, look).await?;
+            return Err(if is_deleted { StoreError::NonExistent } else { StoreError::AccessRevoked });
         }
         needs.check(rights)?;
         Ok(Place { owner: Arc::new(owner), name: String::new(), folder, rights })

@@ -1,14 +1,17 @@
 //! APPEND of a session: messages that the client sends, or that it makes of parts of others, until all are stored together.
 
 use super::super::catenate;
+use super::access::MOVE;
+use super::limits::named;
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
+use crate::limits::APPEND_KEYWORD_BYTES_MAX;
 use crate::mailbox::append::Appends;
 use crate::mailbox::parts;
 use model::directory::quota::Usage;
 use model::limits::INLINE_BODY_BYTES_MAX;
-use model::{Feature, Flags, FolderId};
-use protocols::imap::store::{FlagNames, PartSource, Reply, StoreError};
+use model::{Feature, Flags, FolderId, Uid};
+use protocols::imap::store::{FlagNames, Limit, PartSource, Reply, StoreError};
 use std::sync::Arc;
 
 /// Messages on their way into a mailbox.
@@ -19,6 +22,8 @@ pub(super) struct Appending {
     unconfirmed: Option<String>,
     /// Whether the user has read each, when the mailbox is another's: `\Seen` is not a flag of the message then.
     read: Vec<bool>,
+    /// The message of the same account that REPLACE expunges afterwards.
+    replaces: Option<(FolderId, Uid)>,
 }
 
 impl MailboxSession {
@@ -28,6 +33,7 @@ impl MailboxSession {
         mut flags: FlagNames,
         internal_date: Option<i64>,
         size_bytes: u64,
+        replaces: Option<(FolderId, Uid)>,
     ) -> Answer {
         if size_bytes > self.mailboxes.message_bytes_max() {
             return Err(StoreError::TooBig);
@@ -35,20 +41,29 @@ impl MailboxSession {
         if self.mailboxes.proposer.cluster.store().space().full {
             return Err(StoreError::DiskFull);
         }
+        let owner = self.owner()?;
+        let replaces = match replaces {
+            Some((shown, uid)) => {
+                let place = self.place_of(shown, MOVE).await?;
+                (place.owner.id == owner.id).then_some((place.folder, uid))
+            }
+            None => None,
+        };
         // The client need not send what is refused; the commit counts all messages together.
-        let more = Usage { bytes: size_bytes, messages: 1 };
-        self.mailboxes.check_room(&*self.owner()?, more).await?;
+        match replaces {
+            Some(old) => self.mailboxes.check_room_to_replace(&owner, old, size_bytes).await?,
+            None => self.mailboxes.check_room(&owner, Usage { bytes: size_bytes, messages: 1 }).await?,
+        }
         let appending = match self.appends.take() {
             Some(begun) => begun,
             None => {
-                let owner = self.owner()?;
                 let (folder, unconfirmed) = match self.likely_target(&owner, &mailbox, size_bytes).await {
                     Some(folder) => (folder, Some(mailbox)),
                     None => (self.folder(&mailbox).await?, None),
                 };
                 let (cluster, pieces) = (self.mailboxes.proposer.cluster.clone(), self.mailboxes.pieces.clone());
                 let appends = Box::new(Appends::new(cluster, pieces, owner.shard, folder));
-                Appending { owner, appends, unconfirmed, read: Vec::new() }
+                Appending { owner, appends, unconfirmed, read: Vec::new(), replaces }
             }
         };
         let is_read = self.guest().is_some() && flags.system.contains(Flags::SEEN);
@@ -107,11 +122,22 @@ impl MailboxSession {
     }
 
     pub(super) async fn append_commit(&mut self) -> Answer {
-        let Appending { owner, mut appends, unconfirmed, read } = self.appends.take().ok_or(StoreError::Internal)?;
-        let (messages, folder) = (appends.take()?, appends.folder());
+        let Appending { owner, mut appends, unconfirmed, read, replaces } =
+            self.appends.take().ok_or(StoreError::Internal)?;
+        // CATENATE may have read from another account since.
+        self.owner = Some(owner.clone());
+        let keywords = Limit::new(APPEND_KEYWORD_BYTES_MAX, "bytes of keywords in one APPEND");
+        let (messages, folder) = (appends.take().map_err(|error| named(error, keywords))?, appends.folder());
+        let mailboxes = match (replaces, messages.as_slice()) {
+            (Some(old), [new]) => {
+                self.mailboxes.check_room_to_replace(&owner, old, new.body.size).await?;
+                &self.mailboxes.without_quota()
+            }
+            _ => &self.mailboxes,
+        };
         let (uidvalidity, uids) = match unconfirmed {
-            Some(name) => parts::append_by_name(&self.mailboxes, &owner, name, messages).await?,
-            None => parts::append(&self.mailboxes, &owner, folder, messages).await?,
+            Some(name) => parts::append_by_name(mailboxes, &owner, name, messages).await?,
+            None => parts::append(mailboxes, &owner, folder, messages).await?,
         };
         let read = uids.iter().zip(read).filter(|(_, is_read)| *is_read).map(|(uid, _)| *uid).collect();
         self.keep_seen((&*owner, folder), &read).await;

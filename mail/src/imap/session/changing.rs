@@ -45,7 +45,8 @@ impl MailboxSession {
         } else {
             let (source, target) = ((&*owner, source), (&**target, destination));
             let between = Between { user, source, target, rights: place.rights };
-            cross_account_copy::copy(&self.mailboxes, between, uids, absent).await?
+            let copied = cross_account_copy::copy(&self.mailboxes, between, uids, absent).await;
+            copied.map_err(|error| self.mailboxes.name_quota(target.0, error))?
         };
         if target.id != user && place.rights.contains(Rights::SEEN) {
             let read =

@@ -1,13 +1,15 @@
 //! `\Seen` of a session that uses a mailbox of another: a STORE changes what its user has read, and the other flags of the message.
 
 use super::changing::Storing;
+use super::limits::named;
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
 use crate::mailbox::seen::Guest;
+use model::limits::SEEN_RANGES_MAX;
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::view;
 use model::{AccountId, Flags, FolderId, Uid, UidSet};
-use protocols::imap::store::{Reply, Rights, StoreError, StoreMode, Stored};
+use protocols::imap::store::{Limit, Reply, Rights, StoreError, StoreMode, Stored};
 
 impl MailboxSession {
     /// The user, when the latest request works on a mailbox of another.
@@ -57,7 +59,8 @@ impl MailboxSession {
     ) -> Result<Seen, StoreError> {
         // Ids ascend: the directory here knows of all accounts that are older than the user's own.
         let exists = |user: AccountId| user >= guest.0 || !matches!(self.identities.by_id(user), Ok(None));
-        self.mailboxes.mark_for_guest(mailbox, guest, marks, exists).await
+        let limit = Limit::new(SEEN_RANGES_MAX, "ranges of read messages in a mailbox of another user");
+        self.mailboxes.mark_for_guest(mailbox, guest, marks, exists).await.map_err(|error| named(error, limit))
     }
 
     /// The user has read new messages, which are there already: what they are is worth more than a flag.

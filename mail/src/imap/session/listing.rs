@@ -1,12 +1,14 @@
 //! LIST and STATUS of a session: the user's mailboxes, and those that others share with the user.
 
-use super::access::Needs;
+use super::access::{Needs, SEE_METADATA};
 use super::{Answer, MailboxSession, unreadable, views};
 use crate::limits::SHARING_OWNERS_MAX;
+use crate::mailbox::metadata::annotations;
+use crate::mailbox::seen::Guest;
 use model::mailbox::sharing::owners;
 use model::{AccountId, Read};
 use protocols::imap::mailbox_name::of_other_user;
-use protocols::imap::store::{MailboxInfo, MailboxStatus, Reply, Rights, StatusWant, StoreError};
+use protocols::imap::store::{MailboxInfo, MailboxStatus, Metadata, Reply, Rights, StatusWant, StoreError};
 use std::collections::BTreeSet;
 
 impl MailboxSession {
@@ -59,6 +61,31 @@ impl MailboxSession {
             all.extend(statuses.into_iter().map(|status| status.map(|status| self.shown_status(status))));
         }
         Ok(Reply::Statuses(all))
+    }
+
+    /// Some entries of several mailboxes, `None` where there is none or the user may not have them.
+    pub(super) async fn metadata_of(&self, names: Vec<String>, entries: &[String]) -> Answer {
+        let own = names.clone();
+        let look =
+            move |from: &dyn Read, account| own.iter().map(|name| annotations(from, account, Some(name))).collect();
+        let mut all: Vec<Option<Metadata>> = self.read(look).await?;
+        for (name, found) in names.iter().zip(&mut all) {
+            if of_other_user(name).is_some() {
+                *found = match self.metadata_as_guest(name).await {
+                    Err(StoreError::NotPermitted | StoreError::NonExistent) => None,
+                    read => Some(read?),
+                };
+            }
+            if let Some(metadata) = found {
+                metadata.retain(|entry, _| entries.contains(entry));
+            }
+        }
+        Ok(Reply::MetadataOf(all))
+    }
+
+    async fn metadata_as_guest(&self, name: &str) -> Result<Metadata, StoreError> {
+        let place = self.place(name, SEE_METADATA).await?;
+        self.mailboxes.metadata(&place.owner, Some(Guest(self.user()?.id)), Some(place.name)).await
     }
 
     fn shown_status(&self, status: MailboxStatus) -> MailboxStatus {

@@ -360,7 +360,7 @@ impl Driver {
         }
         self.context.permit.logged_in(&account).map_err(|reason| {
             tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
-            StoreError::Limit
+            StoreError::Exceeded(self.context.permit.limit(reason))
         })
     }
 

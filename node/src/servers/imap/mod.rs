@@ -23,6 +23,7 @@ use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::imap::MailboxSession;
 use mail::mailbox::Mailboxes;
+use protocols::imap::store::Limit;
 use protocols::imap::{Config, Session};
 use std::sync::Arc;
 
@@ -79,6 +80,10 @@ impl Protocol for Imap {
 
     fn busy_line(&self) -> &'static str {
         "* BYE [UNAVAILABLE] Too many connections, try again later\r\n"
+    }
+
+    fn limit_line(&self, limit: Limit) -> String {
+        format!("* BYE [UNAVAILABLE] {limit}, try again later\r\n")
     }
 
     fn serve(&self, connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary> {

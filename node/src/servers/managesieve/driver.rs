@@ -175,7 +175,7 @@ impl Driver {
         }
         self.context.permit.logged_in(&account).map_err(|reason| {
             tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
-            Refusal::Unavailable
+            Refusal::TooManySessions(self.context.permit.limit(reason))
         })?;
         self.account = Some(account);
         self.summary.user = Some(username.to_owned());

@@ -205,7 +205,7 @@ impl Driver {
         let account = self.passwords.login_name(username);
         self.context.permit.logged_in(&account).map_err(|reason| {
             tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
-            Refusal::TooManySessions
+            Refusal::TooManySessions(self.context.permit.limit(reason))
         })?;
         self.summary.user = Some(username.to_owned());
         Ok(self.inbox.insert(Box::new(inbox)).maildrop())

@@ -12,6 +12,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::mailbox::Mailboxes;
+use protocols::imap::store::Limit;
 use protocols::pop3::{Config, Session};
 use std::sync::Arc;
 
@@ -48,6 +49,10 @@ impl Protocol for Pop3 {
 
     fn busy_line(&self) -> &'static str {
         "-ERR [SYS/TEMP] Too many connections, try again later\r\n"
+    }
+
+    fn limit_line(&self, limit: Limit) -> String {
+        format!("-ERR [SYS/TEMP] {limit}, try again later\r\n")
     }
 
     fn serve(&self, connection: Connection, context: SessionContext) -> BoxFuture<'static, SessionSummary> {
