@@ -278,8 +278,8 @@ pub enum AccountError {
     #[error("no such session, app password or passkey")]
     NotFound,
     /// The account has as many as it can have, or what was sent is too large.
-    #[error("count or size limit exceeded")]
-    Limit,
+    #[error("{0}")]
+    Limit(String),
     /// The account has no room for the messages.
     #[error("the account is over its quota")]
     OverQuota,

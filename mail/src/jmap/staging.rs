@@ -3,7 +3,7 @@
 use super::outbox::Stage;
 use super::store::AccountStore;
 use crate::body::BodyWriter;
-use crate::limits::{APPEND_INLINE_BYTES_MAX, MESSAGE_BYTES_MAX};
+use crate::limits::APPEND_INLINE_BYTES_MAX;
 use crate::mailbox::{Mailboxes, blocking_io};
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -74,7 +74,7 @@ impl<'a> Staging<'a> {
 
 impl Stage for Staging<'_> {
     fn stage(&mut self, message: Composition) -> BoxFuture<'_, Result<BodyRef, StoreError>> {
-        // As in SMTP, our trace fields do not count against `message-size`.
-        self.write_within(message, MESSAGE_BYTES_MAX).boxed()
+        // As in SMTP, our trace fields do not count against `message-size`, which the caller has checked.
+        self.write_within(message, u64::MAX).boxed()
     }
 }

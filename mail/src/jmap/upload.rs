@@ -4,13 +4,15 @@
 use crate::accounts::Account;
 use crate::body::BodyWriter;
 use crate::mailbox::Mailboxes;
+use model::format::Feature;
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
+use model::mailbox::upload::Quota;
 use model::{BodyRef, OperationId, Reply};
 use protocols::imap::store::StoreError;
 use protocols::jmap::NewEmail;
-use protocols::limits::jmap::UPLOAD_BYTES_MAX;
+use std::io;
 
 /// An upload that is arriving. Dropped it leaves nothing.
 pub struct Uploading {
@@ -21,28 +23,24 @@ pub struct Uploading {
 }
 
 impl Mailboxes {
-    /// Begins an upload.
+    /// Begins an upload, or a message for [`Uploading::finish_as_email`].
     pub fn upload(&self, owner: &Account) -> Uploading {
-        self.receive(owner, UPLOAD_BYTES_MAX.min(self.message_bytes_max()))
-    }
-
-    /// Begins a message that becomes an Email at once, by [`Uploading::finish_as_email`].
-    pub fn import(&self, owner: &Account) -> Uploading {
-        self.receive(owner, self.message_bytes_max())
+        let body = BodyWriter::new(&self.proposer.cluster.bodies(), &self.pieces);
+        Uploading { mailboxes: self.clone(), owner: owner.clone(), body, bytes_max: self.message_bytes_max() }
     }
 
     /// Makes a staged body an upload; its id and size.
     pub(super) async fn keep_upload(&self, owner: &Account, body: BodyRef) -> Result<(OperationId, u64), StoreError> {
-        let (id, size) = (self.proposer.operation(), body.size);
-        match self.change_unordered(owner, MailboxCommand::Upload { account: owner.id, id, body }).await? {
+        let (account, id, size) = (owner.id, self.proposer.operation(), body.size);
+        let command = if self.proposer.cluster.supports(Feature::Conformance).await {
+            MailboxCommand::UploadEvicting { account, id, body, quota: Quota::CURRENT }
+        } else {
+            MailboxCommand::Upload { account, id, body }
+        };
+        match self.change_unordered(owner, command).await? {
             Reply::Done => Ok((id, size)),
             _ => Err(StoreError::Internal),
         }
-    }
-
-    fn receive(&self, owner: &Account, bytes_max: u64) -> Uploading {
-        let body = BodyWriter::new(&self.proposer.cluster.bodies(), &self.pieces);
-        Uploading { mailboxes: self.clone(), owner: owner.clone(), body, bytes_max }
     }
 }
 
@@ -50,10 +48,10 @@ impl Uploading {
     /// The next bytes.
     ///
     /// # Errors
-    /// `Limit` when there are too many, `Unavailable` when they cannot be kept.
+    /// `TooBig` when there are too many, `DiskFull` or `Unavailable` when they cannot be kept.
     pub async fn write(&mut self, bytes: &[u8]) -> Result<(), StoreError> {
         if self.body.size() + bytes.len() as u64 > self.bytes_max {
-            return Err(StoreError::Limit);
+            return Err(StoreError::TooBig);
         }
         let cluster = &self.mailboxes.proposer.cluster;
         self.body.write(bytes, || cluster.push(self.owner.shard)).await.map_err(|error| not_kept(&error))
@@ -62,7 +60,7 @@ impl Uploading {
     /// All bytes are here. They are durable when this returns (I1); its id and size.
     ///
     /// # Errors
-    /// `Limit` when the account has too many uploads; otherwise as [`Self::write`].
+    /// `Limit` when the account has too many uploads, before format 18; otherwise as [`Self::write`].
     pub async fn finish(self) -> Result<(OperationId, u64), StoreError> {
         let (mailboxes, owner) = (self.mailboxes.clone(), self.owner.clone());
         mailboxes.keep_upload(&owner, self.stage().await?).await
@@ -74,11 +72,10 @@ impl Uploading {
         body.finish(|| mailboxes.proposer.cluster.push(owner.shard)).await.map_err(|error| not_kept(&error))
     }
 
-    /// Makes an Email of the bytes, which are no upload then: an account has so many of those a day, and an import may have more. The
-    /// same bytes give the same Email, so that a repetition finds it.
+    /// Makes an Email of the bytes without storing an upload. The same bytes give the same Email, so a retry finds it.
     ///
     /// # Errors
-    /// `Limit` when a message cannot be so large; otherwise as [`Self::write`].
+    /// `OverQuota`, or as [`Self::write`].
     pub async fn finish_as_email(self, email: NewEmail) -> Result<(EmailId, EmailResult), StoreError> {
         let Uploading { mailboxes, owner, body, .. } = self;
         mailboxes.know(&owner).await?;
@@ -94,7 +91,10 @@ impl Uploading {
     }
 }
 
-fn not_kept(error: &std::io::Error) -> StoreError {
+fn not_kept(error: &io::Error) -> StoreError {
+    if matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded) {
+        return StoreError::DiskFull;
+    }
     tracing::warn!(%error, "failed to stage an upload");
     StoreError::Unavailable
 }

@@ -36,8 +36,15 @@ pub fn start(
     let api = ApiServices { admin, gate };
     let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
     let lenient_using = services.settings.live(|values| values.jmap_lenient_using);
-    let jmap =
-        JmapService::new(JmapOptions { passwords: services.passwords.clone(), mailboxes, outbox, keys, lenient_using });
+    let cors_origins = services.settings.live(|values| values.cors_origins.clone());
+    let jmap = JmapService::new(JmapOptions {
+        passwords: services.passwords.clone(),
+        mailboxes,
+        outbox,
+        keys,
+        lenient_using,
+        cors_origins,
+    });
     let remote = Remote(push::foreign(services)?);
     let links = Arc::new(services.passwords.clone());
     let sign_on = Arc::new(SingleSignOn {

@@ -96,7 +96,7 @@ pub async fn carry_out(Owner(account): Owner, ConnectInfo(Peer(peer)): From, com
         }
         Err(error @ AccountError::Passkey(_)) => refused(StatusCode::UNPROCESSABLE_ENTITY, "passkey", &error),
         Err(error @ AccountError::NotFound) => refused(StatusCode::NOT_FOUND, "not-found", &error),
-        Err(error @ (AccountError::Limit | AccountError::NotListed(_))) => {
+        Err(error @ (AccountError::Limit(_) | AccountError::NotListed(_))) => {
             refused(StatusCode::UNPROCESSABLE_ENTITY, "limit", &error)
         }
     }

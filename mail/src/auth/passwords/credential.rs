@@ -78,6 +78,11 @@ impl Grant {
         }
     }
 
+    /// Whether the account's own password was shown.
+    pub fn is_account_password(&self) -> bool {
+        matches!(self.credential, Credential::Password(_))
+    }
+
     /// Whether the token was issued to a program, which must not pass for a page.
     pub fn is_bearer(&self) -> bool {
         matches!(self.credential, Credential::Session { origin: Origin::Bearer, .. })

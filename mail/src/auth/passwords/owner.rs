@@ -6,8 +6,10 @@ use super::second_factor::{factor_with, step_of};
 use super::strength::{self, Weak};
 use super::{Account, AuthError, DeriveError, Passwords, account, app_password, keyed, prepared, unreadable};
 use crate::auth::logins::{Client, Reason, Refused};
+use crate::limits::PASSKEYS_PER_ACCOUNT_MAX;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
+use model::limits::{ACCESS_NAME_BYTES_MAX, ACCESSES_PER_ACCOUNT_MAX};
 use model::{AccountId, Refusal, Reply};
 use protocols::sasl::Password;
 
@@ -65,7 +67,10 @@ pub enum OwnerError {
     #[error("no such session or app password")]
     NotFound,
     /// The account has as many accesses as it can have, or the name is too long.
-    #[error("the account has too many app passwords, or the name is too long")]
+    #[error(
+        "an account can have {ACCESSES_PER_ACCOUNT_MAX} app passwords and {PASSKEYS_PER_ACCOUNT_MAX} passkeys, with \
+         names of at most {ACCESS_NAME_BYTES_MAX} bytes"
+    )]
     Limit,
 }
 

@@ -122,12 +122,16 @@ pub(super) fn refused(error: OwnerError) -> AccountError {
         OwnerError::Passkey(refusal) => AccountError::Passkey(refusal.to_string()),
         OwnerError::ExternalPassword => AccountError::ExternalPassword,
         OwnerError::NotFound => AccountError::NotFound,
-        OwnerError::Limit => AccountError::Limit,
+        OwnerError::Limit => AccountError::Limit(OwnerError::Limit.to_string()),
     }
 }
 
 pub(super) fn not_stored(error: StoreError) -> AccountError {
-    if error == StoreError::Limit { AccountError::Limit } else { AccountError::Login(LoginError::Unavailable) }
+    if error == StoreError::Limit {
+        AccountError::Limit(error.to_string())
+    } else {
+        AccountError::Login(LoginError::Unavailable)
+    }
 }
 
 fn not_undeleted(error: StoreError) -> AccountError {

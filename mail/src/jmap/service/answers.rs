@@ -22,6 +22,14 @@ pub fn problem(status: u16, kind: &str, detail: &str) -> Answer {
     Answer { status, media_type: PROBLEM, body: details(status, kind, detail).to_string().into_bytes() }
 }
 
+/// RFC 8620 section 3.6.1.
+pub fn upload_too_large(bytes_max: u64) -> Answer {
+    let detail = format!("an upload can have at most {bytes_max} bytes (maxSizeUpload)");
+    let mut body = details(413, "urn:ietf:params:jmap:error:limit", &detail);
+    body["limit"] = json!("maxSizeUpload");
+    Answer { status: 413, media_type: PROBLEM, body: body.to_string().into_bytes() }
+}
+
 /// RFC 7807.
 pub fn details(status: u16, kind: &str, detail: &str) -> Value {
     json!({ "type": kind, "status": status, "detail": detail })

@@ -55,11 +55,14 @@ pub struct JmapOptions {
     pub keys: Box<dyn HostKeys>,
     /// The setting `jmap-lenient-using`.
     pub lenient_using: Live<bool>,
+    /// The setting `cors-origin`.
+    pub cors_origins: Live<Vec<String>>,
 }
 
 /// Authenticates HTTP clients and hands out their accounts.
 pub struct JmapService {
     backend: Arc<Backend>,
+    cors_origins: Live<Vec<String>>,
     /// Numbers logins in the log.
     logins: AtomicU64,
 }
@@ -78,11 +81,11 @@ struct Backend {
 impl JmapService {
     /// One for a node: it counts the concurrent uploads of each account.
     pub fn new(options: JmapOptions) -> JmapService {
-        let JmapOptions { passwords, mailboxes, outbox, keys, lenient_using } = options;
+        let JmapOptions { passwords, mailboxes, outbox, keys, lenient_using, cors_origins } = options;
         let passkeys = Passkeys::new(passwords.clone(), mailboxes.clone());
         let backend =
             Backend { passwords, passkeys, mailboxes, outbox, uploads: Uploads::default(), keys, lenient_using };
-        JmapService { backend: Arc::new(backend), logins: AtomicU64::new(1 << 48) }
+        JmapService { backend: Arc::new(backend), cors_origins, logins: AtomicU64::new(1 << 48) }
     }
 
     fn client(&self, protocol: &'static str, peer: IpAddr) -> Client {
@@ -171,6 +174,10 @@ impl MailService for JmapService {
             Ok(self.mail_of(owner, grant))
         }
         .boxed()
+    }
+
+    fn allows_origin(&self, origin: &str) -> bool {
+        self.cors_origins.get().iter().any(|listed| listed == origin)
     }
 
     fn link_key(&self) -> [u8; 32] {

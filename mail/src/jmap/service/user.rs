@@ -1,6 +1,6 @@
 //! One authenticated account: its JMAP requests, uploads, downloads and state changes.
 
-use super::answers::{IntoAnswer, JSON, problem, unavailable};
+use super::answers::{IntoAnswer, JSON, problem, unavailable, upload_too_large};
 use super::{Backend, events, signed_urls, websocket};
 use crate::accounts::Account;
 use crate::auth::passwords::Grant;
@@ -15,7 +15,7 @@ use mail_api::mail::{Answer, Blob, ByteRange, Content, MailAccount, SocketMessag
 use model::OperationId;
 use protocols::imap::store::StoreError;
 use protocols::jmap::ids::{self, BlobId};
-use protocols::jmap::{NewEmail, Request, RequestError, session, show_outcome};
+use protocols::jmap::{NewEmail, Request, RequestError, session, show_outcome, upload_quota_text};
 use serde_json::{Value, json};
 use std::io;
 use std::net::IpAddr;
@@ -60,7 +60,7 @@ impl UserMail {
         };
         let message = self.until_revoked(message);
         let imported = async {
-            let message = receive(message, self.backend.mailboxes.import(&owner)).await?;
+            let message = receive(message, self.backend.mailboxes.upload(&owner)).await?;
             if owner.id != self.owner.id {
                 return self.import_as_guest(owner.id, email, message).await;
             }
@@ -68,7 +68,11 @@ impl UserMail {
         };
         match imported.boxed().await {
             Ok(outcome) => Answer { status: 200, media_type: JSON, body: outcome.to_string().into_bytes() },
-            Err(StoreError::Limit) => problem(413, "about:blank", "the message is too large"),
+            Err(StoreError::TooBig) => {
+                let bytes_max = self.backend.mailboxes.message_bytes_max();
+                problem(413, "about:blank", &format!("a message can have at most {bytes_max} bytes (message-size)"))
+            }
+            Err(StoreError::OverQuota) => problem(507, "about:blank", "the account's quota is exceeded"),
             Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
             Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),
         }
@@ -113,14 +117,28 @@ impl MailAccount for UserMail {
         self.backend.passwords.watch(&self.grant).revoked().map(|reason| reason.text()).boxed()
     }
 
+    fn used_account_password(&self) -> bool {
+        self.grant.is_account_password()
+    }
+
     fn link_holder(&self, account: &str) -> String {
         signed_urls::holder(self.owner.id, &self.grant, account)
     }
 
-    fn upload(self: Arc<Self>, account: String, media_type: String, content: Content) -> BoxFuture<'static, Answer> {
+    fn upload(
+        self: Arc<Self>,
+        account: String,
+        media_type: String,
+        size: Option<u64>,
+        content: Content,
+    ) -> BoxFuture<'static, Answer> {
         async move {
             if let Err(answer) = self.writable_account(&account).await {
                 return answer;
+            }
+            let bytes_max = self.backend.mailboxes.message_bytes_max();
+            if size.is_some_and(|size| size > bytes_max) {
+                return upload_too_large(bytes_max);
             }
             let Some(_place) = self.backend.uploads.begin(self.owner.id) else {
                 return RequestError::Limit("maxConcurrentUpload").into_answer();
@@ -131,9 +149,8 @@ impl MailAccount for UserMail {
                     let body = json!({ "accountId": account, "blobId": blob, "type": media_type, "size": size });
                     Answer { status: 201, media_type: JSON, body: body.to_string().into_bytes() }
                 }
-                Err(StoreError::Limit) => {
-                    problem(413, "about:blank", "the upload exceeds the size limit or the account's upload quota")
-                }
+                Err(StoreError::TooBig) => upload_too_large(bytes_max),
+                Err(StoreError::Limit) => problem(429, "about:blank", &upload_quota_text()),
                 Err(StoreError::DiskFull) => problem(507, "about:blank", "the server's disk is full"),
                 Err(error) => self.refusal().unwrap_or_else(|| unavailable(error)),
             }

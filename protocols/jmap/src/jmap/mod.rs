@@ -38,6 +38,7 @@ mod thread;
 mod vacation;
 pub mod websocket;
 
+pub use blob_methods::upload_quota_text;
 pub use email::create::NewEmail;
 pub use email::index::EmailIndex;
 pub use email::set::show_outcome;

@@ -6,7 +6,7 @@ use super::ids;
 use super::request::Capability;
 use crate::limits::jmap::{
     CALLS_IN_REQUEST_MAX, DATA_SOURCES_MAX, HOLD_SECONDS_MAX, OBJECTS_IN_GET_MAX, OBJECTS_IN_SET_MAX,
-    REQUEST_BYTES_MAX, REQUESTS_AT_ONCE_MAX, SIEVE_SCRIPTS_MAX, UPLOAD_BYTES_MAX, UPLOADS_AT_ONCE_MAX,
+    REQUEST_BYTES_MAX, REQUESTS_AT_ONCE_MAX, SIEVE_SCRIPTS_MAX, TEXT_RESERVE_BYTES, UPLOADS_AT_ONCE_MAX,
 };
 use model::AccountId;
 use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
@@ -74,7 +74,7 @@ pub fn resource(
 fn offered(capability: Capability, server: &str, push_key: Option<&str>, message_bytes_max: u64) -> Option<Value> {
     Some(match capability {
         Capability::Core => json!({
-            "maxSizeUpload": UPLOAD_BYTES_MAX.min(message_bytes_max),
+            "maxSizeUpload": message_bytes_max,
             "maxConcurrentUpload": UPLOADS_AT_ONCE_MAX,
             "maxSizeRequest": REQUEST_BYTES_MAX,
             "maxConcurrentRequests": REQUESTS_AT_ONCE_MAX,
@@ -107,8 +107,7 @@ fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
             "maxMailboxesPerEmail": null,
             "maxMailboxDepth": null,
             "maxSizeMailboxName": FOLDER_LEVEL_CHARACTERS_MAX,
-            // Base64 writes 57 bytes as a line of 78.
-            "maxSizeAttachmentsPerEmail": message_bytes_max / 78 * 57,
+            "maxSizeAttachmentsPerEmail": attachment_bytes_max(message_bytes_max),
             "emailQuerySortOptions": [
                 "receivedAt", "size", "from", "to", "subject", "sentAt", "hasKeyword", "allInThreadHaveKeyword",
                 "someInThreadHaveKeyword",
@@ -125,7 +124,8 @@ fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
         Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": false }),
         Capability::Sieve => json!({
             "maxSizeScriptName": 4 * NAME_CHARACTERS_MAX,
-            "maxSizeScript": SCRIPT_BYTES_MAX,
+            // A script arrives as an upload.
+            "maxSizeScript": message_bytes_max.min(SCRIPT_BYTES_MAX as u64),
             "maxNumberScripts": SIEVE_SCRIPTS_MAX,
             "maxNumberRedirects": REDIRECTS_MAX,
             "sieveExtensions": extensions().collect::<Vec<_>>(),
@@ -133,7 +133,7 @@ fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
             "externalLists": ["urn"],
         }),
         Capability::Blob => json!({
-            "maxSizeBlobSet": UPLOAD_BYTES_MAX.min(message_bytes_max),
+            "maxSizeBlobSet": message_bytes_max,
             "maxDataSources": DATA_SOURCES_MAX,
             "supportedTypeNames": TYPES,
             "supportedDigestAlgorithms": ["sha-256", "sha"],
@@ -143,11 +143,16 @@ fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
     })
 }
 
+fn attachment_bytes_max(message_bytes_max: u64) -> u64 {
+    // Base64 writes 57 bytes as a line of 78.
+    (message_bytes_max - TEXT_RESERVE_BYTES.min(message_bytes_max / 8)) / 78 * 57
+}
+
 /// The state of the resource. It changes with the shared accounts, the size limit and the key (RFC 9749 section 5).
 pub fn state(account: AccountId, shared: &[SharedAccount], push_key: Option<&str>, message_bytes_max: u64) -> String {
     // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
     let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
     let shared: Vec<_> =
         shared.iter().map(|one| format!("{} {} {}", one.id.0, one.is_read_only, one.address)).collect();
-    format!("{}-7{key}-{message_bytes_max:x}-{:x}", ids::account(account), fingerprint(&shared.join("\n")))
+    format!("{}-8{key}-{message_bytes_max:x}-{:x}", ids::account(account), fingerprint(&shared.join("\n")))
 }

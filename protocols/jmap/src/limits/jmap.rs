@@ -28,8 +28,8 @@ pub const INDEX_CHANGES_MAX: usize = 5_000;
 pub const BODY_VALUE_BYTES_MAX: usize = 5_000_000;
 /// Messages within messages that a blob's id leads through.
 pub const BLOB_DEPTH_MAX: usize = 8;
-/// Bytes of an upload: an attachment that still fits a message in base64.
-pub const UPLOAD_BYTES_MAX: u64 = 60 * 1024 * 1024;
+/// Bytes of a message that `maxSizeAttachmentsPerEmail` leaves for its header and text; an eighth if that is less.
+pub const TEXT_RESERVE_BYTES: u64 = 1024 * 1024;
 /// Uploads of a client at a time, as it is told.
 pub const UPLOADS_AT_ONCE_MAX: usize = 4;
 /// Data sources of one blob in Blob/upload: the least that RFC 9404 section 3.1 allows.

@@ -39,9 +39,9 @@ export function newUpload(key: string, file: File): Upload {
 }
 
 function sizeMax(): number {
-  const core = jmap.session.capabilities["urn:ietf:params:jmap:core"] as
-    { maxSizeUpload?: number } | undefined;
-  return core?.maxSizeUpload ?? Infinity;
+  const mail = jmap.session.accounts[jmap.account]?.accountCapabilities["urn:ietf:params:jmap:mail"] as
+    { maxSizeAttachmentsPerEmail?: number } | undefined;
+  return mail?.maxSizeAttachmentsPerEmail ?? Infinity;
 }
 
 /** Uploads until it succeeds; `null` when it was cancelled or cannot succeed, which `upload.error` says. */

@@ -1,6 +1,6 @@
 //! Blob/copy (RFC 8620 section 6.3).
 
-use super::{Budget, check_writable, find, not_stored, or_null};
+use super::{Budget, check_size, check_writable, find, not_stored, or_null};
 use crate::jmap::arguments::{check_set_size, copy_target, read};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
@@ -30,7 +30,14 @@ pub fn copy(from: &dyn Store, arguments: Map<String, Value>, _: &Created) -> Res
             failed.insert(id, SetError::new("notFound", "no such blob").to_json());
             continue;
         };
-        budget.spend(source.range.end.saturating_sub(source.range.start))?;
+        let stored = source.range.end.saturating_sub(source.range.start);
+        budget.spend(stored)?;
+        // An encoded part may still fit once it is decoded.
+        let size = if stored > from.message_bytes_max() { budget.measure(from, &source)? } else { stored };
+        if let Err(error) = check_size(from, size) {
+            failed.insert(id, error.to_json());
+            continue;
+        }
         ids.push(id);
         blobs.push(Composition::of(source));
     }

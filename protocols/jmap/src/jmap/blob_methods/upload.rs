@@ -1,13 +1,13 @@
 //! Blob/upload (RFC 9404 section 4.1): blobs out of text, base64 and ranges of other blobs.
 
-use super::{Budget, check_writable, find, not_stored, or_null};
+use super::{Budget, check_size, check_writable, find, not_stored, or_null};
 use crate::jmap::arguments::{check_account, check_set_size, read};
 use crate::jmap::compose::{Composition, Piece};
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
 use crate::jmap::ids::BlobId;
 use crate::jmap::store::Store;
-use crate::limits::jmap::{DATA_SOURCES_MAX, UPLOAD_BYTES_MAX};
+use crate::limits::jmap::DATA_SOURCES_MAX;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
@@ -146,9 +146,7 @@ fn compose(
         size += length;
         pieces.push(piece);
     }
-    if size > UPLOAD_BYTES_MAX {
-        return Err(SetError::new("tooLarge", format!("a blob is limited to {UPLOAD_BYTES_MAX} octets")));
-    }
+    check_size(store, size)?;
     budget.spend(size)?;
     Ok(Composition { pieces })
 }
