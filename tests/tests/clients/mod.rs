@@ -4,6 +4,7 @@
 mod curl;
 mod damaged;
 pub mod dkimpy;
+mod exports;
 mod generated;
 mod gsasl;
 mod jmap;

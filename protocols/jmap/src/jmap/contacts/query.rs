@@ -6,10 +6,9 @@ use crate::jmap::arguments::{Moment, check_account, read};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
 use crate::jmap::object::Members;
-use crate::jmap::standard::{Comparator, Query};
+use crate::jmap::standard::{Comparator, Query, check_sort_size};
 use crate::jmap::store::Store;
 use crate::limits::contacts::QUERY_WORDS_MAX;
-use crate::limits::jmap::COMPARATORS_MAX;
 use chrono::DateTime;
 use model::mailbox::journal::{self, Kind};
 use serde::de::Error;
@@ -171,9 +170,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     check_account(store, &arguments.account_id)?;
     let filter = Filter::<Condition>::read(arguments.filter.take())?;
     let sort = arguments.sort.take().unwrap_or_default();
-    if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", format!("a sort is limited to {COMPARATORS_MAX} properties")));
-    }
+    check_sort_size(sort.len())?;
     let state = journal::kind(store.rows(), store.account(), Kind::CONTACT_CARD)?.state;
     let (cache, key) = (store.contact_queries(), Key { account: store.account(), state, query });
     let ids = cache.and_then(|cache| cache.get(&key)).map_or_else(|| search(store, &filter, &sort), Ok)?;

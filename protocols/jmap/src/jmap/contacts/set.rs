@@ -10,7 +10,6 @@ use crate::jmap::patch;
 use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::vcard::uuid;
-use model::limits::OBJECT_BYTES_PER_ENTRY_MAX;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{ObjectAction, object};
 use serde_json::{Map, Value, json};
@@ -43,10 +42,6 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
     }
     for id in arguments.destroy.clone().unwrap_or_default() {
         planned.add(Of::Destroy(id), ObjectAction::Destroy);
-    }
-    if planned.bytes() > OBJECT_BYTES_PER_ENTRY_MAX {
-        let text = format!("a request is limited to {OBJECT_BYTES_PER_ENTRY_MAX} octets of cards");
-        return Err(MethodError::new("requestTooLarge", text));
     }
     Ok(planned.carry_out(store, Kind::CONTACT_CARD, (arguments, tries), attempt))
 }
