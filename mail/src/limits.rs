@@ -143,8 +143,6 @@ pub const URL_DATA_BYTES_MAX: u64 = 8 * 1024 * 1024;
 
 // Mailboxes: sharing.
 
-/// Entries of an access control list: a large team. With them the list is far below what an object may have.
-pub const ACL_ENTRIES_MAX: usize = 1000;
 /// The multiple of its quota that an account may reach while it frees space: a client without MOVE can copy all mail
 /// to Trash before it expunges. Copies share their bodies on disk.
 pub const QUOTA_GRACE_FACTOR: u64 = 2;

@@ -23,6 +23,8 @@ pub const FOLDER_LEVEL_CHARACTERS_MAX: usize = 255;
 pub const FOLDER_NAME_BYTES_MAX_AT_FIRST: usize = 200;
 /// Folders of one account: LIST stays a short scan.
 pub const FOLDERS_PER_ACCOUNT_MAX: u64 = 10_000;
+/// Entries of an access control list: a large team. With them the list is far below what an object may have.
+pub const ACL_ENTRIES_MAX: usize = 1000;
 /// Subscriptions of one account (they may outlive their folder).
 pub const SUBSCRIPTIONS_PER_ACCOUNT_MAX: usize = 10_000;
 /// UIDs left free when those of another server are kept: it may still give some until no mail arrives there any more.

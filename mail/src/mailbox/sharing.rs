@@ -4,13 +4,14 @@
 use super::metadata::{id, orphans};
 use super::{Mailboxes, broken};
 use crate::accounts::Account;
-use crate::limits::{ACL_ENTRIES_MAX, PROPOSAL_DEADLINE};
+use crate::limits::PROPOSAL_DEADLINE;
 use crate::quota::read_directory;
 use crate::replication::propose::propose_until;
 use bytes::Bytes;
 use faults::Fault;
 use model::directory::row::key;
 use model::directory::{DirectoryCommand, groups};
+use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange};
 use model::mailbox::sharing::{Acl, Grantee, is_shared_with};
@@ -90,7 +91,7 @@ impl Mailboxes {
     }
 
     /// Notes whether an owner shares anything with a grantee. To be called after each change of a `folder`'s list, so
-    /// that the last one of several at a time finds the truth: what it removes in error it makes again.
+    /// that the last of several concurrent calls sees the final state. It restores a hint that it removed in error.
     ///
     /// # Errors
     /// As [`Mailboxes::change_acl`].
