@@ -171,6 +171,16 @@ fn log_of_format_6() -> Vec<MailboxCommand> {
 }
 
 /// Every change of accesses, for the first account of a directory.
+#[test]
+fn so_have_the_commands_of_format_18() {
+    let mut shard = Group::shard();
+    shard.append("Sent", 2, Flags::NONE, &[]);
+    let new = frozen::mailbox_commands().into_iter().filter(|sample| sample.since == 18);
+    let log = new.map(|sample| retaining(sample.value));
+    let mut directory = Group::new(GroupId::DIRECTORY);
+    assert_eq!([every_state(&mut shard, log), every_state(&mut directory, directory_log(18))], ["", ""]);
+}
+
 fn directory_log_of_format_6() -> Vec<DirectoryCommand> {
     let row = |kind, expires_at| AccessRow {
         kind,

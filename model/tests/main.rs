@@ -11,6 +11,7 @@ mod costs;
 mod directory;
 mod emails;
 mod filing;
+mod folders;
 mod frozen;
 mod golden;
 mod import;

@@ -20,6 +20,9 @@ fn marks(shard: &Group) -> BTreeMap<FolderId, (u32, u64, u32)> {
 
 /// A folder that kept the UIDs of another server, or was recovered, `has_gaps` that no message ever filled.
 fn check_folder(shard: &Group, id: FolderId, row: &row::FolderRow, has_gaps: bool) {
+    if row.special_use.is_some() {
+        assert_eq!(view::special(&shard.rows, ANN, row.special_use).unwrap().unwrap().id, id, "a role is unique");
+    }
     let states = view::states(&shard.rows, ANN, id).unwrap();
     let unseen = states.iter().filter(|s| !s.flags.contains(Flags::SEEN)).count() as u64;
     let deleted = states.iter().filter(|s| s.flags.contains(Flags::DELETED)).count() as u64;

@@ -8,6 +8,7 @@ use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
+use model::mailbox::row::SpecialUse;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
 use model::mailbox::upload::Quota;
@@ -205,8 +206,12 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
     ];
     let change = (object_change(), effect).prop_map(|(object, effect)| SubmissionChange { object, effect });
     let changes = prop::collection::vec(change, 1..4);
+    let role = prop::option::of(prop::option::of(prop::sample::select(SpecialUse::EVERY.to_vec())));
     prop_oneof![
         20 => command(),
+        2 => (name(), role, prop::option::of(0u32..3)).prop_map(move |(name, special_use, sort_order)| {
+            MailboxCommand::ConfigureFolder { account, name, special_use, sort_order }
+        }),
         1 => (folder(), 0u32..3, 1u32..4).prop_map(move |(folder, messages, uidvalidity)| {
             let adoption = Adoption { folder, messages: messages.into(), uidnext: messages + 1, uidvalidity, uidnext_there: 9 };
             MailboxCommand::Adopt { account, adoption }

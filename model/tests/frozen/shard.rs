@@ -37,7 +37,8 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(email_changes());
     encoded.add(samples!(Rules: 4 First, 4 Format4, 5 Format5, 9 Format9, 13 Retaining));
     encoded.add(samples!(StoreMode: 1 Replace, 1 Add, 1 Remove));
-    encoded.add(samples!(SpecialUse: 1 Archive, 1 Drafts, 1 Junk, 1 Sent, 1 Trash));
+    encoded.add(samples!(SpecialUse: 1 Archive, 1 Drafts, 1 Junk, 1 Sent, 1 Trash,
+        18 All, 18 Flagged, 18 Important, 18 Memos, 18 Scheduled, 18 Snoozed, 18 Templates));
     encoded.add(samples!(Progress: 1 Pending, 1 Delivered, 1 Failed));
     encoded.add(samples!(PartOrder: 3 First, 3 Middle, 3 Last));
     encoded.add(samples!(Patch: 5 Replace(vec![1_u8]), 5 Change { add: vec![2], remove: vec![3] }));
@@ -135,6 +136,9 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         13 Undelete { account, source: model::AccountId(8), items: vec![(id(19), keys(20))] },
         13 PurgeRetained { account, ids: vec![id(21)] },
         13 ExpireRetained { before: 22, is_urgent: true },
+        18 ConfigureFolder {
+            account, name: "Sent".into(), special_use: Some(Some(SpecialUse::Junk)), sort_order: Some(23),
+        },
         13 Resync { is_first: true },
         18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
         18 LargeScripts {

@@ -184,3 +184,67 @@ fn mailboxes_below_one_that_goes_or_returns_have_changed() {
         assert_eq!((&changes["updated"], &changes["updatedProperties"]), (&json!([child["id"]]), &Value::Null));
     }
 }
+
+/// Updates mailboxes by name; returns `notUpdated` in the same order.
+fn update<const N: usize>(account: &mut Account, patches: [(&str, Value); N]) -> [Value; N] {
+    let patches = patches.map(|(name, patch)| (account.mailbox(name)["id"].as_str().unwrap().to_owned(), patch));
+    let set = account.call("Mailbox/set", json!({ "update": Value::from_iter(patches.clone()) })).unwrap();
+    patches.map(|(id, _)| {
+        assert_eq!(set["updated"].get(&id).is_some(), set["notUpdated"][&id].is_null(), "{set}");
+        set["notUpdated"][&id].clone()
+    })
+}
+
+#[test]
+fn every_role_and_sort_order_is_kept() {
+    let mut account = Account::new();
+    for role in ["all", "flagged", "important", "memos", "scheduled", "snoozed", "templates"] {
+        let new = |name: &str| json!({ "name": name, "role": role, "sortOrder": 3 });
+        let set = account.call("Mailbox/set", json!({ "create": { "a": new(role), "b": new("second") } })).unwrap();
+        assert_eq!(set["notCreated"]["b"]["properties"], json!(["role"]));
+        let mailbox = account.mailbox(role);
+        assert_eq!((&mailbox["role"], &mailbox["sortOrder"]), (&json!(role), &json!(3)));
+    }
+    update(&mut account, [("Inbox", json!({ "sortOrder": i32::MAX })), ("all", json!({ "sortOrder": null }))]);
+    account.append("INBOX", Flags::NONE, 1, &message("one"));
+    assert_eq!(["Inbox", "all"].map(|name| account.mailbox(name)["sortOrder"].clone()), [i32::MAX, 0]);
+    let wrong = json!({ "name": "", "parentId": "F99", "role": "Junk", "sortOrder": 1_u32 << 31, "id": "x" });
+    let [error] = update(&mut account, [("Sent", wrong)]);
+    assert_eq!(error["properties"], json!(["id", "name", "parentId", "role", "sortOrder"]));
+}
+
+#[test]
+fn a_role_moves_only_if_its_holder_gives_it_up_in_the_same_call() {
+    let mut account = Account::new();
+    let role = |role: &str| json!({ "role": role });
+    let failing = json!({ "role": null, "name": "Sent" });
+    let [taker, holder, inbox] =
+        update(&mut account, [("Archive", role("junk")), ("Junk", failing), ("Inbox", role("all"))]);
+    assert_eq!([&taker["properties"], &inbox["properties"]], [&json!(["role"]); 2]);
+    assert_eq!(holder["existingId"], account.mailbox("Sent")["id"]);
+
+    let state = account.call("Mailbox/get", json!({ "ids": [] })).unwrap()["state"].clone();
+    update(&mut account, [("Archive", role("junk")), ("Junk", role("archive"))]);
+    let [archive, junk] = ["Archive", "Junk"].map(|name| account.mailbox(name));
+    assert_eq!(json!([archive["role"], junk["role"], archive["sortOrder"]]), json!(["junk", "archive", 4]));
+    let changes = account.call("Mailbox/changes", json!({ "sinceState": state })).unwrap();
+    assert_eq!((changes["updated"].as_array().unwrap().len(), &changes["updatedProperties"]), (2, &Value::Null));
+
+    let replace = json!({ "create": { "k": { "name": "Spam", "role": "junk" } }, "destroy": [archive["id"]] });
+    assert_eq!(account.call("Mailbox/set", replace).unwrap()["created"]["k"]["role"], "junk");
+}
+
+#[test]
+fn a_renamed_tree_stays_subscribed_and_out_of_other_namespaces() {
+    let mut account = Account::new();
+    let below = |name: &str| json!({ "name": name, "parentId": "#a" });
+    let create = json!({ "create": { "a": { "name": "Work" }, "b": below("info@example.test"), "c": below("INBOX") } });
+    let made = account.call("Mailbox/set", create).unwrap();
+    assert_eq!(update(&mut account, [("Work", json!({ "name": "Shared" }))])[0]["properties"], json!(["name"]));
+    update(&mut account, [("Work", json!({ "name": "100% done" }))]);
+    for name in ["100% done", "info@example.test", "INBOX"] {
+        assert_eq!(account.mailbox(name)["isSubscribed"], true, "{name}");
+    }
+    let parent_first = ["a", "b", "c"].map(|name| &made["created"][name]["id"]);
+    assert_eq!(account.call("Mailbox/set", json!({ "destroy": parent_first })).unwrap()["notDestroyed"], Value::Null);
+}

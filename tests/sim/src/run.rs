@@ -10,7 +10,7 @@ use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
 use super::network::{Machine, address_of};
 use super::random::Random;
-use super::sessions::{self, JmapUser, filed_mail, guest, pop3_user, sharer, snoozer};
+use super::sessions::{self, JmapUser, filed_mail, guest, organiser, pop3_user, sharer, snoozer};
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, upgrade};
 use crate::audits::{backup, same_mail, send_as, sequential, spam_hold, undelete};
@@ -217,6 +217,9 @@ async fn live(
         // Three numbers belong to the clients before.
         (4..6).for_each(|place| begin(&running, JmapUser::new(world, number + place, shared).run(steps)));
         begin(&running, snoozer::run(world.clone(), steps));
+        for name in ["Archive", "Trash"] {
+            begin(&running, organiser::run(world.clone(), snoozer::ACCOUNT, name, steps / 4));
+        }
         begin(&running, sharer::run(world.clone(), Client::new(world, number + 6), steps));
         begin(&running, guest::run(world.clone(), steps));
         begin(&running, pop3_user::run(world.clone(), steps));

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! user → imap_client → line ⇄ imap → mail::imap::MailboxSession → cluster
-//! jmap_user, snoozer → jmap_client → mail::mailbox::Mailboxes::exchange → cluster
+//! jmap_user, organiser, snoozer → jmap_client → mail::mailbox::Mailboxes::exchange → cluster
 //! sender → line ⇄ smtp → mail::inbound::InboundSession → cluster
 //! pop3_user → line ⇄ pop3 → mail::pop3::Inbox → cluster
 //! filed_mail → mail::delivery::Delivery → cluster
@@ -19,6 +19,7 @@ mod jmap_guest;
 mod jmap_user;
 mod last;
 mod line;
+pub mod organiser;
 mod pop3;
 pub mod pop3_user;
 pub mod screening;

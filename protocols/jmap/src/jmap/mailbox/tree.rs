@@ -96,8 +96,8 @@ impl<'a> Tree<'a> {
         invalid.finish()?;
         let mut commands = Vec::new();
         if special_use.is_some() || sort_order != mailbox.sort_order() {
-            // Stored with a new role too, whose default would change it.
-            let sort_order = Some(sort_order);
+            // A default order is stored with a new role, which would change it.
+            let sort_order = Some(sort_order).filter(|order| mailbox.row.settings.sort_order != Some(*order));
             commands.push(MailboxCommand::ConfigureFolder { account, name: old.clone(), special_use, sort_order });
         }
         commands.extend(subscription.map(|on| MailboxCommand::Subscribe { account, name: old.clone(), on }));
