@@ -1,9 +1,9 @@
 //! Names the limit behind a refusal. The replicated state only reports that one was reached; the request implies which.
 
-use crate::limits::ACL_ENTRIES_MAX;
 use model::Uid;
 use model::limits::{
-    FOLDERS_PER_ACCOUNT_MAX, KEYWORDS_PER_FOLDER_MAX, OBJECTS_CREATED_PER_HOUR_MAX, SUBSCRIPTIONS_PER_ACCOUNT_MAX,
+    ACL_ENTRIES_MAX, FOLDERS_PER_ACCOUNT_MAX, KEYWORDS_PER_FOLDER_MAX, OBJECTS_CREATED_PER_HOUR_MAX,
+    SUBSCRIPTIONS_PER_ACCOUNT_MAX,
 };
 use protocols::imap::store::{Limit, Request, StoreError};
 

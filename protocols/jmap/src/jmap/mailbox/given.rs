@@ -2,6 +2,7 @@
 
 use crate::jmap::error::SetError;
 use crate::jmap::object::Members;
+use crate::jmap::patch;
 use crate::jmap::properties::Invalid;
 
 /// Their names, apart from `shareWith`.
@@ -30,9 +31,7 @@ impl Given {
         if given.sort_order.is_some_and(|order| i32::try_from(order).is_err()) {
             invalid.add("sortOrder", &format!("sortOrder can be {} at most", i32::MAX));
         }
-        match members.keys().next() {
-            Some(path) => Err(SetError::new("invalidPatch", format!("{path} points into a value that is no object"))),
-            None => Ok(given),
-        }
+        patch::refuse_paths(&members)?;
+        Ok(given)
     }
 }
