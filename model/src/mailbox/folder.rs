@@ -224,7 +224,8 @@ pub fn configure(
         if special_use.is_some()
             && let Some(holder) = view::special(txn, account, special_use)?.filter(|holder| holder.id != before.id)
         {
-            row::put_folder(txn, account, holder.id, &FolderRow { special_use: None, ..holder.row });
+            let settings = FolderSettings { role_from: holder.row.uidnext, ..holder.row.settings };
+            row::put_folder(txn, account, holder.id, &FolderRow { special_use: None, settings, ..holder.row });
             log(txn, &mut owner, holder.id, false)?;
             outcome.touched.push(Touch::Folder(account, holder.id));
         }

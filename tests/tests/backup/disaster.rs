@@ -12,7 +12,7 @@ use tests::programs::installed;
 
 const USERS: [&str; 3] = [ANN, "bob@example.org", "cy@example.org"];
 
-fn deliver(node: SocketAddr, to: &[&str], subject: &str, bytes: usize) -> bool {
+pub(super) fn deliver(node: SocketAddr, to: &[&str], subject: &str, bytes: usize) -> bool {
     let reply = Smtp::connect_patiently(node, PATIENCE).and_then(|mut smtp| {
         smtp.command("EHLO client.example.net")?;
         smtp.deliver("dan@example.net", to, &letter(subject, bytes))
@@ -46,7 +46,7 @@ fn mbsync(shell: &Shell, node: &Node) -> Vec<String> {
     subjects_in(&files(&shell.path("inbox")).iter().map(|file| fs::read_to_string(file).unwrap()).collect::<String>())
 }
 
-fn jmap(shell: &Shell, node: &Node, method: &str, mut arguments: Value) -> Value {
+pub(super) fn jmap(shell: &Shell, node: &Node, method: &str, mut arguments: Value) -> Value {
     let curl = |path: &str, more: &[&str]| -> Value {
         let (user, url) = (format!("{ANN}:{PASSWORD}"), format!("https://{}{path}", node.address("https")));
         let curl = Program::new("curl", shell.home.path()).args(["-fsSkL", "--noproxy", "*", "-u", &user, &url]);

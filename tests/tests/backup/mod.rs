@@ -5,6 +5,7 @@ mod disaster;
 mod errors;
 mod history;
 mod key_files;
+mod roles;
 
 use clients::imap::Imap;
 use serde_json::Value;

@@ -6,6 +6,7 @@ mod edit;
 pub(super) mod set;
 
 use model::mailbox::email::Location;
+use model::mailbox::row::FolderSettings;
 use model::mailbox::row::{self, FolderRow};
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::sharing::{Rights, acls};
@@ -91,6 +92,10 @@ impl Guest {
         let mut scope = String::new();
         for SharedFolder { id, row, rights } in shared_folders(from, owner, user, groups)? {
             scope += &format!("{} {} {} {}\n", id.0, row.uidvalidity, rights.0, row.name);
+            // Only after a change, so that the states of earlier releases stay valid.
+            if row.settings != FolderSettings::default() {
+                scope += &format!("{:?} {:?}\n", row.special_use, row.settings.sort_order);
+            }
             guest.rights.insert(id, rights);
             if rights.contains(Rights::READ) {
                 let seen = seen(from, owner, id, user)?;

@@ -8,7 +8,7 @@ use crate::jmap::filter::Filter;
 use crate::jmap::ids;
 use crate::jmap::standard::{self, Comparator, Query, QueryChanges};
 use crate::jmap::store::Store;
-use crate::limits::jmap::{COMPARATORS_MAX, RESULTS_MAX};
+use crate::limits::jmap::RESULTS_MAX;
 use model::FolderId;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -86,7 +86,8 @@ fn list(store: &dyn Store, question: Question) -> Result<Vec<String>, MethodErro
     let Question { filter, sort, sort_as_tree, filter_as_tree } = question;
     let sort = sort.unwrap_or_default();
     let is_known = |comparator: &Comparator| ["sortOrder", "name", "parentId"].contains(&comparator.property.as_str());
-    if sort.len() > COMPARATORS_MAX || !sort.iter().all(is_known) {
+    standard::check_sort_size(sort.len())?;
+    if !sort.iter().all(is_known) {
         return Err(MethodError::new("unsupportedSort", "mailboxes can only be sorted by sortOrder, name or parentId"));
     }
     let mailboxes = all(store)?;
