@@ -3,7 +3,7 @@
 #![forbid(unsafe_code)]
 
 pub use protocols_auth::{authentication, dkim, mta_sts, reports, tlsa};
-pub use protocols_base::store::{Indexed, StoreError};
+pub use protocols_base::store::{Indexed, Limit, StoreError};
 pub use protocols_base::{address, mbox, mime, passkey, sasl, script_name, x509};
 pub use protocols_imap::{imap, managesieve, pop3};
 pub use protocols_jmap::{invitation, jmap, unpack, vcard};

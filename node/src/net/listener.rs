@@ -12,7 +12,7 @@ use crate::tls::Tls;
 use futures::FutureExt;
 use mail::ids::SessionId;
 use mail::metrics::Metrics;
-use protocols::imap::store::Limit;
+use protocols::Limit;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
 use std::net::SocketAddr;
 use std::panic::AssertUnwindSafe;
@@ -266,7 +266,7 @@ pub(super) fn turn_away(
 ) {
     if security != Security::Implicit {
         let line =
-            if reason == Refused::Closed { protocol.closed_line().to_owned() } else { protocol.limit_line(limit) };
+            if reason == Refused::Closed { protocol.closed_line().to_owned() } else { protocol.busy_line(limit) };
         // A peer that cannot even take one line learns it from the closed connection.
         let _ = stream.try_write(line.as_bytes());
     }

@@ -15,7 +15,7 @@ use crate::limits::sessions::{
 };
 use mail::auth::passwords::Watch;
 use parking_lot::Mutex;
-use protocols::imap::store::Limit;
+use protocols::Limit;
 use protocols::sasl::Revocation;
 use std::collections::HashMap;
 use std::net::IpAddr;

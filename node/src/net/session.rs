@@ -3,7 +3,7 @@
 use super::{Connection, Permit, Pool, Refused, TlsInfo, Traffic};
 use futures::future::BoxFuture;
 use mail::ids::SessionId;
-use protocols::imap::store::Limit;
+use protocols::Limit;
 use protocols::sasl::Revocation;
 use std::fmt;
 use std::io;
@@ -25,17 +25,10 @@ pub trait Protocol: Send + Sync + 'static {
     fn alpn(&self) -> &'static [&'static str];
 
     /// The complete line (with CRLF) that tells a client of a full node to come back later.
-    fn busy_line(&self) -> &'static str;
-
-    /// [`Self::busy_line`] with the limit that was reached, for protocols that name it.
-    fn limit_line(&self, _limit: Limit) -> String {
-        self.busy_line().to_owned()
-    }
+    fn busy_line(&self, limit: Limit) -> String;
 
     /// The complete line that sends a client to another node, when this one is draining.
-    fn closed_line(&self) -> &'static str {
-        self.busy_line()
-    }
+    fn closed_line(&self) -> &'static str;
 
     /// Called for each connection that gets no session. Must not block.
     fn turned_away(&self, _peer: IpAddr, _reason: Refused) {}

@@ -10,6 +10,7 @@ use crate::tls::{CertificateFiles, Tls, write_self_signed};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use ipnet::IpNet;
+use protocols::Limit;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -33,12 +34,12 @@ impl Protocol for Echo {
         &["echo"]
     }
 
-    fn busy_line(&self) -> &'static str {
-        "busy\r\n"
-    }
-
     fn closed_line(&self) -> &'static str {
         "elsewhere\r\n"
+    }
+
+    fn busy_line(&self, _: Limit) -> String {
+        "busy\r\n".to_owned()
     }
 
     fn serve(&self, connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary> {
@@ -260,7 +261,11 @@ impl Protocol for Trap {
         &["echo"]
     }
 
-    fn busy_line(&self) -> &'static str {
+    fn closed_line(&self) -> &'static str {
+        "elsewhere\r\n"
+    }
+
+    fn busy_line(&self, _: Limit) -> String {
         panic!("asked to")
     }
 
@@ -300,8 +305,12 @@ impl Protocol for WhoAmI {
         &["echo"]
     }
 
-    fn busy_line(&self) -> &'static str {
-        "busy\r\n"
+    fn closed_line(&self) -> &'static str {
+        "elsewhere\r\n"
+    }
+
+    fn busy_line(&self, _: Limit) -> String {
+        "busy\r\n".to_owned()
     }
 
     fn serve(&self, mut connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary> {
@@ -400,8 +409,12 @@ impl Protocol for Deaf {
         &[]
     }
 
-    fn busy_line(&self) -> &'static str {
-        "busy\r\n"
+    fn closed_line(&self) -> &'static str {
+        "elsewhere\r\n"
+    }
+
+    fn busy_line(&self, _: Limit) -> String {
+        "busy\r\n".to_owned()
     }
 
     fn serve(&self, mut connection: Connection, session: SessionContext) -> BoxFuture<'static, SessionSummary> {

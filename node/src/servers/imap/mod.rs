@@ -23,7 +23,7 @@ use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::imap::MailboxSession;
 use mail::mailbox::Mailboxes;
-use protocols::imap::store::Limit;
+use protocols::Limit;
 use protocols::imap::{Config, Session};
 use std::sync::Arc;
 
@@ -78,11 +78,7 @@ impl Protocol for Imap {
         "* BYE [UNAVAILABLE] Server is going out of service, please reconnect\r\n"
     }
 
-    fn busy_line(&self) -> &'static str {
-        "* BYE [UNAVAILABLE] Too many connections, try again later\r\n"
-    }
-
-    fn limit_line(&self, limit: Limit) -> String {
+    fn busy_line(&self, limit: Limit) -> String {
         format!("* BYE [UNAVAILABLE] {limit}, try again later\r\n")
     }
 

@@ -11,7 +11,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::mailbox::Mailboxes;
-use protocols::imap::store::Limit;
+use protocols::Limit;
 use protocols::limits::sieve::REDIRECTS_MAX;
 use protocols::managesieve::{Config, Session};
 use protocols::sieve::extensions;
@@ -48,11 +48,7 @@ impl Protocol for ManageSieve {
         "BYE (TRYLATER) \"Server is going out of service, please reconnect\"\r\n"
     }
 
-    fn busy_line(&self) -> &'static str {
-        "BYE (TRYLATER) \"Too many connections, try again later\"\r\n"
-    }
-
-    fn limit_line(&self, limit: Limit) -> String {
+    fn busy_line(&self, limit: Limit) -> String {
         format!("BYE (TRYLATER) \"{limit}, try again later\"\r\n")
     }
 

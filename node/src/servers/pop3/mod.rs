@@ -12,7 +12,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::mailbox::Mailboxes;
-use protocols::imap::store::Limit;
+use protocols::Limit;
 use protocols::pop3::{Config, Session};
 use std::sync::Arc;
 
@@ -47,11 +47,7 @@ impl Protocol for Pop3 {
         "-ERR [SYS/TEMP] Server is going out of service, please reconnect\r\n"
     }
 
-    fn busy_line(&self) -> &'static str {
-        "-ERR [SYS/TEMP] Too many connections, try again later\r\n"
-    }
-
-    fn limit_line(&self, limit: Limit) -> String {
+    fn busy_line(&self, limit: Limit) -> String {
         format!("-ERR [SYS/TEMP] {limit}, try again later\r\n")
     }
 

@@ -13,6 +13,7 @@ use mail::ids;
 use mail::inbound::Inbound;
 use mail::live::Live;
 use mail::trace::REFUSED;
+use protocols::Limit;
 use protocols::smtp::server::Service;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -73,8 +74,8 @@ impl Protocol for Smtp {
         "421 4.3.2 Server is going out of service, please reconnect\r\n"
     }
 
-    fn busy_line(&self) -> &'static str {
-        "421 4.3.2 Too many connections, try again later\r\n"
+    fn busy_line(&self, limit: Limit) -> String {
+        format!("421 4.3.2 Too many connections, try again later. {limit}\r\n")
     }
 
     /// Only for the trace: the listener logs a summary, because these come in floods.
