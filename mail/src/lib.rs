@@ -46,6 +46,7 @@ pub mod sending_rate;
 pub mod settings;
 pub mod sources;
 pub mod spam;
+mod submissions;
 pub mod threads;
 pub mod time;
 pub mod trace;

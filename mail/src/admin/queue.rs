@@ -12,6 +12,7 @@ use crate::listing::queue::{ids_beginning, state, text};
 use crate::queue::relay_fault;
 use crate::retry::Expiry;
 use crate::settings::relay;
+use crate::submissions::SubmissionResults;
 use crate::time::rfc3339;
 use cluster::ReadView;
 use futures::future::join_all;
@@ -123,11 +124,19 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
     if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
         admin.needs_format(Feature::QueueHolds, "holding or redirecting messages").await?;
     }
+    let cluster = &admin.services.cluster;
+    let removal = match command {
+        QueueCommand::Remove { .. } => SubmissionResults::of_removal(cluster, shard, message).await,
+        _ => None,
+    };
     match admin.try_to_propose(shard, Command::Queue(command)).await? {
         Reply::Refused(Refusal::Cannot) => refused("delivery is in progress; try again in a few minutes"),
         Reply::Refused(Refusal::NotFound) => refused("no such message or pending recipient"),
         reply => {
             accepted(reply)?;
+            if let Some(removal) = removal {
+                removal.store(cluster, admin.services.clock.now()).await;
+            }
             tracing::debug!(target: TRACE, id = %message, said, "changed by an operator");
             Ok(AdminReply::Done)
         }

@@ -60,7 +60,9 @@ impl Outbox {
         }
         if !self.sending.take(owner, u32::try_from(recipients.len()).unwrap_or(u32::MAX), now) {
             tracing::warn!(account = owner.0, "rate limit: too many recipients within an hour");
-            return Err(Refused::TooMany);
+            let limit = self.sending.limit();
+            let can_wait = recipients.len() <= limit as usize;
+            return Err(if can_wait { Refused::TooMany(limit) } else { Refused::OverHourlyLimit(limit) });
         }
         let is_local = |target: &Target| matches!(target, Target::Account { .. });
         let received = by_http(&self.hostname, &id.to_hex(), i64::try_from(now / 1000).unwrap_or_default());

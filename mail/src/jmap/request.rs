@@ -4,7 +4,7 @@
 use super::Outbox;
 use super::staging::Staging;
 use super::store::AccountStore;
-use super::submitted::Submitted;
+use super::submitted::{Submitted, record_submitter};
 use crate::accounts::Account;
 use crate::limits::READ_PATIENCE;
 use crate::mailbox::{Mailboxes, blocking_io, broken};
@@ -76,9 +76,7 @@ impl Mailboxes {
     async fn run_command(&self, owner: &Account, outbox: &Outbox, mut command: MailboxCommand) -> Outcome {
         let submitted = Submitted::of(&command);
         let spam = outbox.delivery.spam();
-        if let Some(spam) = spam {
-            spam.record_submitter(&mut command).await;
-        }
+        record_submitter(&self.proposer.cluster, &mut command).await;
         let is_new_child = matches!(&command, MailboxCommand::CreateFolder { name, .. } if name.contains(SEPARATOR));
         let reply = self.change(owner, command).await?;
         submitted.record(owner, &reply, spam);
@@ -169,6 +167,7 @@ impl Mailboxes {
             owner: person,
             guest: None,
             outbox,
+            message_bytes_max: self.message_bytes_max(),
             now,
             cancelled,
         })

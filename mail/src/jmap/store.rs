@@ -41,6 +41,7 @@ pub struct AccountStore {
     /// The access and the own account of a user who is not the owner.
     pub guest: Option<Box<(Guest, AccountStore)>>,
     pub outbox: Outbox,
+    pub message_bytes_max: u64,
     /// The proposer's time when the state was read.
     pub now: UnixMillis,
     /// Cancelled when the client no longer waits for the response.
@@ -135,6 +136,10 @@ impl Store for AccountStore {
     fn may_send_as(&self, address: &str) -> bool {
         let policy = Policy { directory: &self.outbox.directory, hostname: &self.outbox.hostname, now: self.now };
         policy.may_send_as(self.account, address).unwrap_or(false)
+    }
+
+    fn message_bytes_max(&self) -> u64 {
+        self.message_bytes_max
     }
 
     fn now(&self) -> UnixMillis {

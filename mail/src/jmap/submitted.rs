@@ -4,11 +4,25 @@
 use crate::accounts::Account;
 use crate::delivery::listed;
 use crate::spam::SpamFilter;
-use model::Reply;
+use cluster::Cluster;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
 use model::mailbox::submission::Effect;
 use model::queue::NewQueued;
+use model::{Feature, Reply};
+
+/// Makes a command record the account of the messages that it queues, by which the queue finds their submissions.
+pub(super) async fn record_submitter(cluster: &Cluster, command: &mut MailboxCommand) {
+    if let MailboxCommand::Submissions { changes, .. } = command
+        && cluster.supports(Feature::SpamFilter).await
+    {
+        for change in &mut changes.changes {
+            if let Effect::Send(new) = &mut change.effect {
+                change.effect = Effect::SendFrom(std::mem::take(new));
+            }
+        }
+    }
+}
 
 /// The messages of a command by the place of their submission in it.
 pub(super) struct Submitted(Vec<(usize, NewQueued)>);

@@ -80,6 +80,8 @@ pub const QUEUE_TROUBLE_WAIT: Duration = Duration::from_secs(1);
 pub const QUEUE_SLEEP_MAX: Duration = Duration::from_secs(300);
 /// The shortest sleep of a queue shard that found nothing to do.
 pub const QUEUE_SLEEP_MIN: Duration = Duration::from_millis(50);
+/// How long storing results in a JMAP submission may delay their report; less than [`CUT_REPORT_PATIENCE`].
+pub const SUBMISSION_RESULT_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long reports may take when the node stops, after what runs was cut.
 pub const CUT_REPORT_PATIENCE: Duration = Duration::from_secs(3);
 /// Results are kept in the log so long after the first of them while other destinations are tried: the delivery of most messages

@@ -21,6 +21,7 @@ use crate::limits::queue::{
     REPORT_PATIENCE, SORTED_INLINE_MAX,
 };
 use crate::replication::propose::propose_through;
+use crate::submissions::SubmissionResults;
 use cluster::ProposeError;
 use cluster::runtime::{Instant, blocking, sleep, sleep_until, timeout};
 use futures::future::{BoxFuture, FutureExt as _, join};
@@ -321,7 +322,7 @@ impl Worker {
         let operation = ids::operation(now);
         loop {
             // I8: an unknown outcome is asked for again under the same id, until the claim ends.
-            match self.keep(job.shard, operation, command.clone()).await {
+            match self.keep_results(job, operation, command.clone()).await {
                 Ok(Applied::Done) => return true,
                 Ok(other) => {
                     tracing::warn!(id = %job.message, ?other, "interim delivery results were not recorded");
@@ -338,6 +339,24 @@ impl Worker {
                 }
             }
         }
+    }
+
+    /// As [`Self::keep`]. A JMAP submission gets the results first, because the last of them removes the queue's row.
+    async fn keep_results(&self, job: &Job, operation: OperationId, command: Command) -> Result<Applied, ProposeError> {
+        let results = job.submission.and_then(|account| match &command {
+            Command::Queue(QueueCommand::Report { attempts, .. } | QueueCommand::Note { attempts, .. }) => {
+                SubmissionResults::new(job.shard, account, (job.message, &job.row), attempts)
+            }
+            _ => None,
+        });
+        let Some(results) = results else { return self.keep(job.shard, operation, command).await };
+        let is_stored = results.store(&self.cluster, self.clock.now()).await;
+        let kept = self.keep(job.shard, operation, command).await;
+        // While the row lasts, clients read it too, and must hear that it has changed.
+        if !is_stored || !results.is_complete {
+            results.store(&self.cluster, self.clock.now()).await;
+        }
+        kept
     }
 
     /// Replicates results. A full disk is waited for as well: what was delivered would be sent again.
@@ -372,7 +391,7 @@ impl Worker {
             notices,
         };
         let operation = ids::operation(now);
-        match self.keep(job.shard, operation, Command::Queue(command)).await {
+        match self.keep_results(job, operation, Command::Queue(command)).await {
             // An operator may have removed it meanwhile.
             Ok(Applied::Done | Applied::Refused(Refusal::NotFound)) => {}
             other => tracing::warn!(id = %job.message, ?other, "delivery attempt result was not recorded"),

@@ -19,6 +19,7 @@ use model::queue::row::{Lease, QueueRow};
 use model::queue::{QueueCommand, small_body, submitter, view};
 use model::{AccountId, Change, Command, GroupId, MessageId, ReadError, Reply as Applied, UnixMillis};
 use parking_lot::Mutex;
+use protocols::jmap::delivery_status;
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -41,8 +42,9 @@ pub struct ShardStart {
     pub cut: Cut,
 }
 
-/// The row of a claimed message, until when it is to be delivered, its body if that is a row too, and its submitter.
-type Claimed = (QueueRow, Option<DeliverBy>, Option<Arc<BodyReader>>, Option<AccountId>);
+/// The row of a claimed message, until when it is to be delivered, its body if that is a row too, its submitter,
+/// and the account of its JMAP submission.
+type Claimed = (QueueRow, Option<DeliverBy>, Option<Arc<BodyReader>>, Option<AccountId>, Option<AccountId>);
 
 /// What a shard's queue hears.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -353,7 +355,7 @@ impl ShardQueue {
         self.schedule.next = self.schedule.next.min(ends);
         let mut all = true;
         for Chosen { message, turn } in chosen.into_iter().filter(|chosen| claimed.contains(&chosen.message)) {
-            let Some((row, by, body, submitter)) = rows.remove(&message) else {
+            let Some((row, by, body, submitter, submission)) = rows.remove(&message) else {
                 // Claimed, but the rows here do not say so yet.
                 self.candidates.push(message);
                 all = false;
@@ -362,7 +364,18 @@ impl ShardQueue {
             self.start.running.lock().insert(message);
             let submitter = submitter.filter(|_| turn.destination() != LOCAL);
             let (shard, turn) = (self.start.shard, Some(turn));
-            self.begin(Job { shard, message, row, by, body, submitter, lease_until: lease.until, claims, turn });
+            self.begin(Job {
+                shard,
+                message,
+                row,
+                by,
+                body,
+                submitter,
+                submission,
+                lease_until: lease.until,
+                claims,
+                turn,
+            });
         }
         all
     }
@@ -379,7 +392,9 @@ impl ShardQueue {
             for message in claimed {
                 if let Some(row) = view::message(&view, message)?.filter(&is_ours) {
                     let body = small_body::of(&view, message)?.map(|bytes| Arc::new(BodyReader::from(bytes)));
-                    rows.insert(message, (row, deliver_by::of(&view, message)?, body, submitter::of(&view, message)?));
+                    let submitter = submitter::of(&view, message)?;
+                    let submission = submitter.map_or(Ok(None), |_| delivery_status::account_of(&view, message))?;
+                    rows.insert(message, (row, deliver_by::of(&view, message)?, body, submitter, submission));
                 }
             }
             Ok(rows)

@@ -80,6 +80,8 @@ pub struct Job {
     pub body: Option<Arc<BodyReader>>,
     /// The account that submitted it, if that was recorded and it goes to other servers.
     pub submitter: Option<AccountId>,
+    /// The account that has a JMAP submission for it.
+    pub submission: Option<AccountId>,
     /// When the claim ends.
     pub lease_until: u64,
     /// Its terms.

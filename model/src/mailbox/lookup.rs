@@ -110,11 +110,14 @@ fn add_further(from: &dyn Read, prefix: &[u8], locations: &mut Vec<Location>) ->
     })
 }
 
-/// The Emails of a thread, oldest first (RFC 8621 section 3); `None` when the thread does not exist.
+/// The Emails of a thread, oldest first (RFC 8621 section 3) and within a second by arrival; `None`
+/// when the thread does not exist.
 pub fn thread(from: &dyn Read, account: AccountId, id: ThreadId) -> Result<Option<Vec<EmailId>>, ReadError> {
     let mut emails = Vec::new();
     for member in thread::members(from, account, id, usize::MAX)? {
-        emails.extend(email(from, account, member)?.map(|email| (email.received, member)));
+        emails.extend(
+            email(from, account, member)?.map(|email| ((email.received, email.created, member != id.founder), member)),
+        );
     }
     emails.sort_unstable();
     Ok((!emails.is_empty()).then(|| emails.into_iter().map(|(_, email)| email).collect()))

@@ -205,7 +205,7 @@ impl Account {
             lease: None,
             recipients: addresses.into_iter().map(recipient).collect(),
         };
-        Ok(vec![NewQueued { message: OperationId::new(self.now, [self.index as u8; 10]), body, row }])
+        Ok(vec![NewQueued { message: OperationId::new(self.now, self.random()), body, row }])
     }
 
     /// What waits in the queue: recipients and text of each message.
@@ -275,6 +275,10 @@ impl Store for Account {
 
     fn may_send_as(&self, address: &str) -> bool {
         address.ends_with("@example.org")
+    }
+
+    fn message_bytes_max(&self) -> u64 {
+        u64::MAX
     }
 
     fn now(&self) -> u64 {

@@ -7,6 +7,7 @@ use crate::limits::spam::outgoing::{PROPOSE_TIMEOUT, RELEASE_BATCH};
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
 use crate::spam::SpamFilter;
+use crate::submissions::SubmissionResults;
 use cluster::runtime::blocking;
 use futures::future::join_all;
 use mail_api::admin::AdminError;
@@ -72,12 +73,19 @@ impl SpamFilter {
     }
 
     async fn change_queued(&self, shard: GroupId, message: MessageId, mail: HeldMail) -> Result<Reply, AdminError> {
-        let command = Command::Queue(match mail {
-            HeldMail::Send => QueueCommand::Retry { message },
-            HeldMail::Discard => QueueCommand::Remove { message },
-        });
-        let operation = ids::operation(self.clock.now());
-        propose_until(&self.cluster, shard, operation, command, PROPOSE_TIMEOUT).await.map_err(incomplete)
+        let (command, removal) = match mail {
+            HeldMail::Send => (QueueCommand::Retry { message }, None),
+            HeldMail::Discard => {
+                (QueueCommand::Remove { message }, SubmissionResults::of_removal(&self.cluster, shard, message).await)
+            }
+        };
+        let (operation, command) = (ids::operation(self.clock.now()), Command::Queue(command));
+        let reply =
+            propose_until(&self.cluster, shard, operation, command, PROPOSE_TIMEOUT).await.map_err(incomplete)?;
+        if let Some(removal) = removal.filter(|_| reply == Reply::Done) {
+            removal.store(&self.cluster, self.clock.now()).await;
+        }
+        Ok(reply)
     }
 
     fn select_queued(

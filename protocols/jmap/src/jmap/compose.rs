@@ -88,7 +88,8 @@ impl Composition {
     fn part(&mut self, part: &NewPart, boundary: &str, number: &mut u32) {
         let mut parameters: Vec<Vec<String>> =
             part.parameters.iter().map(|(name, value)| parameter(name, value)).collect();
-        let own = format!("{boundary}{number}");
+        // RFC 2046 section 5.1.2: no boundary is the beginning of another.
+        let own = format!("{boundary}{number:04}");
         match &part.content {
             Content::Parts(parts) => {
                 *number += 1;

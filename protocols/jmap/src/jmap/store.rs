@@ -98,6 +98,9 @@ pub trait Store {
     /// Whether mail from this address may be sent by the owner.
     fn may_send_as(&self, address: &str) -> bool;
 
+    /// The setting `message-size`.
+    fn message_bytes_max(&self) -> u64;
+
     /// The time, for what is created.
     fn now(&self) -> UnixMillis;
 

@@ -44,6 +44,14 @@ pub const NEW_PARTS_MAX: usize = 1_000;
 pub const NEW_PARTS_DEPTH_MAX: usize = 16;
 /// Characters of a header field that a client composes: long lists of recipients fit.
 pub const NEW_FIELD_BYTES_MAX: usize = 512 * 1024;
+/// Bytes of the texts of a message that a client composes: parts that share a body value would multiply it.
+pub const NEW_TEXT_BYTES_MAX: usize = REQUEST_BYTES_MAX + REFERENCED_BYTES_MAX;
+/// Bytes of a part's `cid`: it fits into a line.
+pub const CONTENT_ID_BYTES_MAX: usize = 900;
+/// Bytes of ENVID (RFC 3461 section 4.4).
+pub const ENVELOPE_ID_BYTES_MAX: usize = 100;
+/// Submissions of an account from which on the oldest finished ones are destroyed, well before it could create none.
+pub const SUBMISSIONS_KEPT_MAX: u64 = model::limits::OBJECTS_PER_KIND_MAX / 2;
 /// How long a message may be held back before it is sent (`maxDelayedSend`): a month.
 pub const HOLD_SECONDS_MAX: u64 = 30 * 24 * 3600;
 /// The longest `HOLDFOR` that counts as a delay for "Undo": the sender takes such a message for sent, so deleting it cancels nothing.
@@ -52,8 +60,8 @@ pub const UNDO_SECONDS_MAX: u64 = 60;
 pub const TRIES_MAX: u32 = 8;
 /// Bytes of a text in which a snippet is looked for.
 pub const SNIPPET_SOURCE_BYTES_MAX: usize = 256 * 1024;
-/// Characters of a snippet before its marks (RFC 8621 section 5: 255 octets is what clients expect at most).
-pub const SNIPPET_CHARACTERS_MAX: usize = 160;
+/// Bytes of a snippet with its marks (RFC 8621 section 5).
+pub const SNIPPET_BYTES_MAX: usize = 255;
 /// Bytes of all texts in one response; beyond it they are cut and say so.
 pub const BODY_VALUES_BYTES_MAX: usize = 50_000_000;
 /// Push subscriptions of an account: one for each program on each device of its owner. All of them are read with each change of one.

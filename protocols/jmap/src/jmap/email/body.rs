@@ -145,7 +145,7 @@ impl PartProperties {
             return Ok(PartProperties(KNOWN.into_iter().take(USUAL).map(PartProperty::Plain).collect()));
         };
         if names.len() > PROPERTIES_MAX {
-            return Err(MethodError::invalid_arguments("too many properties requested"));
+            return Err(MethodError::invalid_arguments(format!("a call is limited to {PROPERTIES_MAX} properties")));
         }
         let read = |name: String| match KNOWN.into_iter().find(|known| *known == name) {
             Some(known) => Ok(PartProperty::Plain(known)),
@@ -206,11 +206,12 @@ impl Message<'_> {
 
     fn plain(&self, name: &str, index: u32, part: &Part) -> Value {
         let is_leaf = !part.is_multipart();
-        let trimmed = |text: &RawText| text.decoded().trim().trim_matches(['<', '>']).to_owned();
+        let decoded = |text: &RawText| header::printable(&text.decoded());
+        let trimmed = |text: &RawText| decoded(text).trim().trim_matches(['<', '>']).to_owned();
         match name {
             "partId" => json!(is_leaf.then(|| index.to_string())),
             "blobId" => json!(is_leaf.then(|| self.blob.part(index).to_string())),
-            "name" => json!(part.file_name()),
+            "name" => json!(part.file_name().as_deref().map(header::printable)),
             "type" => json!(format!("{}/{}", part.media_type, part.subtype)),
             "charset" => {
                 let charset = part.charset().map(|charset| String::from_utf8_lossy(&charset).into_owned());
@@ -219,10 +220,10 @@ impl Message<'_> {
             "disposition" => json!(part.disposition.as_ref().map(|disposition| &*disposition.kind)),
             "cid" => json!(part.content_id.as_ref().map(trimmed)),
             "language" => {
-                let tags: Vec<String> = part.language.iter().map(RawText::decoded).collect();
+                let tags: Vec<String> = part.language.iter().map(decoded).collect();
                 json!((!tags.is_empty()).then_some(tags))
             }
-            "location" => json!(part.location.as_ref().map(RawText::decoded)),
+            "location" => json!(part.location.as_ref().map(decoded)),
             _ => Value::Null,
         }
     }

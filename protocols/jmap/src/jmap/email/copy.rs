@@ -11,6 +11,7 @@ use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Step};
 use crate::jmap::ids::BlobId;
+use crate::jmap::properties::Invalid;
 use crate::jmap::request::Call;
 use crate::jmap::store::Store;
 use model::mailbox::email::EmailId;
@@ -70,14 +71,9 @@ fn original(
     let source = blob::find(store, &BlobId::email(id))?.ok_or_else(not_found)?;
     properties.entry("keywords").or_insert_with(|| facts.keywords.into_iter().map(|name| (name, true)).collect());
     properties.entry("receivedAt").or_insert_with(|| json!(utc_date(found.received)));
-    let mut email = NewEmail::default();
-    for (name, value) in properties {
-        let unknown = || Err(SetError::invalid_properties([name.as_str()], "this property cannot be set on a copy"));
-        email.take(&name, &value, created).unwrap_or_else(unknown)?;
-    }
-    if email.mailboxes.is_empty() {
-        return Err(SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox"));
-    }
+    let mut invalid = Invalid::of_create(&mut properties, &["mailboxIds", "keywords", "receivedAt"]);
+    let email = NewEmail::read(&mut properties, created, &mut invalid);
+    invalid.finish()?;
     Ok((id, email, Composition::of(source)))
 }
 

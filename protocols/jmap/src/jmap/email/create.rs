@@ -2,11 +2,12 @@
 
 use super::header::HeaderProperty;
 use super::header_write;
-use super::new_body;
 use super::set::{check_keyword, mailbox, members, system};
+use super::{fetched, new_body};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::SetError;
 use crate::jmap::exchange::Created;
+use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::limits::jmap::{NEW_FIELD_BYTES_MAX, PROPERTIES_MAX};
 use chrono::DateTime;
@@ -23,12 +24,12 @@ pub struct NewEmail {
     pub mailboxes: Vec<FolderId>,
     flags: Flags,
     keywords: Vec<String>,
-    received: Option<i64>,
+    pub(super) received: Option<i64>,
 }
 
 impl NewEmail {
     /// Takes one of the properties that creation and import share; `None` when it is another one.
-    pub fn take(&mut self, name: &str, value: &Value, created: &Created) -> Option<Result<(), SetError>> {
+    fn take(&mut self, name: &str, value: &Value, created: &Created) -> Option<Result<(), SetError>> {
         let invalid = |text: &str| Some(Err(SetError::invalid_properties([name], text)));
         match name {
             "mailboxIds" => {
@@ -41,11 +42,12 @@ impl NewEmail {
                 for keyword in all {
                     match (system(keyword), check_keyword(keyword)) {
                         (Some(flag), _) => self.flags |= flag,
-                        (None, Some(keyword)) => self.keywords.push(keyword),
-                        (None, None) => return invalid("invalid keyword"),
+                        (None, Ok(keyword)) => self.keywords.push(keyword),
+                        (None, Err(reason)) => return invalid(&reason),
                     }
                 }
             }
+            "receivedAt" if value.is_null() => {}
             "receivedAt" => {
                 let date = value.as_str().and_then(|date| DateTime::parse_from_rfc3339(date).ok());
                 let Some(date) = date else { return invalid("invalid date") };
@@ -54,6 +56,16 @@ impl NewEmail {
             _ => return None,
         }
         Some(Ok(()))
+    }
+
+    /// Removes and reads the properties that creation, import and copy share.
+    pub(super) fn read(properties: &mut Map<String, Value>, created: &Created, invalid: &mut Invalid) -> NewEmail {
+        let mut email = NewEmail::default();
+        if members(properties.get("mailboxIds").unwrap_or(&Value::Null)).is_some_and(|all| all.is_empty()) {
+            invalid.add("mailboxIds", "an Email must be in at least one mailbox");
+        }
+        properties.retain(|name, value| email.take(name, value, created).map(|taken| invalid.check(taken)).is_none());
+        email
     }
 
     /// Reads the properties of an Email that is imported (RFC 8621 section 4.8), as JSON without `blobId`; `None` when one is wrong.
@@ -78,26 +90,24 @@ const OF_BODY: [&str; 5] = ["bodyStructure", "bodyValues", "textBody", "htmlBody
 /// Reads the properties of a new Email.
 pub fn create(
     store: &dyn Store,
-    properties: Map<String, Value>,
+    mut properties: Map<String, Value>,
     created: &Created,
 ) -> Result<(NewEmail, Composition), SetError> {
     if properties.len() > PROPERTIES_MAX {
-        return Err(SetError::new("invalidProperties", "the Email has too many properties"));
+        return Err(SetError::new("tooLarge", format!("an Email is limited to {PROPERTIES_MAX} properties")));
     }
-    let (mut email, mut header, mut body) = (NewEmail::default(), Header::default(), Map::new());
+    let mut invalid = Invalid::default();
+    invalid.check(fetched::normalize(&mut properties));
+    let email = NewEmail::read(&mut properties, created, &mut invalid);
+    let (mut header, mut body) = (Header::default(), Map::new());
     for (name, value) in properties {
-        if let Some(taken) = email.take(&name, &value, created) {
-            taken?;
-        } else if OF_BODY.contains(&name.as_str()) {
+        if OF_BODY.contains(&name.as_str()) {
             body.insert(name, value);
         } else {
-            header.add(&name, &value)?;
+            invalid.check(header.add(&name, &value));
         }
     }
-    if email.mailboxes.is_empty() {
-        return Err(SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox"));
-    }
-    let part = new_body::read(store, body)?;
+    let part = new_body::read(store, body, invalid)?;
     let unique = hex::encode(&store.random());
     let composition = Composition::message(header.finish(store, &unique), &part, &format!("b{unique}p"));
     Ok((email, composition))
@@ -116,15 +126,19 @@ pub struct Header {
 const ORDER: [&str; 11] =
     ["Date", "From", "Sender", "Reply-To", "To", "Cc", "Bcc", "Subject", "Message-ID", "In-Reply-To", "References"];
 
+/// Whether a field of a message is written from its parts.
+pub fn is_of_body(field: &str) -> bool {
+    field.get(..8).is_some_and(|start| start.eq_ignore_ascii_case("Content-"))
+        || field.eq_ignore_ascii_case("MIME-Version")
+}
+
 impl Header {
     /// Adds what a property stands for.
     fn add(&mut self, name: &str, value: &Value) -> Result<(), SetError> {
         let invalid = |text: &str| SetError::invalid_properties([name], text);
         let property = HeaderProperty::parse(name).ok_or_else(|| invalid("this property cannot be set"))?;
         let property = property.map_err(|_| invalid("invalid header field name or form"))?;
-        if property.field.get(..8).is_some_and(|start| start.eq_ignore_ascii_case("Content-"))
-            || property.field.eq_ignore_ascii_case("MIME-Version")
-        {
+        if is_of_body(&property.field) && !value.is_null() {
             return Err(invalid("this field is derived from the body parts"));
         }
         self.add_field(name, &property, value)
@@ -133,13 +147,13 @@ impl Header {
     /// As [`Self::add`], whatever the field.
     pub fn add_field(&mut self, name: &str, property: &HeaderProperty, value: &Value) -> Result<(), SetError> {
         let invalid = |text: &str| SetError::invalid_properties([name], text);
-        if !self.names.insert(property.field.to_ascii_lowercase()) {
-            return Err(invalid("duplicate header field"));
-        }
         let fields =
             header_write::fields(property, value).ok_or_else(|| invalid("invalid value for this header field"))?;
         if fields.len() > NEW_FIELD_BYTES_MAX {
-            return Err(invalid("the field is too long"));
+            return Err(invalid(&format!("a header field is limited to {NEW_FIELD_BYTES_MAX} bytes")));
+        }
+        if !fields.is_empty() && !self.names.insert(property.field.to_ascii_lowercase()) {
+            return Err(invalid("duplicate header field"));
         }
         let place = ORDER.iter().position(|known| known.eq_ignore_ascii_case(&property.field));
         self.fields.push((place.unwrap_or(ORDER.len()), fields));

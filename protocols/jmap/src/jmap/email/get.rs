@@ -44,6 +44,12 @@ pub struct Asked {
     max_body_value_bytes: u64,
 }
 
+impl Asked {
+    pub fn with_all_texts(properties: Vec<String>, body_properties: Option<Vec<String>>) -> Asked {
+        Asked { properties: Some(properties), body_properties, fetch_all_body_values: true, ..Asked::default() }
+    }
+}
+
 /// Default properties that come from the message itself.
 pub const OF_MESSAGE: [&str; 17] = [
     "messageId",
@@ -83,7 +89,27 @@ const SNOOZED: &str = "snoozed";
 const OF_DIGEST: [&str; 8] = ["sender", "from", "to", "cc", "bcc", "replyTo", "subject", "hasAttachment"];
 const OF_BODY: [&str; 7] = ["preview", "bodyValues", "textBody", "htmlBody", "attachments", "bodyStructure", "headers"];
 /// Extensions, which are only returned on request.
-const OF_CONTENT: [&str; 3] = ["deliveryReport", "invitation", "protection"];
+pub const OF_CONTENT: [&str; 3] = ["deliveryReport", "invitation", "protection"];
+
+impl Property {
+    fn parse(name: &str) -> Result<Property, MethodError> {
+        let known = |list: &[&'static str]| list.iter().copied().find(|known| *known == name);
+        Ok(if let Some(known) = known(&OF_ROWS).or_else(|| known(&[SNOOZED])) {
+            Property::Row(known)
+        } else if let Some(known) = known(&OF_DIGEST) {
+            Property::Digest(known)
+        } else if let Some(known) = known(&OF_BODY).or_else(|| known(&OF_CONTENT)) {
+            Property::Body(known)
+        } else {
+            let unknown = || Err(MethodError::invalid_arguments(format!("unknown Email property {name}")));
+            Property::Header(HeaderProperty::parse(name).unwrap_or_else(unknown)?)
+        })
+    }
+}
+
+pub fn is_property(name: &str) -> bool {
+    Property::parse(name).is_ok()
+}
 
 /// What is wanted of each Email.
 pub struct Wanted {
@@ -100,23 +126,11 @@ impl Wanted {
         let names = asked.properties;
         let names = names.unwrap_or_else(|| OF_ROWS.into_iter().chain(OF_MESSAGE).map(str::to_owned).collect());
         if names.len() > PROPERTIES_MAX {
-            return Err(MethodError::invalid_arguments("too many properties requested"));
+            return Err(MethodError::invalid_arguments(format!("a call is limited to {PROPERTIES_MAX} properties")));
         }
         let mut properties = vec![Property::Row("id")];
         for name in names {
-            let known = |list: &[&'static str]| list.iter().copied().find(|known| *known == name);
-            properties.push(if let Some(known) = known(&OF_ROWS) {
-                Property::Row(known)
-            } else if name == SNOOZED {
-                Property::Row(SNOOZED)
-            } else if let Some(known) = known(&OF_DIGEST) {
-                Property::Digest(known)
-            } else if let Some(known) = known(&OF_BODY).or_else(|| known(&OF_CONTENT)) {
-                Property::Body(known)
-            } else {
-                let unknown = || Err(MethodError::invalid_arguments(format!("unknown Email property {name}")));
-                Property::Header(HeaderProperty::parse(&name).unwrap_or_else(unknown)?)
-            });
+            properties.push(Property::parse(&name)?);
         }
         let most = usize::try_from(asked.max_body_value_bytes).unwrap_or(usize::MAX);
         Ok(Wanted {
@@ -142,20 +156,25 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
     let state = standard::state(store, index_of(store)?.emails);
     let (mut list, mut not_found, mut text_left) = (Vec::new(), Vec::new(), BODY_VALUES_BYTES_MAX);
     for id in standard::ids(ids)? {
-        match EmailId::parse(&id).map(|id| facts::find(store, id)).transpose()?.flatten() {
-            Some((email, facts)) => {
-                let snoozed = match wanted.has_snoozed() {
-                    true => snooze::property(store, email.id, &facts)?,
-                    false => Value::Null,
-                };
-                let shown = |name: &str| if name == SNOOZED { snoozed.clone() } else { of_rows(name, &email, &facts) };
-                let blob = BlobId::email(email.id);
-                list.push(show(store, (Bytes::Email(&email), blob), &shown, &wanted, &mut text_left)?);
-            }
+        match EmailId::parse(&id).map(|id| one(store, id, &wanted, &mut text_left)).transpose()?.flatten() {
+            Some(email) => list.push(email),
             None => not_found.push(id),
         }
     }
     Ok(standard::got(&arguments.account_id, &state, list, not_found))
+}
+
+/// An Email that the user may read.
+pub fn one(
+    store: &dyn Store,
+    id: EmailId,
+    wanted: &Wanted,
+    text_left: &mut usize,
+) -> Result<Option<Value>, MethodError> {
+    let Some((email, facts)) = facts::find(store, id)? else { return Ok(None) };
+    let snoozed = if wanted.has_snoozed() { snooze::property(store, id, &facts)? } else { Value::Null };
+    let shown = |name: &str| if name == SNOOZED { snoozed.clone() } else { of_rows(name, &email, &facts) };
+    show(store, (Bytes::Email(&email), BlobId::email(id)), &shown, wanted, text_left).map(Some)
 }
 
 /// Where a message comes from.

@@ -145,10 +145,18 @@ fn raw(value: &[u8]) -> String {
     String::from_utf8_lossy(value).replace('\0', "")
 }
 
-/// RFC 8621 section 4.1.2.2. A tab is white space, often that of a fold, and stays.
+/// RFC 8621 section 4.1.2.2.
 pub fn text(value: &[u8]) -> String {
-    let is_shown = |character: &char| *character == '\t' || !character.is_control();
-    decode_text(&unfold(value)).chars().filter(is_shown).nfc().collect()
+    printable(&decode_text(&unfold(value))).nfc().collect()
+}
+
+/// Decoded text without control characters. A tab is white space, often that of a fold, and stays.
+pub fn printable(text: &str) -> String {
+    text.chars().filter(|character| *character == '\t' || !character.is_control()).collect()
+}
+
+fn display_name(decoded: &str) -> String {
+    printable(decoded).trim().nfc().collect()
 }
 
 /// RFC 8621 section 4.1.2.3: the mailboxes without their groups.
@@ -157,8 +165,8 @@ pub fn people(list: &[Address]) -> Vec<Value> {
 }
 
 fn person(address: &Address) -> Option<Value> {
-    let email = address.address()?;
-    let name = address.decoded_name().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty());
+    let email = address.address()?.replace(char::is_control, "");
+    let name = address.decoded_name().as_deref().map(display_name).filter(|name| !name.is_empty());
     Some(json!({ "name": name, "email": email }))
 }
 
@@ -171,7 +179,7 @@ fn groups(list: &[Address]) -> Vec<Value> {
                 Some((_, people, _)) => people.push(person),
                 None => groups.push((None, vec![person], true)),
             },
-            (None, Some(name)) => groups.push((Some(name.decoded()), Vec::new(), true)),
+            (None, Some(name)) => groups.push((Some(display_name(&name.decoded())), Vec::new(), true)),
             (None, None) => groups.last_mut().into_iter().for_each(|group| group.2 = false),
         }
     }
@@ -187,7 +195,8 @@ fn in_brackets(value: &[u8], is_one: impl Fn(&str) -> bool) -> Value {
         let Some((inner, behind)) = behind.split_once('>') else { break };
         // What precedes another `<` was cut off.
         let inner = inner.rsplit('<').next().unwrap_or(inner);
-        let inner: String = inner.chars().filter(|character| !character.is_whitespace()).collect();
+        let inner: String =
+            inner.chars().filter(|character| !character.is_whitespace() && !character.is_control()).collect();
         if is_one(&inner) {
             found.push(inner);
         }

@@ -9,7 +9,9 @@ use serde_json::Value;
 pub fn fields(property: &HeaderProperty, value: &Value) -> Option<String> {
     match (value, property.all) {
         (Value::Null, _) => Some(String::new()),
-        (Value::Array(values), true) => values.iter().map(|value| one(property, value)).collect(),
+        (Value::Array(values), true) => {
+            values.iter().filter(|value| !value.is_null()).map(|value| one(property, value)).collect()
+        }
         (_, true) => None,
         (value, false) => one(property, value),
     }
@@ -43,19 +45,45 @@ fn one(property: &HeaderProperty, value: &Value) -> Option<String> {
     Some(if words.is_empty() { String::new() } else { field(&property.field, &words) })
 }
 
-/// Printable text whose line ends are folds.
+/// Text whose line ends are folds. Those of stored mail may be a bare LF, and its lines may be blank.
 fn raw(name: &str, value: &str) -> Option<String> {
-    let lines = value.split("\r\n").collect::<Vec<_>>();
-    let is_fold = |line: &&str| line.starts_with([' ', '\t']) && !line.trim().is_empty();
-    let is_printable = lines.iter().all(|line| line.chars().all(|c| c == '\t' || !c.is_control()) && line.len() < 998);
-    let separator = if value.starts_with([' ', '\t']) { "" } else { " " };
-    (is_printable && lines.iter().skip(1).all(is_fold)).then(|| format!("{name}:{separator}{value}\r\n"))
+    let mut lines = value.split('\n').map(|line| line.trim_end_matches('\r'));
+    let separator = if value.is_empty() || value.starts_with([' ', '\t', '\r', '\n']) { "" } else { " " };
+    let is_text = |line: &&str| !line.contains(['\r', '\0']);
+    let mut field = format!("{name}:{separator}{}\r\n", lines.next().filter(is_text)?);
+    for line in lines {
+        if !line.starts_with([' ', '\t']) || !is_text(&line) {
+            return None;
+        }
+        if !line.trim().is_empty() {
+            field.extend([line, "\r\n"]);
+        }
+    }
+    Some(field)
+}
+
+/// An address with the quotes that it needs to be read back as one (RFC 5322 section 3.4.1). That of a draft or of
+/// received mail need not be valid.
+fn addr_spec(email: &str) -> String {
+    let is_special = |character: char| character.is_whitespace() || "()<>[]:;@\\,\"".contains(character);
+    let is_literal = |domain: &str| {
+        let inner = domain.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+        inner.is_some_and(|inner| inner.chars().all(|character| character == ':' || !is_special(character)))
+    };
+    let split = email.rsplit_once('@').filter(|(_, domain)| !domain.contains(is_special) || is_literal(domain));
+    let (local, domain) = email.split_at(split.map_or(email.len(), |(local, _)| local.len()));
+    let inner = local.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
+    let is_quoted = inner.is_some_and(|inner| !inner.replace("\\\\", "").replace("\\\"", "").contains(['"', '\\']));
+    if is_quoted || !local.is_empty() && !local.contains(is_special) {
+        return email.to_owned();
+    }
+    format!("\"{}\"{domain}", local.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
 fn addresses(people: &[Value]) -> Option<Vec<String>> {
     list(people.iter().map(|person| {
         let name = person.get("name").and_then(Value::as_str);
-        mailbox(name, person.get("email")?.as_str()?)
+        mailbox(name, &addr_spec(person.get("email")?.as_str()?))
     }))
 }
 
@@ -71,7 +99,7 @@ fn list(items: impl Iterator<Item = Option<Vec<String>>>) -> Option<Vec<String>>
 
 fn bracketed(text: &str) -> Option<String> {
     let is_odd = |character: char| character.is_control() || character.is_whitespace() || "<>".contains(character);
-    (!text.is_empty() && text.len() < 900 && !text.contains(is_odd)).then(|| format!("<{text}>"))
+    (!text.is_empty() && !text.contains(is_odd)).then(|| format!("<{text}>"))
 }
 
 #[cfg(test)]
@@ -89,6 +117,8 @@ mod tests {
         for (name, value) in [
             ("subject", json!("café au lait")),
             ("to", json!([ann, { "name": null, "email": "bob@x" }])),
+            ("cc", json!([{ "name": null, "email": "no one@x" }, { "name": "A", "email": "a@x>, <b@y" }])),
+            ("from", json!([{ "name": null, "email": "" }, { "name": null, "email": "a@[IPv6:::1]" }])),
             ("references", json!(["a@x", "b@y"])),
             ("sentAt", json!("2026-01-02T03:04:05+01:00")),
             ("header:X-Odd", json!(" a\r\n b")),

@@ -1,6 +1,7 @@
 //! Email/import (RFC 8621 section 4.8): messages out of blobs that a client has uploaded.
 
 use super::create::NewEmail;
+use super::parse::{beginning, is_message};
 use super::set::{Answer, Of, check_state};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::blob;
@@ -8,8 +9,10 @@ use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Step};
 use crate::jmap::ids::BlobId;
+use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use crate::limits::jmap::OBJECTS_IN_SET_MAX;
+use protocols_base::mime::{SentDate, fields};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -44,33 +47,27 @@ pub fn import(store: &dyn Store, arguments: Map<String, Value>, created: &Create
 
 fn one(
     store: &dyn Store,
-    properties: Map<String, Value>,
+    mut properties: Map<String, Value>,
     created: &Created,
 ) -> Result<(NewEmail, Composition), SetError> {
-    let (mut email, mut blob) = (NewEmail::default(), None);
-    for (name, value) in properties {
-        if name == "blobId" {
-            blob = value.as_str().map(str::to_owned);
-        } else {
-            let unknown = || Err(SetError::invalid_properties([name.as_str()], "unknown import property"));
-            email.take(&name, &value, created).unwrap_or_else(unknown)?;
-        }
-    }
-    if email.mailboxes.is_empty() {
-        return Err(SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox"));
-    }
-    let id = blob.ok_or_else(|| SetError::invalid_properties(["blobId"], "blobId is required"))?;
-    let source = match BlobId::parse(&id) {
-        Some(blob) => blob::find(store, &blob).map_err(SetError::from)?,
-        None => None,
-    };
-    let source = source.ok_or_else(|| SetError::blob_not_found(&id))?;
-    let is_message = source.digest(store).map_err(MethodError::from)?.structure.root().is_some_and(|root| {
-        // A header section and what is behind it: plain text without a field is no message.
-        root.header.end > root.header.start
-    });
-    if !is_message {
+    let mut invalid = Invalid::of_create(&mut properties, &["blobId", "mailboxIds", "keywords", "receivedAt"]);
+    let mut email = NewEmail::read(&mut properties, created, &mut invalid);
+    let id = properties.get("blobId").and_then(Value::as_str).and_then(BlobId::parse);
+    let source = id.map(|id| blob::find(store, &id)).transpose()?.flatten();
+    let source = source.ok_or_else(|| SetError::invalid_properties(["blobId"], "no such blob"));
+    invalid.check(source.clone());
+    invalid.finish()?;
+    let source = source?;
+    let start = source.open(store).and_then(|mut content| beginning(&mut content)).map_err(MethodError::from)?;
+    if !is_message(&start) {
         return Err(SetError::new("invalidEmail", "the blob is not a valid message"));
     }
+    email.received = email.received.or_else(|| last_received(&start));
     Ok((email, Composition::of(source)))
+}
+
+/// The time of the most recent Received field, in UTC seconds.
+fn last_received(header: &[u8]) -> Option<i64> {
+    let field = fields(header).find(|field| field.is("Received"))?;
+    Some(SentDate::parse(field.value.rsplit(|octet| *octet == b';').next()?)?.utc_seconds)
 }

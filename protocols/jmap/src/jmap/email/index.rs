@@ -26,6 +26,8 @@ pub struct Item {
     pub id: EmailId,
     /// Bytes of the message.
     pub size: u32,
+    /// Orders the Emails of one second: the low bits of the MODSEQ of its creation.
+    pub arrival: u32,
     /// Place of its mailboxes and keywords in [`EmailIndex::facts`].
     facts: u32,
 }
@@ -35,7 +37,7 @@ pub struct Item {
 pub struct EmailIndex {
     /// The state of Emails it belongs to.
     pub state: ModSeq,
-    /// The newest first; of the same second by id.
+    /// The newest first; of the same second the last to arrive.
     items: Vec<Item>,
     /// The different ones; there are few.
     facts: Vec<Facts>,
@@ -70,7 +72,7 @@ impl EmailIndex {
                     facts.add(at.folder, facts::keywords(flags, table));
                 }
             }
-            building.add((email.id, email.received, email.size, email.thread), facts);
+            building.add((email.id, email.received, email.created, email.size, email.thread), facts);
         })?;
         Ok(building.finish(state))
     }
@@ -96,7 +98,7 @@ impl EmailIndex {
         let mut building = Building::new(self.facts.clone());
         for id in changes.created.into_iter().chain(changes.updated) {
             let Some((email, facts)) = facts::read(from, account, guest, id)? else { continue };
-            building.add((id, email.received, email.size, email.thread), facts);
+            building.add((id, email.received, email.created, email.size, email.thread), facts);
         }
         let mut news = building.finish(changes.now.state);
         let kept = self.items.iter().filter(|item| !changed.contains(&item.id));
@@ -176,8 +178,8 @@ fn flags_of((states, table): &(Vec<MessageState>, Vec<String>), uid: Uid) -> Opt
     Some((states.get(at)?.flags, table))
 }
 
-fn order(item: &Item) -> (Reverse<i64>, EmailId) {
-    (Reverse(item.received), item.id)
+fn order(item: &Item) -> (Reverse<(i64, u32)>, EmailId) {
+    (Reverse((item.received, item.arrival)), item.id)
 }
 
 /// Two sorted lists as one.
@@ -208,7 +210,7 @@ impl Building {
     }
 
     /// Adds an Email, unless it is in no mailbox.
-    fn add(&mut self, (id, received, size, thread): (EmailId, i64, u64, ThreadId), facts: Facts) {
+    fn add(&mut self, (id, received, created, size, thread): (EmailId, i64, ModSeq, u64, ThreadId), facts: Facts) {
         if facts.mailboxes.is_empty() {
             return;
         }
@@ -222,7 +224,7 @@ impl Building {
             }
         };
         let size = u32::try_from(size).unwrap_or(u32::MAX);
-        self.items.push(Item { received, thread: hash(thread), id, size, facts: place });
+        self.items.push(Item { received, thread: hash(thread), id, size, arrival: created as u32, facts: place });
     }
 
     fn finish(mut self, state: ModSeq) -> EmailIndex {

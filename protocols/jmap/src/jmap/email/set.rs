@@ -2,21 +2,20 @@
 //! takes all changes of a call; the bytes of new Emails are staged before.
 
 use super::create::{NewEmail, create};
-use super::{facts, index_of};
+use super::{facts, index_of, update};
 use crate::jmap::arguments::{check_account, check_set_size, read};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Outcome, Step, Work};
 use crate::jmap::ids::{BlobId, parse_mailbox};
 use crate::jmap::object::unknown;
-use crate::jmap::patch::unescape;
-use crate::jmap::snooze::Snoozes;
+use crate::jmap::snooze::{self, Snoozes};
 use crate::jmap::store::Store;
 use crate::jmap::{guest, standard};
-use model::limits::KEYWORD_BYTES_MAX;
+use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
-use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult, FlagPatch, Patch};
+use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
 use model::{BodyRef, Flags, FolderId, ModSeq, Reply};
 use protocols_base::store::StoreError;
 use serde::Deserialize;
@@ -62,10 +61,10 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     let mut snoozes = Snoozes::default();
     for (id, mut patch) in update {
         let snoozed = patch.remove("snoozed");
-        let planned = update_of(&id, patch, created).and_then(|(email, change)| match snoozed {
+        let planned = update::read(store, &id, patch, created).and_then(|(email, change)| match snoozed {
             Some(value) if store.guest().is_none() => snoozes.add(store, &id, email, &value).map(|()| change),
             None | Some(Value::Null) => Ok(change),
-            Some(_) => Err(SetError::new("forbidden", "only the owner may snooze an Email")),
+            Some(value) => check_same_snooze(store, email, &value).map(|()| change),
         });
         match planned {
             Ok(change) => {
@@ -101,6 +100,14 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     Ok(Step::Do(Work::Changes(vec![command]), Box::new(with_times)))
 }
 
+/// A guest may only repeat the time.
+fn check_same_snooze(store: &dyn Store, id: EmailId, value: &Value) -> Result<(), SetError> {
+    match facts::find(store, id)? {
+        Some((_, facts)) if snooze::property(store, id, &facts).map_err(MethodError::from)? == *value => Ok(()),
+        _ => Err(SetError::new("forbidden", "only the owner may snooze an Email")),
+    }
+}
+
 /// Checks `ifInState`. Returns the state, and the condition for the owner's entry.
 pub fn check_state(store: &dyn Store, wanted: Option<&str>) -> Result<(String, Option<ModSeq>), MethodError> {
     let modseq = index_of(store)?.emails;
@@ -120,77 +127,21 @@ pub fn not_found() -> SetError {
 }
 
 /// System flags that are keywords here.
-const SYSTEM: [(&str, Flags); 4] =
+pub const SYSTEM: [(&str, Flags); 4] =
     [("$seen", Flags::SEEN), ("$answered", Flags::ANSWERED), ("$flagged", Flags::FLAGGED), ("$draft", Flags::DRAFT)];
-
-/// A patch of an Email: whole properties, or single members of them (RFC 8620 section 5.3).
-fn update_of(id: &str, patch: Map<String, Value>, created: &Created) -> Result<(EmailId, EmailChange), SetError> {
-    let id = id.strip_prefix('#').map_or(Some(id), |name| created.get(name).map(String::as_str));
-    let id = id.and_then(EmailId::parse).ok_or_else(not_found)?;
-    check_patch(&patch)?;
-    let (mut mailboxes, mut flags, mut keywords) = (Patch::default(), FlagPatch::default(), Patch::default());
-    for (name, value) in patch {
-        let invalid = |text: &str| SetError::invalid_properties([name.as_str()], text);
-        let (property, member) =
-            name.split_once('/').map_or((name.as_str(), None), |(name, member)| (name, Some(member)));
-        match (property, member) {
-            ("mailboxIds", None) => {
-                let all = members(&value).ok_or_else(|| invalid("mailboxes must have the form { id: true }"))?;
-                let all = all.into_iter().map(|id| mailbox(id, created)).collect::<Option<_>>();
-                mailboxes = Patch::Replace(all.ok_or_else(|| invalid("no such mailbox"))?);
-            }
-            ("mailboxIds", Some(member)) => {
-                let id = mailbox(&unescape(member), created).ok_or_else(|| invalid("no such mailbox"))?;
-                change(&mut mailboxes, id, &value).ok_or_else(|| invalid("a member must be set to true or null"))?;
-            }
-            ("keywords", None) => {
-                let all = members(&value).ok_or_else(|| invalid("keywords must have the form { keyword: true }"))?;
-                flags.clear = SYSTEM.iter().map(|(_, flag)| *flag).collect();
-                let mut others = Vec::new();
-                for keyword in all {
-                    match system(keyword) {
-                        Some(flag) => flags.set |= flag,
-                        None => others.push(check_keyword(keyword).ok_or_else(|| invalid("invalid keyword"))?),
-                    }
-                }
-                keywords = Patch::Replace(others);
-            }
-            ("keywords", Some(member)) => {
-                let keyword = unescape(member);
-                match (system(&keyword), &value) {
-                    (Some(flag), Value::Bool(true)) => flags.set |= flag,
-                    (Some(flag), Value::Null | Value::Bool(false)) => flags.clear |= flag,
-                    _ => {
-                        let keyword = check_keyword(&keyword).ok_or_else(|| invalid("invalid keyword"))?;
-                        change(&mut keywords, keyword, &value)
-                            .ok_or_else(|| invalid("a member must be set to true or null"))?;
-                    }
-                }
-            }
-            _ => return Err(invalid("this property cannot be changed")),
-        }
-    }
-    Ok((id, EmailChange::Update { id, mailboxes, flags, keywords }))
-}
-
-/// RFC 8620 section 5.3: no patch is for a part of what another one sets.
-fn check_patch(patch: &Map<String, Value>) -> Result<(), SetError> {
-    let is_covered = |name: &&String| name.split_once('/').is_some_and(|(property, _)| patch.contains_key(property));
-    match patch.keys().find(is_covered) {
-        Some(name) => Err(SetError::new("invalidPatch", format!("{name} overlaps another patch"))),
-        None => Ok(()),
-    }
-}
 
 pub fn system(keyword: &str) -> Option<Flags> {
     SYSTEM.iter().find(|(known, _)| known.eq_ignore_ascii_case(keyword)).map(|(_, flag)| *flag)
 }
 
 /// RFC 8621 section 4.1.1.
-pub fn check_keyword(keyword: &str) -> Option<String> {
+pub fn check_keyword(keyword: &str) -> Result<String, String> {
+    if keyword.len() > KEYWORD_BYTES_MAX {
+        return Err(format!("a keyword is limited to {KEYWORD_BYTES_MAX} bytes"));
+    }
     let is_allowed = |octet: u8| (0x21..=0x7e).contains(&octet) && !b"(){]%*\"\\".contains(&octet);
-    let is_keyword = !keyword.is_empty() && keyword.len() <= KEYWORD_BYTES_MAX && keyword.bytes().all(is_allowed);
-    is_keyword.then(|| keyword.to_ascii_lowercase())
+    let is_keyword = !keyword.is_empty() && keyword.bytes().all(is_allowed);
+    is_keyword.then(|| keyword.to_ascii_lowercase()).ok_or_else(|| "invalid keyword".to_owned())
 }
 
 pub fn mailbox(id: &str, created: &Created) -> Option<FolderId> {
@@ -198,21 +149,10 @@ pub fn mailbox(id: &str, created: &Created) -> Option<FolderId> {
     parse_mailbox(id)
 }
 
-/// The members of a set; `None` when it is none.
+/// The members of a set, of which null has none; `None` when it is no set.
 pub fn members(value: &Value) -> Option<Vec<&String>> {
-    let members = value.as_object()?;
+    let Value::Object(members) = value else { return value.is_null().then(Vec::new) };
     members.values().all(|value| *value == Value::Bool(true)).then(|| members.keys().collect())
-}
-
-/// One member comes or goes. A whole property and its members are not given together.
-fn change<T>(patch: &mut Patch<T>, member: T, value: &Value) -> Option<()> {
-    let Patch::Change { add, remove } = patch else { return None };
-    match value {
-        Value::Bool(true) => add.push(member),
-        Value::Null | Value::Bool(false) => remove.push(member),
-        _ => return None,
-    }
-    Some(())
 }
 
 /// A new Email with its creation id, and its body.
@@ -272,7 +212,7 @@ impl Answer {
                     let mailboxes = email.mailboxes.clone();
                     all.push(EmailChange::Create { message: email.message(body), mailboxes });
                 }
-                Err(error) => drop(self.not_created.insert(name, not_staged(error).to_json())),
+                Err(error) => drop(self.not_created.insert(name, not_staged(store, error).to_json())),
             }
         }
         all_of.extend(of);
@@ -300,7 +240,7 @@ impl Answer {
             Some(Ok(Reply::Emails { state, results })) => (Some(state), results),
             Some(Err(StoreError::Stale)) => return Err(changed()),
             Some(Err(StoreError::OverQuota)) => {
-                let error = SetError::new("overQuota", "the account has reached its quota");
+                let error = over_quota(store);
                 return self.respond(store, None, of.into_iter().map(|of| (of, Some(error.clone()))).collect(), names);
             }
             Some(Err(StoreError::DiskFull)) => return Err(MethodError::new("serverFail", "the server's disk is full")),
@@ -374,12 +314,26 @@ fn show_created(store: &dyn Store, body: &BodyRef) -> Result<Value, MethodError>
     Ok(json!({ "id": id.to_string(), "blobId": blob, "threadId": thread, "size": body.size }))
 }
 
-fn not_staged(error: StoreError) -> SetError {
+fn not_staged(store: &dyn Store, error: StoreError) -> SetError {
     match error {
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
-        StoreError::Limit => SetError::new("tooLarge", "the message exceeds the size limit"),
+        StoreError::Limit => too_large(store.message_bytes_max()),
         _ => SetError::new("serverUnavailable", "the message cannot be stored now, try again later"),
     }
+}
+
+/// RFC 8621 section 7.5.
+pub fn too_large(bytes_max: u64) -> SetError {
+    let text = format!("a message is limited to {bytes_max} bytes (message-size)");
+    SetError::new("tooLarge", text).with("maxSize", json!(bytes_max))
+}
+
+fn over_quota(store: &dyn Store) -> SetError {
+    let quota = &store.owner().quota;
+    let limits =
+        [quota.bytes.map(|bytes| format!("{bytes} bytes")), quota.messages.map(|count| format!("{count} messages"))];
+    let limits = Vec::from_iter(limits.into_iter().flatten()).join(" and ");
+    SetError::new("overQuota", format!("the account has reached its quota of {limits}"))
 }
 
 /// RFC 8621 section 4.8.
@@ -405,9 +359,10 @@ fn refused(result: EmailResult) -> Option<SetError> {
             SetError::invalid_properties(["mailboxIds"], "an Email must be in at least one mailbox")
         }
         EmailResult::Exists => SetError::new("alreadyExists", "this Email already exists"),
-        EmailResult::Keywords => {
-            SetError::new("tooManyKeywords", "a mailbox of this Email has reached its keyword limit")
-        }
-        EmailResult::Full => SetError::new("overQuota", "the mailbox has reached its message limit"),
+        EmailResult::Keywords => SetError::new(
+            "tooManyKeywords",
+            format!("a mailbox is limited to {KEYWORDS_PER_FOLDER_MAX} different keywords"),
+        ),
+        EmailResult::Full => SetError::new("overQuota", format!("the mailbox has used all of its {} UIDs", u32::MAX)),
     })
 }

@@ -3,11 +3,12 @@
 use super::body::Shown;
 use super::facts;
 use super::filter::Reading;
+use super::header;
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::error::MethodError;
 use crate::jmap::standard;
 use crate::jmap::store::Store;
-use crate::limits::jmap::{FILTER_DEPTH_MAX, FILTER_TERMS_MAX, SNIPPET_CHARACTERS_MAX, SNIPPET_SOURCE_BYTES_MAX};
+use crate::limits::jmap::{FILTER_DEPTH_MAX, FILTER_TERMS_MAX, SNIPPET_BYTES_MAX, SNIPPET_SOURCE_BYTES_MAX};
 use model::mailbox::email::EmailId;
 use protocols_base::mime::{unwrapped_text, visible_text};
 use serde::Deserialize;
@@ -47,17 +48,44 @@ impl Words {
     }
 }
 
+/// Characters before the first word: few, so that a narrow list still shows it.
+const LEAD_CHARACTERS: usize = 40;
+const MARKS: &str = "<mark></mark>";
+
 /// HTML with the words between `<mark>`; `None` when there are none.
 fn marked(text: &str, words: &[Phrase]) -> Option<String> {
     let ranges = occurrences(text, words);
-    let (mut html, mut at) = (String::new(), 0);
-    for Range { start, end } in &ranges {
-        html.push_str(&escaped(text.get(at..*start).unwrap_or_default()));
-        html.push_str(&format!("<mark>{}</mark>", escaped(text.get(*start..*end).unwrap_or_default())));
-        at = *end;
+    (!ranges.is_empty()).then(|| html(text, 0, &ranges, usize::MAX))
+}
+
+/// The text from `at` on with these ranges marked, as far as it fits into `bytes_max`.
+fn html(text: &str, mut at: usize, ranges: &[Range<usize>], bytes_max: usize) -> String {
+    let mut html = String::new();
+    for Range { start, end } in ranges.iter().cloned().chain(std::iter::once(text.len()..text.len())) {
+        for (range, is_marked) in [(at..start, false), (start..end, true)] {
+            let whole = text.get(range).unwrap_or_default();
+            let room = bytes_max.saturating_sub(html.len() + if is_marked { MARKS.len() } else { 0 });
+            let piece = whole.get(..fitting(whole.chars(), room)).unwrap_or_default();
+            match is_marked && !piece.is_empty() {
+                true => html.push_str(&format!("<mark>{}</mark>", escaped(piece))),
+                false => html.push_str(&escaped(piece)),
+            }
+            if piece.len() < whole.len() {
+                return html;
+            }
+        }
+        at = end;
     }
-    html.push_str(&escaped(text.get(at..).unwrap_or_default()));
-    (!ranges.is_empty()).then_some(html)
+    html
+}
+
+/// Bytes of the first characters that take at most `room` bytes as HTML.
+fn fitting(characters: impl Iterator<Item = char>, room: usize) -> usize {
+    let take = |room: &mut usize, character: char| {
+        *room = room.checked_sub(escaped(character.encode_utf8(&mut [0; 4])).len())?;
+        Some(character.len_utf8())
+    };
+    characters.scan(room, take).sum()
 }
 
 fn escaped(text: &str) -> String {
@@ -66,16 +94,15 @@ fn escaped(text: &str) -> String {
 
 /// The text around the first word that is found, on one line.
 fn around(text: &str, words: &[Phrase]) -> Option<String> {
-    let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    let start = occurrences(&line, words).first()?.start;
-    let before =
-        line.get(..start).unwrap_or_default().chars().rev().take(SNIPPET_CHARACTERS_MAX / 4).map(char::len_utf8);
-    let begin = start - before.sum::<usize>();
+    let line = header::printable(&text.split_whitespace().collect::<Vec<_>>().join(" "));
+    let ranges = occurrences(&line, words);
+    let start = ranges.first()?.start;
+    let lead = line.get(..start).unwrap_or_default().chars().rev().take(LEAD_CHARACTERS);
+    let begin = start - fitting(lead, SNIPPET_BYTES_MAX / 3);
     // Not within a word, if one ends soon.
     let begin =
         line.get(begin..start).and_then(|lead| lead.find(' ')).filter(|_| begin > 0).map_or(begin, |at| begin + at + 1);
-    let cut: String = line.get(begin..).unwrap_or_default().chars().take(SNIPPET_CHARACTERS_MAX).collect();
-    marked(&cut, words)
+    Some(html(&line, begin, &ranges, SNIPPET_BYTES_MAX))
 }
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
@@ -92,7 +119,8 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
             continue;
         };
         let digest = store.digest(&email)?;
-        let subject = digest.envelope.decoded_subject().and_then(|subject| marked(&subject, &words.subject));
+        let subject = digest.envelope.subject.as_ref().map(|subject| header::text(subject.as_bytes()));
+        let subject = subject.and_then(|subject| marked(&subject, &words.subject));
         let (mut preview, shown) = (None, Shown::of(&digest.structure));
         for part in shown.text.iter().chain(&shown.html).filter_map(|index| digest.structure.part(*index)) {
             if words.body.is_empty() || preview.is_some() {
@@ -125,6 +153,18 @@ mod tests {
         let long = format!("{} needle {}", "before ".repeat(100), "after ".repeat(100));
         let snippet = around(&long, &Phrase::parse("NEEDLE")).unwrap();
         assert!(snippet.starts_with("before ") && snippet.contains("<mark>needle</mark>"), "{snippet}");
-        assert!(snippet.chars().count() <= SNIPPET_CHARACTERS_MAX + "<mark></mark>".len());
+    }
+
+    #[test]
+    fn a_preview_has_at_most_255_octets_with_its_marks_and_entities() {
+        let long = "я".repeat(300);
+        for (filler, word) in [("привет ", "мир"), ("\"&\" ", "word"), ("word ", "word"), ("😀 ", long.as_str())]
+        {
+            let text = format!("{0}{word} {0}", filler.repeat(200));
+            let snippet = around(&text, &Phrase::parse(word)).unwrap();
+            assert!((230..=255).contains(&snippet.len()) && snippet.contains("<mark>"), "{snippet}");
+            assert_eq!(snippet.matches("<mark>").count(), snippet.matches("</mark>").count());
+            assert_eq!(snippet.matches('&').count(), snippet.matches(';').count());
+        }
     }
 }

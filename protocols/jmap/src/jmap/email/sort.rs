@@ -3,8 +3,8 @@
 use super::filter::{Looked, threads};
 use super::index::{EmailIndex, Item};
 use crate::jmap::error::MethodError;
+use crate::jmap::standard::check_sort_size;
 use crate::jmap::store::Store;
-use crate::limits::jmap::COMPARATORS_MAX;
 use model::mailbox::email::EmailId;
 use protocols_base::mime::{Address, thread_subject};
 use serde::Deserialize;
@@ -77,9 +77,7 @@ impl Sort {
         items: &[Item],
     ) -> Result<Sort, MethodError> {
         let unsupported = |text: &str| MethodError::new("unsupportedSort", text);
-        if comparators.len() > COMPARATORS_MAX {
-            return Err(unsupported("too many sort properties"));
-        }
+        check_sort_size(comparators.len())?;
         let mut sort = Vec::new();
         for comparator in comparators {
             let known = ["i;ascii-casemap", "i;unicode-casemap", "i;octet"];
@@ -117,13 +115,16 @@ impl Sort {
         Ok(Sort(sort))
     }
 
-    /// The order of two Emails; equal ones keep theirs.
+    /// The order of two Emails; equal ones keep that of the index, unless the oldest come first.
     pub fn compare(&self, one: &Item, two: &Item) -> Ordering {
         let by = |(by, is_ascending): &(By, bool)| {
             let order = by.compare(one, two);
             if *is_ascending { order } else { order.reverse() }
         };
-        self.0.iter().map(by).find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
+        self.0.iter().map(by).find(|order| order.is_ne()).unwrap_or_else(|| {
+            let is_oldest_first = self.0.iter().any(|comparator| matches!(comparator, (By::Received, true)));
+            if is_oldest_first { one.arrival.cmp(&two.arrival) } else { Ordering::Equal }
+        })
     }
 }
 

@@ -1,7 +1,7 @@
 //! The envelope of a submission: as the client gives it, or out of the Email's header (RFC 8621 section 7).
 
 use crate::jmap::error::SetError;
-use crate::limits::jmap::{HOLD_SECONDS_MAX, UNDO_SECONDS_MAX};
+use crate::limits::jmap::{ENVELOPE_ID_BYTES_MAX, HOLD_SECONDS_MAX, UNDO_SECONDS_MAX};
 use chrono::DateTime;
 use model::UnixMillis;
 use model::limits::RECIPIENTS_MAX;
@@ -42,6 +42,10 @@ fn invalid(text: &str) -> SetError {
     SetError::invalid_properties(["envelope"], text)
 }
 
+fn hold_limit() -> String {
+    format!("at most {HOLD_SECONDS_MAX} seconds (maxDelayedSend)")
+}
+
 impl Envelope {
     /// The people of a header, each once.
     pub fn of(header: &Header, from: &str) -> Envelope {
@@ -60,7 +64,8 @@ impl Envelope {
             return Err(SetError::new("noRecipients", "the message has no recipients"));
         }
         if self.rcpt_to.len() > RECIPIENTS_MAX {
-            let error = SetError::new("tooManyRecipients", "the message has too many recipients");
+            let error =
+                SetError::new("tooManyRecipients", format!("a message is limited to {RECIPIENTS_MAX} recipients"));
             return Err(error.with("maxRecipients", json!(RECIPIENTS_MAX)));
         }
         let mut bad = Vec::new();
@@ -92,7 +97,8 @@ impl Read {
             ("HOLDFOR", Some(seconds)) => {
                 let seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds <= HOLD_SECONDS_MAX);
                 self.send_at = now
-                    + 1_000 * seconds.ok_or_else(|| invalid("HOLDFOR must be a number of seconds, up to one month"))?;
+                    + 1_000
+                        * seconds.ok_or_else(|| invalid(&format!("HOLDFOR must be a number of {}", hold_limit())))?;
                 self.is_scheduled = self.send_at > now + 1_000 * UNDO_SECONDS_MAX;
             }
             ("HOLDUNTIL", Some(date)) => {
@@ -100,14 +106,16 @@ impl Read {
                     .ok()
                     .and_then(|date| u64::try_from(date.timestamp_millis()).ok());
                 let date = date.filter(|date| *date <= now + 1_000 * HOLD_SECONDS_MAX);
-                self.send_at = date.ok_or_else(|| invalid("HOLDUNTIL must be a date within one month"))?.max(now);
+                self.send_at =
+                    date.ok_or_else(|| invalid(&format!("HOLDUNTIL must be a date in {}", hold_limit())))?.max(now);
                 self.is_scheduled = self.send_at > now;
             }
             ("RET", Some("FULL")) => self.mail.ret = Some(Return::Full),
             ("RET", Some("HDRS")) => self.mail.ret = Some(Return::Headers),
-            ("ENVID", Some(id)) if id.len() <= 100 && !id.contains(char::is_control) => {
+            ("ENVID", Some(id)) if id.len() <= ENVELOPE_ID_BYTES_MAX && !id.contains(char::is_control) => {
                 self.mail.envelope_id = Some(id.to_owned());
             }
+            ("ENVID", _) => return Err(invalid(&format!("ENVID is limited to {ENVELOPE_ID_BYTES_MAX} bytes of text"))),
             ("SIZE" | "BODY" | "SMTPUTF8", _) => {}
             _ => return Err(invalid("unknown sender parameter")),
         }

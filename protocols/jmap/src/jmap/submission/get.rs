@@ -1,6 +1,6 @@
-//! EmailSubmission/get and /changes (RFC 8621 sections 7.1 and 7.2). How far a submission is stands in the queue's rows.
+//! EmailSubmission/get and /changes (RFC 8621 sections 7.1 and 7.2).
 
-use super::Kept;
+use super::{Kept, delivery_status};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::email::header::utc_date;
 use crate::jmap::error::MethodError;
@@ -10,8 +10,6 @@ use crate::jmap::store::Store;
 use model::limits::OBJECTS_PER_KIND_MAX;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
-use model::queue::row::{Progress, QueueRow};
-use model::queue::view;
 use model::{OperationId, UnixMillis};
 use serde_json::{Map, Value, json};
 
@@ -37,6 +35,12 @@ pub fn all(store: &dyn Store) -> Result<Vec<(String, Kept)>, MethodError> {
     Ok(rows.into_iter().map(read).collect())
 }
 
+/// One submission.
+pub fn find(store: &dyn Store, id: &str) -> Result<Option<Kept>, MethodError> {
+    let row = model::mailbox::object::object(store.rows(), store.account(), Kind::SUBMISSION, id.as_bytes())?;
+    Ok(row.map(|row| serde_json::from_slice(&row.value).unwrap_or_default()))
+}
+
 /// The state of submissions.
 pub fn state(store: &dyn Store) -> Result<u64, MethodError> {
     Ok(journal::kind(store.rows(), store.account(), Kind::SUBMISSION)?.state)
@@ -48,7 +52,7 @@ pub fn messages(kept: &Kept) -> Vec<OperationId> {
     ids.filter_map(|id| OperationId::from_hex(id.as_str()?)).collect()
 }
 
-fn send_at(kept: &Kept) -> UnixMillis {
+pub fn send_at(kept: &Kept) -> UnixMillis {
     kept.get("sendAt").and_then(Value::as_u64).unwrap_or_default()
 }
 
@@ -63,56 +67,33 @@ pub fn undo_status(kept: &Kept, now: UnixMillis) -> &'static str {
 
 /// As clients see it.
 pub fn show(store: &dyn Store, id: &str, kept: &Kept) -> Result<Value, MethodError> {
-    let mut rows = Vec::new();
-    for message in messages(kept) {
-        rows.extend(view::message(store.rows(), message)?);
-    }
-    let envelope = kept.get("envelope").cloned().unwrap_or_default();
-    let recipients = envelope["rcptTo"].as_array().into_iter().flatten().filter_map(|to| to["email"].as_str());
-    let status: Map<String, Value> = recipients.map(|email| (email.to_owned(), status(email, &rows))).collect();
     Ok(json!({
         "id": id,
         "identityId": kept.get("identityId"),
         "emailId": kept.get("emailId"),
         "threadId": kept.get("threadId"),
-        "envelope": envelope,
+        "envelope": kept.get("envelope"),
         "sendAt": utc_date(i64::try_from(send_at(kept) / 1000).unwrap_or_default()),
         "undoStatus": undo_status(kept, store.now()),
-        "deliveryStatus": status,
+        "deliveryStatus": delivery_status::property(store.rows(), kept)?,
         "dsnBlobIds": [],
         "mdnBlobIds": [],
     }))
-}
-
-/// How far a recipient is. One that is in no row any more was handed over, or a report was sent.
-fn status(email: &str, rows: &[QueueRow]) -> Value {
-    let is_it = |address: &str| address.eq_ignore_ascii_case(email);
-    let found = rows.iter().flat_map(|row| &row.recipients).find(|to| {
-        let original = to.original.as_deref().and_then(|original| original.split_once(';'));
-        is_it(&to.address) || original.is_some_and(|(_, address)| is_it(address))
-    });
-    let (delivered, said) = match found {
-        None => ("unknown", "250 2.0.0 done"),
-        Some(to) if to.progress == Progress::Pending => ("queued", to.last_text.as_str()),
-        Some(to) if to.progress == Progress::Failed => ("no", to.last_text.as_str()),
-        Some(to) => ("unknown", to.last_text.as_str()),
-    };
-    json!({ "smtpReply": if said.is_empty() { "250 2.0.0 queued" } else { said }, "delivered": delivered, "displayed": "unknown" })
 }
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let arguments: Get = read(arguments)?;
     check_account(store, &arguments.account_id)?;
     let wanted = Wanted::new(arguments.properties, &PROPERTIES)?;
-    let (all, state) = (all(store)?, state(store)?.to_string());
+    let state = state(store)?.to_string();
     let (mut list, mut not_found) = (Vec::new(), Vec::new());
     let ids = match arguments.ids {
         Some(ids) => standard::ids(ids)?,
-        None => standard::ids(all.iter().map(|(id, _)| id.clone()).collect())?,
+        None => standard::ids(all(store)?.into_iter().map(|(id, _)| id).collect())?,
     };
     for id in ids {
-        match all.iter().find(|(other, _)| *other == id) {
-            Some((_, kept)) => list.push(wanted.of(show(store, &id, kept)?)),
+        match find(store, &id)? {
+            Some(kept) => list.push(wanted.of(show(store, &id, &kept)?)),
             None => not_found.push(id),
         }
     }

@@ -1,6 +1,8 @@
 //! Submissions: Emails on their way out (RFC 8621 section 7). The object and the queued messages that carry it are created and
 //! cancelled by one entry, so an Email is sent exactly when the client hears so.
 
+mod create;
+pub mod delivery_status;
 mod envelope;
 pub mod get;
 pub mod query;
@@ -8,6 +10,7 @@ pub mod scheduled;
 pub mod set;
 
 use super::blob::Source;
+use super::email::set::too_large;
 use super::error::SetError;
 use model::UnixMillis;
 use protocols_smtp::smtp::{Mail, Recipient};
@@ -33,8 +36,10 @@ pub struct Outgoing {
 pub enum Refused {
     /// These recipients cannot be.
     Recipients(Vec<String>),
-    /// The account has written to too many recipients within an hour.
-    TooMany,
+    /// The account would write to more than so many recipients within an hour.
+    TooMany(u32),
+    /// It alone has more recipients than that, so waiting cannot help.
+    OverHourlyLimit(u32),
     /// It has more than so many bytes.
     TooLarge(u64),
     /// It cannot be stored now.
@@ -43,17 +48,18 @@ pub enum Refused {
 
 impl Refused {
     fn to_error(&self) -> SetError {
+        let hourly = |limit: &u32| format!("an account is limited to {limit} recipients within an hour");
         match self {
             Refused::Recipients(invalid) => {
                 SetError::new("invalidRecipients", "unknown recipients, or restricted lists")
                     .with("invalidRecipients", json!(invalid))
             }
             // RFC 8620 section 5.3.
-            Refused::TooMany => SetError::new("rateLimit", "too many recipients within an hour, try again later"),
-            // RFC 8621 section 7.5.
-            Refused::TooLarge(bytes_max) => {
-                SetError::new("tooLarge", "the message is too large").with("maxSize", json!(bytes_max))
+            Refused::TooMany(limit) => SetError::new("rateLimit", format!("{}, try again later", hourly(limit))),
+            Refused::OverHourlyLimit(limit) => {
+                SetError::new("tooManyRecipients", hourly(limit)).with("maxRecipients", json!(limit))
             }
+            Refused::TooLarge(bytes_max) => too_large(*bytes_max),
             Refused::Unavailable => {
                 SetError::new("serverUnavailable", "the message cannot be stored now, try again later")
             }

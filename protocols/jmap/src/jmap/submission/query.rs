@@ -5,9 +5,8 @@ use super::get::{all, state, undo_status};
 use crate::jmap::arguments::{Moment, check_account, read};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
-use crate::jmap::standard::{Comparator, Query};
+use crate::jmap::standard::{Comparator, Query, check_sort_size};
 use crate::jmap::store::Store;
-use crate::limits::jmap::COMPARATORS_MAX;
 use model::UnixMillis;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -44,9 +43,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     check_account(store, &arguments.account_id)?;
     let (filter, now) = (Filter::<Condition>::read(arguments.filter.take())?, store.now());
     let sort = arguments.sort.take().unwrap_or_default();
-    if sort.len() > COMPARATORS_MAX {
-        return Err(MethodError::new("unsupportedSort", "too many sort properties"));
-    }
+    check_sort_size(sort.len())?;
     let mut list = all(store)?;
     list.retain(|(_, kept)| filter.matches(&|condition: &Condition| condition.matches(kept, now)));
     for Comparator { property, is_ascending } in sort.into_iter().rev() {
