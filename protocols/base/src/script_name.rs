@@ -6,9 +6,6 @@ use unicode_normalization::UnicodeNormalization;
 const TOO_LONG: &str = "A script name is limited to 128 characters";
 const _: () = assert!(NAME_CHARACTERS_MAX == 128);
 
-const TOO_LONG: &str = "The name is longer than 128 characters";
-const _: () = assert!(NAME_CHARACTERS_MAX == 128);
-
 /// The name in the form in which names are compared (RFC 5198 section 3: NFC).
 ///
 /// # Errors

@@ -17,6 +17,3 @@ pub const NAME_CHARACTERS_MAX: usize = 128;
 pub fn size_refusal() -> String {
     format!("A script is limited to {SCRIPT_BYTES_MAX} bytes, and to {SCRIPT_OBJECT_BYTES_MAX} when encoded as JSON")
 }
-
-/// Sieve scripts of an account: more than anybody can keep apart.
-pub const SCRIPTS_MAX: usize = 100;

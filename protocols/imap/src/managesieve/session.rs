@@ -8,7 +8,7 @@ use super::scripts::{Reply, Request, ScriptError};
 use crate::imap::parser::cursor::Cursor;
 use crate::imap::parser::framing::{Frame, Framer, LiteralHead};
 use crate::limits::managesieve::{
-    BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX, SCRIPTS_MAX,
+    BAD_COMMANDS_MAX, COMMAND_BYTES_MAX, DISCARD_BYTES_MAX, LOGIN_FAILURES_MAX, SCRIPT_BYTES_MAX,
 };
 use bytes::{Buf, BytesMut};
 use protocols_base::http_request;
@@ -259,9 +259,6 @@ impl Session {
             }
             // RFC 5804 section 2.5.
             Ok(Command::Scripts(Request::HaveSpace(_, size))) if size > SCRIPT_BYTES_MAX as u64 => {
-                self.refuse(&ScriptError::TooLarge);
-            }
-            Ok(Command::Scripts(Request::Put(_, text) | Request::Check(text))) if text.len() > SCRIPT_BYTES_MAX => {
                 self.refuse(&ScriptError::TooLarge);
             }
             Ok(Command::Scripts(Request::Put(_, text) | Request::Check(text))) if text.len() > SCRIPT_BYTES_MAX => {
