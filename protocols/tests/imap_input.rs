@@ -155,7 +155,7 @@ fn a_line_without_end_is_bounded() {
     connection.feed(b"\r\nb NOOP\r\n");
     assert_eq!(
         visible(&connection.take_sent()),
-        "* BAD Invalid tag\r\nb OK NOOP completed\r\n".replace("Invalid tag", "Command line too long")
+        "* BAD Limit exceeded: at most 65536 bytes in a command\r\nb OK NOOP completed\r\n"
     );
     for _ in 0..1000 {
         if !connection.closed {

@@ -165,7 +165,7 @@ impl Account {
                 }
                 let metadata = self.metadata.entry(mailbox).or_default();
                 if metadata.len() + entries.len() > 10 {
-                    return Err(StoreError::Limit);
+                    return Err(protocols::Limit::new(10, "metadata entries of a mailbox").into());
                 }
                 for (name, value) in entries {
                     match value {

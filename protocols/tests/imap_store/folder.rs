@@ -74,7 +74,9 @@ impl Folder {
             let index = match known {
                 Some(index) => index,
                 None if !create => continue,
-                None if self.keywords.len() >= KEYWORDS_PER_FOLDER_MAX => return Err(StoreError::Limit),
+                None if self.keywords.len() >= KEYWORDS_PER_FOLDER_MAX => {
+                    return Err(protocols::Limit::new(KEYWORDS_PER_FOLDER_MAX, "keywords in a mailbox").into());
+                }
                 None => {
                     Arc::make_mut(&mut self.keywords).push(name.clone());
                     self.keywords.len() - 1

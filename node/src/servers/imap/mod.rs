@@ -1,6 +1,8 @@
 //! IMAP sessions (ports 143 and 993): the driver between a connection, the IMAP machine of `protocols` and the mailbox
 //! service. It decides nothing about mail: bytes go to the machine, what the machine wants is done in order.
 
+#[cfg(test)]
+mod conformance_tests;
 mod driver;
 #[cfg(test)]
 mod extension_tests;

@@ -50,8 +50,8 @@ async fn another_user_sees_what_is_shared_until_it_is_not() {
     ann.ok("RENAME Team/Plans Team/Done").await;
     assert_eq!(bob.ok(&format!("MYRIGHTS {}", anns("Team/Done"))).await.len(), 1);
     ann.ok(&format!("DELETEACL Team/Done {OTHER_USER}")).await;
-    let (untagged, result) = bob.command("FETCH 1 (FLAGS)").await;
-    assert!(untagged.iter().any(|line| line.starts_with("* BYE")) && result.starts_with("NO"), "{result}");
+    refused(&mut bob, "FETCH 1 (FLAGS)", "[NOPERM]").await;
+    assert_eq!(bob.line().await, "* BYE The right to read the selected mailbox was revoked");
     let mut bob = node.login_as(OTHER_USER).await;
     assert_eq!(bob.ok("LIST \"\" *").await, own);
     assert!(bob.ok("LIST (SUBSCRIBED) \"\" *").await.iter().any(|line| line.contains("\\NonExistent")));
