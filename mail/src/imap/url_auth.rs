@@ -12,7 +12,7 @@ use model::limits::OBJECTS_PER_ENTRY_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectResult};
 use model::{AccountId, Read, ReadError, hex};
-use protocols::imap::store::{Access, AuthorizedUrl, PartFolder, PartSource, StoreError};
+use protocols::imap::store::{Access, AuthorizedUrl, Limit, PartFolder, PartSource, StoreError};
 use sha2::Sha256;
 use subtle::ConstantTimeEq as _;
 
@@ -136,8 +136,9 @@ impl MailboxSession {
             Err(StoreError::NonExistent | StoreError::Gone | StoreError::Cannot) => return Ok(None),
             Err(error) => return Err(error),
         };
-        if part.size().is_none_or(|size| size > URL_DATA_BYTES_MAX) {
-            return Ok(None);
+        let Some(size_bytes) = part.size() else { return Ok(None) };
+        if size_bytes > URL_DATA_BYTES_MAX {
+            return Err(Limit::new(URL_DATA_BYTES_MAX, "bytes of one URL, use PARTIAL").into());
         }
         let mut data = Vec::new();
         loop {

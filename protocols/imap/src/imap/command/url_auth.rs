@@ -110,6 +110,10 @@ impl Running for Fetching {
                 self.write(core, data.as_deref());
                 if core.is_full() { Step::More(self) } else { self.next(core) }
             }
+            Err(StoreError::Exceeded(limit)) => {
+                core.line(&format!("NO [LIMIT] {limit}"));
+                self.reply(core, Ok(Reply::UrlData(None)))
+            }
             Ok(_) => Finish::internal().into(),
             Err(error) => Finish::refused(error).into(),
         }
