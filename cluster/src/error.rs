@@ -22,7 +22,7 @@ pub enum ProposeError {
     #[error("the outcome is unknown")]
     Unknown,
     /// Not proposed: the entry exceeds [`crate::limits::ENTRY_BYTES_MAX`].
-    #[error("the entry exceeds the size limit ({bytes} bytes)")]
+    #[error("the entry of {bytes} bytes exceeds the limit of {limit} bytes", limit = crate::limits::ENTRY_BYTES_MAX)]
     TooLarge {
         /// Its encoded size.
         bytes: usize,

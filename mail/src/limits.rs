@@ -22,6 +22,8 @@ use std::time::Duration;
 
 // Names and logins.
 
+/// Domains or settings whose lookup is remembered before the memory is emptied: about 200 bytes each.
+pub const RESOLUTIONS_REMEMBERED_MAX: usize = 20_000;
 /// Targets of remembered resolutions before the memory is emptied: 100 to 200 bytes each. The largest list fits three
 /// times: resolved, expanded, and member by member.
 pub const TARGETS_REMEMBERED_MAX: usize = 80_000;

@@ -305,6 +305,8 @@ pub const IMPORT_RECONNECT_WAIT: Duration = Duration::from_secs(2);
 pub const IMPORT_FILE_BYTES_MAX: u64 = 512 * 1024 * 1024;
 /// A line of a file to import, in bytes: the longest address as often as an account may have aliases.
 pub const IMPORT_LINE_BYTES_MAX: usize = 64 * 1024;
+/// The refusal that names [`IMPORT_LINE_BYTES_MAX`].
+pub const IMPORT_LINE_TOO_LONG: &str = "the line is longer than 64 KiB";
 /// A message that `sieve test` reads, in bytes: it is held in memory.
 pub const SIEVE_MESSAGE_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// How long the command line waits for a node that was started just before, and how often it looks.

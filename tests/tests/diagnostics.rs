@@ -75,7 +75,7 @@ fn refusals_name_the_entry_or_the_limit() {
     run(&node, 0, "account send-as add admin@example.org a@example.org");
     let printed = run(&node, 1, "account send-as remove admin@example.org a@example.org b@example.org");
     assert!(printed.contains("b@example.org") && !printed.contains("a@example.org"), "{printed}");
-    let targets = Vec::from_iter((0..1_001).map(|number| format!("u{number}@example.net"))).join(" ");
+    let targets = Vec::from_iter((0..20_001).map(|number| format!("u{number}@example.net"))).join(" ");
     let printed = run(&node, 1, &format!("alias add all@example.org {targets}"));
-    assert!(printed.contains("at most 1000 targets"), "{printed}");
+    assert!(printed.contains("at most 20000 targets"), "{printed}");
 }

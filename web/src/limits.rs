@@ -132,8 +132,8 @@ pub const PREFERENCES_BYTES_MAX: usize = 16 * 1024;
 /// The token of an ACME challenge may become a file name. CAs use 43 characters.
 pub const ACME_TOKEN_BYTES_MAX: usize = 255;
 
-/// A JSON body of the API: room for a global Sieve script, all settings, or a batch of accounts.
-pub const API_REQUEST_BYTES_MAX: usize = 512 * 1024;
+/// A JSON body of the API: room for a global Sieve script, all settings, a batch of accounts or the largest list.
+pub const API_REQUEST_BYTES_MAX: usize = 1024 * 1024;
 /// API requests that run at a time. They outlive their connections, so the limits on those do not bound them.
 pub const API_REQUESTS_MAX: usize = 128;
 /// Room for a UUID or a hash with a prefix.

@@ -92,7 +92,7 @@ fn explain(refusal: Refusal, facts: &NodeFacts) -> String {
             facts.name
         ),
         Refusal::Invalid => format!("invalid node name {:?} or address {:?}", facts.name, facts.address),
-        Refusal::Limit => "the cluster has reached the maximum number of nodes".into(),
+        Refusal::Limit => format!("the cluster has reached the maximum number of nodes ({})", model::limits::NODES_MAX),
         Refusal::Outdated => OUTDATED.into(),
         Refusal::Cannot => "this node was removed from the cluster; empty its data directory and join again".into(),
         other => format!("refused: {other:?}"),

@@ -22,7 +22,7 @@ use std::time::Duration;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
     /// The directory rejected it.
-    #[error("too many unused tokens; wait for some to expire")]
+    #[error("too many unused tokens (limit: {}); wait for some to expire", model::limits::TOKENS_MAX)]
     TooMany,
     /// The directory could not be changed.
     #[error(transparent)]

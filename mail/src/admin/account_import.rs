@@ -141,7 +141,9 @@ pub(super) async fn import(admin: &Admin, items: &[ImportItem]) -> Result<AdminR
 async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutcome, Option<Checked>)>, AdminError> {
     let bytes: usize = items.iter().map(ImportItem::bytes).sum();
     if items.len() > IMPORT_BATCH_ACCOUNTS_MAX || bytes > IMPORT_BATCH_BYTES_MAX {
-        return Err(AdminError::Refused("too many accounts in one request".to_owned()));
+        return Err(AdminError::Refused(format!(
+            "one request can have at most {IMPORT_BATCH_ACCOUNTS_MAX} accounts and {IMPORT_BATCH_BYTES_MAX} bytes"
+        )));
     }
     admin.needs_format(Feature::AccountImport, "importing accounts").await?;
     if items.iter().any(|item| item.disabled) {
@@ -335,7 +337,8 @@ pub(super) fn export_aliases(admin: &Admin, after: Option<&str>) -> Result<Admin
     let page = |rows: &dyn Read| {
         let mut items = Vec::new();
         for (address, row) in view::aliases_after(rows, after, IMPORT_BATCH_ACCOUNTS_MAX)? {
-            let is_plain = row.targets.len() == 1 && model::directory::aliases::senders(rows, &address)?.is_none();
+            let is_plain = matches!(&row.targets[..], [target] if target.contains('@'))
+                && model::directory::aliases::senders(rows, &address)?.is_none();
             let targets = if is_plain { row.targets } else { Vec::new() };
             items.push(AliasItem { address, targets, ..AliasItem::default() });
         }

@@ -7,6 +7,7 @@ use super::auth::links;
 use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, unreadable};
 use crate::accounts::Account;
 use crate::auth::passwords::{Passwords, TooMany, generated};
+use crate::limits::TEMPORARY_PASSWORDS_MAX;
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Forwarding, Page};
@@ -74,7 +75,8 @@ pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<Admi
     let password = generated::password();
     let valid = Duration::from_secs(valid_seconds.min(TOKEN_VALID_SECONDS_MAX));
     let added = admin.services.passwords.add_temporary(id, &password, valid);
-    added.map_err(|TooMany| refused("too many active temporary passwords; wait for some to expire"))?;
+    let limit = format!("a node can have {TEMPORARY_PASSWORDS_MAX} temporary passwords; wait for some to expire");
+    added.map_err(|TooMany| refused(&limit))?;
     tracing::warn!(account = row.address, valid_seconds, "temporary password created by an operator");
     Ok(AdminReply::Password(password))
 }

@@ -1,6 +1,7 @@
 //! Finds what names an address, and targets that lead nowhere.
 
-use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, DEAD_ENDS_NAMED_MAX};
+use super::paging::fitting;
+use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use model::directory::rename::{Referrer, refers_to};
 use model::directory::view::{self, NoTarget};
 use model::directory::{aliases, forward, groups};
@@ -72,10 +73,7 @@ pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(Stri
     Ok(dead)
 }
 
-/// A sentence for each of the first [`dead_ends`].
+/// A sentence for each of the [`dead_ends`], as many as fit into a reply.
 pub(super) fn warnings(rows: &dyn Read, targets: &[String]) -> Result<Vec<String>, ReadError> {
-    let dead = dead_ends(rows, targets)?;
-    let (named, rest) = dead.split_at(dead.len().min(DEAD_ENDS_NAMED_MAX));
-    let more = (!rest.is_empty()).then(|| format!("{} more targets lead nowhere", rest.len()));
-    Ok(named.iter().map(|(target, reason)| format!("{target} leads nowhere: {reason}")).chain(more).collect())
+    Ok(fitting(dead_ends(rows, targets)?.iter().map(|(target, reason)| format!("{target} leads nowhere: {reason}"))))
 }

@@ -64,5 +64,3 @@ pub const SOURCE_TEST_TIMEOUT: Duration = Duration::from_secs(100);
 pub const SYNC_REPLY_WAIT: Duration = Duration::from_secs(2);
 /// Synchronisations on request that a node runs or keeps the result of.
 pub const SYNC_JOBS_MAX: usize = 16;
-/// Targets that a change names as leading nowhere; the rest is counted.
-pub const DEAD_ENDS_NAMED_MAX: usize = 100;

@@ -1,7 +1,7 @@
 //! Accounts as JSON (RFC 8259): objects one after another, or in an array. Errors name fields and never show values.
 
 use super::{Accounts, Line, Wrong, fields};
-use crate::limits::IMPORT_LINE_BYTES_MAX;
+use crate::limits::{IMPORT_LINE_BYTES_MAX, IMPORT_LINE_TOO_LONG};
 use crate::table_file;
 use mail::limits::console::TABLE_LINES_MAX;
 use mail_api::admin::ImportItem;
@@ -42,7 +42,7 @@ pub fn parse(text: &str) -> Result<Accounts, String> {
                 return Err(format!("more than {TABLE_LINES_MAX} values are not JSON objects"));
             }
             let item = match value {
-                _ if length > IMPORT_LINE_BYTES_MAX => Err(Wrong::new("the line is too long")),
+                _ if length > IMPORT_LINE_BYTES_MAX => Err(Wrong::new(IMPORT_LINE_TOO_LONG)),
                 Ok(Value::Object(object)) => account(&object, &mut skipped),
                 Ok(_) => Err(Wrong::new("not a JSON object")),
                 Err(error) => Err(Wrong::new(syntax(&error, number))),

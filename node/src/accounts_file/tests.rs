@@ -94,7 +94,7 @@ fn a_wrong_line_spoils_no_other() {
         "2 a quoted field is unterminated, or has characters after its closing quote",
         "3  p\n\"",
         "5 found 3 fields, but the header has 2; quote a field with ','",
-        "6 the line is too long",
+        "6 the line is longer than 64 KiB",
         "8 the password begins or ends with a space; remove it, or put the password in quotes",
         "9 the address is missing",
         "10 '=p\"w",

@@ -51,7 +51,10 @@ fn checked(length: [u8; 4]) -> io::Result<usize> {
 }
 
 fn too_long(length: usize) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, format!("frame of {length} bytes exceeds the size limit"))
+    io::Error::new(
+        io::ErrorKind::InvalidData,
+        format!("a command or reply of {length} bytes exceeds the limit of {ADMIN_FRAME_BYTES_MAX} bytes"),
+    )
 }
 
 #[cfg(test)]

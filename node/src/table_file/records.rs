@@ -1,7 +1,7 @@
 //! Records of delimited text. The `csv` crate takes a quote after a blank for text, and lets an unclosed quote swallow
 //! the rows below. So a first pass removes padding and takes out the lines that break RFC 4180.
 
-use crate::limits::IMPORT_LINE_BYTES_MAX;
+use crate::limits::{IMPORT_LINE_BYTES_MAX, IMPORT_LINE_TOO_LONG};
 use csv::{ReaderBuilder, StringRecord, Terminator};
 use std::io::Cursor;
 
@@ -68,7 +68,7 @@ fn copy_record<'a>(text: &'a str, delimiter: char, out: &mut String) -> Result<(
             Some(next) if next != delimiter && next != '\n' => {
                 return Err("a quoted field is unterminated, or has characters after its closing quote");
             }
-            _ if text.len() - after.as_str().len() > IMPORT_LINE_BYTES_MAX => return Err("the line is too long"),
+            _ if text.len() - after.as_str().len() > IMPORT_LINE_BYTES_MAX => return Err(IMPORT_LINE_TOO_LONG),
             None | Some('\n') => return Ok((after.as_str(), padded)),
             Some(_) => out.push(delimiter),
         }

@@ -109,7 +109,7 @@ fn recipients_over_the_bound_get_452_and_the_message_goes_to_the_rest() {
     let seen = run(Service::Mx, &input, 1000);
     let replies = String::from_utf8(seen.replies).unwrap();
     assert_eq!(replies.matches("250 2.1.5 Ok").count(), maximum);
-    assert_eq!(replies.matches("452 4.5.3 Too many recipients").count(), 2);
+    assert_eq!(replies.matches("452 4.5.3 Too many recipients (limit: 1000 per message)").count(), 2);
     assert!(replies.ends_with("250 2.0.0 Stored\r\n221 2.0.0 Bye\r\n"));
 }
 
@@ -123,7 +123,10 @@ fn a_header_section_over_its_bound_is_refused() {
     let lines = protocols::limits::smtp::HEADER_BYTES_MAX as usize / line.len() + 1;
     driver.feed(&line.repeat(lines), 4096);
     driver.feed(b"\r\n.\r\n", 4096);
-    assert_eq!(driver.take_replies().last().unwrap(), "554 5.6.0 The header of the message is too big");
+    assert_eq!(
+        driver.take_replies().last().unwrap(),
+        "554 5.6.0 The header of the message is too big (limit: 524288 bytes)"
+    );
     assert!(driver.log.contains(&"abort HeaderTooBig".to_owned()));
 }
 
@@ -132,13 +135,13 @@ fn a_command_line_over_its_bound_is_one_error() {
     let long = [vec![b'x'; SKIPPED_LINE_BYTES_MAX - 2], b"\r\nNOOP\r\n".to_vec()].concat();
     let seen = run(Service::Mx, &long, 1000);
     let replies = String::from_utf8(seen.replies).unwrap();
-    let expected = "220 mx.example.org ESMTP ready\r\n500 5.5.2 Line too long\r\n250 2.0.0 Ok\r\n";
+    let expected = "220 mx.example.org ESMTP ready\r\n500 5.5.2 Line too long (limit: 2048 bytes)\r\n250 2.0.0 Ok\r\n";
     assert_eq!(replies, expected);
 }
 
 #[test]
 fn a_command_line_without_end_closes_the_connection_however_it_is_cut() {
-    let expected = "220 mx.example.org ESMTP ready\r\n421 4.7.0 Line too long, closing connection\r\n";
+    let expected = "220 mx.example.org ESMTP ready\r\n421 4.7.0 No line end within 65536 bytes, closing connection\r\n";
     for long in [vec![b'x'; 1_000_000], [vec![b'x'; SKIPPED_LINE_BYTES_MAX], b"\r\nNOOP\r\n".to_vec()].concat()] {
         for size in [100, 1_000, 1_000_000] {
             assert_eq!(String::from_utf8(run(Service::Mx, &long, size).replies).unwrap(), expected);
@@ -176,7 +179,10 @@ fn commands_that_move_no_mail_end_the_session_at_their_bound() {
         let start = if line.starts_with("BDAT") { start } else { "HELO a\r\n" };
         let input = [start, &line.repeat(idle * 2)].concat();
         let seen = run(Service::Mx, input.as_bytes(), 1000);
-        assert!(seen.replies.ends_with(b"421 4.7.0 Too many errors, closing connection\r\n"), "{line}");
+        assert!(
+            seen.replies.ends_with(b"Too many errors, closing connection (limit: 100 commands without mail)\r\n"),
+            "{line}"
+        );
         assert_eq!(seen.log.last().map(String::as_str), Some("close TooManyErrors"), "{line}");
     }
 }
@@ -218,6 +224,6 @@ fn data_far_over_the_size_ends_the_session() {
     for _ in 0..blocks {
         driver.feed(&block, usize::MAX);
     }
-    assert_eq!(driver.take_replies().last().unwrap(), "552 5.3.4 Message too big");
+    assert_eq!(driver.take_replies().last().unwrap(), "552 5.3.4 Message too big (limit: 100000 bytes)");
     assert_eq!(driver.log.last().map(String::as_str), Some("close OutOfStep"));
 }

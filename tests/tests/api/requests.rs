@@ -34,7 +34,7 @@ fn bad_requests_get_problems_and_change_nothing() {
         ("POST /domains", r#"{"name":"a.example","dry_run":true}"#, "invalid-request"),
         ("POST /domains?dry_run=true", domain, "invalid-request"),
         ("POST /domains", r#"{"name":"a b"}"#, "refused"),
-        ("POST /domains", &" ".repeat(512 * 1024 + 1), "too-large"),
+        ("POST /domains", &" ".repeat(1024 * 1024 + 1), "too-large"),
         ("DELETE /quotas/default", r#"{"dry_run":true}"#, "invalid-request"),
         ("POST /queue-changes", r#"{"action":"remove"}"#, "refused"),
         ("POST /join-tokens", r#"{"valid_seconds":0}"#, "refused"),

@@ -7,6 +7,7 @@ use mail_api::admin::{
 };
 use mail_api::password_link::LinkCommand;
 use mail_api::undelete::UndeleteAction;
+use model::directory::groups::TARGET_PREFIX;
 
 const ALL: &[RoleName] = &[DomainAdmin, HelpDesk, ReadOnly];
 
@@ -58,6 +59,12 @@ pub fn rule(command: &AdminCommand) -> Rule<'_> {
         }
         Quota { of, .. } if of.contains('@') => allow_on_users(&[DomainAdmin], [of]),
         AccountSendAs { address, senders, .. } => allow_on_users(&[DomainAdmin], senders.iter().chain([address])),
+        // Groups span domains.
+        AliasAdd { targets, .. } | Address(AddressCommand::Members { members: targets, add: true, .. })
+            if targets.iter().any(|target| target.starts_with(TARGET_PREFIX)) =>
+        {
+            Rule::default()
+        }
         AccountAdd { address: name, admin: false, .. }
         | AliasAdd { address: name, .. }
         | AliasRemove { address: name }

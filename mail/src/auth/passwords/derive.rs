@@ -8,14 +8,14 @@ use argon2::password_hash::PasswordHasher;
 use argon2::{Algorithm, Argon2, Params, Version};
 use cluster::runtime::blocking;
 use model::directory::row::{Credentials, ScramKeys as KeptKeys};
-use protocols::limits::sasl::{SCRAM_ITERATIONS, SCRAM_SALT_BYTES};
+use protocols::limits::sasl::{PASSWORD_BYTES_MAX, SCRAM_ITERATIONS, SCRAM_SALT_BYTES};
 use protocols::sasl::{Password, ScramKeys, prepare_password};
 
 /// Why a password cannot be kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DeriveError {
     /// Empty, too long, or characters that RFC 4013 prohibits.
-    #[error("the password is empty, too long or contains invalid characters")]
+    #[error("the password is empty, longer than {PASSWORD_BYTES_MAX} bytes or contains invalid characters")]
     Unusable,
     /// The hash could not be made.
     #[error("the password could not be hashed")]

@@ -42,7 +42,7 @@ pub enum AliasCommand {
     Add {
         /// Alias address
         address: String,
-        /// Target addresses
+        /// Target addresses, or group:NAME
         #[arg(required = true)]
         targets: Vec<String>,
     },
@@ -81,7 +81,7 @@ pub enum MemberCommand {
 pub struct Members {
     /// Alias address
     pub address: String,
-    /// Local or remote addresses
+    /// Local or remote addresses, or group:NAME
     #[arg(required = true)]
     pub members: Vec<String>,
 }

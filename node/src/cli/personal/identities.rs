@@ -120,7 +120,7 @@ fn store(
         json!({ "create": { "new": identity } })
     };
     if arguments.to_string().len() > model::limits::OBJECT_BYTES_MAX {
-        report.problem(place, "the signature is too large");
+        report.problem(place, format!("the signature is too large (limit: {} bytes)", model::limits::OBJECT_BYTES_MAX));
         return Ok(());
     }
     let response = call(node, "Identity/set", arguments)?;

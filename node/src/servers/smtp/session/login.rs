@@ -62,8 +62,9 @@ impl Session {
         let account = self.shared.passwords.login_name(username);
         if let Err(reason) = self.context.permit.logged_in(&account) {
             tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
+            let line = format!("421 4.7.0 {}, try again later\r\n", self.context.permit.limit(reason));
             // The session ends whether or not the client hears why.
-            let _ = self.write(b"421 4.7.0 Too many sessions for this account, try again later\r\n").await;
+            let _ = self.write(line.as_bytes()).await;
             return Err(SessionEnd::Refused("too many sessions for this account"));
         }
         if let Some(grant) = self.candidate.take() {

@@ -307,10 +307,11 @@ fn content(mode: &mut Mode) -> Result<&mut Sending, NotAwaited> {
 /// What can be refused without asking the host, by recipient.
 fn unfit_recipients(message: &Message, extensions: &Extensions) -> Vec<Option<Outcome>> {
     let mail = &message.mail;
-    let all = if extensions.size_max.is_some_and(|size_max| message.bytes > size_max) {
+    let all = if let Some(size_max) = extensions.size_max.filter(|size_max| message.bytes > *size_max) {
         // RFC 1870 section 6.2.
         let enhanced = EnhancedCode::new(5, 3, 4);
-        Some(Outcome::unfit(Stage::Mail, 552, enhanced, "The message is too big for the remote server"))
+        let text = format!("The message is too big for the remote server (limit: {size_max} bytes)");
+        Some(Outcome::unfit(Stage::Mail, 552, enhanced, text))
     } else if mail.body == Body::Binary && !(extensions.chunking && extensions.binary) {
         // RFC 3030 section 3: without conversion binary content cannot go to such a host.
         let enhanced = EnhancedCode::new(5, 6, 3);

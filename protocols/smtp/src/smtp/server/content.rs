@@ -126,7 +126,7 @@ impl Content {
 
     /// What the whole message, or a chunk of it, is to be refused with.
     pub(super) fn refusal(&self) -> Option<Reply> {
-        self.refusal.clone().or_else(|| self.fault().map(fault_reply))
+        self.refusal.clone().or_else(|| self.fault().map(|fault| fault_reply(fault, self.bytes_max)))
     }
 
     /// Whether so much was thrown away that the connection is not worth keeping.
@@ -250,7 +250,7 @@ impl Server {
     }
 
     fn end_flood(&mut self, content: &Content) {
-        let reply = content.refusal().unwrap_or_else(|| fault_reply(Abort::TooBig));
+        let reply = content.refusal().unwrap_or_else(|| too_big(content.bytes_max));
         self.close_with(&reply, CloseReason::OutOfStep);
     }
 
