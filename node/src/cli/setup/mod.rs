@@ -25,7 +25,7 @@ use std::path::Path;
 use std::time::Duration;
 
 /// The node shares the terminal with setup, so it logs only what needs attention.
-pub const LOG_FILTER: &str = "warn,openraft=off,html5ever=error";
+pub const LOG_FILTER: &str = "warn";
 
 pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failure> {
     refuse_node_flags()?;
