@@ -9,6 +9,8 @@ use model::directory::rename::Referrer;
 use model::directory::row::Credentials;
 use model::directory::settings::{Swap, with_prefix};
 use model::directory::view::{self, Target};
+use model::directory::{groups, row::key};
+use model::txn::Txn as _;
 use model::{AccountId, Command, GroupId, Refusal, Reply};
 
 const ANN: AccountId = AccountId(1);
@@ -166,4 +168,25 @@ fn settings_are_swapped_all_or_none() {
     directory.run(create("my.a other"));
     assert_eq!(directory.refusal(create("my.b my.a")), Some(Refusal::Stale));
     assert_eq!(with_prefix(&directory.0.rows, "my.").unwrap(), [("a".into(), "1".into())].into());
+}
+
+#[test]
+fn large_lists_and_groups_begin_with_format_18() {
+    let mut directory = Directory::new();
+    let members = |count: usize| Vec::from_iter((0..count).map(|number| format!("u{number}@far")));
+    let set = |targets| SetAlias { address: "all@x".into(), targets };
+    let add = |add| ChangeMembers { address: "all@x".into(), add, remove: Vec::new() };
+    for (format, limit, of_group) in [(17_u64, 1_000, Some(Refusal::Invalid)), (18, 20_000, None)] {
+        directory.0.rows.put(&key::counter("format"), &format.to_be_bytes());
+        assert_eq!(directory.refusal(set(members(limit + 1))), Some(Refusal::Limit));
+        directory.run(set(members(1)));
+        directory.run(add(members(limit)));
+        assert_eq!(directory.refusal(add(words("ann@x"))), Some(Refusal::Limit));
+        assert_eq!(directory.refusal(set(words("group:staff"))), of_group);
+    }
+    assert_eq!(directory.reaches("all@x"), "Unknown");
+    for (account, group) in [(ANN, "staff"), (BOB, "staff-eu")] {
+        directory.run(SetSetting { name: groups::setting(account, group), value: Some("yes".to_owned().into()) });
+    }
+    assert_eq!(directory.reaches("all@x"), "ann@x");
 }

@@ -3,9 +3,12 @@
 mod audit;
 mod client;
 mod description;
+mod lists;
+mod quiet_log;
 mod requests;
 mod roles;
 mod sessions;
+mod site;
 mod tenants;
 
 use client::Client;

@@ -28,7 +28,7 @@ pub async fn prepare(world: &World) {
 /// What one administrator has been acknowledged.
 #[derive(Clone, Debug, Default)]
 struct Expected {
-    /// The account's addresses, the current one last.
+    /// The alias of the account's group, and its own addresses, the current one last.
     addresses: Vec<String>,
     /// Remote addresses that the list's mail must reach, and must not.
     present: Vec<String>,
@@ -46,10 +46,17 @@ pub async fn run(world: Arc<World>, number: u64) {
     let name = |step| format!("r{number}-{step}@{DOMAIN}");
     expect_done(&world, "creating a member", &execute(&world, import(name(0))).await, Repeat::IsRefused);
     change(&world, members(name(0), true), Repeat::Succeeds).await;
+    let group = AdminCommand::Group { name: format!("g{number}"), members: vec![name(0)], add: true };
+    expect_done(&world, "joining a group", &execute(&world, group).await, Repeat::Succeeds);
+    let by_group = format!("g{number}@{DOMAIN}");
+    let alias = AdminCommand::AliasAdd { address: by_group.clone(), targets: vec![format!("group:g{number}")] };
+    while execute(&world, alias.clone()).await.result.is_err() {
+        pause(&mut random).await;
+    }
     let present = vec![remote(&format!("forward{number}"))];
     let forward = Some(Forwarding { targets: present.clone(), keeps_copy: true });
     change(&world, AddressCommand::Forward { address: name(0), forward }, Repeat::Succeeds).await;
-    let mut expected = Expected { addresses: vec![name(0)], present, absent: Vec::new() };
+    let mut expected = Expected { addresses: vec![by_group, name(0)], present, absent: Vec::new() };
     for step in 1..=RENAMES {
         on(&world, world.any_machine(), |node| deliver(node, name(step - 1))).await;
         change(&world, AddressCommand::Rename { old: name(step - 1), new: name(step) }, Repeat::Succeeds).await;
