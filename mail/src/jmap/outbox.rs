@@ -2,7 +2,7 @@
 
 use crate::delivery::{Delivery, Message};
 use crate::directory::Directory;
-use crate::recipients::{Policy, Sender};
+use crate::recipients::{Fanout, LIST_TOO_LARGE, Policy, Sender};
 use crate::sending_rate::SendingRate;
 use futures::future::BoxFuture;
 use model::directory::view::Target;
@@ -48,9 +48,17 @@ impl Outbox {
         let policy = Policy { directory: &self.directory, hostname: &self.hostname, now };
         let (mut resolved, mut invalid) = (Vec::with_capacity(recipients.len()), Vec::new());
         let sender = Sender { account: Some(owner), address: mail.sender.as_ref() };
+        let mut fanout = Fanout::default();
         for recipient in &recipients {
             match policy.check_recipient(sender, recipient).await {
-                Ok(found) => resolved.push(found),
+                Ok(found) => {
+                    let too_many = |limit| Refused::TooManyMembers(format!("Too many recipients ({limit})"));
+                    fanout.try_add(&found).map_err(too_many)?;
+                    resolved.push(found);
+                }
+                Err(reply) if reply.enhanced() == Some(LIST_TOO_LARGE) => {
+                    return Err(Refused::TooManyMembers(reply.text().to_owned()));
+                }
                 Err(reply) if reply.is_permanent() => invalid.push(recipient.address.to_string()),
                 Err(_) => return Err(Refused::Unavailable),
             }
@@ -59,7 +67,9 @@ impl Outbox {
             return Err(Refused::Recipients(invalid));
         }
         if !self.sending.take(owner, u32::try_from(recipients.len()).unwrap_or(u32::MAX), now) {
-            tracing::warn!(account = owner.0, "rate limit: too many recipients within an hour");
+            if let Ok(Some(row)) = self.directory.account_by_id(owner) {
+                self.sending.log_refusal(owner, &row.address, now);
+            }
             let limit = self.sending.limit();
             let can_wait = recipients.len() <= limit as usize;
             return Err(if can_wait { Refused::TooMany(limit) } else { Refused::OverHourlyLimit(limit) });
@@ -80,6 +90,6 @@ impl Outbox {
         let outside_body = body(false, String::new()).await?;
         let message =
             Message { id, accepted_at: now, mail, recipients: resolved, local_body, outside_body, quarantine: None };
-        Ok(self.delivery.queued(&message, send_at))
+        self.delivery.share_bodies(self.delivery.queued(&message, send_at)).await.map_err(|_| Refused::Unavailable)
     }
 }

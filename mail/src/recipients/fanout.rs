@@ -5,9 +5,12 @@ use super::Resolved;
 use crate::limits::queue::{ENVELOPE_BYTES_MAX, EXPANDED_RECIPIENTS_MAX};
 use model::directory::view::Target;
 use model::limits::ALIAS_TARGETS_MAX;
+use protocols::smtp::EnhancedCode;
 use std::collections::HashSet;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
+/// A problem of list expansion (RFC 3463 section 3.3). 5.5.3 would make clients try another transaction.
+pub const LIST_TOO_LARGE: EnhancedCode = EnhancedCode::new(5, 2, 4);
 /// The most that a queue recipient takes besides its two addresses: lengths, flags and `rfc822;`.
 const RECIPIENT_OVERHEAD_BYTES: usize = 19;
 

@@ -7,7 +7,7 @@ mod policy;
 mod srs;
 mod targets;
 
-pub use fanout::{Fanout, FanoutLimit};
+pub use fanout::{Fanout, FanoutLimit, LIST_TOO_LARGE};
 pub use lists::Sender;
 pub use policy::Policy;
 pub use srs::outgoing_sender;

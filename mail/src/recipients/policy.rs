@@ -2,7 +2,7 @@
 
 use super::lists::{Sender, admits};
 use super::srs::first_sender;
-use super::{Fanout, Resolved, as_written};
+use super::{Fanout, LIST_TOO_LARGE, Resolved, as_written};
 use crate::directory::{Directory, Resolution, normalise_address};
 use crate::sources::sync::is_awaited;
 use cluster::runtime::blocking;
@@ -176,8 +176,7 @@ impl Policy<'_> {
             }
         };
         let resolved = Resolved { recipient: recipient.clone(), targets };
-        // RFC 3463 X.2.4, list expansion. X.5.3 would make clients try another transaction.
-        let too_large = |limit| Reply::new(550, EnhancedCode::new(5, 2, 4), format!("The list is too large ({limit})"));
+        let too_large = |limit| Reply::new(550, LIST_TOO_LARGE, format!("The list is too large ({limit})"));
         Fanout::default().check(&resolved).map_err(too_large)?;
         Ok(resolved)
     }

@@ -78,3 +78,19 @@ fn all_pages_are_read_and_a_short_listing_disables_nobody() {
     site.ok("auth sync ldap --force");
     assert_eq!(["u1", "u509"].map(|user| site.is_enabled(user)), [true, false]);
 }
+
+#[test]
+fn a_list_follows_a_group() {
+    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    slapd.apply(&format!("dn: cn=staff,{BASE}\nobjectClass: posixGroup\ngidNumber: 1\nmemberUid: ann"));
+    let (_data, node) = start_node(&[]);
+    let site = Site(&node);
+    site.add_source(&slapd.flags());
+    site.sync();
+    site.ok("alias add all@example.org group:staff");
+    assert_eq!(site.deliver("all"), 250);
+    slapd.apply(&format!("dn: cn=staff,{BASE}\nchangetype: modify\nreplace: memberUid\nmemberUid: bob"));
+    site.sync();
+    assert_eq!(site.deliver("all"), 250);
+    assert_eq!([site.messages("ann"), site.messages("bob")], [1, 1]);
+}

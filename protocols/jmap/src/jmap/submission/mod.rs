@@ -13,6 +13,7 @@ use super::blob::Source;
 use super::email::set::too_large;
 use super::error::SetError;
 use model::UnixMillis;
+use model::limits::ALIAS_TARGETS_MAX;
 use protocols_smtp::smtp::{Mail, Recipient};
 use serde_json::{Value, json};
 
@@ -40,6 +41,8 @@ pub enum Refused {
     TooMany(u32),
     /// It alone has more recipients than that, so waiting cannot help.
     OverHourlyLimit(u32),
+    /// Its lists have too many members; the text names the limit.
+    TooManyMembers(String),
     /// It has more than so many bytes.
     TooLarge(u64),
     /// It cannot be stored now.
@@ -58,6 +61,9 @@ impl Refused {
             Refused::TooMany(limit) => SetError::new("rateLimit", format!("{}, try again later", hourly(limit))),
             Refused::OverHourlyLimit(limit) => {
                 SetError::new("tooManyRecipients", hourly(limit)).with("maxRecipients", json!(limit))
+            }
+            Refused::TooManyMembers(text) => {
+                SetError::new("tooManyRecipients", text.clone()).with("maxRecipients", json!(ALIAS_TARGETS_MAX))
             }
             Refused::TooLarge(bytes_max) => too_large(*bytes_max),
             Refused::Unavailable => {

@@ -1,6 +1,7 @@
 //! What became of each recipient of a message that was sent to a host, and what the four answers mean.
 
 use super::super::reply::{EnhancedCode, Reply};
+use std::borrow::Cow;
 
 /// How far the conversation was.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -87,13 +88,18 @@ impl Outcome {
     }
 
     /// The connection or the host's part of the protocol broke down.
-    pub(super) fn broken(stage: Stage, enhanced: EnhancedCode, text: &'static str) -> Outcome {
+    pub(super) fn broken(stage: Stage, enhanced: EnhancedCode, text: impl Into<Cow<'static, str>>) -> Outcome {
         let report = Report { stage, reply: Reply::new(451, enhanced, text), from_remote: false };
         if stage == Stage::DataEnd { Outcome::Unknown(report) } else { Outcome::TryLater(report) }
     }
 
     /// This side sees that the host cannot take it.
-    pub(super) fn unfit(stage: Stage, code: u16, enhanced: EnhancedCode, text: &'static str) -> Outcome {
+    pub(super) fn unfit(
+        stage: Stage,
+        code: u16,
+        enhanced: EnhancedCode,
+        text: impl Into<Cow<'static, str>>,
+    ) -> Outcome {
         let reply = Reply::new(code, enhanced, text);
         Outcome::Refused(Report { stage, reply, from_remote: false })
     }
