@@ -1,5 +1,5 @@
-//! Stores the queue's results in the JMAP submission of a message. [`delivery_status`] makes the command; this file reads
-//! the rows and proposes. A failure here never affects the message.
+//! Stores the queue's results in the JMAP submission of a message. [`delivery_status`] makes the command; this file
+//! reads the rows and proposes. A failure here never affects the message.
 
 use crate::ids;
 use crate::limits::queue::SUBMISSION_RESULT_TIMEOUT;

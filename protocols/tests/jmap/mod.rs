@@ -5,6 +5,7 @@ mod blobs;
 mod contact_files;
 mod contacts;
 mod content;
+mod email_rules;
 mod emails;
 mod invitations;
 mod mailboxes;

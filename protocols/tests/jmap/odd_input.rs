@@ -219,7 +219,7 @@ fn other_accounts_and_their_blobs_are_not_found() {
     {
         let email = json!({ "blobId": blob, "mailboxIds": { &inbox: true } });
         let imported = account.call("Email/import", json!({ "emails": { "k": email } })).unwrap();
-        assert_eq!(imported["notCreated"]["k"]["type"], "blobNotFound", "{blob}");
+        assert_eq!(imported["notCreated"]["k"]["properties"], json!(["blobId"]), "{blob}");
         let parsed = account.call("Email/parse", json!({ "blobIds": [blob] })).unwrap();
         assert_eq!(parsed["notFound"], json!([blob]));
         let email = json!({ "mailboxIds": { &inbox: true }, "attachments": [{ "blobId": blob }] });

@@ -115,7 +115,7 @@ fn uploads_become_messages_once_and_are_looked_into() {
     let text = message["textBody"][0]["blobId"].as_str().unwrap();
     assert_eq!(account.download(text), b"inner text");
     let bad = json!({ "emails": { "i": { "blobId": "U00", "mailboxIds": { inbox: true } } } });
-    assert_eq!(account.call("Email/import", bad).unwrap()["notCreated"]["i"]["type"], "blobNotFound");
+    assert_eq!(account.call("Email/import", bad).unwrap()["notCreated"]["i"]["properties"], json!(["blobId"]));
 }
 
 #[test]

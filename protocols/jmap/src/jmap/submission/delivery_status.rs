@@ -164,7 +164,7 @@ fn normalized(email: &str) -> String {
     Address::parse(email).map_or_else(|_| email.to_owned(), |address| address.to_string()).to_lowercase()
 }
 
-/// The stored results and those of queue recipients, who count for their own address and the one they were expanded from.
+/// The stored results and those of queue recipients, which count for their address and their list.
 fn results_with<'a>(kept: &Kept, recipients: impl Iterator<Item = &'a QueueRecipient>) -> Results {
     let mut results = kept.get(RESULTS).and_then(|results| Results::deserialize(results).ok()).unwrap_or_default();
     let named = BTreeSet::from_iter(addresses(kept).map(normalized));

@@ -1,7 +1,7 @@
 //! Rewrites what Email/get or Email/parse returned as the properties of a new Email.
 //!
-//! Such an object says much twice, which RFC 8621 section 4.6 lets a server reject or resolve. It is recognised by the ids
-//! that this server gave it; other objects are left alone, and must follow the RFC's constraints.
+//! Such an object says much twice, which RFC 8621 section 4.6 lets a server reject or resolve. It is recognised by
+//! the ids that this server gave it; other objects must follow the RFC's constraints.
 
 mod fields;
 mod layout;
