@@ -8,7 +8,7 @@ use mail_api::admin::{AdminError, AdminReply, SieveFailureItem};
 use model::directory::DirectoryCommand;
 use model::directory::row::SettingValue;
 use protocols::jmap::{SieveFailure, failures as latest};
-use protocols::sieve::compile;
+use protocols::sieve::compile_new;
 
 /// The longest name, in bytes.
 const NAME_BYTES_MAX: usize = 100;
@@ -38,12 +38,14 @@ pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, Ad
 pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Result<AdminReply, AdminError> {
     let refused = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
     if name.is_empty() || name.len() > NAME_BYTES_MAX || name.chars().any(char::is_control) {
-        return refused("invalid script name");
+        return refused(&format!("invalid script name: use 1 to {NAME_BYTES_MAX} bytes without control characters"));
     }
     match &text {
-        Some(text) if text.len() > GLOBAL_SCRIPT_BYTES_MAX => return refused("the script is too large"),
+        Some(text) if text.len() > GLOBAL_SCRIPT_BYTES_MAX => {
+            return refused(&format!("a global script is limited to {GLOBAL_SCRIPT_BYTES_MAX} bytes"));
+        }
         Some(text) => {
-            if let Err(errors) = compile(text.as_bytes()) {
+            if let Err(errors) = compile_new(text.as_bytes()) {
                 let errors: Vec<_> = errors.iter().map(ToString::to_string).collect();
                 return refused(&errors.join("; "));
             }

@@ -11,7 +11,7 @@ use model::{Reply, hex};
 use protocols::imap::store::StoreError;
 use protocols::limits::jmap::TRIES_MAX;
 use protocols::managesieve::{Script, ScriptError, Scripts};
-use protocols::sieve::compile;
+use protocols::sieve::compile_new;
 
 /// See the module.
 pub struct AccountScripts {
@@ -88,7 +88,7 @@ impl Scripts for AccountScripts {
     async fn check(&self, text: &[u8]) -> Result<String, ScriptError> {
         let text = text.to_vec();
         // A large script takes some milliseconds.
-        match blocking(move || compile(&text).map(drop)).await {
+        match blocking(move || compile_new(&text).map(drop)).await {
             Ok(Ok(())) => Ok(String::new()),
             Ok(Err(errors)) => {
                 let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();

@@ -5,9 +5,9 @@ use super::listing::print;
 use crate::limits::SIEVE_MESSAGE_BYTES_MAX;
 use chrono::Local;
 use protocols::address::Address;
-use protocols::limits::sieve::SCRIPT_BYTES_MAX;
+use protocols::limits::managesieve::SCRIPT_BYTES_MAX;
 use protocols::mime::{addresses, fields};
-use protocols::sieve::{Account, Library, Occasion, Script, compile, run};
+use protocols::sieve::{Account, Library, Occasion, Script, compile_new, run};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ pub(super) fn check(script: &Path) -> Exit {
 /// Compiles the script of a file, or shows its errors.
 fn read_script(path: &Path) -> Result<Result<Script, Exit>, Failure> {
     let source = read(path, SCRIPT_BYTES_MAX as u64)?;
-    Ok(compile(&source).map_err(|errors| {
+    Ok(compile_new(&source).map_err(|errors| {
         for error in errors {
             tell(&format!("{}, {error}", path.display()), Exit::Refused);
         }

@@ -60,6 +60,11 @@ pub trait Account {
     /// The mail addresses of the owner's contacts.
     fn contacts(&mut self) -> io::Result<Vec<String>>;
 
+    /// The address as a contact has it, if one does. By default it is searched in [`Self::contacts`].
+    fn contact(&mut self, address: &str) -> io::Result<Option<String>> {
+        Ok(self.contacts()?.into_iter().find(|known| known.eq_ignore_ascii_case(address)))
+    }
+
     /// The text of another script.
     fn script(&mut self, library: Library, name: &str) -> io::Result<Option<Vec<u8>>>;
 }

@@ -1,6 +1,6 @@
 //! An error in a script, with the place where its author looks for it.
 
-use crate::limits::sieve::SHOWN_CHARACTERS_MAX;
+use crate::limits::sieve::{ACTIONS_MAX, FIELDS_ADDED_MAX, REDIRECTS_MAX, SHOWN_CHARACTERS_MAX};
 use std::fmt;
 
 /// A place in a script; both numbers begin at 1.
@@ -23,6 +23,21 @@ pub struct ScriptError {
     /// Whether it is about something that this server does not have, or that `require` does not name: with `ihave` that is an error
     /// only when it is reached (RFC 5463 section 4).
     pub(super) is_missing: bool,
+}
+
+/// Why an action cannot follow the earlier ones.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Conflict {
+    #[error("a script is limited to {ACTIONS_MAX} actions per message")]
+    Actions,
+    #[error("a script may redirect a message to at most {REDIRECTS_MAX} addresses")]
+    Redirects,
+    #[error("a script may add at most {FIELDS_ADDED_MAX} header fields")]
+    Fields,
+    #[error("reject cannot be combined with storing, redirecting or replying to the message")]
+    Reject,
+    #[error("only one vacation response is allowed per message")]
+    Vacations,
 }
 
 impl ScriptError {

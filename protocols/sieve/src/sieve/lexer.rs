@@ -139,7 +139,7 @@ impl<'s> Lexer<'s> {
             }
         };
         let number = digits.parse::<u64>().ok().and_then(|number| number.checked_mul(1 << shift));
-        number.ok_or_else(|| ScriptError::new(at, format!("{word} is not a number, or is too large")))
+        number.ok_or_else(|| ScriptError::new(at, format!("{word} is not a number, or is above {}", u64::MAX)))
     }
 
     /// `quoted-string = DQUOTE quoted-text DQUOTE`
@@ -240,7 +240,7 @@ mod tests {
             ("text:\na", "line 1, column 1: unterminated text: missing a line with a single dot"),
             ("text: a\n.\n", "line 1, column 1: the text must start on the line after text:"),
             ("10kb", "line 1, column 1: 10kb is not a number: only K, M or G may follow the digits"),
-            ("99999999999G", "line 1, column 1: 99999999999G is not a number, or is too large"),
+            ("99999999999G", "line 1, column 1: 99999999999G is not a number, or is above 18446744073709551615"),
             (": is", "line 1, column 1: a name must follow the colon, as in :contains"),
             ("'a'", "line 1, column 1: unexpected '\\''; strings must be in double quotes"),
         ] {

@@ -6,6 +6,7 @@
 //! A command is one entry of `commands::COMMANDS`, a test one of `test_commands::TESTS`; an extension has its name in `extension`.
 
 mod account;
+mod added_field;
 mod commands;
 mod compile;
 mod error;
@@ -19,7 +20,7 @@ mod syntax;
 mod test_commands;
 
 pub use account::{Account, Library, Occasion};
-pub use compile::{Script, compile};
+pub use compile::{Script, compile, compile_new};
 pub use error::{Position, ScriptError};
 pub use extension::extensions;
 pub use new_mail::{NewMail, Purpose};

@@ -6,12 +6,13 @@ use crate::sieve::error::quoted;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use protocols_base::address::Address;
+use protocols_base::mime::seven_bit::{Content, survey};
 use protocols_base::mime::write::{date_time, field, mailbox, text};
 use protocols_base::mime::{self, fields};
-use std::fmt;
+use std::{fmt, io};
 
 /// Octets of a line without its CRLF (RFC 5322 section 2.1.1).
-const LINE_BYTES_MAX: usize = 998;
+pub(super) const LINE_BYTES_MAX: usize = 998;
 /// Octets in a line of base64 (RFC 2045 section 6.8).
 const BASE64_LINE_BYTES: usize = 57;
 /// Message ids in References: the first one and the latest (RFC 5322 section 3.6.4 lets long lists be cut).
@@ -48,6 +49,8 @@ pub enum Purpose {
     },
     /// It tells somebody of the message (RFC 5436).
     Notification,
+    /// It refuses the message (RFC 5429 section 2.2.1).
+    Rejection,
 }
 
 /// What a new message says of itself; the rest is made here.
@@ -128,6 +131,25 @@ pub(super) fn entity(entity: &str, into: &mut String) -> Result<(), String> {
     Ok(())
 }
 
+/// Whether [`entity`] accepts the text.
+pub(super) fn check_entity(text: &str) -> Result<(), String> {
+    entity(text, &mut String::new())
+}
+
+/// A MIME entity with its 8-bit parts encoded, unless they are signed.
+pub(super) fn seven_bit(entity: String) -> io::Result<String> {
+    // Otherwise the conversion would add this field.
+    const VERSION: &str = "MIME-Version: 1.0\r\n";
+    let message = format!("{VERSION}{entity}");
+    let mut source = message.as_bytes();
+    let Content::Convertible(conversion) = survey(&mut source, message.len() as u64)?.content else {
+        return Ok(entity);
+    };
+    let (mut converter, mut converted) = (conversion.begin(), Vec::new());
+    while converter.next(&mut source, &mut converted)? {}
+    Ok(String::from_utf8_lossy(&converted).replacen(VERSION, "", 1))
+}
+
 /// In-Reply-To and References of an answer (RFC 5322 section 3.6.4), from the values of Message-ID and References.
 pub(super) fn relations(message_id: &[u8], references: &[u8]) -> String {
     let Some(own) = message_ids(message_id).into_iter().next() else { return String::new() };
@@ -140,7 +162,7 @@ pub(super) fn relations(message_id: &[u8], references: &[u8]) -> String {
 }
 
 /// The ids in a field's value that can be written again, with their brackets. Broken ones are left out.
-fn message_ids(value: &[u8]) -> Vec<String> {
+pub(super) fn message_ids(value: &[u8]) -> Vec<String> {
     let value = String::from_utf8_lossy(value);
     let ids = value.split('<').skip(1).filter_map(|rest| Some(rest.split_once('>')?.0));
     let is_valid =
@@ -174,6 +196,7 @@ impl fmt::Display for NewMail {
         let what = match self.purpose {
             Purpose::Vacation { .. } => "vacation response",
             Purpose::Notification => "notification",
+            Purpose::Rejection => "rejection notice",
         };
         write!(formatter, "send a {what} to {}: {:?}", recipients.join(", "), self.subject)?;
         self.copy.iter().try_for_each(|copy| write!(formatter, ", with a copy in {}", copy.mailbox))

@@ -136,12 +136,12 @@ pub struct Redirect {
 }
 
 /// A refusal (RFC 5429).
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Rejection {
     /// What the sender reads.
     pub reason: String,
-    /// `ereject`: a refusal by the protocol is better than a message.
-    pub is_extended: bool,
+    /// To send instead of an SMTP reply, which cannot keep a reason that is not ASCII. Never for `ereject`.
+    pub notice: Option<Box<NewMail>>,
 }
 
 /// Something by which a later message is known as a duplicate (RFC 7352).

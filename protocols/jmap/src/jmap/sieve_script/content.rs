@@ -8,7 +8,7 @@ use crate::jmap::ids::{BlobId, BlobOf};
 use crate::jmap::store::Store;
 use protocols_base::limits::scripts::SCRIPT_BYTES_MAX;
 use protocols_base::mime::RangeReader;
-use protocols_sieve::sieve::compile;
+use protocols_sieve::sieve::{compile, compile_new};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use sha2::{Digest, Sha256};
@@ -43,7 +43,10 @@ pub(super) fn checked(store: &dyn Store, id: &str) -> Result<String, SetError> {
         script.extend_from_slice(chunk);
     }
     let invalid = |description: String| SetError::new("invalidSieve", description);
-    if let Err(errors) = compile(&script) {
+    // A stored script can be sent back, and renamed, even if it would be refused today.
+    let is_stored = matches!(BlobId::parse(id), Some(BlobId { of: BlobOf::Script(_), .. }));
+    let compiled = if is_stored { compile(&script) } else { compile_new(&script) };
+    if let Err(errors) = compiled {
         let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
         return Err(invalid(errors.join("\n")));
     }

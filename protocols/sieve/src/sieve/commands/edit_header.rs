@@ -1,13 +1,13 @@
 //! `addheader` and `deleteheader` (RFC 5293).
 
 use crate::limits::sieve::VARIABLE_BYTES_MAX;
-use crate::sieve::compile::{Call, Entry, Template};
+use crate::sieve::added_field::added_field;
+use crate::sieve::compile::{Call, Effect, Entry, Template};
 use crate::sieve::error::{ScriptError, quoted};
 use crate::sieve::extension::Extension;
 use crate::sieve::matching::Comparison;
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
 use crate::sieve::test_commands::Index;
-use protocols_base::mime::write;
 
 /// Trace fields, which loops are found by (RFC 5293 section 6), what this server writes about the sender, and what `replace` keeps
 /// (RFC 5703 section 5).
@@ -20,7 +20,10 @@ pub(super) const ADD: Entry<dyn Command> = Entry {
     compile: |call| {
         let is_last = call.flag("last", None)?;
         let name = field_name(call)?;
-        Ok(Box::new(AddHeader { is_last, name, value: call.text("a value")? }))
+        let value = call.text("a value")?;
+        call.compiler.check_constant(call.at, &value, check_value);
+        call.compiler.add_effect(call.at, Effect::AddHeader);
+        Ok(Box::new(AddHeader { is_last, name, value }))
     },
 };
 
@@ -66,6 +69,13 @@ pub(super) fn check_name(name: &str) -> Result<(), String> {
     if is_name { Ok(()) } else { Err(format!("{} is not a valid header field name", quoted(name))) }
 }
 
+fn check_value(value: &str) -> Result<(), String> {
+    if value.len() > VARIABLE_BYTES_MAX {
+        return Err(format!("a header field is limited to {VARIABLE_BYTES_MAX} bytes"));
+    }
+    Ok(())
+}
+
 fn may_change(run: &mut Run<'_>, name: &str) -> bool {
     let is_protected = PROTECTED.iter().any(|known| known.eq_ignore_ascii_case(name));
     if is_protected {
@@ -78,14 +88,12 @@ impl Command for AddHeader {
     fn run(&self, run: &mut Run<'_>) -> Result<Next, Halt> {
         let (name, value) = (run.text(&self.name)?, run.text(&self.value)?);
         check_name(&name).map_err(Halt::error)?;
-        if value.len() > VARIABLE_BYTES_MAX {
-            return Err(Halt::error(format!("a header field is limited to {VARIABLE_BYTES_MAX} bytes")));
-        }
+        check_value(&value).map_err(Halt::error)?;
         if !may_change(run, &name) {
             return Ok(Next::Command);
         }
         run.count_added_field()?;
-        let field = HeaderField::new(&name, write::field(&name, &write::text(value.trim())));
+        let field = HeaderField::new(&name, added_field(&name, &value));
         run.mail.edit(|fields| if self.is_last { fields.push(field) } else { fields.insert(0, field) })?;
         Ok(Next::Command)
     }

@@ -1,17 +1,20 @@
 //! `keep`, `fileinto` and `discard` (RFC 5228 section 4), with what extensions add: copies, flags and how a mailbox is found.
 
 use super::flags::valid_flags;
-use crate::sieve::compile::{Call, Entry, Template};
+use crate::sieve::compile::{Call, Effect, Entry, Template};
 use crate::sieve::error::{ScriptError, quoted};
 use crate::sieve::extension::Extension;
 use crate::sieve::outcome::{Mailbox, Store};
 use crate::sieve::run::{Command, Halt, Next, Run};
-use model::mailbox::name::canonical;
+use model::mailbox::name::{canonical, check_new};
 
 pub(super) const KEEP: Entry<dyn Command> = Entry {
     name: "keep",
     needs: None,
-    compile: |call| Ok(Box::new(Keep { flags: call.tagged_list("flags", Some(Extension::Flags))? })),
+    compile: |call| {
+        call.compiler.add_effect(call.at, Effect::Store(None));
+        Ok(Box::new(Keep { flags: call.tagged_list("flags", Some(Extension::Flags))? }))
+    },
 };
 
 pub(super) const FILE_INTO: Entry<dyn Command> = Entry {
@@ -25,6 +28,8 @@ pub(super) const FILE_INTO: Entry<dyn Command> = Entry {
         if let Some(name) = target.name.as_constant() {
             check_name(name).map_err(|error| ScriptError::new(at, error))?;
         }
+        target.check(call);
+        call.compiler.add_effect(call.at, Effect::Store(target.name.as_constant().and_then(canonical)));
         Ok(Box::new(FileInto { is_copy, target }))
     },
 };
@@ -80,7 +85,16 @@ impl Target {
     /// Takes `:fcc` and the tags that go with it (RFC 8580 section 3).
     pub(super) fn of_copy(call: &mut Call<'_>) -> Result<Option<Target>, ScriptError> {
         let Some(name) = call.tagged_text("fcc", Some(Extension::FileCopy))? else { return Ok(None) };
-        Ok(Some(Target { name, ..Target::of(call)? }))
+        let target = Target { name, ..Target::of(call)? };
+        target.check(call);
+        Ok(Some(target))
+    }
+
+    fn check(&self, call: &mut Call<'_>) {
+        call.compiler.check_constant(call.at, &self.name, |name| match check_new(name) {
+            Err(reason) if self.create => Err(format!("folder {} cannot be created: {reason}", quoted(name))),
+            _ => check_name(name),
+        });
     }
 
     fn mailbox(&self, run: &mut Run<'_>) -> Result<Mailbox, Halt> {
@@ -101,7 +115,10 @@ impl Target {
 }
 
 fn check_name(name: &str) -> Result<(), String> {
-    canonical(name).map(drop).ok_or_else(|| format!("{} is not a valid mailbox name", quoted(name)))
+    match (canonical(name), check_new(name)) {
+        (None, Err(reason)) => Err(format!("{} is not a valid mailbox name: {reason}", quoted(name))),
+        _ => Ok(()),
+    }
 }
 
 /// The flags of a message: those named, else those of the internal variable (RFC 5232 section 5).

@@ -9,13 +9,16 @@ use crate::sieve::new_mail::{Draft, NewMail, Purpose, address_field, outbound_ad
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
 use protocols_base::address::Address;
 use protocols_base::mime::write::{field, parameter};
-use protocols_base::mime::{addresses, unescape};
+use protocols_base::mime::{addresses, decode_text, unescape};
 
 pub(super) const NOTIFY: Entry<dyn Command> = Entry {
     name: "notify",
     needs: Some(Extension::Notify),
     compile: |call| {
         let from = call.tagged_text("from", None)?;
+        if let Some(from) = &from {
+            call.compiler.check_constant(call.at, from, outbound_address);
+        }
         let importance = call.tagged_text("importance", None)?;
         if importance.as_ref().and_then(Template::as_constant).is_some_and(|text| !["1", "2", "3"].contains(&text)) {
             return Err(ScriptError::new(call.at, ":importance must be \"1\", \"2\" or \"3\""));
@@ -65,7 +68,7 @@ pub(in crate::sieve) fn mail_to(uri: &str) -> Result<Method, String> {
         let (name, value) = header.split_once('=').ok_or_else(wrong)?;
         match name.to_ascii_lowercase().as_str() {
             "to" | "cc" => recipients.extend(value.split(',').map(decoded)),
-            "subject" => method.subject = Some(decoded(value)),
+            "subject" => method.subject = Some(decode_text(decoded(value).as_bytes())),
             "body" => method.body = Some(decoded(value)),
             _ => {}
         }
@@ -75,8 +78,11 @@ pub(in crate::sieve) fn mail_to(uri: &str) -> Result<Method, String> {
         if !method.recipients.contains(&address) {
             method.recipients.push(address);
         }
+        if method.recipients.len() > REDIRECTS_MAX {
+            return Err(format!("a notification is limited to {REDIRECTS_MAX} recipients"));
+        }
     }
-    if method.recipients.is_empty() || method.recipients.len() > REDIRECTS_MAX { Err(wrong()) } else { Ok(method) }
+    if method.recipients.is_empty() { Err(wrong()) } else { Ok(method) }
 }
 
 impl Notify {
@@ -108,7 +114,7 @@ impl Command for Notify {
             return Ok(Next::Command);
         }
         let subject = match &self.message {
-            Some(message) => run.text(message)?.into_owned(),
+            Some(message) => decode_text(run.text(message)?.as_bytes()),
             None => {
                 let original = || run.mail.field("Subject").map(HeaderField::text);
                 subject.or_else(original).unwrap_or_else(|| "New mail".to_owned())

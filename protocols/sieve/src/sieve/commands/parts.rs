@@ -1,13 +1,13 @@
 //! `foreverypart`, `break` and `extracttext` (RFC 5703).
 
 use super::set::{Modifier, modifiers};
-use crate::limits::sieve::VARIABLE_BYTES_MAX;
+use crate::limits::sieve::{BODY_BYTES_MAX, VARIABLE_BYTES_MAX};
 use crate::sieve::compile::{Block, Entry, Variable};
 use crate::sieve::error::ScriptError;
 use crate::sieve::extension::Extension;
 use crate::sieve::run::{Command, Halt, Next, Run};
-use crate::sieve::test_commands::descendants;
-use protocols_base::mime::{Structure, part_text};
+use crate::sieve::test_commands::{descendants, is_markup};
+use protocols_base::mime::{Structure, part_text, visible_text};
 use std::sync::Arc;
 
 pub(super) const FOR_EVERY_PART: Entry<dyn Command> = Entry {
@@ -125,8 +125,14 @@ impl Command for Break {
 impl Command for ExtractText {
     fn run(&self, run: &mut Run<'_>) -> Result<Next, Halt> {
         let structure = run.mail.structure()?;
-        let part = run.part.and_then(|part| structure.parts.get(part)).filter(|part| part.is_text());
+        let part = run.part.and_then(|part| structure.parts.get(part)).filter(|part| part.is_text() || is_markup(part));
         let mut text = match part {
+            // Style sheets may fill more than a variable before the first word.
+            Some(part) if is_markup(part) => {
+                let markup = part_text(part, run.mail.source(), BODY_BYTES_MAX)?.text;
+                run.spend(markup.len() * 4)?;
+                visible_text(&markup).trim().replace('\n', "\r\n")
+            }
             Some(part) => part_text(part, run.mail.source(), VARIABLE_BYTES_MAX)?.text.replace('\n', "\r\n"),
             None => String::new(),
         };

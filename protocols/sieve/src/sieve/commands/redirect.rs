@@ -2,7 +2,7 @@
 //! and a time (section 7).
 
 use super::deliver_by::Limit;
-use crate::sieve::compile::{Call, Entry, Template};
+use crate::sieve::compile::{Call, Effect, Entry, Template};
 use crate::sieve::error::ScriptError;
 use crate::sieve::extension::Extension;
 use crate::sieve::new_mail::outbound_address;
@@ -21,8 +21,11 @@ pub(super) const REDIRECT: Entry<dyn Command> = Entry {
         let limit = Limit::of(call)?;
         let at = call.next_position();
         let address = call.text(if to_list { "the name of a list" } else { "a mail address" })?;
-        if let Some(address) = address.as_constant().filter(|_| !to_list) {
-            outbound_address(address).map_err(|error| ScriptError::new(at, error))?;
+        if to_list {
+            call.compiler.check_list(at, &address);
+        } else {
+            let constant = address.as_constant().map(outbound_address).transpose();
+            call.compiler.add_effect(call.at, Effect::Redirect(constant.map_err(|error| ScriptError::new(at, error))?));
         }
         Ok(Box::new(Redirect { is_copy, to_list, notify, ret, limit, address }))
     },
@@ -54,9 +57,9 @@ struct Redirect {
 impl Command for Redirect {
     fn run(&self, run: &mut Run<'_>) -> Result<Next, Halt> {
         let to = run.text(&self.address)?;
-        let addresses = if self.to_list { run.list(&to)? } else { [to.into_owned()].into() };
+        let addresses = if self.to_list { run.list(&to)? } else { vec![to.into_owned()] };
         let deliver_by = self.limit.as_ref().map(|limit| limit.meant(run)).transpose()?;
-        for address in addresses.iter() {
+        for address in &addresses {
             let address = outbound_address(address).map_err(Halt::error)?;
             let edited = run.mail.edited_to_send();
             let (notify, ret) = (self.notify, self.ret);

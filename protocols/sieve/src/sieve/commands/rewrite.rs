@@ -2,13 +2,14 @@
 
 use super::edit_header::check_name;
 use crate::limits::sieve::FIELDS_ADDED_MAX;
+use crate::sieve::added_field::added_field;
 use crate::sieve::compile::{Entry, Template};
 use crate::sieve::error::{ScriptError, quoted};
 use crate::sieve::extension::Extension;
-use crate::sieve::new_mail::{address_field, entity, outbound_address, plain_text};
+use crate::sieve::new_mail::{address_field, check_entity, entity, outbound_address, plain_text, seven_bit};
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
 use protocols_base::mime::write::date_time;
-use protocols_base::mime::{addresses, write};
+use protocols_base::mime::{addresses, decode_text, write};
 use protocols_smtp::smtp::received::RECIPIENT_FIELDS;
 
 pub(super) const REPLACE: Entry<dyn Command> = Entry {
@@ -23,7 +24,11 @@ pub(super) const REPLACE: Entry<dyn Command> = Entry {
         if let Some(from) = from.as_ref().and_then(Template::as_constant) {
             mailbox_list(from).map_err(|error| ScriptError::new(call.at, error))?;
         }
-        Ok(Box::new(Replace { is_mime, subject, from, text: call.text("a text string")? }))
+        let text = call.text("a text string")?;
+        if is_mime {
+            call.compiler.check_constant(call.at, &text, check_entity);
+        }
+        Ok(Box::new(Replace { is_mime, subject, from, text }))
     },
 };
 
@@ -32,6 +37,7 @@ pub(super) const ENCLOSE: Entry<dyn Command> = Entry {
     needs: Some(Extension::Enclose),
     compile: |call| {
         let (subject, headers) = (call.tagged_text("subject", None)?, call.tagged_list("headers", None)?);
+        headers.iter().flatten().for_each(|name| call.compiler.check_constant(call.at, name, check_name));
         Ok(Box::new(Enclose { subject, headers: headers.unwrap_or_default(), text: call.text("a text string")? }))
     },
 };
@@ -72,7 +78,7 @@ impl Replace {
     fn fields(&self, run: &mut Run<'_>) -> Result<Vec<HeaderField>, Halt> {
         let mut fields = Vec::new();
         if let Some(subject) = &self.subject {
-            fields.push(HeaderField::new("Subject", write::field("Subject", &write::text(&run.text(subject)?))));
+            fields.push(HeaderField::new("Subject", added_field("Subject", &run.text(subject)?)));
         }
         if let Some(from) = &self.from {
             let words = mailbox_list(&run.text(from)?).map_err(Halt::error)?;
@@ -92,6 +98,8 @@ impl Command for Replace {
         } else {
             plain_text(&text, &mut new);
         }
+        // The parts around it may be declared as 7bit (RFC 2045 section 6.4).
+        let new = seven_bit(new)?;
         // The first part is the message.
         match run.part.filter(|place| *place > 0) {
             Some(place) => run.mail.replace_part(place, new)?,
@@ -115,7 +123,7 @@ impl Command for Enclose {
             names.push(name.into_owned());
         }
         let subject = match &self.subject {
-            Some(subject) => run.text(subject)?.into_owned(),
+            Some(subject) => decode_text(run.text(subject)?.as_bytes()),
             None => run.mail.field("Subject").map(HeaderField::text).unwrap_or_default(),
         };
         // Its subject and the structure are new ones.

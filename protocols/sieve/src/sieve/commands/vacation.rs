@@ -2,13 +2,13 @@
 
 use super::file_into::Target;
 use crate::limits::sieve::{VACATION_DAYS_DEFAULT, VACATION_DAYS_MAX};
-use crate::sieve::compile::{Entry, Template};
+use crate::sieve::compile::{Effect, Entry, Template};
 use crate::sieve::error::{ScriptError, quoted};
 use crate::sieve::extension::Extension;
-use crate::sieve::new_mail::{Draft, NewMail, Purpose, address_field, outbound_address, relations};
+use crate::sieve::new_mail::{Draft, NewMail, Purpose, address_field, check_entity, outbound_address, relations};
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
 use protocols_base::address::Address;
-use protocols_base::mime::addresses;
+use protocols_base::mime::{addresses, decode_text};
 use sha2::{Digest as _, Sha256};
 
 const DAY_SECONDS: u64 = 24 * 3600;
@@ -48,6 +48,10 @@ pub(super) const VACATION: Entry<dyn Command> = Entry {
         if let Some(from) = vacation.from.as_ref().and_then(Template::as_constant) {
             outbound_address(from).map_err(|error| ScriptError::new(call.at, error))?;
         }
+        if vacation.is_mime {
+            call.compiler.check_constant(call.at, &vacation.reason, check_entity);
+        }
+        call.compiler.add_effect(call.at, Effect::Vacation);
         Ok(Box::new(vacation))
     },
 };
@@ -113,7 +117,7 @@ impl Vacation {
 
     fn respond(&self, run: &mut Run<'_>, sender: &Address, addressed: &Address) -> Result<(), Halt> {
         let subject = match &self.subject {
-            Some(subject) => run.text(subject)?.into_owned(),
+            Some(subject) => decode_text(run.text(subject)?.as_bytes()),
             None => match run.mail.field("Subject").map(HeaderField::text) {
                 Some(subject) => format!("Auto: {subject}"),
                 None => "Automated reply".to_owned(),

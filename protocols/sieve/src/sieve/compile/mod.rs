@@ -2,10 +2,12 @@
 //! `require` is checked. Errors are gathered, so that an author sees all of them at once.
 
 mod call;
+mod certain;
 mod ihave;
 mod template;
 
 pub(super) use call::Call;
+pub(super) use certain::Effect;
 pub(super) use template::{Piece, Template, Variable, is_identifier};
 
 use super::commands::{self, Conditional};
@@ -52,13 +54,24 @@ pub(super) struct Step {
     pub(super) command: BoxedCommand,
 }
 
-/// Compiles a script.
+/// Compiles a stored script.
 ///
 /// # Errors
 /// What is wrong with it, in the order of the script, and at least one error.
 pub fn compile(source: &[u8]) -> Result<Script, Vec<ScriptError>> {
+    compile_with(Compiler::default(), source)
+}
+
+/// Compiles a script that is about to be stored.
+///
+/// # Errors
+/// As [`compile`], and commands that fail whenever they are reached.
+pub fn compile_new(source: &[u8]) -> Result<Script, Vec<ScriptError>> {
+    compile_with(Compiler { is_strict: true, ..Compiler::default() }, source)
+}
+
+fn compile_with(mut compiler: Compiler, source: &[u8]) -> Result<Script, Vec<ScriptError>> {
     let source = readable(source).map_err(|error| vec![error])?;
-    let mut compiler = Compiler::default();
     let block = match syntax::parse(source) {
         Ok(nodes) => compiler.program(nodes),
         Err(error) => {
@@ -116,6 +129,12 @@ pub(super) struct Compiler {
     /// Variables that `global` names.
     globals: BTreeSet<String>,
     regexes: usize,
+    /// Whether the script is new and the current command can be reached.
+    is_strict: bool,
+    /// Of the commands that always run before the current one.
+    effects: Vec<Effect>,
+    /// Whether `valid_ext_list` came before.
+    tests_lists: bool,
     /// Names of the loops around the current command.
     pub(super) loops: Vec<Option<String>>,
 }
@@ -155,10 +174,12 @@ impl Compiler {
     }
 
     pub(super) fn block(&mut self, nodes: Vec<Node>) -> Block {
+        let (was_strict, effects) = (self.is_strict, self.effects.len());
         let mut block = Block(Vec::with_capacity(nodes.len()));
         let mut nodes = nodes.into_iter().peekable();
         while let Some(node) = nodes.next() {
             let line = node.at.line;
+            self.is_strict &= !matches!(node.name.as_str(), "stop" | "return" | "break" | "error");
             let command = if node.name == "if" {
                 let mut branches = vec![node];
                 while let Some(branch) = nodes.next_if(|next| next.name == "elsif" || next.name == "else") {
@@ -173,6 +194,8 @@ impl Compiler {
                 Err(error) => self.report(error),
             }
         }
+        self.is_strict = was_strict;
+        self.effects.truncate(effects);
         block
     }
 
@@ -184,10 +207,14 @@ impl Compiler {
                 return Err(ScriptError::new(branch.at, format!("{} cannot follow else", branch.name)));
             }
             let line = branch.at.line;
+            // Filter editors disable a rule with `if false`.
+            let was_strict = self.is_strict;
+            self.is_strict &= !branch.tests.iter().any(is_false);
             let mut call = Call::new(branch, self);
             let test = if call.name == "else" { Ok(None) } else { call.test().map(Some) };
             // The block is compiled even if the test is wrong: its errors are shown as well.
             let block = call.block().and_then(|block| call.finish().map(|()| block));
+            self.is_strict = was_strict;
             match (test, block) {
                 (Ok(test), Ok(block)) => conditional.add(line, test, block),
                 (Err(error), Ok(_)) | (Ok(_), Err(error)) => return Err(error),
@@ -210,6 +237,7 @@ impl Compiler {
     }
 
     pub(super) fn test(&mut self, node: Node) -> Result<BoxedTest, ScriptError> {
+        self.tests_lists |= node.name == "valid_ext_list";
         self.guarded(|compiler| compiler.call(node, test_commands::TESTS, "test"))
     }
 
@@ -259,8 +287,8 @@ impl Compiler {
 
     /// The variable that a command sets.
     pub(super) fn variable_to_set(&mut self, name: &str, at: Position) -> Result<Variable, ScriptError> {
-        let is_name = name.split('.').all(is_identifier) && name.len() <= VARIABLE_NAME_BYTES_MAX;
-        if !is_name {
+        check_name_length(name, at)?;
+        if !name.split('.').all(is_identifier) {
             let text =
                 format!("{name:?} is not a valid variable name: use letters, digits and _, starting with a letter");
             return Err(ScriptError::new(at, text));
@@ -278,7 +306,8 @@ impl Compiler {
     /// Declares a global variable (RFC 6609 section 3.4.1).
     pub(super) fn declare_global(&mut self, name: &str, at: Position) -> Result<(), ScriptError> {
         let name = name.to_ascii_lowercase();
-        if !is_identifier(&name) || name.len() > VARIABLE_NAME_BYTES_MAX {
+        check_name_length(&name, at)?;
+        if !is_identifier(&name) {
             return Err(ScriptError::new(at, format!("{} is not a valid variable name", quoted(&name))));
         }
         if self.variables.contains(&name) {
@@ -302,6 +331,17 @@ impl Compiler {
         }
         Ok(())
     }
+}
+
+fn is_false(test: &Node) -> bool {
+    test.name == "false" || test.name == "allof" && test.tests.iter().any(is_false)
+}
+
+fn check_name_length(name: &str, at: Position) -> Result<(), ScriptError> {
+    if name.len() > VARIABLE_NAME_BYTES_MAX {
+        return Err(ScriptError::new(at, format!("a variable name is limited to {VARIABLE_NAME_BYTES_MAX} bytes")));
+    }
+    Ok(())
 }
 
 fn unknown_extension(name: &str) -> String {

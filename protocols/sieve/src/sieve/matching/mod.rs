@@ -134,6 +134,9 @@ impl Comparison {
     pub(super) fn keys(&self, call: &mut Call<'_>) -> Result<Vec<Template>, ScriptError> {
         let at = call.next_position();
         let keys = call.list("strings to compare with")?;
+        if self.is_list() {
+            keys.iter().for_each(|name| call.compiler.check_list(at, name));
+        }
         if self.kind == Kind::Regex {
             for key in &keys {
                 call.compiler.count_regex(at)?;
@@ -144,6 +147,12 @@ impl Comparison {
             }
         }
         Ok(keys)
+    }
+
+    /// For `i;ascii-casemap`: the equivalent comparison of values and keys that are in upper case already.
+    pub(super) fn of_upper_case(self) -> Option<Comparison> {
+        (self.comparator == Comparator::AsciiCasemap && self.kind != Kind::Regex)
+            .then_some(Comparison { comparator: Comparator::Octet, ..self })
     }
 
     /// Whether keys are names of lists.
@@ -195,7 +204,7 @@ impl Comparison {
         work: &mut Work,
     ) -> Result<bool, Halt> {
         let values: Vec<Cow<'v, str>> = values.map(|value| self.comparator.fold(value)).collect();
-        work.spend(values.iter().map(|value| value.len()).sum())?;
+        work.spend(values.iter().filter(|value| matches!(value, Cow::Owned(_))).map(|value| value.len()).sum())?;
         for key in keys {
             let key = self.comparator.fold(key);
             work.spend(key.len())?;

@@ -42,7 +42,9 @@ fn build(pattern: &str, ignores_case: bool) -> Result<Measured, String> {
         match builder.build() {
             Ok(regex) => return Ok(Measured { regex, steps: bytes / BYTES_PER_STEP }),
             Err(regex::Error::CompiledTooBig(_)) if bytes < REGEX_BYTES_MAX => bytes *= 4,
-            Err(regex::Error::CompiledTooBig(_)) => return Err("this regular expression is too large".to_owned()),
+            Err(regex::Error::CompiledTooBig(_)) => {
+                return Err(format!("a compiled regular expression is limited to {REGEX_BYTES_MAX} bytes"));
+            }
             Err(error) => {
                 // The last line says what is wrong, those before show where.
                 let text = error.to_string();
@@ -162,7 +164,10 @@ mod tests {
 
     #[test]
     fn hostile_expressions_are_refused_or_given_up() {
-        assert_eq!(check("((a{0,100}){0,100}){0,100}"), Err("this regular expression is too large".into()));
+        assert_eq!(
+            check("((a{0,100}){0,100}){0,100}"),
+            Err("a compiled regular expression is limited to 1048576 bytes".into())
+        );
         assert_eq!(check("(a"), Err("\"(a\" is not a valid regular expression: unclosed group".into()));
         assert!(check(&"(".repeat(100_000)).is_err());
         let (mut regexes, mut work) = (Regexes::default(), Work::default());

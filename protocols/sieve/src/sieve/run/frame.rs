@@ -102,7 +102,9 @@ impl Run<'_> {
         }
         self.scripts.count += 1;
         if self.scripts.running.len() + 1 >= INCLUDE_DEPTH_MAX || self.scripts.count > INCLUDES_MAX {
-            return Err(Halt::error("too many scripts are included"));
+            return Err(Halt::error(format!(
+                "include is limited to {INCLUDES_MAX} scripts and {INCLUDE_DEPTH_MAX} levels"
+            )));
         }
         let Some(source) = self.account.script(library, name)? else {
             if is_optional {

@@ -4,13 +4,14 @@ use super::{Halt, Run};
 use crate::sieve::error::quoted;
 use protocols_base::mime::unescape;
 use std::borrow::Cow;
-use std::sync::Arc;
 
 /// RFC 6134 section 2.5: a name that begins with a colon is short for one that begins with this.
 const SHORT_FOR: &str = "urn:ietf:params:sieve:";
 const CONTACTS: &str = "urn:ietf:params:sieve:addrbook:default";
 /// What the addresses of contacts cost: an address book has some thousand cards, and each is read.
 const CONTACTS_WORK: usize = 20_000_000;
+/// What looking up one address costs.
+const CONTACT_WORK: usize = 20_000;
 
 /// Whether this server has the list.
 pub(in crate::sieve) fn is_list(name: &str) -> bool {
@@ -21,19 +22,21 @@ pub(in crate::sieve) fn is_list(name: &str) -> bool {
     unescape(whole.as_bytes(), b'%').eq_ignore_ascii_case(CONTACTS.as_bytes())
 }
 
+/// The same with a reason for the script's author.
+pub(in crate::sieve) fn check_list(name: &str) -> Result<(), String> {
+    if is_list(name) {
+        Ok(())
+    } else {
+        Err(format!("unknown list {}; use \":addrbook:default\" for contacts", quoted(name)))
+    }
+}
+
 impl Run<'_> {
     /// The addresses in a list.
-    pub(in crate::sieve) fn list(&mut self, name: &str) -> Result<Arc<[String]>, Halt> {
-        if !is_list(name) {
-            return Err(Halt::error(format!("unknown list {}; use \":addrbook:default\" for contacts", quoted(name))));
-        }
-        if let Some(contacts) = &self.contacts {
-            return Ok(Arc::clone(contacts));
-        }
+    pub(in crate::sieve) fn list(&mut self, name: &str) -> Result<Vec<String>, Halt> {
+        check_list(name).map_err(Halt::error)?;
         self.spend(CONTACTS_WORK)?;
-        let contacts: Arc<[String]> = self.account.contacts()?.into();
-        self.contacts = Some(Arc::clone(&contacts));
-        Ok(contacts)
+        Ok(self.account.contacts()?)
     }
 
     /// Whether any value is in any of the lists. `${0}` is what the list has.
@@ -43,12 +46,12 @@ impl Run<'_> {
         lists: &[Cow<'_, str>],
     ) -> Result<Option<String>, Halt> {
         for name in lists {
-            let list = self.list(name)?;
-            self.spend(list.len().saturating_mul(values.len()))?;
-            let is_value =
-                |member: &&String| values.iter().any(|value| value.as_ref().trim().eq_ignore_ascii_case(member));
-            if let Some(member) = list.iter().find(is_value) {
-                return Ok(Some(member.clone()));
+            check_list(name).map_err(Halt::error)?;
+            for value in values {
+                self.spend(CONTACT_WORK + value.as_ref().len())?;
+                if let Some(member) = self.account.contact(value.as_ref().trim())? {
+                    return Ok(Some(member));
+                }
             }
         }
         Ok(None)

@@ -35,8 +35,9 @@ struct Field {
 pub(in crate::sieve) struct Mail<'a> {
     pub(super) source: Patched<'a>,
     pub(super) fields: Vec<HeaderField>,
-    /// Fields above the first Received field, which this host has written.
-    verdicts: Vec<HeaderField>,
+    original_fields: Vec<HeaderField>,
+    /// Counts the fields above the first Received field, which this host has written.
+    verdicts: usize,
     /// Where the body begins; `None` when the header section is longer than what is read of it.
     pub(super) body_start: Option<u64>,
     pub(super) has_body: bool,
@@ -152,7 +153,8 @@ impl<'a> Mail<'a> {
         let trace = fields.iter().position(|field| field.is("Received")).unwrap_or_default();
         Ok(Mail {
             source: Patched::new(source, size),
-            verdicts: fields.get(..trace).unwrap_or_default().to_vec(),
+            original_fields: fields.clone(),
+            verdicts: trace,
             fields,
             body_start,
             has_body,
@@ -181,7 +183,12 @@ impl<'a> Mail<'a> {
 
     /// What this host has written above the message that came, whatever the script did to the header.
     pub(in crate::sieve) fn verdicts(&self) -> &[HeaderField] {
-        &self.verdicts
+        self.original_fields.get(..self.verdicts).unwrap_or_default()
+    }
+
+    /// The header fields as they arrived.
+    pub(in crate::sieve) fn original_fields(&self) -> &[HeaderField] {
+        &self.original_fields
     }
 
     /// The first field of this name.
@@ -192,7 +199,9 @@ impl<'a> Mail<'a> {
     /// Changes the header fields.
     pub(in crate::sieve) fn edit(&mut self, edit: impl FnOnce(&mut Vec<HeaderField>)) -> Result<(), Halt> {
         if self.body_start.is_none() {
-            return Err(Halt::error("the header section of this message is too long to be changed"));
+            return Err(Halt::error(format!(
+                "a header section over {HEADER_SECTION_BYTES_MAX} bytes is too long to be changed"
+            )));
         }
         edit(&mut self.fields);
         (self.is_edited, self.edited) = (true, None);

@@ -8,15 +8,17 @@ mod results;
 mod rewrite;
 mod work;
 
-pub(super) use lists::is_list;
+pub(super) use lists::{check_list, is_list};
 pub(super) use mail::HeaderField;
 pub(super) use work::Work;
 
 use super::account::{Account, Occasion};
 use super::compile::{Block, Script, Template};
+use super::error::Conflict;
 use super::extension::Extensions;
 use super::matching::{Comparison, Found, Regexes};
 use super::outcome::{Note, Origin, Outcome};
+use super::test_commands::BodyText;
 use crate::limits::sieve::{FIELDS_ADDED_MAX, NODE_WORK, NOTES_MAX};
 use frame::{Frame, Scripts};
 use mail::Mail;
@@ -84,8 +86,8 @@ pub(super) struct Run<'a> {
     /// Bytes by which it has replaced others.
     rewritten_bytes: usize,
     notes: Vec<Note>,
-    /// Addresses of contacts, once they were read.
-    contacts: Option<Arc<[String]>>,
+    /// What `body :text` compares, once it was decoded.
+    pub(super) body_text: Option<Arc<BodyText>>,
     work: Work,
     regexes: Regexes,
 }
@@ -127,7 +129,7 @@ pub fn run_all(
         fields_added: 0,
         rewritten_bytes: 0,
         notes: Vec::new(),
-        contacts: None,
+        body_text: None,
         work: Work::default(),
         regexes: Regexes::default(),
     };
@@ -172,6 +174,12 @@ impl Block {
 impl Halt {
     pub(super) fn error(text: impl Into<String>) -> Halt {
         Halt::Error(text.into())
+    }
+}
+
+impl From<Conflict> for Halt {
+    fn from(conflict: Conflict) -> Halt {
+        Halt::Error(conflict.to_string())
     }
 }
 
@@ -228,7 +236,7 @@ impl Run<'_> {
     pub(super) fn count_added_field(&mut self) -> Result<(), Halt> {
         self.fields_added += 1;
         if self.fields_added > FIELDS_ADDED_MAX {
-            return Err(Halt::error(format!("a script may add at most {FIELDS_ADDED_MAX} header fields")));
+            return Err(Conflict::Fields.into());
         }
         Ok(())
     }

@@ -2,6 +2,7 @@
 
 use super::{Halt, Run};
 use crate::limits::sieve::{ACTIONS_MAX, REDIRECTS_MAX};
+use crate::sieve::error::Conflict;
 use crate::sieve::new_mail::{NewMail, Purpose};
 use crate::sieve::outcome::{Action, Duplicate, Mailbox, Note, Outcome, Redirect, Rejection, Store};
 
@@ -32,7 +33,7 @@ impl Results {
 
     fn add(&mut self, action: Action) -> Result<(), Halt> {
         if self.actions.len() >= ACTIONS_MAX {
-            return Err(Halt::error(format!("a script is limited to {ACTIONS_MAX} actions per message")));
+            return Err(Conflict::Actions.into());
         }
         // RFC 5429 section 2.4: a message is either refused or taken.
         let is_reject = |action: &Action| matches!(action, Action::Reject(_));
@@ -42,7 +43,7 @@ impl Results {
             false => !is_notice(&action) && self.actions.iter().any(is_reject),
         };
         if conflicts {
-            return Err(Halt::error("reject cannot be combined with storing, redirecting or replying to the message"));
+            return Err(Conflict::Reject.into());
         }
         self.actions.push(action);
         Ok(())
@@ -90,7 +91,7 @@ impl Run<'_> {
             return Ok(());
         }
         if addresses().count() >= REDIRECTS_MAX {
-            return Err(Halt::error(format!("a script may redirect a message to at most {REDIRECTS_MAX} addresses")));
+            return Err(Conflict::Redirects.into());
         }
         self.results.add(Action::Redirect(redirect))
     }
@@ -114,7 +115,7 @@ impl Run<'_> {
     /// RFC 5230 section 4.7: a script answers once.
     pub(in crate::sieve) fn begin_vacation(&mut self) -> Result<(), Halt> {
         if std::mem::replace(&mut self.results.has_vacation, true) {
-            return Err(Halt::error("only one vacation response is allowed per message"));
+            return Err(Conflict::Vacations.into());
         }
         Ok(())
     }

@@ -68,7 +68,10 @@ impl Run<'_> {
     pub(in crate::sieve) fn count_rewrite(&mut self, bytes: usize) -> Result<(), Halt> {
         self.rewritten_bytes += bytes.max(REWRITE_BYTES_MIN);
         if self.rewritten_bytes > REWRITTEN_BYTES_MAX {
-            return Err(Halt::error("the script replaces too much of this message"));
+            return Err(Halt::error(format!(
+                "replace and enclose are limited to {REWRITTEN_BYTES_MAX} bytes and {} uses per message",
+                REWRITTEN_BYTES_MAX / REWRITE_BYTES_MIN
+            )));
         }
         self.spend(usize::try_from(self.mail.size()).unwrap_or(usize::MAX))
     }

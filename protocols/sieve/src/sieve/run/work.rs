@@ -17,6 +17,10 @@ impl Work {
     /// Spends some units; an error when nothing is left.
     pub(in crate::sieve) fn spend(&mut self, units: usize) -> Result<(), Halt> {
         self.0 = self.0.saturating_sub(units as u64);
-        if self.0 == 0 { Err(Halt::error("the script exceeded its execution limit for this message")) } else { Ok(()) }
+        if self.0 == 0 {
+            Err(Halt::error(format!("the script exceeded its execution limit of {WORK_MAX} steps (about a second)")))
+        } else {
+            Ok(())
+        }
     }
 }

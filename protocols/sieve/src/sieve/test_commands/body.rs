@@ -9,6 +9,9 @@ use crate::sieve::run::{Halt, Run, Test};
 use protocols_base::mime::{Part, Structure, part_text, read_range, visible_text};
 use std::borrow::Cow;
 use std::ops::Range;
+use std::sync::Arc;
+
+const XHTML: &str = "application/xhtml+xml";
 
 pub(super) const BODY: Entry<dyn Test> = Entry {
     name: "body",
@@ -44,6 +47,19 @@ enum Transform {
     Content(Vec<Template>),
     /// What a person reads.
     Text,
+}
+
+/// The texts of `:text`, decoded once for all the rules of a script.
+pub(in crate::sieve) struct BodyText {
+    /// Of the message that they are from: `replace` and `enclose` make a new one.
+    structure: Arc<Structure>,
+    texts: Vec<String>,
+    upper_case: Vec<String>,
+}
+
+/// Whether a part is HTML or XHTML.
+pub(in crate::sieve) fn is_markup(part: &Part) -> bool {
+    is_type(part, "text/html") || is_type(part, XHTML)
 }
 
 /// Whether a part has this type: `text/plain`, `text`, or any type for an empty string.
@@ -86,18 +102,28 @@ fn contents(run: &mut Run<'_>, structure: &Structure, part: &Part, left: usize) 
 }
 
 impl Body {
+    fn cached_text(&self, run: &mut Run<'_>) -> Result<Arc<BodyText>, Halt> {
+        let structure = run.mail.structure()?;
+        if let Some(cached) = run.body_text.as_ref().filter(|cached| Arc::ptr_eq(&cached.structure, &structure)) {
+            return Ok(Arc::clone(cached));
+        }
+        let texts = self.texts(run)?;
+        let upper_case = texts.iter().map(|text| text.to_ascii_uppercase()).collect();
+        Ok(Arc::clone(run.body_text.insert(Arc::new(BodyText { structure, texts, upper_case }))))
+    }
+
     fn texts(&self, run: &mut Run<'_>) -> Result<Vec<String>, Halt> {
         let structure = run.mail.structure()?;
         let Some(root) = structure.root() else { return Ok(Vec::new()) };
         let types = match &self.transform {
             Transform::Raw => return Ok(vec![text_at(run, root.body.clone())?]),
-            Transform::Text => vec![Cow::Borrowed("text")],
+            Transform::Text => vec![Cow::Borrowed("text"), Cow::Borrowed(XHTML)],
             Transform::Content(types) => run.texts(types)?,
         };
         let (mut texts, mut left) = (Vec::new(), BODY_BYTES_MAX);
         for part in structure.parts.iter().filter(|part| types.iter().any(|wanted| is_type(part, wanted))) {
             let mut found = contents(run, &structure, part, left)?;
-            if matches!(self.transform, Transform::Text) && &*part.subtype == "html" {
+            if matches!(self.transform, Transform::Text) && is_markup(part) {
                 found.iter_mut().for_each(|text| *text = visible_text(text));
             }
             left = left.saturating_sub(found.iter().map(String::len).sum());
@@ -116,12 +142,20 @@ impl Test for Body {
         if !run.mail.has_body() {
             return Ok(false);
         }
-        let texts = self.texts(run)?;
         let keys = run.texts(&self.keys)?;
         let keys: Vec<Cow<'_, str>> = keys
             .into_iter()
             .map(|key| if key.contains('\r') { Cow::Owned(key.replace("\r\n", "\n")) } else { key })
             .collect();
-        run.compare_silently(&self.comparison, &texts, &keys)
+        if !matches!(self.transform, Transform::Text) {
+            let texts = self.texts(run)?;
+            return run.compare_silently(&self.comparison, &texts, &keys);
+        }
+        let cached = self.cached_text(run)?;
+        let Some(comparison) = self.comparison.of_upper_case() else {
+            return run.compare_silently(&self.comparison, &cached.texts, &keys);
+        };
+        let keys: Vec<Cow<'_, str>> = keys.iter().map(|key| key.to_ascii_uppercase().into()).collect();
+        run.compare_silently(&comparison, &cached.upper_case, &keys)
     }
 }

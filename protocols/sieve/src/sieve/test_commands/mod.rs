@@ -18,6 +18,7 @@ mod size;
 mod string;
 mod verdict;
 
+pub(super) use body::{BodyText, is_markup};
 pub(super) use fields::{Index, descendants};
 
 use super::compile::Entry;

@@ -1,0 +1,73 @@
+//! Finds commands that fail whenever they are reached. Only new scripts are refused for them: a stored script may work
+//! for all mail that takes its other branches.
+
+use super::{Compiler, Template};
+use crate::limits::sieve::{ACTIONS_MAX, FIELDS_ADDED_MAX, REDIRECTS_MAX};
+use crate::sieve::error::{Conflict, Position, ScriptError};
+use protocols_base::address::Address;
+
+/// What a command does for every message.
+#[derive(PartialEq)]
+pub(in crate::sieve) enum Effect {
+    /// With the folder, if it is constant.
+    Store(Option<String>),
+    /// With the address, if it is constant.
+    Redirect(Option<Address>),
+    Reject,
+    Vacation,
+    AddHeader,
+}
+
+impl Effect {
+    /// Why it fails after the effects `before`, which have no folder or address twice.
+    fn conflict(&self, before: &[Effect]) -> Option<Conflict> {
+        use Effect::*;
+        let count = |is_counted: fn(&Effect) -> bool| before.iter().filter(|effect| is_counted(effect)).count();
+        match self {
+            Reject if count(|effect| *effect != AddHeader) > 0 => Some(Conflict::Reject),
+            Store(_) | Redirect(_) | Vacation if before.contains(&Reject) => Some(Conflict::Reject),
+            Vacation if before.contains(&Vacation) => Some(Conflict::Vacations),
+            AddHeader if count(|effect| *effect == AddHeader) >= FIELDS_ADDED_MAX => Some(Conflict::Fields),
+            Redirect(Some(_)) if count(|effect| matches!(effect, Redirect(Some(_)))) >= REDIRECTS_MAX => {
+                Some(Conflict::Redirects)
+            }
+            Store(Some(_)) | Redirect(Some(_)) => {
+                let actions = count(|effect| matches!(effect, Store(Some(_)) | Redirect(Some(_))));
+                (actions >= ACTIONS_MAX).then_some(Conflict::Actions)
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Compiler {
+    /// Records the effect of the current command, and reports a conflict with those that always precede it.
+    pub(in crate::sieve) fn add_effect(&mut self, at: Position, effect: Effect) {
+        let is_repeated = matches!(effect, Effect::Store(_) | Effect::Redirect(_)) && self.effects.contains(&effect);
+        if self.is_strict && !is_repeated {
+            match effect.conflict(&self.effects) {
+                Some(conflict) => self.report(ScriptError::new(at, conflict.to_string())),
+                None => self.effects.push(effect),
+            }
+        }
+    }
+
+    /// Applies a check of the run time to an argument without variables.
+    pub(in crate::sieve) fn check_constant<T>(
+        &mut self,
+        at: Position,
+        argument: &Template,
+        check: impl FnOnce(&str) -> Result<T, String>,
+    ) {
+        if let Some(Err(text)) = argument.as_constant().filter(|_| self.is_strict).map(check) {
+            self.report(ScriptError::new(at, text));
+        }
+    }
+
+    /// A script that uses `valid_ext_list` may name the lists of other servers.
+    pub(in crate::sieve) fn check_list(&mut self, at: Position, name: &Template) {
+        if !self.tests_lists {
+            self.check_constant(at, name, crate::sieve::run::check_list);
+        }
+    }
+}
