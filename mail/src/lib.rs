@@ -15,6 +15,7 @@ pub mod alerts;
 pub mod auth;
 pub mod backup;
 pub mod body;
+pub mod contacts;
 pub mod delivery;
 pub mod directory;
 pub mod dkim;

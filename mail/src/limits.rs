@@ -251,3 +251,14 @@ pub const DKIM_KEYS_KEPT_MAX: usize = 16;
 pub const DKIM_DOMAINS_REMEMBERED_MAX: usize = 1_000;
 /// ACLs or metadata objects that one change checks for deleted folders, on average.
 pub const ORPHAN_CHECKS_PER_CHANGE: u64 = 8;
+
+/// How long a message waits for a concurrent copy in a `duplicate` test: longer than an election.
+pub const DUPLICATE_CLAIM_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often it checks meanwhile: about the time of a delivery.
+pub const DUPLICATE_CLAIM_POLL: Duration = Duration::from_millis(25);
+/// When the claim of a delivery that failed may be removed: far more than clocks differ.
+pub const DUPLICATE_CLAIM_LIFETIME_MS: u64 = 24 * 3600 * 1000;
+/// Bytes of the scripts that a node keeps compiled, which takes a few times as much.
+pub const COMPILED_SCRIPT_BYTES_MAX: usize = 32 * 1024 * 1024;
+/// Addresses of contacts that a node keeps indexed: about 100 bytes each.
+pub const INDEXED_CONTACTS_MAX: usize = 500_000;

@@ -15,12 +15,14 @@ use crate::replication::reading::read_until;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
-use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted, is_spam};
+use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted, is_spam, refusal};
 use crate::{TRACE, ids};
 use cluster::ReadView;
 use cluster::runtime::blocking;
 use faults::Fault;
-use model::mailbox::name::INBOX;
+use futures::FutureExt as _;
+use model::limits::FOLDERS_PER_ACCOUNT_MAX;
+use model::mailbox::name::{INBOX, check_new};
 use model::mailbox::object::ObjectResult;
 use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand};
 use model::{AccountId, BodyRef, Feature, Flags, GroupId, OperationId, ReadError, Refusal, Reply as Applied};
@@ -61,6 +63,19 @@ struct Taker {
 impl Delivery {
     /// What the scripts of these accounts want; `None` when there are none.
     pub(super) async fn decide(
+        &self,
+        shard: GroupId,
+        arrival: &Arrival,
+        targets: &[LocalTarget],
+    ) -> Result<Option<Vec<Decision>>, Reply> {
+        let Some(decisions) = self.run_scripts(shard, arrival, targets).await? else { return Ok(None) };
+        if self.claim_ids((shard, arrival.id), targets, &decisions).boxed().await? {
+            return self.run_scripts(shard, arrival, targets).await;
+        }
+        Ok(Some(decisions))
+    }
+
+    async fn run_scripts(
         &self,
         shard: GroupId,
         arrival: &Arrival,
@@ -122,6 +137,13 @@ impl Delivery {
         Ok(results)
     }
 
+    pub(super) async fn change_in(&self, shard: GroupId, command: MailboxCommand) -> Result<Applied, Reply> {
+        let Delivery { cluster, clock, .. } = self;
+        let refused = |error| self.refusal(shard, &error);
+        let command = by_latest_rules(cluster, command).await.map_err(refused)?;
+        propose_until(cluster, shard, ids::operation(clock.now()), command, ACCEPT_PATIENCE).await.map_err(refused)
+    }
+
     pub(super) async fn rows(&self, shard: GroupId) -> Result<ReadView, Reply> {
         read_until(&self.cluster, shard, ACCEPT_PATIENCE).await.map_err(|_| unavailable())
     }
@@ -162,7 +184,11 @@ impl Filing<'_> {
                 Err(reply) => return Err(reply),
             }
         }
-        taker.is_discarded = copies.is_empty() && taker.sent.is_empty();
+        let is_rejected = mails.iter().any(|(mail, _)| mail.purpose == Purpose::Rejection);
+        if is_rejected {
+            tracing::debug!(target: TRACE, id = %arrival.id, to = target.address, "rejected by a Sieve script");
+        }
+        taker.is_discarded = copies.is_empty() && taker.sent.is_empty() && !is_rejected;
         let mut chosen = Vec::new();
         for copy in copies {
             let body = match &copy.edited {
@@ -189,6 +215,7 @@ impl Filing<'_> {
             match Sent::mail(self.delivery, self.filters, target.account, &mail).await {
                 Ok(sent) => taker.sent.push(sent),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
+                Err(_) if mail.purpose == Purpose::Rejection => return Err(refusal("")),
                 Err(reply) if mail.purpose == Purpose::Notification => {
                     fail(&mut taker, mail.origin, format!("cannot send the notification: {reply}"));
                     continue;
@@ -232,24 +259,37 @@ impl Filing<'_> {
     ) -> Result<FiledCopy, Reply> {
         let Copy { folder, create, flags, keywords, .. } = copy;
         let folder = if faults::planted(Fault::FiledInInbox) { INBOX.to_owned() } else { folder };
-        if let Some(origin) = create {
-            let account = Account { id: target.account, shard: self.shard, address: target.address.clone() };
-            let (cluster, now) = (&self.delivery.cluster, self.delivery.clock.now());
-            let made = account.make(cluster, ids::operation(now), ACCEPT_PATIENCE).await;
-            made.map_err(|error| self.delivery.refusal(self.shard, &error))?;
-            let (account, name) = (target.account, folder.clone());
-            let created = self.change(MailboxCommand::CreateFolder { account, name, special_use: None }).await?;
-            if matches!(created, Applied::Refused(refusal) if refusal != Refusal::Exists) {
-                fail(origin, format!("folder {folder:?} cannot be created; the message was stored in the inbox"));
-            }
+        if let Some(origin) = create
+            && let Some(reason) = self.create_folder(target, &folder).await?
+        {
+            fail(origin, format!("folder {folder:?} cannot be created: {reason}; the message was stored in the inbox"));
         }
         Ok(FiledCopy { body, folder: Some(folder), flags, keywords })
+    }
+
+    /// Returns the reason if the folder is refused.
+    async fn create_folder(&self, target: &LocalTarget, name: &str) -> Result<Option<String>, Reply> {
+        if let Err(reason) = check_new(name) {
+            return Ok(Some(reason.to_string()));
+        }
+        let account = Account { id: target.account, shard: self.shard, address: target.address.clone() };
+        let (cluster, now) = (&self.delivery.cluster, self.delivery.clock.now());
+        let made = account.make(cluster, ids::operation(now), ACCEPT_PATIENCE).await;
+        made.map_err(|error| self.delivery.refusal(self.shard, &error))?;
+        let command = MailboxCommand::CreateFolder { account: account.id, name: name.to_owned(), special_use: None };
+        Ok(match self.change(command).await? {
+            Applied::Refused(Refusal::Limit) => {
+                Some(format!("an account is limited to {FOLDERS_PER_ACCOUNT_MAX} folders"))
+            }
+            Applied::Refused(refusal) if refusal != Refusal::Exists => Some(refusal.to_string()),
+            _ => None,
+        })
     }
 
     /// Whether a message that a script wrote may go: an answer goes to each sender once within its time (RFC 5230 section 4.2).
     async fn may_send(&self, account: AccountId, mail: &NewMail) -> Result<bool, Reply> {
         match mail.purpose {
-            Purpose::Notification | Purpose::Vacation { seconds: 0, .. } => Ok(true),
+            Purpose::Notification | Purpose::Rejection | Purpose::Vacation { seconds: 0, .. } => Ok(true),
             Purpose::Vacation { key, seconds } => {
                 let until = self.delivery.clock.now().saturating_add(seconds.saturating_mul(1000));
                 self.remember(account, &Entry { key, until }).await
@@ -302,10 +342,7 @@ impl Filing<'_> {
     }
 
     async fn change(&self, command: MailboxCommand) -> Result<Applied, Reply> {
-        let Delivery { cluster, clock, .. } = self.delivery;
-        let refused = |error| self.delivery.refusal(self.shard, &error);
-        let command = by_latest_rules(cluster, command).await.map_err(refused)?;
-        propose_until(cluster, self.shard, ids::operation(clock.now()), command, ACCEPT_PATIENCE).await.map_err(refused)
+        self.delivery.change_in(self.shard, command).await
     }
 
     /// Stores all copies in one entry, then sends and remembers; answers for every taker in order.
@@ -329,7 +366,9 @@ impl Filing<'_> {
             }
             self.delivery.send(self.arrival, taker.target.account, &taker.sent).await?;
             for entry in &taker.seen {
-                if let Err(reply) = self.remember(taker.target.account, entry).await {
+                if let Err(reply) =
+                    self.delivery.remember_id((self.shard, message), taker.target.account, entry.clone()).await
+                {
                     Step::Script.report_failure(message, reply);
                 }
             }

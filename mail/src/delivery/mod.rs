@@ -2,6 +2,7 @@
 //! It decides which of the two; it does not read bodies, resolve addresses or send anything.
 
 mod delivered_to;
+mod duplicates;
 mod enqueue;
 mod filed;
 mod filtering;

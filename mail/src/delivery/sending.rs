@@ -16,7 +16,7 @@ use model::queue::QueueCommand;
 use model::{AccountId, BodyRef, Command, MessageId, Reply as Applied};
 use protocols::address::Address;
 use protocols::mime::fields;
-use protocols::sieve::{NewMail, Redirect};
+use protocols::sieve::{NewMail, Purpose, Redirect};
 use protocols::smtp::received::{by_script, return_path};
 use protocols::smtp::{Body, EnhancedCode, Mail, OriginalRecipient, Recipient, Reply};
 use spam::Verdict;
@@ -30,8 +30,8 @@ pub(super) struct Sent {
     /// Its bytes with Return-Path, for mailboxes here.
     local_body: Option<BodyRef>,
     outside_body: Option<BodyRef>,
-    /// Whether it is the arrived message itself, of which this may be the only copy.
-    is_redirect: bool,
+    /// Whether the arrived message could vanish without it: a redirect, or the notice of a rejection.
+    is_required: bool,
 }
 
 impl Sent {
@@ -91,7 +91,9 @@ impl Sent {
             || fields(&content).any(|field| !field.whole.is_ascii());
         let envelope = Mail { sender, body, smtputf8, ..Mail::default() };
         let recipients = recipients.into_iter().map(Recipient::new).collect();
-        Sent::prepare(delivery, filters, account, envelope, recipients, Content::Written(Arc::new(content))).await
+        let sent = Sent::prepare(delivery, filters, account, envelope, recipients, Content::Written(Arc::new(content)))
+            .await?;
+        Ok(Sent { is_required: mail.purpose == Purpose::Rejection, ..sent })
     }
 
     async fn prepare(
@@ -115,7 +117,7 @@ impl Sent {
             resolved.iter().flat_map(|to| &to.targets).any(|to| matches!(to, Target::Outside(_)) == outside)
         };
         let (is_local, is_outside) = (leads(false), leads(true));
-        let is_redirect = matches!(content, Content::Redirected { .. });
+        let is_required = matches!(content, Content::Redirected { .. });
         let (bodies, path) = (delivery.cluster.bodies(), return_path(mail.sender.as_ref()));
         let staged = blocking(move || {
             // RFC 5321 section 4.4: final delivery puts the reverse path on top.
@@ -124,14 +126,14 @@ impl Sent {
         });
         let staged = staged.await.unwrap_or_else(|error| Err(error.into()));
         let (local_body, outside_body) = staged.map_err(|error| unread(&error))?;
-        Ok(Sent { mail, recipients: resolved, local_body, outside_body, is_redirect })
+        Ok(Sent { mail, recipients: resolved, local_body, outside_body, is_required })
     }
 }
 
 impl Delivery {
-    /// Queues what the script of an account sends because of a message. Only a redirect that fails is an error (I16).
+    /// Queues what the script of an account sends because of a message. Only required mail can fail (I16).
     pub(super) async fn send(&self, cause: &Arrival, account: AccountId, sent: &[Sent]) -> Result<(), Reply> {
-        for (number, Sent { mail, recipients, local_body, outside_body, is_redirect }) in sent.iter().enumerate() {
+        for (number, Sent { mail, recipients, local_body, outside_body, is_required }) in sent.iter().enumerate() {
             let message = Message {
                 id: caused_by(cause.id, account, number),
                 accepted_at: self.clock.now(),
@@ -157,7 +159,7 @@ impl Delivery {
                 Ok(_) => unavailable(),
                 Err(error) => self.refusal(shard, &error),
             };
-            if *is_redirect {
+            if *is_required {
                 return Err(refusal);
             }
             Step::Script.report_failure(cause.id, refusal);

@@ -1,6 +1,7 @@
 //! The active scripts of accounts, compiled once and kept while nothing changes.
 
 use super::stored::scripts;
+use crate::limits::COMPILED_SCRIPT_BYTES_MAX;
 use model::mailbox::journal::{self, Kind};
 use model::{AccountId, ModSeq, Read, ReadError};
 use parking_lot::Mutex;
@@ -9,7 +10,7 @@ use protocols::sieve::{Script, ScriptError, compile};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// Accounts whose scripts are kept: a large script takes a few hundred kilobytes.
+/// Accounts whose scripts are kept.
 const KEPT_MAX: usize = 1_000;
 
 /// See the module.
@@ -24,6 +25,7 @@ pub struct Active {
     pub id: Vec<u8>,
     /// The blob id of its text.
     pub text_id: String,
+    text_bytes: usize,
     /// The script, or its errors: it was checked when it was stored, perhaps by another release.
     pub script: Result<Arc<Script>, Vec<ScriptError>>,
 }
@@ -58,10 +60,12 @@ impl Compiled {
                     "Sieve script does not compile, keeping the message"
                 );
             }
-            Arc::new(Active { id, text_id: text_id(&stored.text), script })
+            Arc::new(Active { id, text_id: text_id(&stored.text), text_bytes: stored.text.len(), script })
         });
         let mut kept = self.kept.lock();
-        if kept.len() >= KEPT_MAX {
+        let bytes: usize =
+            kept.values().filter_map(|(_, active)| active.as_ref()).map(|active| active.text_bytes).sum();
+        if kept.len() >= KEPT_MAX || bytes >= COMPILED_SCRIPT_BYTES_MAX {
             kept.clear();
         }
         kept.insert(account, (kind.state, compiled.clone()));

@@ -6,7 +6,9 @@ use super::filtered::FilteredAccounts;
 use super::global::{Around, Globals};
 use super::memory::Entry;
 use super::owner::Owner;
+use super::refusal::refusal;
 use super::vacation;
+use crate::contacts::ContactIndex;
 use crate::directory::Directory;
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
@@ -22,7 +24,7 @@ use protocols::sieve::{
     Action, Edited, Mailbox, NewMail, Occasion, Origin, Outcome, Purpose, Redirect, Rejection, RunError, Script,
     ScriptError, Store, run_all,
 };
-use protocols::smtp::{EnhancedCode, Mail, Reply};
+use protocols::smtp::{Mail, Reply};
 use std::borrow::Cow;
 use std::io;
 use std::sync::Arc;
@@ -30,8 +32,6 @@ use std::sync::Arc;
 /// Where suspicious mail goes without the spam filter; accounts without this folder get it in their INBOX. No script
 /// runs for it, and it gets no vacation response.
 pub const JUNK: &str = "Junk";
-/// What a sender reads of the reason for a refusal, in bytes.
-const REASON_BYTES_MAX: usize = 400;
 
 /// Has the scripts of accounts decide about new mail.
 pub struct Filters {
@@ -40,6 +40,7 @@ pub struct Filters {
     compiled: Compiled,
     globals: Globals,
     filtered: FilteredAccounts,
+    contacts: ContactIndex,
 }
 
 /// A message that arrives for mailboxes here.
@@ -113,8 +114,13 @@ pub struct Copy {
 impl Filters {
     /// Filters for accounts of this directory; `hostname` is this node's.
     pub fn new(directory: Directory, hostname: String) -> Filters {
-        let (compiled, globals, filtered) = Default::default();
-        Filters { directory, hostname, compiled, globals, filtered }
+        let (compiled, globals, filtered, contacts) = Default::default();
+        Filters { directory, hostname, compiled, globals, filtered, contacts }
+    }
+
+    /// Shares the index of contacts with the spam filter.
+    pub fn with_contacts(self, contacts: ContactIndex) -> Filters {
+        Filters { contacts, ..self }
     }
 
     /// The directory and this host, as delivery asks them.
@@ -190,7 +196,15 @@ impl Filters {
         if scripts.is_empty() && own.is_none() && response.is_none() || is_addressed_to_junk {
             return Ok(Decision::AsAddressed);
         }
-        let mut owner = Owner { rows, account: target.account, policy: self.policy(now), message: arrival.id, now };
+        let mut owner = Owner {
+            rows,
+            account: target.account,
+            policy: self.policy(now),
+            message: arrival.id,
+            now,
+            contacts: &self.contacts,
+            scripts: None,
+        };
         // The sender chooses a sub-address, so only the exact name counts.
         let mailbox = match target.folder.as_deref() {
             Some(name) if folder_id(rows, target.account, name).map_err(unread)?.is_some() => name,
@@ -232,7 +246,7 @@ impl Filters {
             None => {}
         }
         let begun = Sorted { failure, script, has_vacation_failed, ..Sorted::default() };
-        sorted(&owner, outcome, begun, now).map_err(unread)
+        sorted(&owner, outcome, begun, is_spam).map_err(unread)
     }
 }
 
@@ -307,12 +321,14 @@ fn may_answer(outcome: &Outcome) -> bool {
     !outcome.actions.is_empty() && !outcome.actions.iter().any(is_answered)
 }
 
-fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, now: UnixMillis) -> Result<Decision, ReadError> {
+fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, is_spam: bool) -> Result<Decision, ReadError> {
     for action in outcome.actions {
         match action {
             Action::Store(store) => sorted.copies.push(copy(owner, store)?),
             Action::Redirect(redirect) => sorted.redirects.push(redirect),
-            Action::Reject(rejection) => return Ok(Decision::Refused(refusal(&rejection))),
+            // The sender of spam is probably forged.
+            Action::Reject(Rejection { notice: Some(notice), .. }) if !is_spam => sorted.mails.push((*notice, None)),
+            Action::Reject(rejection) => return Ok(Decision::Refused(refusal(&rejection.reason))),
             Action::Send(mut mail) => {
                 let kept = mail.copy.take().map(|store| copy(owner, store)).transpose()?;
                 sorted.mails.push((*mail, kept));
@@ -320,9 +336,10 @@ fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, now: UnixMill
         }
     }
     for duplicate in outcome.duplicates {
-        sorted
-            .seen
-            .push(Entry { key: duplicate.key, until: now.saturating_add(duplicate.seconds.saturating_mul(1000)) });
+        sorted.seen.push(Entry {
+            key: duplicate.key,
+            until: owner.now.saturating_add(duplicate.seconds.saturating_mul(1000)),
+        });
     }
     Ok(Decision::Sorted(Box::new(sorted)))
 }
@@ -340,14 +357,4 @@ fn copy(owner: &Owner<'_>, store: Store) -> Result<Copy, ReadError> {
     let is_missing = found.is_none() && !create;
     let folder = if create { owner.new_folder(&store.mailbox.name)? } else { found.unwrap_or(store.mailbox.name) };
     Ok(Copy { folder, create: create.then_some(store.origin), is_missing, flags, keywords, edited: store.edited })
-}
-
-/// The reply that refuses the message (RFC 5429 section 2.1), as one line of ASCII. From the queue the sender gets it in a report.
-fn refusal(rejection: &Rejection) -> Reply {
-    let words = rejection.reason.split_whitespace().collect::<Vec<_>>().join(" ");
-    let mut text: String =
-        words.chars().map(|one| if one.is_ascii() && !one.is_control() { one } else { '?' }).collect();
-    text.truncate(REASON_BYTES_MAX);
-    let text = if text.is_empty() { "Message rejected by the recipient".to_owned() } else { text };
-    Reply::new(550, EnhancedCode::new(5, 7, 1), text)
 }

@@ -1,12 +1,28 @@
 //! What scripts remember of earlier mail: messages they have seen (RFC 7352) and senders they have answered (RFC 5230 section 4.2).
 //! Every entry names the message that made it, so that a delivery that is tried again finds its own.
 
+use crate::limits::DUPLICATE_CLAIM_LIFETIME_MS;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, objects};
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis, codec};
 
 /// Entries whose time is over that a new one takes away: more than one, so that they become fewer.
 const FORGOTTEN_AT_ONCE: usize = 4;
+
+/// The end of an entry that is only claimed. It is in the past, so no release takes a claim for a delivered message.
+const CLAIMED: UnixMillis = 0;
+
+/// Whether a message can claim a key.
+pub enum Claim {
+    /// Yes, by these changes.
+    Free(ObjectChanges),
+    /// Another delivery is under way, or has failed.
+    Busy,
+    /// An earlier attempt has delivered this message.
+    Own,
+    /// Another message was delivered.
+    Known,
+}
 
 /// Something to remember.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,7 +48,26 @@ pub fn is_known(
     Ok(by != message && until > now)
 }
 
-/// The changes that remember an entry; some whose time is over go.
+/// Prepares a claim, which [`remember`] ends.
+///
+/// # Errors
+/// When a row cannot be read.
+pub fn claim(
+    rows: &dyn Read,
+    account: AccountId,
+    key: [u8; 32],
+    (message, now): (MessageId, UnixMillis),
+) -> Result<Claim, ReadError> {
+    let row = object::object(rows, account, Kind::SIEVE_MEMORY, &key)?;
+    Ok(match row.map(|row| codec::decode::<(MessageId, UnixMillis)>(&row.value)).transpose()? {
+        Some((_, CLAIMED)) => Claim::Busy,
+        Some((by, until)) if until > now && by == message => Claim::Own,
+        Some((_, until)) if until > now => Claim::Known,
+        _ => Claim::Free(remember(rows, account, &Entry { key, until: CLAIMED }, (message, now))?),
+    })
+}
+
+/// The changes that remember or renew an entry; some whose time is over go.
 ///
 /// # Errors
 /// When a row cannot be read.
@@ -42,8 +77,11 @@ pub fn remember(
     entry: &Entry,
     (message, now): (MessageId, UnixMillis),
 ) -> Result<ObjectChanges, ReadError> {
-    let value = codec::encode(&(message, entry.until)).into();
     let before = object::object(rows, account, Kind::SIEVE_MEMORY, &entry.key)?;
+    let known = before.as_ref().map(|row| codec::decode::<(MessageId, UnixMillis)>(&row.value)).transpose()?;
+    // A duplicate that renews the entry is still a duplicate when it is retried.
+    let first = known.filter(|(_, until)| *until > now).map_or(message, |(first, _)| first);
+    let value = codec::encode(&(first, entry.until)).into();
     let action = match before {
         Some(row) => ObjectAction::Update { value, unchanged_since: Some(row.changed) },
         None => ObjectAction::Create(value),
@@ -51,7 +89,8 @@ pub fn remember(
     // Keys are hashes: in the end every old entry stands behind a new one.
     let mut changes = Vec::new();
     for (id, row) in objects(rows, account, Kind::SIEVE_MEMORY, Some(&entry.key), FORGOTTEN_AT_ONCE)? {
-        let (_, until): (MessageId, UnixMillis) = codec::decode(&row.value)?;
+        let (by, until): (MessageId, UnixMillis) = codec::decode(&row.value)?;
+        let until = if until == CLAIMED { by.millis().saturating_add(DUPLICATE_CLAIM_LIFETIME_MS) } else { until };
         if until <= now {
             changes.push(ObjectChange { id, action: ObjectAction::Destroy });
         }

@@ -9,8 +9,10 @@ mod filtered;
 pub mod global;
 pub mod memory;
 mod owner;
+mod refusal;
 pub mod stored;
 mod vacation;
 
 pub use account::AccountScripts;
 pub use decision::{Arrival, Copy, Decision, Filters, JUNK, Sorted, is_spam};
+pub(crate) use refusal::refusal;

@@ -2,7 +2,8 @@
 
 use super::global;
 use super::memory::is_known;
-use super::stored::scripts;
+use super::stored::{StoredScript, scripts};
+use crate::contacts::{self, ContactIndex};
 use crate::mailbox::annotations;
 use crate::mailbox::foreign_names::Folders;
 use crate::recipients::Policy;
@@ -16,21 +17,7 @@ use protocols::imap::attributes;
 use protocols::jmap::contacts::each;
 use protocols::jmap::ids::parse_mailbox;
 use protocols::sieve::{Account, Library, Mailbox};
-use serde::Deserialize;
-use std::collections::BTreeMap;
 use std::io;
-
-/// What of a contact is compared (RFC 9553 section 2.3.1).
-#[derive(Deserialize)]
-struct Card {
-    #[serde(default)]
-    emails: BTreeMap<String, Email>,
-}
-
-#[derive(Deserialize)]
-struct Email {
-    address: String,
-}
 
 /// The account that a message arrives for.
 pub struct Owner<'a> {
@@ -39,6 +26,9 @@ pub struct Owner<'a> {
     pub policy: Policy<'a>,
     pub message: MessageId,
     pub now: UnixMillis,
+    pub contacts: &'a ContactIndex,
+    /// Read for the first `include`.
+    pub scripts: Option<Vec<(Vec<u8>, StoredScript)>>,
 }
 
 impl Owner<'_> {
@@ -114,20 +104,22 @@ impl Account for Owner<'_> {
 
     fn contacts(&mut self) -> io::Result<Vec<String>> {
         let mut addresses = Vec::new();
-        let read = each(self.rows, self.account, |_, row| {
-            if let Ok(card) = serde_json::from_slice::<Card>(&row.value) {
-                addresses.extend(card.emails.into_values().map(|email| email.address));
-            }
-        });
-        read.map_err(unread)?;
+        each(self.rows, self.account, |_, card| addresses.extend(contacts::addresses(&card))).map_err(unread)?;
         Ok(addresses)
+    }
+
+    fn contact(&mut self, address: &str) -> io::Result<Option<String>> {
+        self.contacts.find(self.rows, self.account, address).map_err(unread)
     }
 
     fn script(&mut self, library: Library, name: &str) -> io::Result<Option<Vec<u8>>> {
         match library {
             Library::Personal => {
-                let all = scripts(self.rows, self.account).map_err(unread)?;
-                Ok(all.into_iter().find(|(_, script)| script.name == name).map(|(_, script)| script.text.into_bytes()))
+                if self.scripts.is_none() {
+                    self.scripts = Some(scripts(self.rows, self.account).map_err(unread)?);
+                }
+                let found = self.scripts.iter().flatten().find(|(_, script)| script.name == name);
+                Ok(found.map(|(_, script)| script.text.clone().into_bytes()))
             }
             Library::Global => {
                 let text = self.policy.directory.setting(&global::setting(name)).map_err(unread)?;

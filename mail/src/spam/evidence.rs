@@ -7,6 +7,7 @@ use super::sender::Sender;
 use super::uribl::DomainLists;
 use super::{SpamFilter, history, lists};
 use crate::accounts::Account;
+use crate::contacts::ContactIndex;
 use crate::optional::Step;
 use crate::replication::index::Follower;
 use cluster::runtime::blocking;
@@ -19,11 +20,17 @@ use std::fmt::Display;
 #[derive(Default)]
 pub(super) struct Evidence {
     names: Follower<LocalNames>,
+    contacts: ContactIndex,
     pub domain_lists: DomainLists,
     pub correspondents: Pending,
 }
 
 impl SpamFilter {
+    /// The index in which senders are looked up.
+    pub fn contacts(&self) -> ContactIndex {
+        self.evidence.contacts.clone()
+    }
+
     /// Without an account, only the cluster's list and domains count. What cannot be read is left out (I16).
     pub async fn account_reasons(&self, account: Option<&Account>, excerpt: &Excerpt, sender: &Sender) -> Vec<Reason> {
         let mut reasons = self.or_no_reasons(self.imitations(account, excerpt).await);

@@ -2,38 +2,22 @@
 //! a thread with own mail, a contact. The last two need the account's shard.
 
 use super::SpamFilter;
-use super::sender::{Sender, normalised};
+use super::sender::Sender;
 use crate::accounts::Account;
-use crate::limits::spam::evidence::{CONTACT_BYTES_MAX, HISTORY_TIMEOUT, THREAD_MESSAGES_MAX};
+use crate::limits::spam::evidence::{HISTORY_TIMEOUT, THREAD_MESSAGES_MAX};
 use crate::replication::reading::read_until;
 use crate::threads::keys_of_relations;
 use cluster::runtime::{blocking, timeout};
 use model::directory::spam::{Label, is_correspondent, marked};
-use model::mailbox::journal::Kind;
-use model::mailbox::object::objects;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::thread::{ThreadKeys, members};
 use model::mailbox::{lookup, view};
 use model::{AccountId, Read, ReadError, codec, key};
-use protocols::limits::contacts::CARDS_PER_READ;
 use protocols::mime::{Relations, thread_subject};
-use serde::Deserialize;
 use spam::Excerpt;
 use spam::reason::{Cause, Reason};
 use spam::rules::points::{KNOWN_SENDER, MARKED_SPAM};
-use std::collections::BTreeMap;
 use std::error::Error;
-
-/// The part of a contact that is compared (RFC 9553 section 2.3.1).
-#[derive(Deserialize)]
-struct Card {
-    emails: BTreeMap<String, CardEmail>,
-}
-
-#[derive(Deserialize)]
-struct CardEmail {
-    address: String,
-}
 
 /// The findings in the directory.
 pub(super) fn known_sender(rows: &dyn Read, account: AccountId, sender: &Sender) -> Result<Option<Reason>, ReadError> {
@@ -66,11 +50,12 @@ impl SpamFilter {
         let relations =
             Relations { subject: thread_subject(&excerpt.subject), message_ids: excerpt.references.clone() };
         let rows = read_until(&self.cluster, account.shard, HISTORY_TIMEOUT).await?;
+        let contacts = self.contacts();
         let search = move || {
             if continues_own_mail(&rows, id, &keys_of_relations(&relations))? {
                 return Ok(Some(Cause::Reply));
             }
-            has_contact(&rows, id, &address).map(|is_found| is_found.then_some(Cause::Contact))
+            contacts.find(&rows, id, &address).map(|found| found.map(|_| Cause::Contact))
         };
         Ok(blocking(search).await??)
     }
@@ -86,22 +71,6 @@ fn continues_own_mail(rows: &dyn Read, account: AccountId, keys: &ThreadKeys) ->
         {
             return Ok(true);
         }
-    }
-    Ok(false)
-}
-
-fn has_contact(rows: &dyn Read, account: AccountId, address: &str) -> Result<bool, ReadError> {
-    let (mut after, mut bytes) = (None::<Vec<u8>>, 0);
-    while bytes < CONTACT_BYTES_MAX {
-        let mut page = objects(rows, account, Kind::CONTACT_CARD, after.as_deref(), CARDS_PER_READ)?;
-        let cards = page.iter().filter_map(|(_, row)| serde_json::from_slice::<Card>(&row.value).ok());
-        let is_sender = |email: CardEmail| normalised(&email.address).is_some_and(|known| known == address);
-        if cards.flat_map(|card| card.emails.into_values()).any(is_sender) {
-            return Ok(true);
-        }
-        bytes += page.iter().map(|(_, row)| row.value.len()).sum::<usize>();
-        let Some((last, _)) = page.pop() else { break };
-        after = Some(last);
     }
     Ok(false)
 }

@@ -62,7 +62,9 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
         services.settings.live(|values| values.retry),
         Arc::clone(&services.metrics),
     )
-    .filtered_by(Filters::new(services.directory.clone(), config.hostname.clone()))
+    .filtered_by(
+        Filters::new(services.directory.clone(), config.hostname.clone()).with_contacts(services.spam.contacts()),
+    )
     .judged_by(services.spam.clone());
     let pieces = Pieces::default();
     // A resolver of its own: senders choose what is asked, and outgoing mail must not wait for that.

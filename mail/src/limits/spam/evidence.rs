@@ -10,8 +10,6 @@ pub const URIBL_RETRY_WAIT: Duration = Duration::from_secs(60);
 pub const HISTORY_TIMEOUT: Duration = Duration::from_secs(3);
 /// Accounts for which one message is judged at a time. Each can occupy a blocking thread.
 pub const CONCURRENT_VERDICTS_MAX: usize = 32;
-/// Bytes of contact cards that are searched for a sender: tens of thousands of cards without pictures.
-pub const CONTACT_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Messages of a thread that are searched for one that the account has sent.
 pub const THREAD_MESSAGES_MAX: usize = 100;
 /// How long new correspondents are collected for one log entry. No answer arrives sooner.
