@@ -183,3 +183,18 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn only_scripts_may_be_large() {
+    let (mut shard, most) = (Group::shard(), model::limits::LARGE_SCRIPT_BYTES_MAX);
+    let mut store = |kind, changes| {
+        shard.mailbox(MailboxCommand::LargeScripts {
+            account: ANN,
+            changes: ObjectChanges { kind, if_in_state: None, changes },
+        })
+    };
+    let reply = store(KIND, vec![create("a", most + 1), create("b", most - 1)]);
+    assert!(matches!(reply, Reply::Objects { results, .. } if results == [ObjectResult::TooLarge, ObjectResult::Done]));
+    assert_eq!(store(KIND, vec![create("c", most), create("d", most + 1)]), Reply::Refused(Refusal::Limit));
+    assert_eq!(store(Kind::IDENTITY, vec![create("e", 1)]), Reply::Refused(Refusal::Invalid));
+}

@@ -166,7 +166,7 @@ fn written(outcome: &Outcome) -> Vec<String> {
         Action::Store(store) => store.edited.as_deref().map(new_octets),
         Action::Redirect(redirect) => redirect.edited.as_deref().map(new_octets),
         Action::Send(mail) => Some(mail.content.clone()),
-        Action::Reject(_) => None,
+        Action::Reject(rejection) => rejection.notice.as_ref().map(|notice| notice.content.clone()),
     });
     octets
         .flat_map(|octets| String::from_utf8(octets).unwrap().split("\r\n").map(str::to_owned).collect::<Vec<_>>())

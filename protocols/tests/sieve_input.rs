@@ -2,7 +2,7 @@
 
 use protocols::address::Address;
 use protocols::limits::sieve::{BODY_BYTES_MAX, WORK_MAX};
-use protocols::sieve::{Account, Action, Library, Occasion, Outcome, compile, run};
+use protocols::sieve::{Account, Action, Library, Occasion, Outcome, compile, compile_new, run};
 use std::io;
 
 /// An account that answers every question with yes, and whose scripts include each other.
@@ -77,7 +77,8 @@ fn assert_takes_too_long(extensions: &str, commands: &str, message: &[u8]) {
     let lookups = format!("require [\"mailbox\", {extensions}]; if mailboxexists [{names}] {{}}");
     assert_eq!(decide(&lookups, message).error, None);
     assert!(
-        given_up(&(lookups + commands), message).ends_with("the script exceeded its execution limit for this message")
+        given_up(&(lookups + commands), message)
+            .ends_with("the script exceeded its execution limit of 1000000000 steps (about a second)")
     );
 }
 
@@ -135,7 +136,10 @@ fn patterns_that_take_long_are_given_up() {
 
 #[test]
 fn scripts_that_include_each_other_are_bounded() {
-    assert!(given_up("require \"include\"; include \"a\";", b"").ends_with("too many scripts are included"));
+    assert!(
+        given_up("require \"include\"; include \"a\";", b"")
+            .ends_with("include is limited to 100 scripts and 10 levels")
+    );
 }
 
 #[test]
@@ -158,4 +162,48 @@ fn a_header_beyond_the_bound_cannot_be_changed() {
     let message = format!("X: {}\r\n\r\nbody", "a".repeat(300_000));
     let error = given_up("require \"editheader\"; addheader \"A\" \"b\";", message.as_bytes());
     assert!(error.ends_with("too long to be changed"), "{error}");
+}
+
+#[test]
+fn a_thousand_rules_search_a_large_body() {
+    let message = format!("Subject: a\r\n\r\n{}Word 999.", "text\r\n".repeat(50_000));
+    let rules: Vec<_> = (0..1_000).map(|n| format!("if body :text :contains \"word {n}.\" {{ discard; }}")).collect();
+    let outcome = decide(&format!("require \"body\"; {}", rules.concat()), message.as_bytes());
+    assert_eq!((outcome.error, outcome.actions), (None, Vec::new()));
+}
+
+#[test]
+fn certain_failures_are_refused_in_new_scripts_only() {
+    let required: Vec<_> = protocols::sieve::extensions().collect();
+    let error = |commands: &str| {
+        let script = format!("require {required:?}; {commands}");
+        assert!(compile(script.as_bytes()).is_ok(), "{commands}");
+        compile_new(script.as_bytes()).err().map(|errors| errors[0].text.clone())
+    };
+    let times = |count: u32, text: &str| (0..count).map(|n| text.replace('#', &n.to_string())).collect::<String>();
+    for (commands, reason) in [
+        (r#"notify :from "nope" "mailto:a@x.test";"#, "not a valid mail address"),
+        (&times(5, r##"redirect "#@x.test";"##), "at most 4 addresses"),
+        (&times(33, r#"fileinto "f#";"#), "32 actions"),
+        (&times(101, r#"addheader "X" "y";"#), "at most 100 header fields"),
+        (r#"keep; if size :over 1 { reject "no"; }"#, "reject cannot be combined"),
+        (r#"vacation "a"; vacation "b";"#, "only one vacation"),
+        (r#"vacation :fcc "a//b" "a";"#, "not a valid mailbox name"),
+        (r#"replace :mime "Content-Description: ä";"#, "must be ASCII"),
+        (r#"enclose :headers "a b" "c";"#, "not a valid header field name"),
+        (r#"fileinto :create "Shared/info@example.test/x";"#, "reserved"),
+        (r#"if address :list "from" "tag:x" {}"#, "unknown list"),
+    ] {
+        assert!(error(commands).is_some_and(|text| text.contains(reason)), "{commands}");
+        assert_eq!(error(&format!("if false {{ {commands} }} stop; {commands}")), None);
+    }
+    for commands in [
+        r#"if size :over 1 { reject "no"; stop; } keep;"#,
+        &times(9, r#"if size :over # { redirect "a#@x.test"; stop; }"#),
+        &times(4, r#"redirect "a#@x.test";"#).repeat(2),
+        r#"if valid_ext_list "tag:x" { redirect :list "tag:x"; }"#,
+        r#"fileinto :create "100% done";"#,
+    ] {
+        assert_eq!(error(commands), None, "{commands}");
+    }
 }

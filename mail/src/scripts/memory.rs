@@ -98,3 +98,31 @@ pub fn remember(
     changes.push(ObjectChange { id: entry.key.to_vec(), action });
     Ok(ObjectChanges { kind: Kind::SIEVE_MEMORY, if_in_state: None, changes })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::mailbox::sample::Sample;
+    use model::mailbox::{MailboxCommand, Rules};
+
+    #[test]
+    fn a_claim_is_no_duplicate_and_a_renewal_keeps_the_first_message() {
+        let mut sample = Sample::by(Rules::Format5);
+        let (account, key) = (sample.account, [7; 32]);
+        let [first, second] = [1, 2].map(|number| MessageId::new(5, [number; 10]));
+        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, key, (first, 5)) else { panic!("not free") };
+        sample.apply(MailboxCommand::Objects { account, changes });
+        assert!(matches!(claim(sample.rows(), account, key, (second, 5)), Ok(Claim::Busy)));
+        assert!(!is_known(sample.rows(), account, &key, (second, 5)).unwrap());
+        // An entry with a lower key leaves the claim in place.
+        let other = Entry { key: [1; 32], until: 10 };
+        assert_eq!(remember(sample.rows(), account, &other, (second, 5)).unwrap().changes.len(), 1);
+        for (message, until) in [(first, 10), (second, 20)] {
+            let changes = remember(sample.rows(), account, &Entry { key, until }, (message, 6)).unwrap();
+            sample.apply(MailboxCommand::Objects { account, changes });
+        }
+        assert!(matches!(claim(sample.rows(), account, key, (first, 15)), Ok(Claim::Own)));
+        assert!(matches!(claim(sample.rows(), account, key, (second, 15)), Ok(Claim::Known)));
+        assert!(matches!(claim(sample.rows(), account, key, (second, 20)), Ok(Claim::Free(_))));
+    }
+}

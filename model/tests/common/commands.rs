@@ -221,6 +221,10 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
             _ => MailboxCommand::UploadEvicting { account, id, body, quota: Quota { count, ..Quota::CURRENT } },
         }),
         1 => Just(MailboxCommand::ForgetUploads),
+        1 => prop::collection::vec(object_change(), 1..4).prop_map(move |changes| {
+            let changes = ObjectChanges { kind: Kind::SIEVE_SCRIPT, if_in_state: None, changes };
+            MailboxCommand::LargeScripts { account, changes }
+        }),
         // Ids of retained items depend on the log, so the test fills them in.
         2 => Just(MailboxCommand::Undelete { account, source: account, items: Vec::new() }),
         1 => Just(MailboxCommand::PurgeRetained { account, ids: Vec::new() }),

@@ -178,3 +178,31 @@ async fn scripts_of_the_administrator_run_around_those_of_accounts() {
     assert_eq!([count("INBOX"), count("Archive"), count("Drafts"), count("Trash")], [2, 2, 1, 1]);
     node.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reason_that_is_not_ascii_goes_by_mail_or_is_replaced() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    let replaced = "550 5.7.1 Message rejected by the recipient";
+    filter(&node, r#"require "ereject"; ereject "Nicht erwünscht";"#).await;
+    deliver(&node, "bob@sender.example", "a", replaced).await;
+    filter(&node, r#"require "reject"; reject "Nicht erwünscht";"#).await;
+    deliver(&node, "", "b", replaced).await;
+    deliver(&node, "bob@sender.example", "c", "250").await;
+    node.world.drained().await;
+    let sent: Vec<_> = std::mem::take(&mut *sink.taken.lock());
+    assert_eq!((sent.len(), node.world.inbox(0).len()), (1, 0));
+    assert!(sent[0].sender.starts_with("MAIL FROM:<>") && sent[0].data.contains("Nicht erw=C3=BCnscht"));
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stored_script_creates_no_folder_in_the_shared_namespace() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    filter(&node, r#"require ["fileinto", "mailbox"]; fileinto :create "Shared/info@example.test/x";"#).await;
+    deliver(&node, "bob@sender.example", "a", "250").await;
+    assert_eq!(node.world.inbox(0).len(), 1);
+    assert!(failure(&node).contains("reserved for other accounts"), "{}", failure(&node));
+    node.stop().await;
+}

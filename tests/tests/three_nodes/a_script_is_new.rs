@@ -66,3 +66,31 @@ fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_en
     through_each_node(&cluster, 6);
     assert_eq!(inbox_and_archive(&cluster), [MESSAGES + 6, 3 + MESSAGES].map(u64::from));
 }
+
+#[test]
+fn the_largest_script_finds_duplicates_that_reach_all_nodes_at_once() {
+    let cluster = Cluster::start(3);
+    cluster.add_account(USER);
+    for node in 0..3 {
+        cluster.wait_for("the account is known", PATIENCE, || cluster.imap(node, USER).ok());
+    }
+    let mut script =
+        r#"require ["duplicate", "fileinto"]; if duplicate :header "subject" { fileinto "Archive"; }"#.to_owned();
+    script += &"\n# a \"comment\" ".repeat(50_000);
+    script += &"\n".repeat(768 * 1024 - script.len());
+    let put = |name: &str| format!("PUTSCRIPT \"{name}\" {{{}+}}\r\n{script}", script.len());
+    // The second activation has both scripts in one entry.
+    manage(&cluster, 0, &[&put("a"), &put("b"), "SETACTIVE \"a\"", "SETACTIVE \"b\""]);
+    for round in 0..5 {
+        let message = &format!("Subject: {round}\r\n\r\nhello\r\n");
+        let clients = [0, 1, 2].map(|node| cluster.smtp(node).unwrap());
+        std::thread::scope(|scope| {
+            for mut client in clients {
+                scope.spawn(move || {
+                    client.deliver("bob@example.net", &[USER], message.as_bytes()).unwrap().expect(250).unwrap()
+                });
+            }
+        });
+    }
+    assert_eq!(inbox_and_archive(&cluster), [5, 10]);
+}

@@ -67,6 +67,8 @@ impl Letters {
 pub struct Filed {
     /// The folder of each, and whether it must be there.
     pub messages: BTreeMap<BodyHash, (&'static str, bool)>,
+    /// Messages that reached several machines at once, and how many copies `duplicate` may leave.
+    pub duplicates: BTreeMap<BodyHash, std::ops::RangeInclusive<usize>>,
     /// Attempts without an answer: their messages may come while others are counted.
     pub unknown: u64,
     /// Whether the small mailbox has refused a message.

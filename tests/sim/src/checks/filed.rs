@@ -35,6 +35,12 @@ pub fn check(world: &World) {
             wrong.push(format!("I7: a message for {folder}, acknowledged: {is_stored}, is in {places:?}"));
         }
     }
+    for (hash, allowed) in &filed.duplicates {
+        let copies = sorted.iter().filter(|(_, found)| found == hash).count();
+        if !allowed.contains(&copies) {
+            wrong.push(format!("duplicate: {copies} copies of a message instead of {allowed:?}"));
+        }
+    }
     let count = small.len() as u64;
     if count > MESSAGES_MAX + 1 + filed.unknown || filed.has_refused && count < MESSAGES_MAX {
         wrong.push(format!(

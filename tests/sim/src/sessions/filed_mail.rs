@@ -9,9 +9,10 @@ use crate::network::Machine;
 use crate::random::Random;
 use crate::world::application::{delivery, owner, pieces};
 use crate::world::{World, shard_of};
-use cluster::runtime::{sleep, timeout};
-use futures::future::BoxFuture;
+use cluster::runtime::{Instant, sleep, timeout};
+use futures::future::{BoxFuture, join_all};
 use mail::body::BodyWriter;
+use mail::limits::DUPLICATE_CLAIM_TIMEOUT;
 use mail::mailbox::Mailboxes;
 use mail::recipients::LocalTarget;
 use mail::scripts::Arrival;
@@ -19,10 +20,11 @@ use mail::scripts::stored::StoredScript;
 use model::directory::DirectoryCommand;
 use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
+use model::limits::OBJECT_BYTES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::{Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
+use model::{AccountId, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{Mail, Reply};
 use std::sync::Arc;
@@ -36,8 +38,9 @@ const TRIES_MAX: u64 = 4;
 /// How often the script and the quota are set before the user gives up.
 const PREPARATIONS_MAX: u64 = 20;
 
-const SCRIPT: &str = r#"require ["fileinto", "mailbox"];
-if header :is "subject" "Lists/a" { fileinto :create "Lists/a"; }
+const SCRIPT: &str = r#"require ["fileinto", "mailbox", "duplicate"];
+if duplicate :seconds 2592000 { discard; }
+elsif header :is "subject" "Lists/a" { fileinto :create "Lists/a"; }
 elsif header :is "subject" "b" { fileinto :create "b"; }"#;
 
 /// Sends so many messages to both.
@@ -51,6 +54,9 @@ pub async fn run(world: Arc<World>, messages: u64) {
         let folder = random.pick(&FOLDERS).copied().unwrap_or("INBOX");
         let bytes = format!("Subject: {folder}\r\n\r\nmessage {number}\r\n").into_bytes();
         send(&world, &mut random, folder, &bytes).await;
+        if number % 4 == 0 {
+            send_copies(&world, &mut random, number).await;
+        }
     }
 }
 
@@ -59,7 +65,8 @@ async fn send(world: &Arc<World>, random: &mut Random, folder: &'static str, byt
     world.book.lock().filed.begin(hash, folder);
     for _ in 0..TRIES_MAX {
         let bytes = bytes.to_vec();
-        let given = at(world, world.any_machine(), move |mailboxes| Box::pin(deliver(mailboxes, id, bytes)));
+        let given =
+            at(world, world.any_machine(), move |mailboxes| Box::pin(deliver(mailboxes, id, bytes, &[SORTED, SMALL])));
         let Some(Ok(results)) = timeout(PATIENCE, given).await.ok().flatten() else {
             world.book.lock().filed.unknown();
             sleep(Duration::from_millis(random.range(5, 200))).await;
@@ -77,8 +84,31 @@ async fn send(world: &Arc<World>, random: &mut Random, folder: &'static str, byt
     }
 }
 
+/// Delivers three copies of one message at once. One must stay if any is acknowledged, and only one if none had to stop
+/// waiting for another.
+async fn send_copies(world: &Arc<World>, random: &mut Random, number: u64) {
+    let bytes = format!("Message-ID: <{number}@example.net>\r\n\r\ncopy\r\n").into_bytes();
+    let began = Instant::now();
+    let copies = [(); 3].map(|()| {
+        let (id, bytes) = (message_id(world, random), bytes.clone());
+        let given = at(world, world.any_machine(), move |mailboxes| Box::pin(deliver(mailboxes, id, bytes, &[SORTED])));
+        timeout(PATIENCE + DUPLICATE_CLAIM_TIMEOUT, given)
+    });
+    let results = join_all(copies).await;
+    let acknowledged = results.iter().filter(|result| matches!(result, Ok(Some(Ok(all))) if all == &[Ok(())])).count();
+    let is_ordered = acknowledged == results.len() && Instant::now() < began + DUPLICATE_CLAIM_TIMEOUT;
+    world.happened(if is_ordered { "concurrent duplicates ordered" } else { "concurrent duplicates disturbed" });
+    let allowed = acknowledged.min(1)..=if is_ordered { 1 } else { results.len() };
+    world.book.lock().filed.duplicates.insert(hash_of(&bytes), allowed);
+}
+
 /// Gives a message to a machine: the outcome for each account.
-async fn deliver(mailboxes: Mailboxes, id: MessageId, bytes: Vec<u8>) -> Result<Vec<Result<(), Reply>>, Reply> {
+async fn deliver(
+    mailboxes: Mailboxes,
+    id: MessageId,
+    bytes: Vec<u8>,
+    to: &[AccountId],
+) -> Result<Vec<Result<(), Reply>>, Reply> {
     let (proposer, shard) = (mailboxes.proposer(), shard_of(SORTED));
     // Quotas are read from the copy of the directory here, which may be old.
     let directory = proposer.cluster.read(GroupId::DIRECTORY).await.map(drop);
@@ -98,7 +128,7 @@ async fn deliver(mailboxes: Mailboxes, id: MessageId, bytes: Vec<u8>) -> Result<
             verdict: None,
         })
     };
-    let targets: Vec<LocalTarget> = [SORTED, SMALL].into_iter().filter_map(target).collect();
+    let targets: Vec<LocalTarget> = to.iter().copied().filter_map(target).collect();
     let arrival = Arrival { id, mail: Mail::default(), body };
     delivery(proposer).deliver_in(shard, proposer.operation(), &arrival, &targets).await
 }
@@ -106,7 +136,8 @@ async fn deliver(mailboxes: Mailboxes, id: MessageId, bytes: Vec<u8>) -> Result<
 /// Stores the script and the quota; false when that does not succeed.
 async fn prepare(world: &Arc<World>, random: &mut Random) -> bool {
     for _ in 0..PREPARATIONS_MAX {
-        let prepared = at(world, world.any_machine(), |mailboxes| Box::pin(set_up(mailboxes)));
+        let is_large = random.below(4) == 0;
+        let prepared = at(world, world.any_machine(), |mailboxes| Box::pin(set_up(mailboxes, is_large)));
         if timeout(PATIENCE, prepared).await.ok().flatten() == Some(true) {
             return true;
         }
@@ -116,12 +147,14 @@ async fn prepare(world: &Arc<World>, random: &mut Random) -> bool {
 }
 
 /// Whether both are stored. Again changes nothing.
-async fn set_up(mailboxes: Mailboxes) -> bool {
+async fn set_up(mailboxes: Mailboxes, is_large: bool) -> bool {
     // Before, no script runs.
     if !mailboxes.proposer().cluster.supports(Feature::Filing).await {
         return false;
     }
-    let script = StoredScript { name: "sort".into(), is_active: true, text: SCRIPT.into() };
+    // A large script is refused until all nodes have format 18.
+    let text = " ".repeat(if is_large { OBJECT_BYTES_MAX } else { 0 }) + SCRIPT;
+    let script = StoredScript { name: "sort".into(), is_active: true, text };
     let create = ObjectAction::Create(serde_json::to_vec(&script).unwrap_or_default().into());
     let changes = vec![ObjectChange { id: b"sort".to_vec(), action: create }];
     let changes = ObjectChanges { kind: Kind::SIEVE_SCRIPT, if_in_state: None, changes };
