@@ -2,11 +2,14 @@
 //! changed alone.
 
 use super::metadata_changes::NotedEntries;
+use super::shared_watch::SharedWatch;
+use super::sharing::merged;
 use super::views;
 use crate::accounts::Account;
 use crate::mailbox::{Listener, Mailboxes};
-use model::ModSeq;
+use model::{AccountId, ModSeq};
 use protocols::imap::store::{AccountChanges, StoreError};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// See the module.
@@ -17,6 +20,7 @@ pub struct AccountWatch {
     has_new_names: bool,
     /// What clients noted about mailboxes, once the session follows that.
     entries: Arc<NotedEntries>,
+    shared: Box<SharedWatch>,
 }
 
 impl AccountWatch {
@@ -28,6 +32,7 @@ impl AccountWatch {
             names,
             has_new_names: true,
             entries: Arc::default(),
+            shared: Box::default(),
         }
     }
 
@@ -38,6 +43,7 @@ impl AccountWatch {
             biased;
             () = self.names.news() => self.has_new_names = true,
             () = self.all.news() => {}
+            () = self.shared.news() => {}
         }
     }
 
@@ -45,7 +51,18 @@ impl AccountWatch {
     pub fn take_news(&mut self) -> bool {
         let names = self.names.take_news();
         self.has_new_names |= names;
-        self.all.take_news() || names
+        self.all.take_news() | self.shared.take_news() | names
+    }
+
+    /// Reads what `owners` share with the user, for the next [`Self::changes`].
+    pub async fn refresh_shared(
+        &mut self,
+        mailboxes: &Mailboxes,
+        user: AccountId,
+        groups: BTreeSet<String>,
+        owners: Vec<Account>,
+    ) {
+        self.has_new_names |= self.shared.refresh(mailboxes, user, groups, owners).await;
     }
 
     /// What changed since `since`; `metadata`: what clients noted about mailboxes too.
@@ -67,6 +84,8 @@ impl AccountWatch {
         let read = mailboxes.read(owner.shard, look).await;
         self.has_new_names &= read.is_err();
         let (mut changes, entries) = read?;
+        changes.mailboxes = changes.mailboxes.map(|own| merged(own, self.shared.mailboxes()));
+        changes.counts.extend(self.shared.take_counts());
         if let Some(entries) = entries {
             changes.has_too_much_metadata = entries.is_full();
             if since.is_some() {

@@ -12,6 +12,7 @@ mod search;
 mod search_prefilter;
 mod seen;
 mod session;
+mod shared_watch;
 mod sharing;
 mod sort_thread;
 mod staleness;

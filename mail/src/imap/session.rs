@@ -201,7 +201,7 @@ impl MailboxSession {
                 let vanished = move |from: &dyn Read, account| views::vanished(from, account, folder, since);
                 self.read_or_stale(vanished).await?.map(Reply::Vanished).ok_or_else(|| self.missing())
             }
-            Request::AccountChanges { since, metadata } => self.account_changes(since, metadata).await,
+            Request::AccountChanges { since, metadata, shared } => self.account_changes(since, metadata, shared).await,
             Request::ForgetAccountChanges => {
                 self.watch = None;
                 Ok(Reply::Done)
@@ -403,13 +403,16 @@ impl MailboxSession {
         Ok(Reply::Selected(Box::new(protocols::imap::store::Selected { folder, ..snapshot })))
     }
 
-    async fn account_changes(&mut self, since: Option<u64>, metadata: bool) -> Answer {
+    async fn account_changes(&mut self, since: Option<u64>, metadata: bool, shared: bool) -> Answer {
         let owner = self.owner()?;
-        let watch = match self.watch.take().filter(|_| since.is_some()) {
-            Some(watch) => watch,
-            None => AccountWatch::new(&self.mailboxes, &owner),
-        };
-        let changes = self.watch.insert(watch).changes(&self.mailboxes, &owner, (since, metadata)).await;
+        if since.is_none() || self.watch.is_none() {
+            self.watch = Some(AccountWatch::new(&self.mailboxes, &owner));
+        }
+        if shared {
+            self.watch_shared().await?;
+        }
+        let watch = self.watch.as_mut().ok_or(StoreError::Internal)?;
+        let changes = watch.changes(&self.mailboxes, &owner, (since, metadata)).await;
         changes.map(|changes| Reply::AccountChanges(Box::new(changes)))
     }
 

@@ -8,7 +8,7 @@ use model::directory::{groups, shared};
 use model::mailbox::row;
 use model::mailbox::sharing::{Rights, acls};
 use model::{AccountId, FolderId, GroupId, Read, ReadError};
-use protocols::imap::mailbox_name::{OTHER_USERS, SHARED};
+use protocols::imap::mailbox_name::{OTHER_USERS, SHARED, of_other_user};
 use protocols::imap::store::{MailboxInfo, StoreError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -97,7 +97,18 @@ fn broken(error: ReadError) -> StoreError {
     crate::mailbox::broken(&error)
 }
 
-fn shared_by(
+/// The user's mailboxes with those of others, which may be subscribed to by their names.
+pub(super) fn merged(own: Vec<MailboxInfo>, others: Vec<MailboxInfo>) -> Vec<MailboxInfo> {
+    let (foreign, mut all): (Vec<_>, Vec<_>) = own.into_iter().partition(|info| of_other_user(&info.name).is_some());
+    let mut subscribed: BTreeSet<String> =
+        foreign.into_iter().filter(|info| info.subscribed).map(|info| info.name).collect();
+    all.extend(others.into_iter().map(|info| MailboxInfo { subscribed: subscribed.remove(&info.name), ..info }));
+    let gone = |name| MailboxInfo { rights: Rights::NONE, ..views::subscribed_name(name) };
+    all.extend(subscribed.into_iter().map(gone));
+    all
+}
+
+pub(super) fn shared_by(
     from: &dyn Read,
     (namespace, owner): &(&str, Account),
     (user, groups): (AccountId, &BTreeSet<String>),

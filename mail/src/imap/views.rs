@@ -306,7 +306,7 @@ fn deleted_bytes(from: &dyn Read, account: AccountId, folder: FolderId) -> Resul
 }
 
 /// A folder's counts that are kept in its row.
-fn status(folder: FolderId, row: &FolderRow) -> MailboxStatus {
+pub(super) fn status(folder: FolderId, row: &FolderRow) -> MailboxStatus {
     let count = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
     MailboxStatus {
         folder,

@@ -165,7 +165,7 @@ impl Connection {
                 assert!(self.draft.replace(draft).is_none(), "the message before was not ended");
                 Ok(reply)
             }
-            Request::AccountChanges { since, metadata } => {
+            Request::AccountChanges { since, metadata, .. } => {
                 let known = self.lists.replace(account.lists).filter(|_| since.is_some());
                 let mut changes = account.changes(known != Some(account.lists));
                 let before = std::mem::replace(&mut self.metadata, account.metadata.clone());

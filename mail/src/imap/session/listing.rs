@@ -2,6 +2,8 @@
 
 use super::access::{Needs, SEE_METADATA};
 use super::{Answer, MailboxSession, unreadable, views};
+use crate::accounts::Account;
+use crate::imap::sharing::merged;
 use crate::limits::SHARING_OWNERS_MAX;
 use crate::mailbox::metadata::annotations;
 use crate::mailbox::seen::Guest;
@@ -24,13 +26,7 @@ impl MailboxSession {
     async fn shared(&mut self, hinted: Vec<AccountId>) -> Result<Vec<MailboxInfo>, StoreError> {
         let user = self.user()?;
         let (groups, has_old_groups) = self.mailboxes.groups_or_stale(user.id, self.behind.patience()).await?;
-        let mut ids = self.mailboxes.owners_for(&groups, SHARING_OWNERS_MAX).map_err(unreadable)?;
-        ids.extend(hinted);
-        ids.remove(&user.id);
-        let mut owners = Vec::with_capacity(ids.len());
-        for id in ids {
-            owners.extend(self.identities.by_id(id).map_err(unreadable)?);
-        }
+        let owners = self.sharers(hinted, &groups)?;
         if owners.is_empty() {
             return Ok(Vec::new());
         }
@@ -39,6 +35,30 @@ impl MailboxSession {
             self.behind.note_rows(true);
         }
         Ok(others)
+    }
+
+    /// The accounts that may share mailboxes with the user.
+    fn sharers(&self, hinted: Vec<AccountId>, groups: &BTreeSet<String>) -> Result<Vec<Account>, StoreError> {
+        let mut ids = self.mailboxes.owners_for(groups, SHARING_OWNERS_MAX).map_err(unreadable)?;
+        ids.extend(hinted);
+        ids.remove(&self.user()?.id);
+        let mut owners = Vec::with_capacity(ids.len());
+        for id in ids {
+            owners.extend(self.identities.by_id(id).map_err(unreadable)?);
+        }
+        Ok(owners)
+    }
+
+    /// Brings the watch up to date with what others share.
+    pub(super) async fn watch_shared(&mut self) -> Result<(), StoreError> {
+        let user = self.user()?.id;
+        let hinted = self.read(|from, account| owners(from, account, SHARING_OWNERS_MAX)).await?;
+        let groups = self.mailboxes.groups_of(user).await?;
+        let sharers = self.sharers(hinted, &groups)?;
+        if let Some(watch) = &mut self.watch {
+            watch.refresh_shared(&self.mailboxes, user, groups, sharers).await;
+        }
+        Ok(())
     }
 
     /// Counts of mailboxes, `None` where there is none or the user may not have them.
@@ -112,15 +132,4 @@ impl MailboxSession {
         }
         Ok(statuses)
     }
-}
-
-/// The user's mailboxes with those of others, which may be subscribed to by their names.
-fn merged(own: Vec<MailboxInfo>, others: Vec<MailboxInfo>) -> Vec<MailboxInfo> {
-    let (foreign, mut all): (Vec<_>, Vec<_>) = own.into_iter().partition(|info| of_other_user(&info.name).is_some());
-    let mut subscribed: BTreeSet<String> =
-        foreign.into_iter().filter(|info| info.subscribed).map(|info| info.name).collect();
-    all.extend(others.into_iter().map(|info| MailboxInfo { subscribed: subscribed.remove(&info.name), ..info }));
-    let gone = |name| MailboxInfo { rights: Rights::NONE, ..views::subscribed_name(name) };
-    all.extend(subscribed.into_iter().map(gone));
-    all
 }

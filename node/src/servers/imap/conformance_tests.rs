@@ -133,3 +133,24 @@ async fn refusals_name_the_limit_and_its_value() {
     }
     node.shut_down().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn notify_follows_a_shared_mailbox_while_it_may_be_read() {
+    let node = Node::start().await;
+    let (mut ann, mut bob) = (node.login().await, node.login_as(OTHER_USER).await);
+    let sent = format!("\"Other Users/{USER}/Sent\"");
+    let notify = format!("NOTIFY SET STATUS (mailboxes {sent} (MessageNew MessageExpunge MailboxName))");
+    let listed = |attribute: &str| format!("* LIST ({attribute}\\HasNoChildren) \"/\" {sent}");
+    assert_eq!(bob.ok(&notify).await, [""; 0]);
+    ann.ok(&format!("SETACL Sent {OTHER_USER} lr")).await;
+    assert_eq!(bob.line().await, listed(""));
+    ann.ok(&format!("APPEND Sent {}", literal(20))).await;
+    assert!(bob.line().await.starts_with(&format!("* STATUS {sent} (MESSAGES 1 ")));
+    ann.ok(&format!("SETACL Sent {OTHER_USER} l")).await;
+    assert_eq!(bob.line().await, listed("\\NoAccess "));
+    ann.ok(&format!("APPEND Sent {}", literal(20))).await;
+    assert_eq!(bob.ok(&notify).await, [listed("\\NoAccess ")]);
+    ann.ok(&format!("DELETEACL Sent {OTHER_USER}")).await;
+    assert_eq!(bob.line().await, listed("\\NonExistent "));
+    node.shut_down().await;
+}

@@ -70,6 +70,8 @@ pub enum Request {
         since: Option<ModSeq>,
         /// Whether changes of metadata are wanted.
         metadata: bool,
+        /// Whether the names and counts of mailboxes that others share with the user are wanted.
+        shared: bool,
     },
     /// Stop telling `account_changed`. → [`Reply::Done`].
     ForgetAccountChanges,
@@ -373,6 +375,13 @@ pub struct MailboxInfo {
     pub special_use: Option<SpecialUse>,
     /// What the user may do there.
     pub rights: Rights,
+}
+
+impl MailboxInfo {
+    /// Whether it is a mailbox that the user may list but not read.
+    pub fn is_unreadable(&self) -> bool {
+        self.folder.is_some() && !self.rights.contains(Rights::READ)
+    }
 }
 
 /// Values by the names of their entries, which are in lower case (RFC 5464 section 3.2).

@@ -44,6 +44,7 @@ struct Known {
     /// Where its name ends among all names; it begins where the one before ends.
     name_end: u32,
     is_subscribed: bool,
+    rights: Rights,
 }
 
 const NO_FOLDER: FolderId = FolderId(0);
@@ -55,6 +56,8 @@ pub struct NameChange {
     pub is_name: bool,
     /// It joined or left the list of subscriptions.
     pub is_subscription: bool,
+    /// The user gained or lost the right to read it (RFC 5465 section 5.9).
+    pub is_access: bool,
     /// What it was called before.
     pub old_name: Option<String>,
 }
@@ -68,6 +71,11 @@ impl Watch {
     /// Whether changes outside the selected mailbox matter.
     pub fn watches_account(&self) -> bool {
         self.others.iter().any(|(_, events)| *events != Events::default())
+    }
+
+    /// Whether mailboxes of other accounts matter.
+    pub fn watches_shared(&self) -> bool {
+        self.others.iter().any(|(filter, events)| filter.reaches_shared() && *events != Events::default())
     }
 
     /// The events of a mailbox that are wanted.
@@ -139,7 +147,7 @@ impl Watch {
         let start = at.checked_sub(1).and_then(|before| self.known.get(before)).map_or(0, |before| before.name_end);
         let name = self.names.get(start as usize..known.name_end as usize)?.to_owned();
         let folder = Some(known.folder).filter(|folder| *folder != NO_FOLDER);
-        let (subscribed, rights) = (known.is_subscribed, Rights::ALL);
+        let (subscribed, rights) = (known.is_subscribed, known.rights);
         Some(MailboxInfo { name, folder, subscribed, no_select: false, special_use: None, rights })
     }
 
@@ -156,9 +164,10 @@ impl Watch {
             let folder = info.folder.unwrap_or(NO_FOLDER);
             let former = self.known.binary_search_by_key(&folder, |known| known.folder).ok();
             let former = former.filter(|_| folder != NO_FOLDER).and_then(|at| self.known.get(at)).copied();
-            let new = Known { folder, modseq: 0, uidnext: 1, messages: 0, name_end: 0, is_subscribed: false };
+            let (is_subscribed, rights) = (info.subscribed, info.rights);
+            let new = Known { folder, modseq: 0, uidnext: 1, messages: 0, name_end: 0, is_subscribed, rights };
             let name_end = u32::try_from(names.len()).unwrap_or(u32::MAX);
-            known.push(Known { name_end, is_subscribed: info.subscribed, ..former.unwrap_or(new) });
+            known.push(Known { name_end, is_subscribed, rights, ..former.unwrap_or(new) });
         }
         (self.known, self.names) = (known, names);
         changes
@@ -201,6 +210,12 @@ fn compare(before: &[MailboxInfo], now: &[MailboxInfo]) -> BTreeMap<String, Name
     };
     for name in subscribed(before).symmetric_difference(&subscribed(now)) {
         changes.entry(name.clone()).or_default().is_subscription = true;
+    }
+    let unreadable = |all: &[MailboxInfo]| -> BTreeSet<FolderId> {
+        all.iter().filter(|info| info.is_unreadable()).filter_map(|info| info.folder).collect()
+    };
+    for name in unreadable(before).symmetric_difference(&unreadable(now)).filter_map(|folder| new.get(folder)) {
+        changes.entry(name.clone()).or_default().is_access = true;
     }
     changes
 }

@@ -285,8 +285,7 @@ pub(super) fn attributes(line: &Line, arguments: &ListArguments) -> Vec<&'static
     match &line.info {
         Some(info) => {
             // RFC 5819 section 2: the attribute explains why no STATUS response follows.
-            let is_unreadable = info.folder.is_some() && !info.rights.contains(Rights::READ);
-            if info.no_select || is_unreadable && !arguments.returning.status.is_empty() {
+            if info.no_select || info.is_unreadable() && !arguments.returning.status.is_empty() {
                 attributes.push("\\Noselect");
             } else if info.folder.is_none() {
                 attributes.push("\\NonExistent");

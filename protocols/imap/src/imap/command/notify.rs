@@ -8,13 +8,13 @@ use super::new_messages;
 use super::status;
 use super::step::{Finish, News, Running, Step, call};
 use crate::imap::core::Core;
-use crate::imap::mailbox_name::is_below;
+use crate::imap::mailbox_name::{is_below, of_other_user};
 use crate::imap::parser::list::{ListArguments, ListReturn, ListSelect, StatusItem};
 use crate::imap::parser::notify::{Events, NotifyArguments};
 use crate::imap::store::{
     AccountChanges, FolderId, Limit, MailboxInfo, MailboxStatus, Reply, Request, Rights, StoreError,
 };
-use crate::imap::types::{Uid, UidSet};
+use crate::imap::types::{ModSeq, Uid, UidSet};
 use crate::imap::watch::Watch;
 use crate::limits::imap::{METADATA_ENTRIES_MAX, NOTIFY_ENTRIES_MAX, NOTIFY_MAILBOXES_MAX, NOTIFY_OWN_NAMES_MAX};
 
@@ -29,7 +29,7 @@ pub(super) fn start(core: &mut Core, arguments: NotifyArguments) -> Step {
     // RFC 5465 section 3.1: it implies NOOP.
     let done = Finish::ok("NOTIFY completed").news(News::Ask);
     if watch.watches_account() {
-        let request = Request::AccountChanges { since: None, metadata: watch.watches_metadata() };
+        let request = changes_since(&watch, None);
         return call(request, move |core, reply| match reply {
             Ok(Reply::AccountChanges(changes)) => begin(core, watch, *changes, with_status, done),
             Ok(_) => Finish::internal().into(),
@@ -39,14 +39,18 @@ pub(super) fn start(core: &mut Core, arguments: NotifyArguments) -> Step {
     replace(core, watch, done)
 }
 
+fn changes_since(watch: &Watch, since: Option<ModSeq>) -> Request {
+    Request::AccountChanges { since, metadata: watch.watches_metadata(), shared: watch.watches_shared() }
+}
+
 /// Watches no more than the selected mailbox.
 fn replace(core: &mut Core, watch: Watch, finish: Finish) -> Step {
     core.watch = Some(Box::new(watch));
     call(Request::ForgetAccountChanges, move |_, _| finish.into())
 }
 
-fn begin(core: &mut Core, mut watch: Watch, changes: AccountChanges, with_status: bool, done: Finish) -> Step {
-    if let Some(limit) = overflow(&changes) {
+fn begin(core: &mut Core, mut watch: Watch, mut changes: AccountChanges, with_status: bool, done: Finish) -> Step {
+    if let Some(limit) = overflow(&watch, &mut changes) {
         return replace(core, Watch::default(), Finish::exceeded(limit).with_code("[NOTIFICATIONOVERFLOW]"));
     }
     let mailboxes = changes.mailboxes.unwrap_or_default();
@@ -67,12 +71,18 @@ fn begin(core: &mut Core, mut watch: Watch, changes: AccountChanges, with_status
             told.push_back(Event::Status(info.name.clone(), items(events, has_modseq), *status));
         }
     }
+    let has_no_access = |info: &MailboxInfo| info.is_unreadable() && watch.events(info) != Events::default();
+    let lines = tree(mailboxes).into_values().filter(|line| line.info.as_ref().is_some_and(has_no_access));
+    told.extend(lines.map(|line| Event::List(Box::new(line))));
     core.watch = Some(Box::new(watch));
     Box::new(Telling { told, finish: done }).resume(core)
 }
 
-/// The limit that keeps the account from being watched, if any.
-fn overflow(changes: &AccountChanges) -> Option<Limit> {
+/// The limit that keeps the account from being watched, if any. Unwatched mailboxes of others are dropped to fit.
+fn overflow(watch: &Watch, changes: &mut AccountChanges) -> Option<Limit> {
+    if let Some(mailboxes) = changes.mailboxes.as_mut().filter(|mailboxes| mailboxes.len() > NOTIFY_MAILBOXES_MAX) {
+        mailboxes.retain(|info| of_other_user(&info.name).is_none() || watch.events(info) != Events::default());
+    }
     if changes.mailboxes.as_ref().is_some_and(|mailboxes| mailboxes.len() > NOTIFY_MAILBOXES_MAX) {
         return Some(Limit::new(NOTIFY_MAILBOXES_MAX, "mailboxes with NOTIFY"));
     }
@@ -104,7 +114,7 @@ pub(super) fn is_due(core: &Core) -> bool {
 pub(super) fn tell_account(core: &mut Core, finish: Finish) -> Step {
     core.account_changed = false;
     let Some(watch) = &core.watch else { return finish.into() };
-    let request = Request::AccountChanges { since: Some(watch.modseq), metadata: watch.watches_metadata() };
+    let request = changes_since(watch, Some(watch.modseq));
     call(request, move |core, reply| match reply {
         Ok(Reply::AccountChanges(changes)) => {
             let told = news(core, *changes);
@@ -118,10 +128,10 @@ pub(super) fn tell_account(core: &mut Core, finish: Finish) -> Step {
     })
 }
 
-fn news(core: &mut Core, changes: AccountChanges) -> VecDeque<Event> {
+fn news(core: &mut Core, mut changes: AccountChanges) -> VecDeque<Event> {
     let Some(mut watch) = core.watch.take() else { return VecDeque::new() };
     let mut told = VecDeque::new();
-    if let Some(limit) = overflow(&changes) {
+    if let Some(limit) = overflow(&watch, &mut changes) {
         // RFC 5465 section 5.8.
         core.line(&format!("OK [NOTIFICATIONOVERFLOW] {limit}"));
         core.watch = Some(Box::default());
@@ -188,7 +198,9 @@ fn names(watch: &mut Watch, mailboxes: Vec<MailboxInfo>) -> Vec<Line> {
         // One that is subscribed no more was.
         info.subscribed |= change.is_subscription;
         let wanted = watch.events(&info);
-        let is_wanted = change.is_name && wanted.names || change.is_subscription && wanted.subscriptions;
+        let is_wanted = change.is_name && wanted.names
+            || change.is_subscription && wanted.subscriptions
+            || change.is_access && wanted != Events::default();
         let is_own = own.iter().any(|own| info.name == *own || is_below(&info.name, own) || is_below(own, &info.name));
         if is_wanted && !is_own {
             line.old_name = change.old_name;
@@ -249,6 +261,10 @@ impl Running for Telling {
                     let exists = line.info.as_ref().is_some_and(|info| info.folder.is_some());
                     if !exists && !attributes.contains(&"\\NonExistent") {
                         attributes.insert(0, "\\NonExistent");
+                    }
+                    // RFC 5465 sections 3.1 and 5.9.
+                    if line.info.as_ref().is_some_and(MailboxInfo::is_unreadable) {
+                        attributes.insert(0, "\\NoAccess");
                     }
                     list::write(core, "LIST", &line, &attributes, ListSelect::default());
                 }

@@ -3,7 +3,7 @@
 use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::flags::mailbox;
 use super::search::{SearchArguments, program, returning};
-use crate::imap::mailbox_name::{DELIMITER, is_below, of_other_user};
+use crate::imap::mailbox_name::{DELIMITER, OTHER_USERS, SHARED, is_below, of_other_user};
 use crate::imap::store::MailboxInfo;
 use crate::limits::imap::FILTER_NAMES_MAX;
 
@@ -27,6 +27,16 @@ pub enum MailboxFilter {
 }
 
 impl MailboxFilter {
+    /// Whether it can name mailboxes of other accounts.
+    pub fn reaches_shared(&self) -> bool {
+        let is_shared = |name: &String| [OTHER_USERS, SHARED].iter().any(|top| format!("{name}/").starts_with(top));
+        match self {
+            Self::Selected | Self::SelectedDelayed | Self::Personal => false,
+            Self::Subscribed => true,
+            Self::Subtree(names) | Self::SubtreeOne(names) | Self::Mailboxes(names) => names.iter().any(is_shared),
+        }
+    }
+
     /// Whether it names a mailbox, or one that was or will be. The selected one is not named by its name.
     pub fn has(&self, info: &MailboxInfo) -> bool {
         let name = info.name.as_str();

@@ -1,0 +1,132 @@
+//! Follows the mailboxes that others share with a user, for NOTIFY (RFC 5465). A change costs a read of what its owner
+//! shares, in which the user's rights are checked again.
+
+use super::sharing::{owner_and_id, shared_by};
+use super::views;
+use crate::accounts::Account;
+use crate::mailbox::seen::Guest;
+use crate::mailbox::{Listener, Mailboxes, broken};
+use futures::future::select_all;
+use model::mailbox::{row, seen};
+use model::{AccountId, Read};
+use protocols::imap::store::{MailboxInfo, MailboxStatus, StoreError};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct SharedWatch {
+    groups: BTreeSet<String>,
+    owners: BTreeMap<AccountId, WatchedOwner>,
+}
+
+struct WatchedOwner {
+    all: Listener,
+    /// For what the user reads there.
+    seen: Listener,
+    is_due: bool,
+    mailboxes: Vec<MailboxInfo>,
+    /// Read and not yet taken.
+    counts: Vec<MailboxStatus>,
+}
+
+impl SharedWatch {
+    /// Waits for a change. Cancel-safe.
+    pub async fn news(&mut self) {
+        if self.owners.is_empty() {
+            return std::future::pending().await;
+        }
+        let mut waits = Vec::with_capacity(self.owners.len());
+        for owner in self.owners.values_mut() {
+            waits.push(Box::pin(owner.news()));
+        }
+        select_all(waits).await;
+    }
+
+    /// Whether there was a change since this or [`Self::news`] was last called.
+    pub fn take_news(&mut self) -> bool {
+        self.owners.values_mut().fold(false, |any, owner| any | owner.take_news())
+    }
+
+    /// Reads what has changed, and returns whether names or rights have. An owner whose shard cannot be read is retried
+    /// by the next call.
+    pub async fn refresh(
+        &mut self,
+        mailboxes: &Mailboxes,
+        user: AccountId,
+        groups: BTreeSet<String>,
+        owners: Vec<Account>,
+    ) -> bool {
+        let (mut before, mut has_new_names) = (std::mem::take(&mut self.owners), false);
+        for owner in owners {
+            let id = owner.id;
+            let mut watched = before.remove(&id).unwrap_or_else(|| WatchedOwner::new(mailboxes, id, user));
+            watched.take_news();
+            watched.is_due |= groups != self.groups;
+            if watched.is_due
+                && !mailboxes.proposer.cluster.has_lost_quorum(owner.shard)
+                && let Ok((shared, counts)) = read(mailboxes, owner, user, groups.clone()).await
+            {
+                has_new_names |= shared != watched.mailboxes;
+                (watched.is_due, watched.mailboxes, watched.counts) = (false, shared, counts);
+            }
+            self.owners.insert(id, watched);
+        }
+        self.groups = groups;
+        has_new_names || !before.is_empty()
+    }
+
+    pub fn mailboxes(&self) -> Vec<MailboxInfo> {
+        self.owners.values().flat_map(|owner| owner.mailboxes.clone()).collect()
+    }
+
+    /// Counts of the readable mailboxes that may have changed.
+    pub fn take_counts(&mut self) -> Vec<MailboxStatus> {
+        self.owners.values_mut().flat_map(|owner| std::mem::take(&mut owner.counts)).collect()
+    }
+}
+
+impl WatchedOwner {
+    fn new(mailboxes: &Mailboxes, owner: AccountId, user: AccountId) -> Self {
+        let all = mailboxes.fanout.listen_to_all(owner);
+        let seen = mailboxes.fanout.listen_to_objects(owner, seen::kind(user));
+        Self { all, seen, is_due: true, mailboxes: Vec::new(), counts: Vec::new() }
+    }
+
+    async fn news(&mut self) {
+        tokio::select! {
+            biased;
+            () = self.all.news() => {}
+            () = self.seen.news() => {}
+        }
+        self.is_due = true;
+    }
+
+    fn take_news(&mut self) -> bool {
+        let has_news = self.all.take_news() | self.seen.take_news();
+        self.is_due |= has_news;
+        has_news
+    }
+}
+
+async fn read(
+    mailboxes: &Mailboxes,
+    owner: Account,
+    user: AccountId,
+    groups: BTreeSet<String>,
+) -> Result<(Vec<MailboxInfo>, Vec<MailboxStatus>), StoreError> {
+    let (namespace, shard) = (mailboxes.namespace(owner.id).map_err(|error| broken(&error))?, owner.shard);
+    let look = move |from: &dyn Read| {
+        let shared = shared_by(from, &(namespace, owner), (user, &groups))?;
+        let mut counts = Vec::new();
+        for shown in shared.iter().filter(|info| !info.is_unreadable()).filter_map(|info| info.folder) {
+            if let Some((account, folder)) = owner_and_id(shown)
+                && let Some(row) = row::folder(from, account, folder)?
+            {
+                let status = Guest(user).status(from, account, views::status(folder, &row))?;
+                counts.push(MailboxStatus { folder: shown, ..status });
+            }
+        }
+        Ok((shared, counts))
+    };
+    mailboxes.read(shard, look).await
+}
