@@ -23,6 +23,7 @@ mod import;
 mod kills;
 mod layering;
 mod lifecycle;
+mod limits_page;
 mod listeners;
 mod mail_import;
 mod mail_programs;

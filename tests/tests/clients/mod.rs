@@ -11,6 +11,7 @@ mod gsasl;
 mod jmap;
 mod jmap_clients;
 mod jmap_set;
+mod limits;
 mod logins;
 mod managesieve;
 mod mbsync;

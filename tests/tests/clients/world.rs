@@ -74,6 +74,11 @@ impl World {
         self.node.address(service)
     }
 
+    /// The node's process id.
+    pub fn pid(&self) -> u32 {
+        self.node.pid()
+    }
+
     /// What the node logged so far.
     pub fn log(&self) -> String {
         self.node.log()
