@@ -281,7 +281,7 @@ impl Filing<'_> {
             Applied::Refused(Refusal::Limit) => {
                 Some(format!("an account is limited to {FOLDERS_PER_ACCOUNT_MAX} folders"))
             }
-            Applied::Refused(refusal) if refusal != Refusal::Exists => Some(refusal.to_string()),
+            Applied::Refused(refusal) if refusal != Refusal::Exists => Some("the name is not allowed".to_owned()),
             _ => None,
         })
     }

@@ -1,10 +1,10 @@
 //! Names of Sieve scripts, in ManageSieve and JMAP (RFC 5804 section 1.6).
 
-use crate::limits::scripts::NAME_CHARACTERS_MAX;
+use crate::limits::scripts::SCRIPT_NAME_BYTES_MAX;
 use unicode_normalization::UnicodeNormalization;
 
-const TOO_LONG: &str = "A script name is limited to 128 characters";
-const _: () = assert!(NAME_CHARACTERS_MAX == 128);
+const TOO_LONG: &str = "A script name is limited to 512 bytes";
+const _: () = assert!(SCRIPT_NAME_BYTES_MAX == 512);
 
 /// The name in the form in which names are compared (RFC 5198 section 3: NFC).
 ///
@@ -12,7 +12,7 @@ const _: () = assert!(NAME_CHARACTERS_MAX == 128);
 /// Says why a script cannot have this name.
 pub fn script_name(text: String) -> Result<String, &'static str> {
     // A letter and its accents count as one character in the end; a longer text need not be normalised to be refused.
-    if text.chars().count() > 4 * NAME_CHARACTERS_MAX {
+    if text.len() > 4 * SCRIPT_NAME_BYTES_MAX {
         return Err(TOO_LONG);
     }
     let name: String = text.nfc().collect();
@@ -21,7 +21,7 @@ pub fn script_name(text: String) -> Result<String, &'static str> {
         Err("A script name is required")
     } else if name.chars().any(is_prohibited) {
         Err("The name contains control characters")
-    } else if name.chars().count() > NAME_CHARACTERS_MAX {
+    } else if name.len() > SCRIPT_NAME_BYTES_MAX {
         Err(TOO_LONG)
     } else {
         Ok(name)
@@ -36,7 +36,7 @@ mod tests {
     fn names_are_compared_in_one_form_and_bounded() {
         assert_eq!(script_name("e\u{301}t\u{e9}".into()), Ok("\u{e9}t\u{e9}".into()));
         assert_eq!(script_name("\u{1f4e7}".repeat(128)), Ok("\u{1f4e7}".repeat(128)));
-        for bad in ["", "a\tb", "a\u{85}", "a\u{2028}", &"a".repeat(129), &"e\u{301}".repeat(129)] {
+        for bad in ["", "a\tb", "a\u{85}", "a\u{2028}", &"a".repeat(513), &"e\u{301}".repeat(257)] {
             assert!(script_name(bad.into()).is_err(), "{bad:?}");
         }
     }

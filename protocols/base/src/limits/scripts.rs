@@ -10,8 +10,8 @@ pub const SIEVE_SCRIPTS_MAX: usize = 100;
 /// `false` is longer than `true`.
 pub const SCRIPT_OBJECT_BYTES_MAX: usize = model::limits::LARGE_SCRIPT_BYTES_MAX - 1;
 
-/// Characters of a script's name: as many as RFC 5804 section 1.6 demands.
-pub const NAME_CHARACTERS_MAX: usize = 128;
+/// Bytes of a script's name: any 128 characters fit (RFC 5804 section 1.6).
+pub const SCRIPT_NAME_BYTES_MAX: usize = 512;
 
 /// Why a script is refused for its size.
 pub fn size_refusal() -> String {

@@ -1,6 +1,6 @@
 //! Bounds of the ManageSieve machine (I9), and the timeout its driver keeps.
 
-pub use protocols_base::limits::scripts::{NAME_CHARACTERS_MAX, SCRIPT_BYTES_MAX, SCRIPT_OBJECT_BYTES_MAX};
+pub use protocols_base::limits::scripts::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX, SCRIPT_OBJECT_BYTES_MAX};
 use std::time::Duration;
 
 /// Bytes of a command without its script, and of all that comes before a login: the longest SASL message fits.

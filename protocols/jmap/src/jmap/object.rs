@@ -11,7 +11,7 @@ use super::store::Store;
 use crate::limits::jmap::TRIES_MAX;
 use model::limits::{
     OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECTS_CREATED_PER_HOUR_MAX,
-    OBJECTS_PER_KIND_MAX,
+    OBJECTS_PER_KIND_MAX, SCRIPT_BYTES_PER_ENTRY_MAX,
 };
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
@@ -310,8 +310,10 @@ impl Planned {
         (arguments, tries): (SetArguments, u32),
         again: Again,
     ) -> Step {
-        if self.bytes() > OBJECT_BYTES_PER_ENTRY_MAX {
-            let text = format!("a call is limited to {OBJECT_BYTES_PER_ENTRY_MAX} octets of objects");
+        let bytes_max =
+            if kind == Kind::SIEVE_SCRIPT { SCRIPT_BYTES_PER_ENTRY_MAX } else { OBJECT_BYTES_PER_ENTRY_MAX };
+        if self.bytes() > bytes_max {
+            let text = format!("a call is limited to {bytes_max} octets of objects");
             return Step::Fail(MethodError::new("requestTooLarge", text));
         }
         let Planned { answer, of, changes } = self;

@@ -10,7 +10,7 @@ use crate::limits::jmap::{
 };
 use model::AccountId;
 use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
-use protocols_base::limits::scripts::{NAME_CHARACTERS_MAX, SCRIPT_BYTES_MAX};
+use protocols_base::limits::scripts::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX};
 use protocols_sieve::limits::sieve::REDIRECTS_MAX;
 use protocols_sieve::sieve::extensions;
 use serde_json::{Value, json};
@@ -123,7 +123,7 @@ fn permitted(capability: Capability, message_bytes_max: u64) -> Option<Value> {
         // There is one address book.
         Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": false }),
         Capability::Sieve => json!({
-            "maxSizeScriptName": 4 * NAME_CHARACTERS_MAX,
+            "maxSizeScriptName": SCRIPT_NAME_BYTES_MAX,
             // A script arrives as an upload.
             "maxSizeScript": message_bytes_max.min(SCRIPT_BYTES_MAX as u64),
             "maxNumberScripts": SIEVE_SCRIPTS_MAX,
