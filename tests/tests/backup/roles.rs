@@ -38,7 +38,7 @@ fn a_role_holds_in_every_protocol_and_returns_with_its_folder() {
     assert_eq!(json!([mailbox()["role"], mailbox()["sortOrder"]]), json!(["templates", 3]));
 
     imap.ok(&format!("DELETE {FOLDER}")).unwrap();
-    wait_until("the folder is undeleted with its role", || {
+    wait_until("the folder is undeleted with its role", PATIENCE, || {
         shell.run("live", &format!("undelete {ANN}")).ok();
         mailbox()["role"] == "templates"
     });

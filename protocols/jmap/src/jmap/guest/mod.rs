@@ -6,8 +6,7 @@ mod edit;
 pub(super) mod set;
 
 use model::mailbox::email::Location;
-use model::mailbox::row::FolderSettings;
-use model::mailbox::row::{self, FolderRow};
+use model::mailbox::row::{self, FolderRow, FolderSettings};
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::sharing::{Rights, acls};
 use model::{AccountId, Flags, FolderId, ModSeq, Read, ReadError, key};
