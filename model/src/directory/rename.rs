@@ -96,8 +96,11 @@ fn replace(
     (old, new): (&str, &str),
 ) -> Result<Vec<String>, ReadError> {
     let (mut replaced, mut seen) = (Vec::new(), BTreeSet::new());
+    // Whatever names `old` begins with its local part, so the other members of a large list need no lookup.
+    let local = old.rsplit_once('@').map_or("", |(local, _)| local);
     for mut address in addresses {
-        if let Some((_, folder)) = view::named_by(from, &address)?.filter(|(name, _)| name == old)
+        if address.starts_with(local)
+            && let Some((_, folder)) = view::named_by(from, &address)?.filter(|(name, _)| name == old)
             && let Some(updated) = view::with_subaddress(new, folder)
             && refers_to(from, &updated, new)?
         {
