@@ -258,7 +258,7 @@ impl MailAccount for FakeAccount {
     }
 
     fn import(self: Arc<Self>, _: String, properties: String, message: Content) -> BoxFuture<'static, Answer> {
-        self.upload(String::new(), properties, message)
+        self.upload(String::new(), properties, None, message)
     }
 
     fn events(self: Arc<Self>, last: Option<String>) -> BoxStream<'static, StateChange> {
@@ -292,7 +292,7 @@ impl MailAccount for FakeAccount {
     }
 
     fn import_contacts(self: Arc<Self>, file: Content) -> BoxFuture<'static, Answer> {
-        self.upload(String::new(), "cards".to_owned(), file)
+        self.upload(String::new(), "cards".to_owned(), None, file)
     }
 
     fn manage(
