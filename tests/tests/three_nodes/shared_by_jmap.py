@@ -183,7 +183,7 @@ def table(user):
         yield "Blob/upload", {"create": {"n": {"data": [{"blobId": blob}]}}}, "accountReadOnly", used
     for blob in HIDDEN_BLOBS:
         place, missing = {"mailboxIds": {DONE: True}}, ["blobNotFound"] * 2
-        yield "Email/import", {"emails": {"n": place | {"blobId": blob}}}, *missing
+        yield "Email/import", {"emails": {"n": place | {"blobId": blob}}}, *["invalidProperties"] * 2
         yield "Email/set", {"create": {"n": place | {"attachments": [{"blobId": blob, "type": "a/b"}]}}}, *missing
     yield "Blob/copy", inward | {"blobIds": [upload]}, "accountReadOnly", "ok"
     for folder, *expected in [(HIDDEN, "invalidProperties", "invalidProperties"), (DONE, "forbidden", "ok")]:
