@@ -17,10 +17,12 @@ use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, Ob
 use model::mailbox::role::imply_snoozed;
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view::{self, folder_id};
+use model::txn::scan_prefix;
 use model::{AccountId, FolderId, Read, ReadError, Reply, codec};
 use protocols::imap::store::{Limit, Metadata, StoreError};
 use protocols::limits::imap::METADATA_ENTRIES_MAX;
 use protocols::limits::jmap::TRIES_MAX;
+use std::ops::ControlFlow;
 
 /// Stands for the account; no folder has this id.
 pub(crate) const ACCOUNT: FolderId = FolderId(0);
@@ -275,7 +277,12 @@ pub(crate) fn orphans(from: &dyn Read, account: AccountId, kind: Kind) -> Result
         return Ok(Vec::new());
     }
     let mut gone = Vec::new();
-    for (id, _) in object::objects(from, account, kind, None, usize::MAX)? {
+    let (prefix, mut ids) = (model::key::object(account, kind, &[]), Vec::new());
+    scan_prefix(from, &prefix, &mut |key, _| {
+        ids.extend(key.get(prefix.len()..).map(<[u8]>::to_vec));
+        ControlFlow::Continue(())
+    })?;
+    for id in ids {
         let folder = id.first_chunk().map(|bytes| FolderId(u64::from_be_bytes(*bytes)));
         if let Some(folder) = folder.filter(|folder| *folder != ACCOUNT)
             && row::folder(from, account, folder)?.is_none()
