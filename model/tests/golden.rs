@@ -13,8 +13,9 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
+use model::mailbox::upload::Quota;
 use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode};
-use model::{AccountId, Command, FolderId, GroupId, OperationId, Reply, UidSet, codec, key};
+use model::{AccountId, Command, FolderId, GroupId, OperationId, Reply, Txn, UidSet, codec, key};
 
 /// FNV-1a, 64 bits: enough to notice a change, and nothing to depend on.
 fn hash(bytes: impl IntoIterator<Item = u8>) -> u64 {
@@ -171,16 +172,6 @@ fn log_of_format_6() -> Vec<MailboxCommand> {
 }
 
 /// Every change of accesses, for the first account of a directory.
-#[test]
-fn so_have_the_commands_of_format_18() {
-    let mut shard = Group::shard();
-    shard.append("Sent", 2, Flags::NONE, &[]);
-    let new = frozen::mailbox_commands().into_iter().filter(|sample| sample.since == 18);
-    let log = new.map(|sample| retaining(sample.value));
-    let mut directory = Group::new(GroupId::DIRECTORY);
-    assert_eq!([every_state(&mut shard, log), every_state(&mut directory, directory_log(18))], ["", ""]);
-}
-
 fn directory_log_of_format_6() -> Vec<DirectoryCommand> {
     let row = |kind, expires_at| AccessRow {
         kind,
@@ -361,6 +352,29 @@ fn so_has_the_spam_filter_of_format_17() {
     let commands = frozen::up_to(17, frozen::spam_commands()).map(DirectoryCommand::Spam);
     let log = directory_log(17).chain(commands.map(Command::Directory));
     assert_eq!(every_state(&mut Group::new(GroupId::DIRECTORY), log), "42b0bf237010cd65");
+}
+
+#[test]
+fn so_have_roles_uploads_scripts_and_lists_of_format_18() {
+    let (mut shard, quota) = (Group::shard(), Quota { count: 2, bytes: 1_000 });
+    shard.append("Sent", 2, Flags::NONE, &[]);
+    let new = frozen::mailbox_commands().into_iter().filter(|sample| sample.since == 18).map(|sample| sample.value);
+    let upload =
+        |n| MailboxCommand::UploadEvicting { account: ANN, id: OperationId::new(5, [n; 10]), body: body(n), quota };
+    let log = new.chain([upload(1), upload(2), MailboxCommand::ForgetUploads]);
+    let mut states = every_state(&mut shard, log.map(retaining));
+
+    let mut directory = Group::new(GroupId::DIRECTORY);
+    directory.rows.put(&model::directory::row::key::counter("format"), &18_u64.to_be_bytes());
+    let add = (0..1_001).map(|n| format!("{n}@y")).collect();
+    let log = [
+        DirectoryCommand::AddDomain { name: "x".into() },
+        DirectoryCommand::SetAlias { address: "all@x".into(), targets: vec!["group:g".into()] },
+        DirectoryCommand::ChangeMembers { address: "all@x".into(), add, remove: Vec::new() },
+    ];
+    states += &every_state(&mut directory, log.map(Command::Directory));
+    assert_eq!(model::directory::view::alias(&directory.rows, "all@x").unwrap().unwrap().targets.len(), 1_002);
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "");
 }
 
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {
