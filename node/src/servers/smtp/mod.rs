@@ -14,7 +14,6 @@ use mail::inbound::Inbound;
 use mail::live::Live;
 use mail::trace::REFUSED;
 use protocols::Limit;
-use protocols::imap::store::Limit;
 use protocols::smtp::server::Service;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -77,10 +76,6 @@ impl Protocol for Smtp {
 
     fn busy_line(&self, limit: Limit) -> String {
         format!("421 4.3.2 Too many connections, try again later. {limit}\r\n")
-    }
-
-    fn limit_line(&self, limit: Limit) -> String {
-        format!("421 4.3.2 {limit}, try again later\r\n")
     }
 
     /// Only for the trace: the listener logs a summary, because these come in floods.
