@@ -374,7 +374,7 @@ fn so_have_roles_uploads_scripts_and_lists_of_format_18() {
     ];
     states += &every_state(&mut directory, log.map(Command::Directory));
     assert_eq!(model::directory::view::alias(&directory.rows, "all@x").unwrap().unwrap().targets.len(), 1_002);
-    assert_eq!(format!("{:016x}", hash(states.bytes())), "");
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "b67daf5f7683f31c");
 }
 
 fn directory_log(format: u32) -> impl Iterator<Item = Command> {

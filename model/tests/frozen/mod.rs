@@ -18,7 +18,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-const FILES: [(u32, &str); 8] = [
+const FILES: [(u32, &str); 9] = [
     (2, include_str!("format-2.txt")),
     (11, include_str!("format-11.txt")),
     (12, include_str!("format-12.txt")),
@@ -27,6 +27,7 @@ const FILES: [(u32, &str); 8] = [
     (15, include_str!("format-15.txt")),
     (16, include_str!("format-16.txt")),
     (17, include_str!("format-17.txt")),
+    (18, include_str!("format-18.txt")),
 ];
 
 /// One variant. Neighbouring fields have different values, so that swapping two changes the bytes.
