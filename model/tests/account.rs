@@ -24,7 +24,7 @@ fn recount(shard: &Group) {
     shard.reap();
     let index = lookup::index(&shard.rows, ANN).unwrap().expect("the account is indexed");
     let mut places: BTreeMap<EmailId, BTreeSet<Location>> = BTreeMap::new();
-    let mut threads: BTreeMap<ThreadId, BTreeSet<(i64, EmailId)>> = BTreeMap::new();
+    let mut threads: BTreeMap<ThreadId, BTreeSet<(_, EmailId)>> = BTreeMap::new();
     let mut sums = (0, 0);
     for folder in view::folders(&shard.rows, ANN).unwrap() {
         let (mut listed, mut unread, mut unread_messages) = (BTreeSet::new(), BTreeSet::new(), 0);
@@ -34,7 +34,8 @@ fn recount(shard: &Group) {
             let row = email::read(&shard.rows, ANN, id).unwrap().expect("a message has its Email");
             assert_eq!((row.hash(id), row.size), (message.hash, message.size));
             places.entry(id).or_default().insert(Location { folder: folder.id, uid });
-            threads.entry(row.thread(id)).or_default().insert((row.received, id));
+            let arrival = (row.received, row.created, id != row.thread(id).founder);
+            threads.entry(row.thread(id)).or_default().insert((arrival, id));
             if !flags.contains(Flags::DELETED) {
                 listed.insert(row.thread(id));
                 if !flags.intersects(Flags::SEEN | Flags::DRAFT) {
