@@ -54,6 +54,7 @@ fn evaluate(text: &str, operand: &dyn Fn(&str) -> u64) -> u64 {
     // From the lowest precedence to the highest.
     sides(" << ")
         .map(|[left, right]| left << right)
+        .or_else(|| sides(" + ").map(|[left, right]| left + right))
         .or_else(|| sides(" - ").map(|[left, right]| left - right))
         .or_else(|| sides(" * ").map(|[left, right]| left * right))
         .or_else(|| sides(" / ").map(|[left, right]| left / right))
