@@ -8,16 +8,18 @@
   import Dialog from "../ui/Dialog.svelte";
   import { book } from "./book.svelte";
   import { clean } from "./card";
+  import { fileTooLarge, limitReason } from "./limits";
   import { importFile, type Report } from "./vcard";
 
   let { file, close }: { file: File; close: () => void } = $props();
   const LISTED_MAX = 100;
-  const KNOWN = ["noEnd", "tooLarge", "empty", "badRow", "sameUid", "overQuota", "rateLimit"];
+  const KNOWN = ["noEnd", "empty", "badRow", "sameUid"];
   let share = $state(0);
   let report = $state.raw<Report | null>(null);
   let failure = $state<string | null>(null);
 
-  const reason = (error: string) => t(`contacts.import.${KNOWN.includes(error) ? error : "broken"}` as Key);
+  const reason = (error: string) =>
+    limitReason(error) ?? t(`contacts.import.${KNOWN.includes(error) ? error : "broken"}` as Key);
 
   async function run() {
     failure = null;
@@ -25,7 +27,7 @@
       report = await importFile(file, (done) => (share = done));
     } catch (error) {
       const isLarge = error instanceof JmapError && error.type === "tooLarge";
-      failure = t(isLarge ? "contacts.import.fileTooLarge" : "contacts.import.interrupted");
+      failure = isLarge ? fileTooLarge() : t("contacts.import.interrupted");
     }
     forgetPeople();
     void book.refresh();

@@ -1,6 +1,6 @@
 // What people do with contacts, with a notice of what came of it.
 import { forgetPeople } from "../compose/people";
-import type { EmailAddress, Id } from "../jmap/client";
+import { JmapError, type EmailAddress, type Id } from "../jmap/client";
 import { go } from "../mail/route.svelte";
 import { reasonOf } from "../settings/objects";
 import { t } from "../text";
@@ -8,6 +8,7 @@ import { showToast } from "../ui/toasts.svelte";
 import { book } from "./book.svelte";
 import { cardName, clean, type Card } from "./card";
 import { changes, toForm, type Form } from "./form";
+import { limitReason } from "./limits";
 import { createCard, destroyCard, findByEmail, readCard, updateCard } from "./server";
 
 export const openCard = (cardId?: Id) => go({ kind: "contacts", cardId });
@@ -19,7 +20,8 @@ async function attempt(change: () => Promise<unknown>): Promise<string | null> {
     forgetPeople();
     return null;
   } catch (error) {
-    return reasonOf(error);
+    const reason = error instanceof JmapError && limitReason(error.type);
+    return reason ? t("error.refused", { reason }) : reasonOf(error);
   }
 }
 

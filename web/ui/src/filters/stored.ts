@@ -1,6 +1,6 @@
 // The account's active Sieve script (RFC 9661), which the settings show and change.
 import { jmap, JmapError, type Id, type SetError, type SetResponse } from "../jmap/client";
-import { t } from "../text";
+import { fileSize, t } from "../text";
 import { reason } from "../settings/objects";
 import { isBlockable, readBlocked, withBlocked } from "./blocked";
 import { foldAscii } from "./matching";
@@ -57,14 +57,23 @@ export async function loadScript(): Promise<StoredScript> {
 
 /** Stores and activates a script; returns it as it is stored now, or why it is not, one error in each line. */
 export async function saveScript(script: StoredScript, text: string): Promise<StoredScript | string> {
+  const blob = new Blob([text], { type: "application/sieve" });
+  const { maxSizeScript } = (jmap.session.accounts[jmap.ownAccount].accountCapabilities[SIEVE[0]] ?? {}) as {
+    maxSizeScript?: number;
+  };
+  if (maxSizeScript && blob.size > maxSizeScript)
+    return t("filters.tooLarge", { limit: fileSize(maxSizeScript) });
   try {
-    const { blobId } = await jmap.upload(new Blob([text], { type: "application/sieve" }), () => undefined);
+    const { blobId } = await jmap.upload(blob, () => undefined);
     const changes = script.id
       ? { update: { [script.id]: { blobId } }, onSuccessActivateScript: script.id }
       : { create: { script: { name: NAME, blobId } }, onSuccessActivateScript: "#script" };
     const args = { ifInState: script.state, ...changes };
     const set = await jmap.call<SetResponse>("SieveScript/set", args, SIEVE);
     const [error] = Object.values({ ...set.notCreated, ...set.notUpdated }) as SetError[];
+    // The description names the limit.
+    if (error?.description && ["tooLarge", "overQuota"].includes(error.type))
+      return t("error.refused", { reason: error.description });
     if (error) return error.type === "invalidSieve" ? (error.description ?? "") : reason(error.type);
     return { id: script.id ?? set.created!.script.id, text, state: set.newState };
   } catch (error) {

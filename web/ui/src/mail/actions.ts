@@ -102,7 +102,7 @@ export function destroySelected(rows?: Id[]): Promise<void> {
 }
 
 export async function selectedEmails(rows?: Id[]): Promise<Member[]> {
-  return !rows && view.isAllSelected ? await findSelected() : everyTarget(rows);
+  return !rows && view.isAllSelected ? await findSelected() : targetsOf({}, rows ?? view.targets());
 }
 
 function everyTarget(rows = view.targets()): Member[] {
@@ -122,9 +122,18 @@ async function findSelected({ isForAll, isForNewest }: Partial<Action> = {}): Pr
   return found.concat((await restOfThreads(found)).filter((email) => isForAll || isInScope(email, scope)));
 }
 
-function knownTargets({ isForAll, isForNewest }: Action, rows: Id[]): Member[] {
-  if (isForNewest) return rows.flatMap((id) => emails.get(id) ?? []);
-  return isForAll ? rows.flatMap((id) => view.conversationOf(id)) : everyTarget(rows);
+/** The Emails of these rows. Those of long conversations are read from the server. */
+async function targetsOf({ isForAll, isForNewest }: Partial<Action>, rows: Id[]): Promise<Member[]> {
+  const shown = rows.flatMap((id) => emails.get(id) ?? []);
+  if (isForNewest) return shown;
+  const { scope, list } = view;
+  if (!list.source.collapseThreads || !rows.some((id) => emails.isPartial(id)))
+    return isForAll ? rows.flatMap((id) => view.conversationOf(id)) : everyTarget(rows);
+  const isTarget = (email: Member) => isInScope(email, scope) || (isForAll && isInScope(email, null));
+  return [
+    ...shown.filter((email) => !scope || isTarget(email)),
+    ...(await restOfThreads(shown)).filter(isTarget),
+  ];
 }
 
 function editFor({ edit, editOwn }: Action, targets: Member[], kept: Id[]): Edit {
@@ -143,7 +152,7 @@ export async function act(action: Action, rows?: Id[]): Promise<void> {
   const count = view.countOf(rows);
   if (count === 0) return;
   await attempt(async () => {
-    const targets = !rows && view.isAllSelected ? await findSelected(action) : knownTargets(action, ids);
+    const targets = await (!rows && view.isAllSelected ? findSelected(action) : targetsOf(action, ids));
     const edit = editFor(action, targets, keptFolders);
     if (to && !targets.some(edit)) return void showToast(t("done.nothing"), { key: "action" });
     const report = progress(targets.length);

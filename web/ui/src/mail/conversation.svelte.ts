@@ -1,8 +1,10 @@
 // The Emails that the reader shows: a conversation or one message.
-import { jmap, JmapError, type Email, type Id } from "../jmap/client";
+import { jmap, JmapError, type Email, type Id, type Invocation } from "../jmap/client";
 import { isStalled, readCopies } from "../offline/reading";
 import type { Content } from "../parts/content";
-import { emails } from "./emails.svelte";
+import { restOfThreads } from "./apply";
+import type { Member } from "./edits";
+import { emails, MEMBERS_AT_ONCE } from "./emails.svelte";
 import type { MergedChanges } from "./changes";
 import type { Verdict } from "./verdict";
 import { PART_PROPERTIES } from "./flowed";
@@ -45,14 +47,26 @@ export type FullEmail = Email & {
   offline?: { verdict: Verdict | null; isHtmlEmpty: boolean; content?: Content };
 };
 
+type Thread = { id: Id; emailIds: Id[] };
+
 export async function readEmails(ids: Id[]): Promise<FullEmail[]> {
-  return (await jmap.call<{ list: FullEmail[] }>("Email/get", { ids, ...BODY })).list;
+  const found: FullEmail[] = [];
+  for (let start = 0; start < ids.length; start += MEMBERS_AT_ONCE) {
+    const args = { ids: ids.slice(start, start + MEMBERS_AT_ONCE), ...BODY };
+    found.push(...(await jmap.call<{ list: FullEmail[] }>("Email/get", args)).list);
+  }
+  return found;
 }
 
 export class Conversation {
   messages = $state.raw<FullEmail[]>([]);
   /** With those in hidden folders, the oldest first. */
   #all: FullEmail[] = [];
+  /** The ids of the thread, the oldest first, and those of them that are to be read. */
+  #ids: Id[] = [];
+  #wanted = new Set<Id>();
+  /** How many messages of a long conversation are not loaded, and the shown one before the newest of them. */
+  gap = $state.raw<{ count: number; after?: Id }>({ count: 0 });
   phase = $state<"loading" | "ready" | "gone" | "failed" | "offline">("loading");
 
   /** `hidden`: folders whose messages are left out, unless the opened one is there too. */
@@ -95,12 +109,40 @@ export class Conversation {
     await this.#attempt(async () => {
       const fresh = this.isWhole && changes.created.length > 0 ? await this.#readNew() : [];
       emails.put(fresh);
+      this.#ids = this.#ids.filter((id) => !gone.has(id));
       const known = this.#all.filter(({ id }) => !gone.has(id));
       this.#show([
         ...known.map((email) => (updated.has(email.id) ? { ...email, ...emails.get(email.id) } : email)),
         ...fresh,
       ]);
     });
+  }
+
+  /** Reads the newest messages of the gap. */
+  async loadOlder(): Promise<void> {
+    const ids = this.#unloaded().slice(-MEMBERS_AT_ONCE);
+    const older = await readEmails(ids);
+    for (const id of ids) this.#wanted.add(id);
+    emails.put(older);
+    this.#show([...older, ...this.#all]);
+  }
+
+  /** The shown messages and those of the gap, for edits. */
+  async members(): Promise<Member[]> {
+    const { messages } = this;
+    return this.gap.count > 0 ? this.#visible([...messages, ...(await restOfThreads(messages))]) : messages;
+  }
+
+  #unloaded(): Id[] {
+    return this.#ids.filter((id) => !this.#wanted.has(id));
+  }
+
+  /** Takes over the result of Thread/get, and returns the ids to read. */
+  #follow(threads: Thread[]): Id[] {
+    emails.putThreads(threads);
+    this.#ids = threads.flatMap(({ emailIds }) => emailIds);
+    for (const id of [this.emailId, ...this.#ids.slice(-MEMBERS_AT_ONCE)]) this.#wanted.add(id);
+    return this.#ids.filter((id) => this.#wanted.has(id));
   }
 
   async #attempt(run: () => Promise<void>): Promise<void> {
@@ -113,34 +155,43 @@ export class Conversation {
   }
 
   #show(all: FullEmail[]): void {
-    this.#all = all.toSorted((one, other) => one.receivedAt.localeCompare(other.receivedAt));
+    const places = new Map(this.#ids.map((id, at) => [id, at]));
+    const place = (id = "") => places.get(id) ?? 0;
+    // Requests that overlap may have read a message twice.
+    this.#all = [...new Map(all.map((email) => [email.id, email])).values()].sort(
+      (one, other) => one.receivedAt.localeCompare(other.receivedAt) || place(one.id) - place(other.id),
+    );
     this.messages = this.#visible(this.#all);
+    const unloaded = this.#unloaded();
+    const after = this.messages.findLast(({ id }) => place(id) < place(unloaded.at(-1)))?.id;
+    this.gap = { count: unloaded.length, after };
     this.phase = this.messages.length > 0 ? "ready" : "gone";
   }
 
   /** Messages of the conversation that are not here yet. */
   async #readNew(): Promise<FullEmail[]> {
-    const { list } = await jmap.call<{ list: { emailIds: Id[] }[] }>("Thread/get", { ids: [this.threadId] });
+    const { list } = await jmap.call<{ list: Thread[] }>("Thread/get", { ids: [this.threadId] });
     const known = new Set(this.#all.map(({ id }) => id));
-    const ids = list.flatMap(({ emailIds }) => emailIds).filter((id) => !known.has(id));
-    return ids.length > 0 ? readEmails(ids) : [];
+    return readEmails(this.#follow(list).filter((id) => !known.has(id)));
   }
 
   async #readThread(): Promise<FullEmail[]> {
     const from = (resultOf: string, name: string, path: string) => ({ "#ids": { resultOf, name, path } });
-    const responses = await jmap.batch([
+    const calls: Invocation<object>[] = [
       ["Email/get", { ids: [this.emailId], properties: ["threadId"] }, "email"],
       ["Thread/get", from("email", "Email/get", "/list/*/threadId"), "thread"],
       ["Email/get", { ...from("thread", "Thread/get", "/list/*/emailIds"), ...BODY }, "emails"],
-    ]);
-    const [name, result] = responses[2];
-    if (name === "error") throw new JmapError(result.type, result.description);
-    return result.list;
+    ];
+    const isLong = emails.threadOf(this.emailId).length > MEMBERS_AT_ONCE;
+    const [, [name, thread], whole] = await jmap.batch(isLong ? calls.slice(0, 2) : calls);
+    if (name === "error") throw new JmapError(thread.type, thread.description);
+    const ids = this.#follow(thread.list);
+    const list: FullEmail[] | undefined = whole?.[1].list;
+    return list && ids.length === this.#ids.length ? list : readEmails(ids);
   }
 
-  #visible(messages: FullEmail[]): FullEmail[] {
-    const isHidden = (email: FullEmail) =>
-      Object.keys(email.mailboxIds).every((id) => this.hidden.includes(id));
+  #visible<T extends Member>(messages: T[]): T[] {
+    const isHidden = (email: T) => Object.keys(email.mailboxIds).every((id) => this.hidden.includes(id));
     const opened = messages.find((email) => email.id === this.emailId);
     if (!opened || isHidden(opened)) return messages;
     return messages.filter((email) => !isHidden(email));

@@ -18,7 +18,8 @@ const changes = (more: object) => ({ state: "2", created: [], updated: [], destr
 test("an open conversation reads only messages that are new", async () => {
   vi.spyOn(jmap, "batch").mockImplementation(async () => {
     const list = [email("b", 2), email("a", 1)];
-    return [[], [], ["Email/get", { list }, "emails"]] as unknown as Invocation[];
+    const thread = ["Thread/get", { list: [{ id: "T", emailIds: ["a", "b"] }] }, "thread"];
+    return [[], thread, ["Email/get", { list }, "emails"]] as unknown as Invocation[];
   });
   const asked: unknown[] = [];
   vi.spyOn(jmap, "call").mockImplementation(async (method, args) => {

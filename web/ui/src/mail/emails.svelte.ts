@@ -29,6 +29,8 @@ export const summaryProperties = () =>
   mailboxes.byRole("snoozed") ? [...PROPERTIES, "snoozed"] : PROPERTIES;
 /** Beyond it, Emails that the present list does not show are forgotten. */
 const EMAILS_MAX = 5_000;
+/** Of a longer conversation, list and reader start with this many of the newest Emails. */
+export const MEMBERS_AT_ONCE = 100;
 
 class Emails {
   #emails = new SvelteMap<Id, EmailSummary>();
@@ -70,10 +72,19 @@ class Emails {
 
   /** The known Emails of the conversation to which `id` belongs, the oldest first. */
   conversation(id: Id): EmailSummary[] {
-    const email = this.#emails.get(id);
-    if (!email) return [];
-    const ids = this.#threads.get(email.threadId) ?? [id];
-    return ids.map((member) => this.#emails.get(member)).filter((member) => member !== undefined);
+    if (!this.has(id)) return [];
+    return this.threadOf(id).flatMap((member) => this.get(member) ?? []);
+  }
+
+  /** The ids of that conversation, including those of Emails that were not read. */
+  threadOf(id: Id): Id[] {
+    return this.#threads.get(this.get(id)?.threadId ?? "") ?? [id];
+  }
+
+  /** Whether Emails of that conversation may be missing or outdated here. */
+  isPartial(id: Id): boolean {
+    const ids = this.threadOf(id);
+    return ids.length > MEMBERS_AT_ONCE || !ids.every((member) => this.has(member));
   }
 
   /** Senders of the known Emails, the latest read last. */
@@ -142,7 +153,7 @@ export function summaryCalls(query: string, withThreads: boolean): Invocation<ob
   ];
 }
 
-/** Takes over the responses to `summaryCalls`. Long conversations may exceed what one request returns: then only their newest Email is known. */
+/** Takes over the responses to `summaryCalls`. `members` fails if the conversations exceed what one call returns. */
 export function keepSummaries(responses: Invocation[]): void {
   for (const [name, result, call] of responses) {
     if (name === "error") continue;

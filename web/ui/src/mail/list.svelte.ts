@@ -2,7 +2,7 @@
 import { untrack } from "svelte";
 import { SvelteMap } from "svelte/reactivity";
 import { jmap, JmapError, type Id, type Invocation } from "../jmap/client";
-import { emails, keepSummaries, summaryCalls } from "./emails.svelte";
+import { emails, keepSummaries, MEMBERS_AT_ONCE, summaryCalls } from "./emails.svelte";
 
 export type SortKey = "newest" | "oldest" | "from" | "subject" | "size" | "unread" | "flagged";
 
@@ -170,6 +170,8 @@ export class MailList {
     emails.trim(this.ids.slice(...this.#range).filter((id) => id !== undefined));
     keepSummaries(responses);
     if (responses[1]?.[0] === "error") await emails.reload(result.ids);
+    else if (responses[3]?.[1].type === "requestTooLarge")
+      await emails.reload(result.ids.flatMap((id: Id) => emails.threadOf(id).slice(-MEMBERS_AT_ONCE)));
     const snippets: Snippet[] = responses.find(([, , call]) => call === "snippets")?.[1].list ?? [];
     for (const snippet of snippets) this.snippets.set(snippet.emailId, snippet);
     return { position, ids: result.ids, total: result.total, state: result.queryState };

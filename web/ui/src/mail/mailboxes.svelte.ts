@@ -16,7 +16,7 @@ class Mailboxes {
   all = $state.raw<Mailbox[]>([]);
   #state = "";
 
-  /** Folders with a role first, then the others as a tree in alphabetical order. */
+  /** Standard folders first, then the others as a tree in alphabetical order. */
   readonly rows: FolderRow[] = $derived.by(() => inOrder(this.all));
 
   readonly #byId = $derived(new Map(this.all.map((mailbox) => [mailbox.id, mailbox])));
@@ -71,9 +71,12 @@ class Mailboxes {
 
 export const mailboxes = new Mailboxes();
 
+/** Whether the page gives its role a meaning. A folder with another role, such as `important`, is like any other. */
+export const isStandard = ({ role }: Mailbox): boolean => ROLES.includes(role ?? "");
+
 /** The name that people see: that of the role in their language, else the folder's own. */
 export function mailboxName(mailbox: Mailbox): string {
-  return ROLES.includes(mailbox.role ?? "") ? t(`folder.${mailbox.role}` as Key) : mailbox.name;
+  return isStandard(mailbox) ? t(`folder.${mailbox.role}` as Key) : mailbox.name;
 }
 
 /** Such as `Lists/news`. */

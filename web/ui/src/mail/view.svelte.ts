@@ -6,7 +6,7 @@ import { locale } from "../text";
 import { preferences } from "../ui/preferences.svelte";
 import { emails } from "./emails.svelte";
 import { MailList, type SortKey } from "./list.svelte";
-import { mailboxes, mailboxName, mailboxPath } from "./mailboxes.svelte";
+import { isStandard, mailboxes, mailboxName, mailboxPath } from "./mailboxes.svelte";
 import { ownAddresses } from "./ownAddresses.svelte";
 import { isMail, openEmail, route, type Route } from "./route.svelte";
 import { compileSearch, NOTHING, type Problem, type Search } from "./search";
@@ -197,11 +197,11 @@ function findByName(name: string): Mailbox | undefined {
   const find = (names: (mailbox: Mailbox) => string[]) =>
     mailboxes.all.find((mailbox) => names(mailbox).some((own) => isSameName(own, name)));
   return (
-    mailboxes.byRole(name.toLowerCase()) ??
+    mailboxes.all.find((mailbox) => isStandard(mailbox) && mailbox.role === name.toLowerCase()) ??
     find(({ id }) => [mailboxPath(id), mailboxPath(id, (each) => each.name)]) ??
     find((mailbox) => [mailbox.name, mailboxName(mailbox)])
   );
 }
 
 /** How a folder is named in addresses. */
-export const slugOf = (mailbox: Mailbox) => mailbox.role ?? mailbox.id;
+export const slugOf = (mailbox: Mailbox) => (isStandard(mailbox) && mailbox.role) || mailbox.id;

@@ -8,7 +8,7 @@ import {
   type Mailbox,
   type Session,
 } from "../jmap/client";
-import { emails } from "../mail/emails.svelte";
+import { emails, MEMBERS_AT_ONCE } from "../mail/emails.svelte";
 import { mailboxes } from "../mail/mailboxes.svelte";
 import { route } from "../mail/route.svelte";
 import { view } from "../mail/view.svelte";
@@ -38,7 +38,12 @@ export function keepLastSeen(): void {
     mailboxes: mailboxes.all,
     source: isReady ? JSON.stringify(view.list.source) : "",
     total: view.list.total,
-    rows: ids.map((id) => ({ id, members: emails.conversation(id) })),
+    rows: ids.map((id) => ({
+      id,
+      members: emails
+        .conversation(id)
+        .filter((email, at, all) => email.id === id || all.length - at <= MEMBERS_AT_ONCE),
+    })),
   };
   try {
     localStorage.setItem(KEY, JSON.stringify(kept));

@@ -7,7 +7,7 @@
   import Trash from "@lucide/svelte/icons/trash-2";
   import Upload from "@lucide/svelte/icons/upload";
   import type { Mailbox } from "../jmap/client";
-  import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
+  import { isStandard, mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { t } from "../text";
   import ImportDialog from "../transfer/ImportDialog.svelte";
   import { exportFolder } from "../transfer/mailImport";
@@ -54,7 +54,7 @@
     {#each mailboxes.rows as { mailbox, depth } (mailbox.id)}
       {@const name = mailboxName(mailbox)}
       <Row title={name} hint={t("settings.messages", { count: mailbox.totalEmails })} indent={depth}>
-        {#if mailbox.role === null}
+        {#if !isStandard(mailbox)}
           <IconButton label={t("settings.editFolder", { name })} onclick={() => (edited = mailbox)}>
             <Pencil size={17} />
           </IconButton>

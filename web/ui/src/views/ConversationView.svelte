@@ -5,6 +5,7 @@
   import { openReplies, replyTargets } from "../compose/inline.svelte";
   import type { Email, Id } from "../jmap/client";
   import ConversationLabels from "../labels/ConversationLabels.svelte";
+  import { attempt } from "../mail/actions";
   import type { Conversation } from "../mail/conversation.svelte";
   import { bareSubject } from "../mail/people";
   import { t } from "../text";
@@ -29,6 +30,8 @@
     const first = messages.findIndex(({ id }) => unfolded.has(id) || answered.includes(id));
     return !showsOlder && first > FOLDED_MAX ? first - 1 : 0;
   });
+  const { gap } = $derived(conversation);
+  const olderCount = $derived(hiddenCount + (gap.after ? 0 : gap.count));
 
   $effect(() => {
     const { emailId } = conversation;
@@ -55,24 +58,29 @@
   onMount(() => {
     if (document.activeElement === document.body) scroller.focus({ preventScroll: true });
   });
+  function showOlder() {
+    if (hiddenCount === 0) void attempt(() => conversation.loadOlder());
+    showsOlder = true;
+  }
   function toggle(id: Id) {
     if (!unfolded.delete(id)) unfolded.add(id);
   }
 </script>
+
+{#snippet older(count: number)}
+  <button class="older" onclick={showOlder}>{t("reader.older", { count })}</button>
+{/snippet}
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must be reachable by keyboard) -->
 <div bind:this={scroller} class="scroller" tabindex="0" role="group" aria-labelledby="subject">
   <h2 id="subject" dir="auto">{bareSubject(last.subject) || t("mail.noSubject")}</h2>
   <ConversationLabels {messages} />
   <Unsubscribe {conversation} />
-  {#if hiddenCount > 0}
-    <button class="older" onclick={() => (showsOlder = true)}
-      >{t("reader.older", { count: hiddenCount })}</button
-    >
-  {/if}
+  {#if olderCount > 0}{@render older(olderCount)}{/if}
   {#each messages.slice(hiddenCount) as email (email.id)}
     <MessageCard {email} isOpen={unfolded.has(email.id)} toggle={() => toggle(email.id)} />
     <ReplySlot emailId={email.id} />
+    {#if email.id === gap.after}{@render older(gap.count)}{/if}
   {/each}
   <ReplyButtons email={last} answered={answeredBy(last)} />
 </div>

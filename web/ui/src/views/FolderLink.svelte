@@ -3,7 +3,7 @@
   import ChevronDown from "@lucide/svelte/icons/chevron-down";
   import { moveTo } from "../mail/actions";
   import { isFolded, setFolded } from "../mail/folding";
-  import { mailboxName, type FolderRow } from "../mail/mailboxes.svelte";
+  import { isStandard, mailboxName, type FolderRow } from "../mail/mailboxes.svelte";
   import { formatRoute, route } from "../mail/route.svelte";
   import { slugOf, view } from "../mail/view.svelte";
   import { t } from "../text";
@@ -40,7 +40,7 @@
     {name}
     {isCurrent}
     {depth}
-    draggable={!mailbox.role && mailbox.myRights.mayRename}
+    draggable={!isStandard(mailbox) && mailbox.myRights.mayRename}
     ondragstart={(event) => startFolderDrag(event, mailbox)}
     {...dropTarget(accepts, drop)}
   >

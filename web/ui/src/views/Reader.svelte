@@ -41,7 +41,11 @@
     await next.load();
     if (id !== emailId) return;
     conversation = next;
-    if (may("maySetSeen")) await applyEdit(next.messages, mark({ $seen: true })).catch(() => undefined);
+    if (may("maySetSeen"))
+      await next
+        .members()
+        .then((all) => applyEdit(all, mark({ $seen: true })))
+        .catch(() => undefined);
   }
 </script>
 

@@ -1,7 +1,7 @@
 <!-- Who wrote a conversation, or whom an outgoing message is for. -->
 <script lang="ts">
   import type { EmailSummary } from "../jmap/client";
-  import { emails } from "../mail/emails.svelte";
+  import { emails, MEMBERS_AT_ONCE } from "../mail/emails.svelte";
   import { isMe, nameOf, participants, shortNameOf } from "../mail/people";
   import { listOf, t } from "../text";
   import { view } from "../mail/view.svelte";
@@ -14,6 +14,10 @@
   let { email, members, isOutgoing }: Props = $props();
   /** With the user's own answers, which are in Sent. */
   const all = $derived(view.list.source.collapseThreads ? emails.conversation(email.id) : [email]);
+  const count = $derived.by(() => {
+    const { length } = emails.threadOf(email.id);
+    return view.list.source.collapseThreads && length > MEMBERS_AT_ONCE ? length : all.length;
+  });
   const names = $derived.by(() => {
     if (isOutgoing) return t("list.to", { names: listOf((email.to ?? []).map(nameOf)) });
     const people = participants(all);
@@ -25,7 +29,7 @@
 </script>
 
 <span class="names" class:unread={isUnread} dir="auto">{names}</span>
-{#if all.length > 1}<span class="count">{all.length}</span>{/if}
+{#if count > 1}<span class="count">{count}</span>{/if}
 {#if email.keywords.$draft}<span class="draft">{t("mail.draft")}</span>{/if}
 <span class="gap"></span>
 

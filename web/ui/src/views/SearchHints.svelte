@@ -2,7 +2,7 @@
 <script lang="ts">
   import { labels } from "../labels/labels.svelte";
   import { emails } from "../mail/emails.svelte";
-  import { mailboxes, mailboxPath } from "../mail/mailboxes.svelte";
+  import { isStandard, mailboxes, mailboxPath } from "../mail/mailboxes.svelte";
   import { suggestValues, type Suggestion } from "../mail/suggestions";
   import { t, type Key } from "../text";
 
@@ -24,7 +24,7 @@
   );
   const folders = $derived(
     mailboxes.rows.map(({ mailbox }) => ({
-      slug: mailbox.role ?? mailboxPath(mailbox.id),
+      slug: (isStandard(mailbox) && mailbox.role) || mailboxPath(mailbox.id),
       name: mailboxPath(mailbox.id),
     })),
   );

@@ -5,7 +5,7 @@
   import { jmap } from "../jmap/client";
   import { labelsInUse } from "../labels/labels.svelte";
   import { isFolded } from "../mail/folding";
-  import { mailboxes } from "../mail/mailboxes.svelte";
+  import { isStandard, mailboxes } from "../mail/mailboxes.svelte";
   import { route } from "../mail/route.svelte";
   import { sharedAccounts } from "../sharing/accounts.svelte";
   import SharedAddress from "../sharing/SharedAddress.svelte";
@@ -27,7 +27,7 @@
       ({ mailbox }) => !mailboxes.lineage(mailbox.parentId).some(({ id }) => isFolded(id)),
     ),
   );
-  const special = $derived(shown.filter(({ mailbox }) => mailboxes.lineage(mailbox.id)[0].role));
+  const special = $derived(shown.filter(({ mailbox }) => isStandard(mailboxes.lineage(mailbox.id)[0])));
   const own = $derived(shown.filter((row) => !special.includes(row)));
 </script>
 

@@ -6,12 +6,13 @@ import Trash from "@lucide/svelte/icons/trash-2";
 import Users from "@lucide/svelte/icons/users-round";
 import type { Mailbox } from "../jmap/types";
 import { markFolderRead } from "../mail/folders";
+import { isStandard } from "../mail/mailboxes.svelte";
 import { t } from "../text";
 import type { MenuItem } from "../ui/Menu.svelte";
 import { openDialog } from "./dialogs.svelte";
 
 export function folderMenu(mailbox: Mailbox): MenuItem[] {
-  const { id, role, myRights } = mailbox;
+  const { id, myRights } = mailbox;
   const items: (MenuItem | false)[] = [
     { label: t("folder.markRead"), icon: MailOpen, run: () => markFolderRead(id) },
     myRights.mayCreateChild && {
@@ -24,13 +25,13 @@ export function folderMenu(mailbox: Mailbox): MenuItem[] {
       icon: Users,
       run: () => openDialog({ kind: "share", mailbox }),
     },
-    !role &&
+    !isStandard(mailbox) &&
       myRights.mayRename && {
         label: t("folder.edit"),
         icon: Pencil,
         run: () => openDialog({ kind: "folder", mailbox }),
       },
-    !role &&
+    !isStandard(mailbox) &&
       myRights.mayDelete && {
         label: t("settings.delete"),
         icon: Trash,

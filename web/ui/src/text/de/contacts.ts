@@ -86,12 +86,12 @@ export const contacts = {
   "contacts.import.sameUid": "ein anderer Kontakt in der Datei hat dieselbe UID",
   "contacts.import.badRow": "zu viele Spalten oder ein offenes Anführungszeichen",
   "contacts.import.noEnd": "abgeschnitten",
-  "contacts.import.tooLarge": "zu groß",
+  "contacts.import.tooLarge": "zu groß (Grenze: {limit})",
   "contacts.import.empty": "leer",
   "contacts.import.broken": "nicht lesbar",
-  "contacts.import.overQuota": "das Adressbuch ist voll",
-  "contacts.import.rateLimit": "zu viele innerhalb einer Stunde",
-  "contacts.import.fileTooLarge": "Die Datei ist zu groß.",
+  "contacts.import.overQuota": "das Adressbuch ist voll (Grenze: {limit})",
+  "contacts.import.rateLimit": "zu viele innerhalb einer Stunde (Grenze: {limit})",
+  "contacts.import.fileTooLarge": "Die Datei ist zu groß. Die Grenzen sind {size} und {count} Kontakte.",
   "contacts.import.interrupted":
     "Der Import wurde unterbrochen. Versuchen Sie es noch einmal: Kein Kontakt wird doppelt hinzugefügt.",
 };

@@ -5,6 +5,8 @@ export const filters = {
   "filters.scriptHint":
     "Diese Filter wurden von Hand als Sieve-Skript geschrieben. Leeren und speichern Sie den Text, um stattdessen Regeln anzulegen.",
   "filters.script": "Sieve-Skript",
+  "filters.tooLarge":
+    "Die Filter überschreiten die Grenze von {limit}. Entfernen oder kürzen Sie einige Regeln.",
   "filters.changedElsewhere": "Die Filter wurden anderswo geändert. Laden Sie diese Seite neu.",
   "filters.failed": "Die Filter haben eine Nachricht nicht sortiert ({time}). Sie liegt im Posteingang.",
   "filters.failedAt": "Zeile {line}: {error}",

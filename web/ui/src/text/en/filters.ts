@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "These filters were written by hand as a Sieve script. Empty the text and save it to make a list of rules instead.",
   "filters.script": "Sieve script",
+  "filters.tooLarge": "The filters exceed the limit of {limit}. Remove or shorten some rules.",
   "filters.changedElsewhere": "The filters were changed elsewhere. Load this page again.",
   "filters.failed": "The filters did not sort a message on {time}. It is in the inbox.",
   "filters.failedAt": "Line {line}: {error}",

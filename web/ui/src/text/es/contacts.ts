@@ -86,12 +86,13 @@ export const contacts = {
   "contacts.import.sameUid": "otro contacto del archivo tiene el mismo UID",
   "contacts.import.badRow": "tiene demasiadas columnas o comillas sin cerrar",
   "contacts.import.noEnd": "está cortado",
-  "contacts.import.tooLarge": "es demasiado grande",
+  "contacts.import.tooLarge": "es demasiado grande (límite: {limit})",
   "contacts.import.empty": "está vacío",
   "contacts.import.broken": "no se puede leer",
-  "contacts.import.overQuota": "la libreta de direcciones está llena",
-  "contacts.import.rateLimit": "se añadieron demasiados en una hora",
-  "contacts.import.fileTooLarge": "El archivo es demasiado grande.",
+  "contacts.import.overQuota": "la libreta de direcciones está llena (límite: {limit})",
+  "contacts.import.rateLimit": "se añadieron demasiados en una hora (límite: {limit})",
+  "contacts.import.fileTooLarge":
+    "El archivo es demasiado grande. Los límites son {size} y {count} contactos.",
   "contacts.import.interrupted":
     "La importación se interrumpió. Inténtalo de nuevo: no se duplicará ningún contacto.",
 };

@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "Estos filtros son un script Sieve escrito a mano. Borra el texto y guarda para usar una lista de reglas.",
   "filters.script": "Script Sieve",
+  "filters.tooLarge": "Los filtros superan el límite de {limit}. Elimina o acorta algunas reglas.",
   "filters.changedElsewhere": "Los filtros se modificaron en otro lugar. Recarga esta página.",
   "filters.failed": "Los filtros no clasificaron un mensaje el {time}. Está en Recibidos.",
   "filters.failedAt": "Línea {line}: {error}",

@@ -86,12 +86,13 @@ export const contacts = {
   "contacts.import.sameUid": "un autre contact du fichier a le même UID",
   "contacts.import.badRow": "il a trop de colonnes ou un guillemet non fermé",
   "contacts.import.noEnd": "il est tronqué",
-  "contacts.import.tooLarge": "il est trop volumineux",
+  "contacts.import.tooLarge": "il est trop volumineux (limite : {limit})",
   "contacts.import.empty": "il est vide",
   "contacts.import.broken": "il est illisible",
-  "contacts.import.overQuota": "le carnet d’adresses est plein",
-  "contacts.import.rateLimit": "trop d’ajouts en une heure",
-  "contacts.import.fileTooLarge": "Le fichier est trop volumineux.",
+  "contacts.import.overQuota": "le carnet d’adresses est plein (limite : {limit})",
+  "contacts.import.rateLimit": "trop d’ajouts en une heure (limite : {limit})",
+  "contacts.import.fileTooLarge":
+    "Le fichier est trop volumineux. Les limites sont de {size} et de {count} contacts.",
   "contacts.import.interrupted":
     "L’importation a été interrompue. Réessayez : aucun contact ne sera ajouté en double.",
 };

@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "Ces filtres sont un script Sieve écrit à la main. Videz le texte et enregistrez pour passer à une liste de règles.",
   "filters.script": "Script Sieve",
+  "filters.tooLarge": "Les filtres dépassent la limite de {limit}. Supprimez ou raccourcissez des règles.",
   "filters.changedElsewhere": "Les filtres ont été modifiés ailleurs. Rechargez cette page.",
   "filters.failed": "Les filtres n’ont pas classé un message le {time}. Il est dans la boîte de réception.",
   "filters.failedAt": "Ligne {line} : {error}",

@@ -86,12 +86,12 @@ export const contacts = {
   "contacts.import.sameUid": "un altro contatto nel file ha lo stesso UID",
   "contacts.import.badRow": "ha troppe colonne o virgolette non chiuse",
   "contacts.import.noEnd": "è troncato",
-  "contacts.import.tooLarge": "è troppo grande",
+  "contacts.import.tooLarge": "è troppo grande (limite: {limit})",
   "contacts.import.empty": "è vuoto",
   "contacts.import.broken": "è illeggibile",
-  "contacts.import.overQuota": "la rubrica è piena",
-  "contacts.import.rateLimit": "troppe aggiunte in un’ora",
-  "contacts.import.fileTooLarge": "Il file è troppo grande.",
+  "contacts.import.overQuota": "la rubrica è piena (limite: {limit})",
+  "contacts.import.rateLimit": "troppe aggiunte in un’ora (limite: {limit})",
+  "contacts.import.fileTooLarge": "Il file è troppo grande. I limiti sono {size} e {count} contatti.",
   "contacts.import.interrupted":
     "L’importazione è stata interrotta. Riprova: nessun contatto verrà duplicato.",
 };

@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "Questi filtri sono uno script Sieve scritto a mano. Svuota il testo e salva per passare a un elenco di regole.",
   "filters.script": "Script Sieve",
+  "filters.tooLarge": "I filtri superano il limite di {limit}. Rimuovi o accorcia alcune regole.",
   "filters.changedElsewhere": "I filtri sono stati modificati altrove. Ricarica la pagina.",
   "filters.failed": "I filtri non hanno smistato un messaggio in data {time}. È in Posta in arrivo.",
   "filters.failedAt": "Riga {line}: {error}",

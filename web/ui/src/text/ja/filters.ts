@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "このフィルタは手動で作成されたSieveスクリプトです。空にして保存すると、ルールの一覧に切り替わります。",
   "filters.script": "Sieveスクリプト",
+  "filters.tooLarge": "フィルタが上限の{limit}を超えています。ルールを削除するか短くしてください。",
   "filters.changedElsewhere": "フィルタが別の場所で変更されました。ページを再読み込みしてください。",
   "filters.failed": "{time}にメールを振り分けられませんでした。受信トレイにあります。",
   "filters.failedAt": "{line}行目：{error}",

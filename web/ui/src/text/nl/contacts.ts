@@ -86,12 +86,12 @@ export const contacts = {
   "contacts.import.sameUid": "een ander contact in het bestand heeft dezelfde UID",
   "contacts.import.badRow": "het heeft te veel kolommen of een niet-gesloten aanhalingsteken",
   "contacts.import.noEnd": "het is afgebroken",
-  "contacts.import.tooLarge": "het is te groot",
+  "contacts.import.tooLarge": "het is te groot (limiet: {limit})",
   "contacts.import.empty": "het is leeg",
   "contacts.import.broken": "het is onleesbaar",
-  "contacts.import.overQuota": "het adresboek is vol",
-  "contacts.import.rateLimit": "er zijn er te veel binnen een uur toegevoegd",
-  "contacts.import.fileTooLarge": "Het bestand is te groot.",
+  "contacts.import.overQuota": "het adresboek is vol (limiet: {limit})",
+  "contacts.import.rateLimit": "er zijn er te veel binnen een uur toegevoegd (limiet: {limit})",
+  "contacts.import.fileTooLarge": "Het bestand is te groot. De limieten zijn {size} en {count} contacten.",
   "contacts.import.interrupted":
     "De import is onderbroken. Probeer het opnieuw: geen contact wordt dubbel toegevoegd.",
 };

@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "Deze filters zijn een handgeschreven Sieve-script. Wis de tekst en sla op om een lijst met regels te maken.",
   "filters.script": "Sieve-script",
+  "filters.tooLarge": "De filters overschrijden de limiet van {limit}. Verwijder regels of kort ze in.",
   "filters.changedElsewhere": "De filters zijn elders gewijzigd. Laad deze pagina opnieuw.",
   "filters.failed": "De filters hebben op {time} een bericht niet gesorteerd. Het staat in de inbox.",
   "filters.failedAt": "Regel {line}: {error}",

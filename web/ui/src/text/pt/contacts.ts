@@ -86,12 +86,12 @@ export const contacts = {
   "contacts.import.sameUid": "outro contato no arquivo tem o mesmo UID",
   "contacts.import.badRow": "tem colunas demais ou aspas não fechadas",
   "contacts.import.noEnd": "está cortado",
-  "contacts.import.tooLarge": "é grande demais",
+  "contacts.import.tooLarge": "é grande demais (limite: {limit})",
   "contacts.import.empty": "está vazio",
   "contacts.import.broken": "está ilegível",
-  "contacts.import.overQuota": "o catálogo de endereços está cheio",
-  "contacts.import.rateLimit": "houve adições demais em uma hora",
-  "contacts.import.fileTooLarge": "O arquivo é grande demais.",
+  "contacts.import.overQuota": "o catálogo de endereços está cheio (limite: {limit})",
+  "contacts.import.rateLimit": "houve adições demais em uma hora (limite: {limit})",
+  "contacts.import.fileTooLarge": "O arquivo é grande demais. Os limites são {size} e {count} contatos.",
   "contacts.import.interrupted":
     "A importação foi interrompida. Tente novamente: nenhum contato será duplicado.",
 };

@@ -5,6 +5,7 @@ export const filters = {
   "filters.scriptHint":
     "Estes filtros são um script Sieve escrito à mão. Apague o texto e salve para usar uma lista de regras.",
   "filters.script": "Script Sieve",
+  "filters.tooLarge": "Os filtros excedem o limite de {limit}. Remova ou encurte algumas regras.",
   "filters.changedElsewhere": "Os filtros foram alterados em outro lugar. Recarregue esta página.",
   "filters.failed": "Os filtros não classificaram uma mensagem em {time}. Ela está na caixa de entrada.",
   "filters.failedAt": "Linha {line}: {error}",
