@@ -91,7 +91,7 @@ pub(super) fn write_names(core: &mut Core, mailbox: &str, entries: &[String]) {
 /// Whether a literal of this size after the start of a command is a value that SETMETADATA would refuse.
 pub(crate) fn is_long_value(command: &[u8], size_bytes: u64) -> bool {
     size_bytes > METADATA_VALUE_BYTES_MAX as u64
-        && split_tag(command).is_ok_and(|(_, mut cursor)| cursor.skip_word("SETMETADATA "))
+        && split_tag(command).is_ok_and(|(_, mut cursor)| cursor.skip_word(" SETMETADATA "))
 }
 
 /// RFC 5464 section 4.3.
