@@ -22,9 +22,9 @@ fn views() -> [Value; 3] {
     ]
 }
 
-/// What a reader sees. A tab in a field is written as a space, and a lone CR in a text as a line end.
+/// What a reader sees. A tab in a field becomes a space, a lone CR a line end, and an empty group nothing.
 fn content(email: &Value) -> BTreeSet<String> {
-    let fields = OF_HEADER.map(|name| format!("{name} {}", email[name]).replace("\\t", " "));
+    let fields = OF_HEADER.map(|name| format!("{name} {}", email[name]).replace("\\t", " ").replace("[]", "null"));
     let parts = LISTS.iter().flat_map(|list| email[list].as_array().unwrap()).map(|part| {
         let text = email["bodyValues"][part["partId"].as_str().unwrap()]["value"].as_str();
         let content = text.map_or_else(|| part["size"].to_string(), |text| text.replace(['\r', '\n'], ""));
