@@ -96,7 +96,7 @@ def folders_come_back(user):
         cli("import", form, copy.address, path)
         assert copy.subjects() == expected, (path, copy.subjects())
     (HOME / "mbox/mailnode-folders.json").write_text('{"../out.mbox": "a"}')
-    assert "not a path within" in cli("export", user.address, HOME / "mbox", "--format", "mbox", code=1)
+    assert "not a path within" in cli("export", user.address, HOME / "mbox", "--format", "mbox", code=2)
 
 
 def a_missing_folder_is_not_an_empty_one(user):
