@@ -127,8 +127,8 @@ fn a_thunderbird_profile_and_an_apple_export_are_imported_whole() {
     }
     let report = world.import(&[ANN, "profile"], [3, 0, 1, 0], 0);
     assert!(report.contains("/Inbox, line 7: deleted in Thunderbird"), "{report}");
-    assert!(report.contains("Inbox/50%: this folder is named INBOX/50_ here"), "{report}");
-    assert_eq!(world.mail(ANN), ["Archive/2019: c \\Answered \\Seen", "INBOX: a \\Flagged \\Seen", "INBOX/50_: b"]);
+    assert!(report.contains("Archives: this folder is named Archive here"), "{report}");
+    assert_eq!(world.mail(ANN), ["Archive/2019: c \\Answered \\Seen", "INBOX: a \\Flagged \\Seen", "INBOX/50%: b"]);
     world.shell("tar czf profile.tgz profile");
     world.import(&[ANN, "profile.tgz"], [0, 3, 1, 0], 0);
     world.write("profile/ImapMail/imap.example.net/INBOX", with("0000", "d"));

@@ -48,7 +48,7 @@ fn the_one_address_book_is_renamed_and_stays() {
     let refused = account.call("AddressBook/set", refused).unwrap();
     assert_eq!(refused["notUpdated"]["contacts"]["properties"], json!(["name"]));
     let changed = account.call("AddressBook/changes", json!({ "sinceState": state })).unwrap();
-    assert_eq!((&changed["created"], &changed["newState"]), (&json!(["contacts"]), &response["newState"]));
+    assert_eq!((&changed["updated"], &changed["newState"]), (&json!(["contacts"]), &response["newState"]));
     let got = account.call("AddressBook/get", json!({ "ids": ["contacts", "x"] })).unwrap();
     assert_eq!((&got["list"][0]["name"], &got["notFound"]), (&json!("People"), &json!(["x"])));
 }
