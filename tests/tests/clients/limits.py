@@ -208,13 +208,14 @@ def refusals():
 
 
 def migration():
-    for batches, batch_size, size in [(41, 250, 200), (14, 1, MESSAGE_SIZE)]:
+    # The large ones first: behind 10,000 small ones, their eviction would be spread over ten more uploads.
+    for batches, batch_size, size in [(14, 1, MESSAGE_SIZE), (41, 250, 200)]:
         blobs, emails = [], []
         for _ in range(batches):
             batch = [upload(message(len(blobs) + number, size)) for number in range(batch_size)]
             blobs += batch
             emails += import_blobs(*batch)
-        assert [download(blob)[0].status for blob in (blobs[0], blobs[-2])] == [404, 200]
+        assert [download(blob)[0].status for blob in (blobs[0], blobs[-2])] == [404, 200], size
         [first] = call("Email/get", ids=emails[:1], properties=["blobId"])["list"]
         assert download(first["blobId"])[1] == message(0, size)
 
