@@ -87,25 +87,27 @@ impl Draft<'_> {
 
 /// A body of plain text. Lines that are too long are encoded.
 pub(super) fn plain_text(body: &str, into: &mut String) {
-    into.push_str("Content-Type: text/plain; charset=utf-8\r\n");
-    let is_long = body.split("\r\n").any(|line| line.len() > LINE_BYTES_MAX || line.contains(['\r', '\n']));
-    let encoding = match (is_long, body.is_ascii()) {
-        (true, _) => "base64",
-        (false, true) => "7bit",
-        (false, false) => "8bit",
-    };
-    into.push_str(&format!("Content-Transfer-Encoding: {encoding}\r\n\r\n"));
-    if is_long {
-        for line in body.as_bytes().chunks(BASE64_LINE_BYTES) {
-            into.push_str(&STANDARD.encode(line));
-            into.push_str("\r\n");
-        }
-    } else {
-        into.push_str(body);
-        if !body.ends_with("\r\n") {
-            into.push_str("\r\n");
-        }
+    if body.split("\r\n").any(|line| line.len() > LINE_BYTES_MAX || line.contains(['\r', '\n'])) {
+        return base64_text(body, into);
     }
+    into.push_str(&text_header(if body.is_ascii() { "7bit" } else { "8bit" }));
+    into.push_str(body);
+    if !body.ends_with("\r\n") {
+        into.push_str("\r\n");
+    }
+}
+
+/// A body of plain text in base64.
+pub(super) fn base64_text(body: &str, into: &mut String) {
+    into.push_str(&text_header("base64"));
+    for line in body.as_bytes().chunks(BASE64_LINE_BYTES) {
+        into.push_str(&STANDARD.encode(line));
+        into.push_str("\r\n");
+    }
+}
+
+fn text_header(encoding: &str) -> String {
+    format!("Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n")
 }
 
 /// A MIME entity. Of its header only the fields of MIME count: no script writes Bcc or From here.

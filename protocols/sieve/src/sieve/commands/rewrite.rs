@@ -6,7 +6,9 @@ use crate::sieve::added_field::added_field;
 use crate::sieve::compile::{Entry, Template};
 use crate::sieve::error::{ScriptError, quoted};
 use crate::sieve::extension::Extension;
-use crate::sieve::new_mail::{address_field, check_entity, entity, outbound_address, plain_text, seven_bit};
+use crate::sieve::new_mail::{
+    address_field, base64_text, check_entity, entity, outbound_address, plain_text, seven_bit,
+};
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
 use protocols_base::mime::write::date_time;
 use protocols_base::mime::{addresses, decode_text, write};
@@ -99,10 +101,17 @@ impl Command for Replace {
             plain_text(&text, &mut new);
         }
         // The parts around it may be declared as 7bit (RFC 2045 section 6.4).
-        let new = seven_bit(new)?;
+        let mut new = seven_bit(new)?;
         // The first part is the message.
         match run.part.filter(|place| *place > 0) {
-            Some(place) => run.mail.replace_part(place, new)?,
+            Some(place) => {
+                // Such a line could be the boundary of an enclosing part (RFC 2046 section 5.1.1).
+                if !self.is_mime && new.contains("\n--") {
+                    new.clear();
+                    base64_text(&text, &mut new);
+                }
+                run.mail.replace_part(place, new)?;
+            }
             None => {
                 let fields = self.fields(run)?;
                 run.mail.replace_all(&fields, &new)?;
