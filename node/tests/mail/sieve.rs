@@ -188,6 +188,8 @@ async fn a_reason_that_is_not_ascii_goes_by_mail_or_is_replaced() {
     deliver(&node, "bob@sender.example", "a", replaced).await;
     filter(&node, r#"require "reject"; reject "Nicht erwünscht";"#).await;
     deliver(&node, "", "b", replaced).await;
+    deliver(&node, "news-request@sender.example", "b", replaced).await;
+    deliver(&node, "bob@sender.example", "b\r\nList-Id: <news.sender.example>", replaced).await;
     deliver(&node, "bob@sender.example", "c", "250").await;
     node.world.drained().await;
     let sent: Vec<_> = std::mem::take(&mut *sink.taken.lock());

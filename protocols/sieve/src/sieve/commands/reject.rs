@@ -1,5 +1,6 @@
 //! `reject` and `ereject` (RFC 5429).
 
+use super::vacation::{is_program, reason_for_silence};
 use crate::limits::sieve::ACTIONS_MAX;
 use crate::sieve::compile::{Call, Effect, Entry, Template};
 use crate::sieve::error::ScriptError;
@@ -76,6 +77,8 @@ impl Command for Reject {
     fn run(&self, run: &mut Run<'_>) -> Result<Next, Halt> {
         let reason = run.text(&self.reason)?.into_owned();
         let sender = run.occasion.sender.as_ref().filter(|_| !self.is_extended && !reason.is_ascii());
+        // Lists and programs get no automatic mail (RFC 3834 section 2), and act only on a rejection in SMTP.
+        let sender = sender.filter(|sender| !is_program(sender) && reason_for_silence(run).is_none());
         let notice = sender.map(|sender| notice(run, sender, &reason)).transpose()?;
         run.reject(Rejection { reason, notice })?;
         run.cancel_keep();

@@ -167,7 +167,7 @@ impl Command for Vacation {
     }
 }
 
-fn is_program(sender: &Address) -> bool {
+pub(super) fn is_program(sender: &Address) -> bool {
     let name = sender.local_part().to_lowercase();
     PROGRAMS.contains(&name.as_str())
         || PROGRAM_STARTS.iter().any(|start| name.starts_with(start))
@@ -175,7 +175,7 @@ fn is_program(sender: &Address) -> bool {
 }
 
 /// Why the header makes an answer inappropriate (RFC 5230 section 4.6, RFC 3834 section 2).
-fn reason_for_silence(run: &Run<'_>) -> Option<&'static str> {
+pub(super) fn reason_for_silence(run: &Run<'_>) -> Option<&'static str> {
     let text = |name| run.mail.field(name).map(|field| field.text().to_lowercase());
     let is = |name, values: &[&str]| text(name).is_some_and(|text| values.iter().any(|value| text.contains(value)));
     if LIST_FIELDS.iter().any(|name| run.mail.field(name).is_some()) || is("Precedence", &["list", "bulk", "junk"]) {
