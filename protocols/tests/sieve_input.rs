@@ -192,6 +192,7 @@ fn certain_failures_are_refused_in_new_scripts_only() {
         (r#"replace :mime "Content-Description: ä";"#, "must be ASCII"),
         (r#"enclose :headers "a b" "c";"#, "not a valid header field name"),
         (r#"fileinto :create "Shared/info@example.test/x";"#, "reserved"),
+        (r#"fileinto :specialuse "\Junk" "a";"#, "not a special use"),
         (r#"if address :list "from" "tag:x" {}"#, "unknown list"),
     ] {
         assert!(error(commands).is_some_and(|text| text.contains(reason)), "{commands}");

@@ -24,6 +24,7 @@ use futures::FutureExt as _;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::name::{INBOX, check_new};
 use model::mailbox::object::ObjectResult;
+use model::mailbox::row::SpecialUse;
 use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand};
 use model::{AccountId, BodyRef, Feature, Flags, GroupId, OperationId, ReadError, Refusal, Reply as Applied};
 use protocols::sieve::{NewMail, Origin, Purpose};
@@ -257,10 +258,10 @@ impl Filing<'_> {
         body: u16,
         fail: impl FnOnce(Origin, String),
     ) -> Result<FiledCopy, Reply> {
-        let Copy { folder, create, flags, keywords, .. } = copy;
+        let Copy { folder, create, role, flags, keywords, .. } = copy;
         let folder = if faults::planted(Fault::FiledInInbox) { INBOX.to_owned() } else { folder };
         if let Some(origin) = create
-            && let Some(reason) = self.create_folder(target, &folder).await?
+            && let Some(reason) = self.create_folder(target, &folder, role).await?
         {
             fail(origin, format!("folder {folder:?} cannot be created: {reason}; the message was stored in the inbox"));
         }
@@ -268,7 +269,12 @@ impl Filing<'_> {
     }
 
     /// Returns the reason if the folder is refused.
-    async fn create_folder(&self, target: &LocalTarget, name: &str) -> Result<Option<String>, Reply> {
+    async fn create_folder(
+        &self,
+        target: &LocalTarget,
+        name: &str,
+        mut role: Option<SpecialUse>,
+    ) -> Result<Option<String>, Reply> {
         if let Err(reason) = check_new(name) {
             return Ok(Some(reason.to_string()));
         }
@@ -276,8 +282,19 @@ impl Filing<'_> {
         let (cluster, now) = (&self.delivery.cluster, self.delivery.clock.now());
         let made = account.make(cluster, ids::operation(now), ACCEPT_PATIENCE).await;
         made.map_err(|error| self.delivery.refusal(self.shard, &error))?;
-        let command = MailboxCommand::CreateFolder { account: account.id, name: name.to_owned(), special_use: None };
-        Ok(match self.change(command).await? {
+        if let Some(feature) = role.and_then(SpecialUse::feature)
+            && !cluster.supports(feature).await
+        {
+            role = None;
+        }
+        let create =
+            |special_use| MailboxCommand::CreateFolder { account: account.id, name: name.to_owned(), special_use };
+        let mut created = self.change(create(role)).await?;
+        // Another folder has taken the role since the script ran.
+        if role.is_some() && matches!(created, Applied::Refused(Refusal::Cannot)) {
+            created = self.change(create(None)).await?;
+        }
+        Ok(match created {
             Applied::Refused(Refusal::Limit) => {
                 Some(format!("an account is limited to {FOLDERS_PER_ACCOUNT_MAX} folders"))
             }
@@ -406,6 +423,7 @@ impl Copy {
         Copy {
             folder: folder.to_owned(),
             create: None,
+            role: None,
             is_missing: false,
             flags: Flags::NONE,
             keywords: Vec::new(),

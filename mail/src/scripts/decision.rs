@@ -5,7 +5,7 @@ use super::failures::{self, Failure, OwnScript};
 use super::filtered::FilteredAccounts;
 use super::global::{Around, Globals};
 use super::memory::Entry;
-use super::owner::Owner;
+use super::owner::{Owner, special_use};
 use super::refusal::refusal;
 use super::vacation;
 use crate::contacts::ContactIndex;
@@ -16,6 +16,7 @@ use crate::recipients::{LocalTarget, Policy};
 use cluster::Bodies;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
+use model::mailbox::row::SpecialUse;
 use model::mailbox::view::folder_id;
 use model::{BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
@@ -101,6 +102,8 @@ pub struct Copy {
     pub folder: String,
     /// The command for which the folder is made first.
     pub create: Option<Origin>,
+    /// The role of the folder if it is created (RFC 8579 section 4.1).
+    pub role: Option<SpecialUse>,
     /// The folder neither exists nor is created, so the copy goes to the inbox.
     pub is_missing: bool,
     /// System flags.
@@ -356,5 +359,6 @@ fn copy(owner: &Owner<'_>, store: Store) -> Result<Copy, ReadError> {
     let create = found.is_none() && store.mailbox.create;
     let is_missing = found.is_none() && !create;
     let folder = if create { owner.new_folder(&store.mailbox.name)? } else { found.unwrap_or(store.mailbox.name) };
-    Ok(Copy { folder, create: create.then_some(store.origin), is_missing, flags, keywords, edited: store.edited })
+    let role = store.mailbox.special_use.as_deref().and_then(special_use);
+    Ok(Copy { folder, create: create.then_some(store.origin), role, is_missing, flags, keywords, edited: store.edited })
 }

@@ -8,6 +8,7 @@ use crate::mailbox::annotations;
 use crate::mailbox::foreign_names::Folders;
 use crate::recipients::Policy;
 use model::mailbox::name::canonical;
+use model::mailbox::role::imply_snoozed;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
 use model::mailbox::view::folder_id;
@@ -35,7 +36,7 @@ impl Owner<'_> {
     /// The name of the folder that a script means, when it is there.
     pub fn folder(&self, wanted: &Mailbox) -> Result<Option<String>, ReadError> {
         if let Some(special_use) = wanted.special_use.as_deref().and_then(special_use)
-            && let Some(folder) = view::special(self.rows, self.account, Some(special_use))?
+            && let Some(folder) = self.special(special_use)?
         {
             return Ok(Some(folder.row.name));
         }
@@ -46,6 +47,16 @@ impl Owner<'_> {
             }
         }
         self.named(&wanted.name)
+    }
+
+    /// The folder that IMAP and JMAP show with this role.
+    fn special(&self, role: SpecialUse) -> Result<Option<view::FolderView>, ReadError> {
+        if role != SpecialUse::Snoozed {
+            return view::special(self.rows, self.account, Some(role));
+        }
+        let mut folders = view::folders(self.rows, self.account)?;
+        imply_snoozed(&mut folders);
+        Ok(folders.into_iter().find(|folder| folder.row.special_use == Some(role)))
     }
 
     /// The folder of this name, or else the one that an import has made of it.
@@ -75,7 +86,7 @@ impl Account for Owner<'_> {
 
     fn has_special_use(&mut self, mailbox: Option<&str>, attribute: &str) -> io::Result<bool> {
         let Some(wanted) = special_use(attribute) else { return Ok(false) };
-        let Some(folder) = view::special(self.rows, self.account, Some(wanted)).map_err(unread)? else {
+        let Some(folder) = self.special(wanted).map_err(unread)? else {
             return Ok(false);
         };
         match mailbox {
@@ -134,6 +145,6 @@ fn unread(error: ReadError) -> io::Error {
 }
 
 /// The special use that a script names by its attribute, such as `\Junk`.
-fn special_use(attribute: &str) -> Option<SpecialUse> {
+pub(super) fn special_use(attribute: &str) -> Option<SpecialUse> {
     attribute.strip_prefix('\\').and_then(attributes::special_use)
 }

@@ -208,3 +208,20 @@ async fn a_stored_script_creates_no_folder_in_the_shared_namespace() {
     assert!(failure(&node).contains("reserved for other accounts"), "{}", failure(&node));
     node.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_created_folder_gets_its_special_use_if_that_is_free() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    let script = r#"require ["fileinto", "mailbox", "special-use"];
+        if allof (specialuse_exists ["\\Important", "\\Snoozed"], mailboxexists ["A", "B"]) { stop; }
+        fileinto :create :specialuse "\\Important" "A";
+        fileinto :create :specialuse "\\Important" "B";
+        fileinto :create "Snoozed";"#;
+    filter(&node, script).await;
+    for kept in [0, 1] {
+        deliver(&node, "bob@sender.example", "a", "250").await;
+        assert_eq!(node.world.inbox(0).len(), kept);
+    }
+    node.stop().await;
+}

@@ -91,6 +91,9 @@ impl Target {
     }
 
     fn check(&self, call: &mut Call<'_>) {
+        if let Some(attribute) = &self.special_use {
+            call.compiler.check_constant(call.at, attribute, check_special_use);
+        }
         call.compiler.check_constant(call.at, &self.name, |name| match check_new(name) {
             Err(reason) if self.create => Err(format!("folder {} cannot be created: {reason}", quoted(name))),
             _ => check_name(name),
@@ -111,6 +114,14 @@ impl Target {
     pub(super) fn store(&self, run: &mut Run<'_>) -> Result<Store, Halt> {
         let flags = self.flags.as_ref().map(|flags| valid_flags(run, flags)).transpose()?.unwrap_or_default();
         Ok(Store { mailbox: self.mailbox(run)?, flags, edited: None, origin: run.origin() })
+    }
+}
+
+/// RFC 8579 section 4. The usual mistake is a single backslash, which a quoted string drops.
+fn check_special_use(attribute: &str) -> Result<(), String> {
+    match attribute.strip_prefix('\\') {
+        Some(name) if !name.is_empty() && !name.contains([' ', '\\']) => Ok(()),
+        _ => Err(format!(r#"{} is not a special use; write it like "\\Junk""#, quoted(attribute))),
     }
 }
 
