@@ -6,10 +6,11 @@ use super::shared_watch::SharedWatch;
 use super::sharing::merged;
 use super::views;
 use crate::accounts::Account;
+use crate::mailbox::metadata::SPECIAL_USE;
 use crate::mailbox::{Listener, Mailboxes};
-use model::{AccountId, ModSeq};
-use protocols::imap::store::{AccountChanges, StoreError};
-use std::collections::BTreeSet;
+use model::{AccountId, FolderId, ModSeq};
+use protocols::imap::store::{AccountChanges, MailboxInfo, SpecialUse, StoreError};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// See the module.
@@ -20,6 +21,8 @@ pub struct AccountWatch {
     has_new_names: bool,
     /// What clients noted about mailboxes, once the session follows that.
     entries: Arc<NotedEntries>,
+    /// The roles of own mailboxes, which clients see as a metadata entry.
+    roles: BTreeMap<FolderId, SpecialUse>,
     shared: Box<SharedWatch>,
 }
 
@@ -32,6 +35,7 @@ impl AccountWatch {
             names,
             has_new_names: true,
             entries: Arc::default(),
+            roles: BTreeMap::new(),
             shared: Box::default(),
         }
     }
@@ -84,6 +88,7 @@ impl AccountWatch {
         let read = mailboxes.read(owner.shard, look).await;
         self.has_new_names &= read.is_err();
         let (mut changes, entries) = read?;
+        let reassigned = changes.mailboxes.as_deref().map(|own| self.update_roles(own)).unwrap_or_default();
         changes.mailboxes = changes.mailboxes.map(|own| merged(own, self.shared.mailboxes()));
         changes.counts.extend(self.shared.take_counts());
         if let Some(entries) = entries {
@@ -93,6 +98,16 @@ impl AccountWatch {
             }
             self.entries = Arc::new(entries);
         }
+        if metadata && since.is_some() {
+            changes.metadata.extend(reassigned.into_iter().map(|folder| (Some(folder), vec![SPECIAL_USE.to_owned()])));
+        }
         Ok(changes)
+    }
+
+    /// Returns the mailboxes whose role has changed.
+    fn update_roles(&mut self, own: &[MailboxInfo]) -> Vec<FolderId> {
+        let before = std::mem::take(&mut self.roles);
+        self.roles = own.iter().filter_map(|info| info.folder.zip(info.special_use)).collect();
+        own.iter().filter_map(|info| info.folder).filter(|id| before.get(id) != self.roles.get(id)).collect()
     }
 }

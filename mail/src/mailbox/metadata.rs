@@ -29,7 +29,7 @@ pub(crate) const ACCOUNT: FolderId = FolderId(0);
 /// How to reach the administrator (RFC 5464 section 6.2.2); clients cannot change it.
 const ADMIN: &str = "/shared/admin";
 /// The mailbox's role (RFC 6154 section 4). It is stored in the folder's row, and only the owner sees it.
-const SPECIAL_USE: &str = "/private/specialuse";
+pub(crate) const SPECIAL_USE: &str = "/private/specialuse";
 
 /// Entries with their new values; `None` removes one.
 type Edits = Vec<(String, Option<Vec<u8>>)>;

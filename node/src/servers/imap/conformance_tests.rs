@@ -154,3 +154,16 @@ async fn notify_follows_a_shared_mailbox_while_it_may_be_read() {
     assert_eq!(bob.line().await, listed("\\NonExistent "));
     node.shut_down().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn notify_reports_both_mailboxes_when_a_role_moves() {
+    let node = Node::start().await;
+    let (mut ann, mut watcher) = (node.login().await, node.login().await);
+    ann.ok("CREATE Old").await;
+    assert_eq!(watcher.ok("NOTIFY SET (personal (MailboxMetadataChange))").await, [""; 0]);
+    ann.ok(r#"SETMETADATA Old (/private/specialuse "\\Archive")"#).await;
+    for name in ["Archive", "Old"] {
+        assert_eq!(watcher.line().await, format!(r#"* METADATA "{name}" "/private/specialuse""#));
+    }
+    node.shut_down().await;
+}

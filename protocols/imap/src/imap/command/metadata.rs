@@ -8,7 +8,7 @@ use super::step::{Finish, Step, call};
 use crate::imap::core::Core;
 use crate::imap::encode;
 use crate::imap::parser::command::split_tag;
-use crate::imap::parser::metadata::{Depth, GetMetadata, SetMetadata};
+use crate::imap::parser::metadata::{Depth, GetMetadata, SetMetadata, is_scope};
 use crate::imap::store::{Limit, Metadata, Reply, Request, StoreError};
 use crate::limits::imap::METADATA_VALUE_BYTES_MAX;
 
@@ -29,7 +29,7 @@ fn show(core: &mut Core, wanted: &GetMetadata, metadata: &Metadata) -> Finish {
             None => false,
         };
         // An entry without a value is NIL, unless it only names those below it (RFC 5464 section 4.2.2).
-        if value.is_some() || !metadata.keys().any(|entry| below(entry)) {
+        if value.is_some() || !(is_scope(name) || metadata.keys().any(|entry| below(entry))) {
             found.push((name, value));
         }
         found

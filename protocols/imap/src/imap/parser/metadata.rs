@@ -53,7 +53,7 @@ pub fn get_metadata(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<GetMetadata> 
         options(cursor, &mut wanted)?;
         cursor.space()?;
     }
-    wanted.entries = entries(cursor)?;
+    wanted.entries = list_of(cursor, if wanted.depth == Depth::None { entry } else { entry_or_scope })?;
     Ok(wanted)
 }
 
@@ -61,6 +61,10 @@ pub fn get_metadata(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<GetMetadata> 
 /// entries = entry / "(" entry *(SP entry) ")"
 /// ```
 pub fn entries(cursor: &mut Cursor<'_>) -> Parsed<Vec<String>> {
+    list_of(cursor, entry)
+}
+
+fn list_of(cursor: &mut Cursor<'_>, entry: fn(&mut Cursor<'_>) -> Parsed<String>) -> Parsed<Vec<String>> {
     if !cursor.skip(b'(') {
         return Ok(vec![entry(cursor)?]);
     }
@@ -132,15 +136,22 @@ fn options(cursor: &mut Cursor<'_>, wanted: &mut GetMetadata) -> Parsed<()> {
 
 /// RFC 5464 section 3.2: components separated by `/`, of which the first says who sees the entry.
 fn entry(cursor: &mut Cursor<'_>) -> Parsed<String> {
+    let name = entry_or_scope(cursor)?;
+    if is_scope(&name) { syntax("Invalid entry name") } else { Ok(name) }
+}
+
+/// Whether the name is only the first component of entries.
+pub fn is_scope(name: &str) -> bool {
+    matches!(name, "/private" | "/shared")
+}
+
+/// `quirk_metadata_scope`: clients ask for all entries by the first component and a depth.
+fn entry_or_scope(cursor: &mut Cursor<'_>) -> Parsed<String> {
     let name = cursor.astring_text()?.to_ascii_lowercase();
     let components: Vec<&str> = name.split('/').collect();
     let is_usual = |character: char| character.is_ascii() && !character.is_ascii_control() && !"*%".contains(character);
     match components.as_slice() {
-        ["", "private" | "shared", rest @ ..]
-            if !rest.is_empty() && !rest.contains(&"") && name.chars().all(is_usual) =>
-        {
-            Ok(name)
-        }
+        ["", "private" | "shared", rest @ ..] if !rest.contains(&"") && name.chars().all(is_usual) => Ok(name),
         _ => syntax("Invalid entry name"),
     }
 }
