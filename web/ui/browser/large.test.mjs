@@ -33,7 +33,7 @@ function append(first, count, flags) {
   return `APPEND INBOX ${literals.join(" ")}`;
 }
 
-test("a long conversation is moved and marked whole, and read in parts", async () => {
+test("a long conversation is moved and marked whole, and read in parts", long, async () => {
   await go("mail/trash");
   await world.imap(
     ...[0, 250, 500, 750].map((first) => append(first, 250, first ? "\\Seen" : "")),
@@ -107,18 +107,14 @@ test("a thousand rules are edited and run, and a refusal names the limit", long,
   await page.locator('[aria-label="Edit Newsletter 999"]').click();
   const dialog = page.locator("dialog[open]");
   const save = async (text) => {
-    // Typing would stop at the field's own limit.
-    await dialog
-      .getByRole("textbox")
-      .last()
-      .evaluate((field, value) => {
-        field.value = value;
-        field.dispatchEvent(new Event("input", { bubbles: true }));
-      }, text);
+    await dialog.getByRole("textbox").last().fill(text);
     await dialog.getByRole("button", { name: "Save" }).click();
   };
   await save("x".repeat(200_000));
-  await dialog.getByText("The filters exceed the limit of 786 kB.").waitFor();
+  const refusal = await dialog.getByText("The filters exceed the limit of 786 kB.").boundingBox();
+  assert.ok(
+    refusal.y < (await dialog.getByRole("button", { name: "Save" }).boundingBox()).y - refusal.height,
+  );
   await look("rules");
   await save("Monthly");
   await dialog.waitFor({ state: "detached" });

@@ -43,3 +43,21 @@ test("an open conversation reads only messages that are new", async () => {
   expect(shown()).toBe("a");
   expect(asked.length).toBe(2);
 });
+
+test("a long conversation is read in parts, and edited whole", async () => {
+  const threads = [{ id: "T", emailIds: Array.from({ length: 1001 }, (_, at) => `e${at}`) }];
+  vi.spyOn(jmap, "batch").mockResolvedValue([
+    ["Email/get", {}, "email"],
+    ["Thread/get", { list: threads }, "thread"],
+    ["error", { type: "requestTooLarge" }, "emails"],
+  ]);
+  vi.spyOn(jmap, "call").mockImplementation(async (method, args) => ({
+    list: method === "Thread/get" ? threads : (args as { ids: string[] }).ids.map((id) => email(id, 1)),
+  }));
+  const conversation = new Conversation("e5", true, []);
+  await conversation.load();
+  expect(conversation.gap).toEqual({ count: 900, after: "e5" });
+  await Promise.all([conversation.loadOlder(), conversation.loadOlder()]);
+  expect(conversation.messages.map(({ id }) => id)).toEqual(["e5", ...threads[0].emailIds.slice(-200)]);
+  expect([emails.isPartial("e5"), (await conversation.members()).length]).toEqual([true, 1001]);
+});

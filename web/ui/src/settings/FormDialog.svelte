@@ -39,12 +39,14 @@
     isBusy = false;
     if (failure === null && !stays) close();
   }
+  /** A long form would hide the reason below its edge. */
+  const reveal = (node: HTMLElement) => void node.scrollIntoView({ block: "nearest" });
 </script>
 
 <Dialog {title} {close} {width}>
   <form {id} onsubmit={run}>
     {@render children()}
-    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    {#if failure}<p class="failure" role="alert" use:reveal>{failure}</p>{/if}
   </form>
   {#snippet actions()}
     <Button onclick={close}>{t("ui.cancel")}</Button>
