@@ -2,6 +2,7 @@
 //! Never imports `imap` or `pop3`.
 
 mod blob;
+mod failed_paths;
 mod outbox;
 mod preferences;
 pub mod push;

@@ -2,6 +2,7 @@
 //! log in order, and the messages that they write are staged before.
 
 use super::Outbox;
+use super::failed_paths::{FailedPaths, changed_paths};
 use super::staging::Staging;
 use super::store::AccountStore;
 use super::submitted::{Submitted, record_submitter};
@@ -91,8 +92,18 @@ impl Mailboxes {
         match work {
             Work::Changes(commands) => {
                 let mut outcomes = Vec::with_capacity(commands.len());
+                let mut failed = FailedPaths::default();
                 for command in commands {
-                    outcomes.push(self.run_command(owner, &store.outbox, command).await);
+                    let paths = changed_paths(&command);
+                    let outcome = if failed.blocks(&command) {
+                        Err(StoreError::Cannot)
+                    } else {
+                        self.run_command(owner, &store.outbox, command).await
+                    };
+                    if outcome.is_err() {
+                        failed.add(paths);
+                    }
+                    outcomes.push(outcome);
                 }
                 Done::Changes(outcomes)
             }
