@@ -172,7 +172,8 @@ pub mod tests {
         let (status, headers, body) = ask(PASSWORD, send("application/json; charset=utf-8")).await;
         assert_eq!((status, body.as_str()), (200, "{}"));
         assert_eq!(headers["x-content-type-options"], "nosniff");
-        assert_eq!(ask(PASSWORD, send("text/plain")).await.0, 415);
+        let (status, _, body) = ask(PASSWORD, send("text/plain")).await;
+        assert!(status == 415 && body.contains("error:notJSON"), "{status} {body}");
     }
 
     #[tokio::test]

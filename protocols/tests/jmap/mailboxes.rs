@@ -235,6 +235,17 @@ fn a_role_moves_only_if_its_holder_gives_it_up_in_the_same_call() {
 }
 
 #[test]
+fn a_name_can_be_reused_by_the_call_that_frees_it() {
+    let mut account = Account::new();
+    let [archive, junk] = ["Archive", "Junk"].map(|name| account.mailbox(name)["id"].as_str().unwrap().to_owned());
+    let create = json!({ "a": { "name": "Junk" }, "b": { "name": "Old", "parentId": "#a" } });
+    let made = account.call("Mailbox/set", json!({ "create": create, "destroy": [junk] })).unwrap();
+    assert_eq!(account.mailbox("Old")["parentId"], made["created"]["a"]["id"]);
+    update(&mut account, [("Archive", json!({ "name": "Sent" })), ("Sent", json!({ "name": "Outbox" }))]);
+    assert_eq!(account.mailbox("Sent")["id"], archive);
+}
+
+#[test]
 fn a_renamed_tree_stays_subscribed_and_out_of_other_namespaces() {
     let mut account = Account::new();
     let below = |name: &str| json!({ "name": name, "parentId": "#a" });

@@ -147,6 +147,15 @@ def later_calls_resolve_creation_ids(row):
     equal([list(updated["updated"] or []), destroyed["destroyed"]], [[created["created"]["new"]["id"]]] * 2)
 
 
+def a_destroyed_object_is_not_reported_as_missing(row):
+    if not row.new:
+        return
+    new = row.client.create(row.kind, row.new)
+    response = row.call("set", update={new: {}}, destroy=[new, new])
+    equal((response["destroyed"], response["notDestroyed"]), ([new], None))
+    assert response["updated"] or response["notUpdated"][new]["type"] == "willDestroy", response
+
+
 RULES = [
     an_update_without_a_change_succeeds,
     errors_name_all_properties,
@@ -155,6 +164,7 @@ RULES = [
     a_large_call_names_its_limit,
     a_whole_object_is_a_patch,
     later_calls_resolve_creation_ids,
+    a_destroyed_object_is_not_reported_as_missing,
 ]
 
 
@@ -199,6 +209,34 @@ def rules():
     assert not failures, "\n".join(failures)
 
 
+def hidden():
+    """A guest asks for the name of a mailbox that only the owner sees, and goes on as if that had worked."""
+    ann = Client(ANN)
+    bob = Client(BOB, ann.account)
+    team = ann.create("Mailbox", {"name": "Team"})
+    rights = ann.call("Mailbox/get", ids=[team])["list"][0]["myRights"]
+    ann.call("Mailbox/set", update={team: {f"shareWith/{BOB}": rights}})
+    # Updates run in the order of their ids.
+    child, parent = (ann.create("Mailbox", {"name": name, "parentId": team}) for name in ["child", "parent"])
+    secret = ann.create("Mailbox", {"name": "secret", "parentId": parent})
+    ann.call("Mailbox/set", update={child: {"parentId": parent}, secret: {"shareWith": {}}})
+    before = ann.call("Mailbox/get")
+    taken = {"name": "secret", "parentId": parent}
+    for call in [
+        {"update": {child: taken}, "destroy": [child]},
+        {"update": {child: taken, parent: {"name": "moved"}}, "destroy": [child]},
+        {"create": {"new": taken | {"sortOrder": 7}}},
+        {"create": {"new": taken, "below": {"name": "below", "parentId": "#new"}}},
+        {"create": {"new": taken}, "update": {child: {"parentId": "#new"}}},
+    ]:
+        response = bob.call("Mailbox/set", **call)
+        error = response["notCreated"]["new"] if "create" in call else response["notUpdated"][child]
+        equal((error["type"], response["destroyed"]), ("alreadyExists", None))
+        equal(ann.call("Mailbox/get"), before)
+    response = bob.call("Mailbox/set", create={"new": taken, "other": taken | {"name": "other"}})
+    equal(list(response["created"]), ["other"])
+
+
 def using():
     """Prints the outcomes of a method without its capability, and of one that does not exist."""
     ann = Client(ANN)
@@ -207,4 +245,4 @@ def using():
     print(*[response.get("type", "ok") for response in responses])
 
 
-{"rules": rules, "using": using}[sys.argv[2]]()
+{"rules": rules, "hidden": hidden, "using": using}[sys.argv[2]]()

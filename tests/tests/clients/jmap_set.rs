@@ -11,6 +11,13 @@ fn every_type_follows_the_rules_of_set() {
 }
 
 #[test]
+fn a_failed_change_does_not_redirect_later_ones_to_a_hidden_mailbox() {
+    let Some(world) = World::start(&[]) else { return };
+    world.add_account("bob@example.org");
+    world.python("jmap_set.py").args(["hidden"]).run().ok();
+}
+
+#[test]
 fn a_setting_serves_methods_whose_capability_is_missing_in_using() {
     let Some(world) = World::start(&[]) else { return };
     let outcomes = || world.python("jmap_set.py").args(["using"]).run().ok();

@@ -62,7 +62,13 @@ async fn request(User(account): User, headers: HeaderMap, body: Result<Bytes, By
     // Another type could be sent by a page of somebody else without being asked (RFC 8620 section 8.1 wants this one).
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("application/json") {
-        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json\n").into_response();
+        let problem = json!({
+            "type": "urn:ietf:params:jmap:error:notJSON",
+            "status": 415,
+            "detail": "Content-Type must be application/json",
+        });
+        let media_type = [(header::CONTENT_TYPE, "application/problem+json")];
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, media_type, problem.to_string()).into_response();
     }
     match body {
         Ok(body) => compress::respond(&headers, account.request(body.into()).await).await,

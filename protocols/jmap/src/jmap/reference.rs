@@ -82,11 +82,15 @@ pub fn resolve_targets(arguments: &mut Map<String, Value>, created: &Created) {
             }
         }
     }
-    for target in arguments.get_mut("destroy").and_then(Value::as_array_mut).into_iter().flatten() {
+    let Some(Value::Array(destroy)) = arguments.get_mut("destroy") else { return };
+    for target in destroy.iter_mut() {
         if let Some(id) = target.as_str().and_then(id_of) {
             *target = Value::String(id);
         }
     }
+    // A repeated id would be reported as both destroyed and not found.
+    let mut seen = BTreeSet::new();
+    destroy.retain(|target| target.as_str().is_none_or(|id| seen.insert(id.to_owned())));
 }
 
 fn look_up(reference: &ResultReference, before: &[Response], left: &mut usize) -> Option<Value> {

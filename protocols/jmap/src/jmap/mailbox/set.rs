@@ -137,9 +137,19 @@ impl Planned {
         // Children first.
         let mut destroy: Vec<&String> = arguments.destroy.iter().flatten().collect();
         destroy.sort_by_cached_key(|id| (Reverse(tree.find(id).map_or(0, |found| found.row.name.len())), *id));
-        destroy.dedup();
         for id in destroy {
             planned.note(Of::Destroy(id.clone()), tree.destroy(id, arguments.on_destroy_remove_emails));
+        }
+        // A later change of the call may have freed a name.
+        for (of, error) in std::mem::take(&mut planned.failed) {
+            let again = match &of {
+                Of::Create(name) => given(arguments.create.as_ref(), name).map(|object| create(tree, name, object)),
+                Of::Update(id) => {
+                    given(arguments.update.as_ref(), id).map(|patch| planned.update(store, tree, &counts, id, patch))
+                }
+                Of::Destroy(_) => None,
+            };
+            planned.note(of, again.and_then(Result::ok).ok_or(error));
         }
         planned
     }
@@ -172,6 +182,10 @@ impl Planned {
             Err(error) => self.failed.push((of, error)),
         }
     }
+}
+
+fn given<'a>(objects: Option<&'a BTreeMap<String, Value>>, id: &str) -> Option<&'a Value> {
+    objects?.get(id)
 }
 
 fn create(tree: &mut Tree<'_>, creation_id: &str, object: &Value) -> Commands {
@@ -228,7 +242,7 @@ fn respond(
             (Of::Create(name), Err(error)) => drop(not_created.insert(name, refused(error)?.to_json())),
             (Of::Update(id), Err(error)) => {
                 updated.remove(&id);
-                not_updated.insert(id, refused(error)?.to_json());
+                not_updated.entry(id).or_insert(refused(error)?.to_json());
             }
             (Of::Destroy(id), Err(error)) => drop(not_destroyed.insert(id, refused(error)?.to_json())),
         }

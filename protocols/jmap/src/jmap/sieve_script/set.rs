@@ -57,13 +57,20 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
     arguments.check(store, state)?;
     let mut planned = Planned::new(&arguments, state);
     let mut edits = Edits { scripts: all(store)?, changed: BTreeMap::new() };
+    let mut update = arguments.update.clone().unwrap_or_default();
     for id in arguments.destroy.clone().unwrap_or_default() {
         match edits.destroy(&id) {
-            Ok(()) => planned.add(Of::Destroy(id), ObjectAction::Destroy),
+            Ok(()) => {
+                if update.remove(&id).is_some() {
+                    let error = SetError::new("willDestroy", "this call destroys the script");
+                    planned.answer.refuse(Of::Update(id.clone(), Value::Null), &error);
+                }
+                planned.add(Of::Destroy(id), ObjectAction::Destroy);
+            }
             Err(error) => planned.answer.refuse(Of::Destroy(id), &error),
         }
     }
-    for (id, members) in arguments.update.clone().unwrap_or_default() {
+    for (id, members) in update {
         match edits.update(store, &id, members) {
             Ok(()) if edits.changed.contains_key(&id) => {}
             Ok(()) => planned.unchanged(id),
