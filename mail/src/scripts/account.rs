@@ -110,6 +110,7 @@ fn done(result: ObjectResult) -> Result<(), ScriptError> {
 
 fn refused(error: StoreError) -> ScriptError {
     match error {
+        StoreError::Exceeded(limit) => ScriptError::Invalid(limit.to_string()),
         StoreError::Limit => ScriptError::TooLarge,
         _ => ScriptError::Unavailable,
     }

@@ -329,6 +329,7 @@ impl Planned {
                 again(store, arguments, tries + 1)
             }
             Some(Err(StoreError::DiskFull)) => Err(MethodError::new("serverFail", "the server's disk is full")),
+            Some(Err(StoreError::Exceeded(limit))) => Err(MethodError::new("requestTooLarge", limit.to_string())),
             Some(_) => Err(unknown()),
         };
         Step::Do(Work::Changes(commands), Box::new(next))
