@@ -11,7 +11,7 @@ use mail_api::admin::{AccessChange, AdminCommand, AdminError, AdminReply, AuditI
 impl mail_api::AdminService for Admin {
     fn handle(&self, caller: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
         async move {
-            let (said, changes, by) = (command.to_string(), command.changes(), &caller.name);
+            let (said, changes, by) = (audit::shortened(command.to_string()), command.changes(), &caller.name);
             let result = self.serve(&caller, command).await.map_err(|error| self.with_lost_quorum(error));
             match &result {
                 Ok(AdminReply::Replayed) => tracing::debug!(command = said, by, "admin command repeated"),

@@ -65,3 +65,13 @@ fn mistakes_of_clients_cause_no_warning_and_the_hourly_limit_causes_one() {
     let warnings = warnings(site);
     assert!(matches!(&warnings[..], [one] if one.contains("rate limit") && one.contains(ANN)), "{warnings:#?}");
 }
+
+#[test]
+fn the_log_cuts_a_command_with_many_addresses() {
+    let site = Site::start("", &[("MAILNODE_LOG", "info")]);
+    let members = String::from_iter((0..500).map(|number| format!(" u{number}@example.net")));
+    super::run(&site.node, &format!("alias add all@example.org{members}"));
+    let log = site.node.stop().1;
+    let line = log.lines().find(|line| line.contains("alias add all@")).unwrap();
+    assert!(line.len() < 1_000, "{line}");
+}

@@ -6,6 +6,8 @@ mod record;
 pub(super) use log::{list, openings};
 pub(super) use record::is_audited;
 
+pub(super) use record::shortened;
+
 use super::Admin;
 use super::errors::NO_LEADER;
 use crate::ids;

@@ -119,6 +119,11 @@ fn action(command: &AdminCommand) -> String {
         action.extend(admins.iter().map(|item| format!(" {} --admin", item.address)));
         action.extend(users.iter().map(|item| format!(" {}", item.address)));
     }
+    shortened(action)
+}
+
+/// Cuts the text of a command, which can name thousands of addresses.
+pub fn shortened(action: String) -> String {
     match action.char_indices().nth(AUDIT_ACTION_CHARACTERS_MAX) {
         Some((end, _)) => format!("{}…", &action[..end]),
         None => action,
