@@ -3,7 +3,7 @@
 use super::error::MethodError;
 use super::exchange::Created;
 use super::patch::unescape;
-use crate::limits::jmap::REFERENCED_BYTES_MAX;
+use crate::limits::jmap::{OBJECTS_IN_SET_MAX, REFERENCED_BYTES_MAX};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
@@ -87,6 +87,10 @@ pub fn resolve_targets(arguments: &mut Map<String, Value>, created: &Created) {
         if let Some(id) = target.as_str().and_then(id_of) {
             *target = Value::String(id);
         }
+    }
+    // The method refuses a list that is too long.
+    if destroy.len() > OBJECTS_IN_SET_MAX {
+        return;
     }
     // A repeated id would be reported as both destroyed and not found.
     let mut seen = BTreeSet::new();
