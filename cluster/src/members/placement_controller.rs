@@ -119,3 +119,21 @@ pub async fn rebalance(context: &NodeContext, dry_run: bool) -> Vec<Step> {
     }
     steps
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::directory::row::NodeFacts;
+
+    #[test]
+    fn a_silent_leaving_node_is_retired_only_once_it_is_lost() {
+        let (node, mut rows) = (NodeId(3), DirectoryRows::default());
+        rows.nodes.insert(node, NodeRow { facts: NodeFacts::default(), state: NodeState::Leaving });
+        let (mut silence, start) = (Silence::default(), Instant::now());
+        let steps = |lost| decide(&rows, &lost, [].into_iter()).0;
+        assert_eq!(steps(silence.record([node].into_iter(), start)), []);
+        silence.record([].into_iter(), start);
+        assert_eq!(steps(silence.record([node].into_iter(), start + NODE_LOST_AFTER)), [], "it responded in between");
+        assert_eq!(steps(silence.record([node].into_iter(), start + 2 * NODE_LOST_AFTER)), [Step::Retire(node)]);
+    }
+}

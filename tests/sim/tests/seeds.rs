@@ -46,11 +46,6 @@ fn damaged_files_and_rows_are_never_served_and_are_repaired() {
 }
 
 #[test]
-fn a_leaving_node_that_misses_a_poll_still_hands_over_the_last_sound_copy() {
-    assert_eq!(run(473, Settings::default()).violations, Vec::<String>::new());
-}
-
-#[test]
 fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
     assert_eq!(
         run(7805, Settings { damage_percent: 0, admin_percent: 0, ..Settings::default() }).violations,
