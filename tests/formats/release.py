@@ -453,6 +453,25 @@ def use_format_17(node: Node) -> None:
     assert node.listing("spam", "status")["spam_samples"] == 0, "messages have kept their keys"
 
 
+def fill_format_18(node: Node) -> None:
+    node.jmap("Mailbox/set", create={"new": {"name": "100% mine", "role": "templates", "sortOrder": 3}})
+    node.jmap("Blob/upload", create={"new": {"data": [{"data:asText": "an upload"}]}})
+    node.run("alias", "add", "directors@example.org", "group:board")
+    script = "# a long script\r\n" * 20_000
+    node.manage_sieve(f'PUTSCRIPT "large" {{{len(script)}+}}\r\n{script}')
+    ok(node.imap(BEN).xatom("SETMETADATA", f'"Other Users/{ANN}/Archive" (/private/comment "of a guest")'))
+
+
+def use_format_18(node: Node) -> None:
+    node.jmap("Blob/upload", create={"new": {"data": [{"data:asText": "another upload"}]}})
+    node.deliver("directors@example.org", message("to a group"))
+    wait_until("a member has the mail", partial(has_mail, node, BEN, "INBOX", "to a group"))
+    assert node.manage_sieve('GETSCRIPT "large"').count("# a long script") == 20_000
+    imap = node.imap(BEN)
+    ok(imap.xatom("GETMETADATA", f'"Other Users/{ANN}/Archive" /private/comment'))
+    assert "of a guest" in str(imap.response("METADATA")[1])
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -503,6 +522,8 @@ def observe(node: Node, format: int) -> dict[str, Any]:
         commands += ["spam lists", "spam lists --domain example.org", f"spam lists --account {BEN}"]
         status = node.listing("spam", "status")
         seen["samples"] = {name: status[name] for name in ("ready", "spam_samples", "ham_samples")}
+    if format >= 18:
+        seen["Mailbox"] = node.jmap("Mailbox/get", properties=["name", "role", "sortOrder"])["list"]
     return seen | {command: node.listing(*command.split()) for command in commands}
 
 
@@ -591,6 +612,8 @@ def make(binary: str, format: int, work: Path) -> None:
             fill_format_16(node)
         if format >= 17:
             fill_format_17(node)
+        if format >= 18:
+            fill_format_18(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -620,6 +643,9 @@ def check(binary: str, format: int, work: Path) -> None:
             use_format_14(node)
         if format >= 15:
             use_format_15(node, expected["secrets"])
+        if format >= 18:
+            use_format_18(node)
+        # Last, because it switches the spam filter on.
         if format >= 17:
             use_format_17(node)
 

@@ -142,3 +142,8 @@ fn the_release_of_format_16_opens_whole() {
 fn the_release_of_format_17_opens_whole() {
     check_release(17);
 }
+
+#[test]
+fn the_release_of_format_18_opens_whole() {
+    check_release(18);
+}
