@@ -43,17 +43,22 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
     let mut answer = SetAnswer::default();
     let (mut of, mut changes, mut shortened) = (Vec::new(), Vec::new(), Map::new());
     let change = |id: &str, action| ObjectChange { id: id.as_bytes().to_vec(), action };
+    let mut patches = arguments.update.clone().unwrap_or_default();
     // Destroyed first, so that a client that has as many as it can have may replace one.
     for id in arguments.destroy.clone().unwrap_or_default() {
         if all.remove(&id).is_none() {
             answer.refuse(Of::Destroy(id), &not_found());
             continue;
         }
+        if patches.remove(&id).is_some() {
+            let error = SetError::new("willDestroy", "this call destroys the subscription");
+            answer.refuse(Of::Update(id.clone(), Value::Null), &error);
+        }
         count -= 1;
         changes.push(change(&id, ObjectAction::Destroy));
         of.push(Of::Destroy(id));
     }
-    for (id, members) in arguments.update.clone().unwrap_or_default() {
+    for (id, members) in patches {
         let updated = all
             .get(&id)
             .filter(|old| old.expires_at > store.now())
