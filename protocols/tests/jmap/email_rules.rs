@@ -130,3 +130,14 @@ fn old_submissions_make_room_unless_they_are_queued() {
     let found = account.call("EmailSubmission/get", json!({ "ids": [queued, "1", "1000"] })).unwrap();
     assert_eq!(found["notFound"], json!(["1"]));
 }
+
+#[test]
+fn a_missing_mailbox_is_named_along_with_other_invalid_properties() {
+    let mut account = Account::new();
+    let id = import(&mut account, b"Subject: x\r\n\r\nx")["id"].as_str().unwrap().to_owned();
+    let wrong = json!({ "mailboxIds": { "F999": true }, "keywords": 1 });
+    let set = account.call("Email/set", json!({ "create": { "e": wrong }, "update": { &id: wrong } })).unwrap();
+    for error in [&set["notCreated"]["e"], &set["notUpdated"][&id]] {
+        assert_eq!(error["properties"], json!(["keywords", "mailboxIds"]));
+    }
+}

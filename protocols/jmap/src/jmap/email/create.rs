@@ -2,7 +2,7 @@
 
 use super::header::HeaderProperty;
 use super::header_write;
-use super::set::{check_keyword, mailbox, members, system};
+use super::set::{check_keyword, check_mailboxes, mailbox, members, system};
 use super::{fetched, new_body};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::SetError;
@@ -99,6 +99,7 @@ pub fn create(
     let mut invalid = Invalid::default();
     invalid.check(fetched::normalize(&mut properties));
     let email = NewEmail::read(&mut properties, created, &mut invalid);
+    check_mailboxes(store, &email.mailboxes, &mut invalid);
     let (mut header, mut body) = (Header::default(), Map::new());
     for (name, value) in properties {
         if OF_BODY.contains(&name.as_str()) {

@@ -2,7 +2,7 @@
 
 use super::create::NewEmail;
 use super::parse::{beginning, is_message};
-use super::set::{Answer, Of, check_state};
+use super::set::{Answer, Of, check_mailboxes, check_state};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::blob;
 use crate::jmap::compose::Composition;
@@ -52,6 +52,7 @@ fn one(
 ) -> Result<(NewEmail, Composition), SetError> {
     let mut invalid = Invalid::of_create(&mut properties, &["blobId", "mailboxIds", "keywords", "receivedAt"]);
     let mut email = NewEmail::read(&mut properties, created, &mut invalid);
+    check_mailboxes(store, &email.mailboxes, &mut invalid);
     let id = properties.get("blobId").and_then(Value::as_str).and_then(BlobId::parse);
     let source = id.map(|id| blob::find(store, &id)).transpose()?.flatten();
     let source = source.ok_or_else(|| SetError::invalid_properties(["blobId"], "no such blob"));

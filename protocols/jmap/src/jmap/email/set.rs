@@ -9,13 +9,14 @@ use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Outcome, Step, Work};
 use crate::jmap::ids::{BlobId, parse_mailbox};
 use crate::jmap::object::unknown;
+use crate::jmap::properties::Invalid;
 use crate::jmap::snooze::{self, Snoozes};
 use crate::jmap::store::Store;
 use crate::jmap::{guest, standard};
 use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
-use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
+use model::mailbox::{MailboxCommand, row};
 use model::{BodyRef, Flags, FolderId, ModSeq, Reply};
 use protocols_base::store::StoreError;
 use serde::Deserialize;
@@ -147,6 +148,14 @@ pub fn check_keyword(keyword: &str) -> Result<String, String> {
 pub fn mailbox(id: &str, created: &Created) -> Option<FolderId> {
     let id = id.strip_prefix('#').map_or(Some(id), |name| created.get(name).map(String::as_str))?;
     parse_mailbox(id)
+}
+
+/// Names a missing mailbox along with the other invalid properties. A guest must not learn which mailboxes exist.
+pub fn check_mailboxes(store: &dyn Store, ids: &[FolderId], invalid: &mut Invalid) {
+    let is_missing = |id: &FolderId| matches!(row::folder(store.rows(), store.account(), *id), Ok(None));
+    if store.guest().is_none() && ids.iter().any(is_missing) {
+        invalid.add("mailboxIds", "no such mailbox");
+    }
 }
 
 /// The members of a set, of which null has none; `None` when it is no set.

@@ -1,6 +1,6 @@
 //! The patch of an Email (RFC 8620 section 5.3). Mailboxes and keywords change; all else may only be repeated.
 
-use super::set::{SYSTEM, check_keyword, mailbox, members, not_found, system};
+use super::set::{SYSTEM, check_keyword, check_mailboxes, mailbox, members, not_found, system};
 use super::unchanged;
 use crate::jmap::error::SetError;
 use crate::jmap::exchange::Created;
@@ -44,6 +44,8 @@ pub fn read(
             invalid.add(path, &reason);
         }
     }
+    let (Patch::Replace(added) | Patch::Change { add: added, .. }) = &update.mailboxes;
+    check_mailboxes(store, added, &mut invalid);
     invalid.finish()?;
     let Update { mailboxes, flags, keywords } = update;
     Ok((id, EmailChange::Update { id, mailboxes, flags, keywords }))
