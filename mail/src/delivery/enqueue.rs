@@ -133,6 +133,16 @@ fn recipients(chosen: &[&Resolved], mut address_of: impl FnMut(&Target) -> Optio
     all
 }
 
+/// Pairs of an address and an alias of it that the rows do not name, because an earlier recipient led there.
+pub fn overlaps(recipients: &[Resolved]) -> impl Iterator<Item = (String, String)> {
+    let all = recipients.iter().flat_map(|to| {
+        let addresses = to.targets.iter().filter_map(|target| local(target).or_else(|| outside(target)));
+        addresses.map(|address| (address, to.recipient.address.to_string()))
+    });
+    let mut seen = BTreeSet::new();
+    all.filter(move |(address, alias)| !seen.insert(address.clone()) && address != alias)
+}
+
 fn queue_recipient(asked: &Recipient, address: String) -> QueueRecipient {
     let given = asked.original.as_ref().map(|original| format!("{};{}", original.address_type, original.address));
     // RFC 3461 section 5.2.7.1: what a name was expanded from is told to the sender, not what it led to.

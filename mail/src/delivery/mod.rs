@@ -15,8 +15,7 @@ mod sending;
 mod top;
 mod verdicts;
 
-pub use enqueue::address_to;
-pub use enqueue::bounded;
+pub use enqueue::{address_to, bounded, overlaps};
 pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};
 

@@ -1,16 +1,16 @@
 //! Mail that owners send without SMTP: their messages made ready for the queue of their shard.
 
-use crate::delivery::{Delivery, Message};
+use crate::delivery::{Delivery, Message, overlaps};
 use crate::directory::Directory;
 use crate::recipients::{Fanout, LIST_TOO_LARGE, Policy, Sender};
 use crate::sending_rate::SendingRate;
 use futures::future::BoxFuture;
 use model::directory::view::Target;
-use model::queue::NewQueued;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::imap::store::StoreError;
 use protocols::jmap::compose::{Composition, Piece};
-use protocols::jmap::{Outgoing, Refused};
+use protocols::jmap::{Outgoing, Prepared, Refused};
+use protocols::limits::jmap::SUBMISSION_OVERLAPS_MAX;
 use protocols::smtp::received::{by_http, return_path};
 
 /// What it takes to send. Clones share everything.
@@ -43,7 +43,7 @@ impl Outbox {
         (owner, id): (AccountId, MessageId),
         now: UnixMillis,
         message: Outgoing,
-    ) -> Result<Vec<NewQueued>, Refused> {
+    ) -> Result<Prepared, Refused> {
         let Outgoing { header, content, mail, recipients, send_at } = message;
         let policy = Policy { directory: &self.directory, hostname: &self.hostname, now };
         let (mut resolved, mut invalid) = (Vec::with_capacity(recipients.len()), Vec::new());
@@ -90,6 +90,8 @@ impl Outbox {
         let outside_body = body(false, String::new()).await?;
         let message =
             Message { id, accepted_at: now, mail, recipients: resolved, local_body, outside_body, quarantine: None };
-        self.delivery.share_bodies(self.delivery.queued(&message, send_at)).await.map_err(|_| Refused::Unavailable)
+        let queued = self.delivery.share_bodies(self.delivery.queued(&message, send_at)).await;
+        let overlaps = overlaps(&message.recipients).take(SUBMISSION_OVERLAPS_MAX).collect();
+        Ok(Prepared { queued: queued.map_err(|_| Refused::Unavailable)?, overlaps })
     }
 }

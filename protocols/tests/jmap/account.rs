@@ -15,7 +15,9 @@ use protocols::imap::store::StoreError;
 use protocols::jmap::blob;
 use protocols::jmap::compose::{Composer, Composition, Piece};
 use protocols::jmap::ids::BlobId;
-use protocols::jmap::{Done, EmailIndex, Exchange, Outcome, Outgoing, Owner, Refused, Request, Store, Want, Work};
+use protocols::jmap::{
+    Done, EmailIndex, Exchange, Outcome, Outgoing, Owner, Prepared, Refused, Request, Store, Want, Work,
+};
 use protocols::mime::{Digest, ReadAt, Relations, Scanner};
 use serde_json::{Value, json};
 use std::cell::{Cell, RefCell};
@@ -176,7 +178,7 @@ impl Account {
     }
 
     /// One queued message; nobody else is at `nobody.test`.
-    fn queued(&mut self, message: Outgoing) -> Result<Vec<NewQueued>, Refused> {
+    fn queued(&mut self, message: Outgoing) -> Result<Prepared, Refused> {
         let addresses: Vec<String> = message.recipients.iter().map(|to| to.address.to_string()).collect();
         if let Some(nobody) = addresses.iter().find(|address| address.ends_with("@nobody.test")) {
             return Err(Refused::Recipients(vec![nobody.clone()]));
@@ -205,7 +207,8 @@ impl Account {
             lease: None,
             recipients: addresses.into_iter().map(recipient).collect(),
         };
-        Ok(vec![NewQueued { message: OperationId::new(self.now, self.random()), body, row }])
+        let queued = vec![NewQueued { message: OperationId::new(self.now, self.random()), body, row }];
+        Ok(Prepared { queued, overlaps: Vec::new() })
     }
 
     /// What waits in the queue: recipients and text of each message.

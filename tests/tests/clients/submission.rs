@@ -17,6 +17,7 @@ fn a_submission_keeps_the_result_of_each_recipient() {
     let sink = Sink::start().unwrap();
     let Some((world, account)) = start(&sink) else { return };
     world.cli(&["alias", "add", "list@example.org", "member@example.net", "no-such-user-2@example.net"]);
+    world.cli(&["alias", "add", "again@example.org", "no-such-user@example.net"]);
     world.imap().append("Sent", "", format!("From: {USER}\r\nSubject: one\r\n\r\nx\r\n").as_bytes()).unwrap();
     let email = emails(&world, &account)["one"].clone();
     let call = |method: &str, arguments| call(&world, &account, &format!("EmailSubmission/{method}"), arguments);
@@ -30,9 +31,10 @@ fn a_submission_keeps_the_result_of_each_recipient() {
         ["delivered", "smtpReply"].map(|name| found["list"][0]["deliveryStatus"][to][name].as_str().unwrap().to_owned())
     };
     let bob = "Bob@Example.NET";
-    let sent = send(&[bob, "no-such-user@example.net", USER, "list@example.org"], "0");
+    let sent = send(&[bob, "no-such-user@example.net", USER, "list@example.org", "again@example.org"], "0");
     wait_until("the queue is empty", PATIENCE, || !world.cli(&["queue", "list"]).contains('@'));
     assert_eq!(status(&sent, "no-such-user@example.net"), ["no", "550 5.1.1 no such user"]);
+    assert_eq!(status(&sent, "again@example.org"), ["no", "550 5.1.1 no such user"]);
     assert_eq!(status(&sent, bob), ["unknown", "250 taken"]);
     assert_eq!(status(&sent, USER), ["yes", "250 2.1.5 delivered to the mailbox"]);
     assert_eq!(status(&sent, "list@example.org"), ["unknown", "550 5.1.1 no such user"]);

@@ -16,7 +16,6 @@ use super::{
 use crate::limits::jmap::REFERENCED_BYTES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::sharing::{Grantee, Rights};
-use model::queue::NewQueued;
 use model::{AccountId, BodyRef, FolderId, OperationId, Reply, UidSet};
 use protocols_base::store::StoreError;
 use serde_json::{Map, Value, json};
@@ -78,7 +77,7 @@ pub enum Done {
     /// Of [`Work::Changes`].
     Changes(Vec<Outcome>),
     /// Of [`Work::Outgoing`]; an error is what the client hears.
-    Outgoing(Vec<Result<Vec<NewQueued>, submission::Refused>>),
+    Outgoing(Vec<Result<submission::Prepared, submission::Refused>>),
     /// Of [`Work::Uploads`]: id and size.
     Uploads(Vec<Result<(OperationId, u64), StoreError>>),
 }
@@ -100,7 +99,7 @@ impl Done {
     }
 
     /// Those of messages on their way out.
-    pub fn outgoing(self) -> Vec<Result<Vec<NewQueued>, submission::Refused>> {
+    pub fn outgoing(self) -> Vec<Result<submission::Prepared, submission::Refused>> {
         if let Done::Outgoing(queued) = self { queued } else { Vec::new() }
     }
 }

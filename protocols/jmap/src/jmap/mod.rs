@@ -47,4 +47,4 @@ pub use exchange::{Done, Exchange, Outcome, SeenChange, Share, Want, Work};
 pub use request::{Capability, Request};
 pub use sieve_script::failure::{SieveFailure, failures, text_id};
 pub use store::{Owner, Store};
-pub use submission::{Outgoing, Refused, delivery_status, scheduled};
+pub use submission::{Outgoing, Prepared, Refused, delivery_status, scheduled};

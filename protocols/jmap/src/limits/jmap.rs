@@ -78,3 +78,5 @@ pub const DEVICE_CLIENT_ID_BYTES_MAX: usize = 512;
 pub const PUSH_TYPES_MAX: usize = 64;
 /// Bytes of the name of a type.
 pub const PUSH_TYPE_BYTES_MAX: usize = 64;
+/// Members that a submission's lists share and whose result counts for each list: they are stored in its object.
+pub const SUBMISSION_OVERLAPS_MAX: usize = 200;

@@ -23,6 +23,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const RESULTS: &str = "results";
 /// Property of a stored submission: the messages whose results are complete, although their rows may still exist.
 const FINISHED: &str = "finished";
+/// Property of a stored submission: [`super::Prepared::overlaps`].
+pub(super) const OVERLAPS: &str = "overlaps";
 /// Bytes of a reply's codes, which are never cut.
 const CODES_BYTES: usize = "550 5.999.999".len();
 
@@ -164,16 +166,17 @@ fn normalized(email: &str) -> String {
     Address::parse(email).map_or_else(|_| email.to_owned(), |address| address.to_string()).to_lowercase()
 }
 
-/// The stored results and those of queue recipients, which count for their address and their list.
+/// The stored results and those of queue recipients, which count for their address and their lists.
 fn results_with<'a>(kept: &Kept, recipients: impl Iterator<Item = &'a QueueRecipient>) -> Results {
     let mut results = kept.get(RESULTS).and_then(|results| Results::deserialize(results).ok()).unwrap_or_default();
     let named = BTreeSet::from_iter(addresses(kept).map(normalized));
+    let overlaps: Vec<(&str, &str)> = kept.get(OVERLAPS).and_then(|all| Vec::deserialize(all).ok()).unwrap_or_default();
     for to in recipients {
         let status = Status::of(to);
         let original = to.original.as_deref().and_then(|original| Some(original.split_once(';')?.1));
-        for name in
-            original.into_iter().chain([to.address.as_str()]).map(normalized).filter(|name| named.contains(name))
-        {
+        let later = overlaps.iter().filter(|(address, _)| *address == to.address).map(|(_, alias)| *alias);
+        let names = later.chain(original).chain([to.address.as_str()]);
+        for name in names.map(normalized).filter(|name| named.contains(name)) {
             results.entry(name).or_insert_with(|| status.clone()).merge(&status);
         }
     }

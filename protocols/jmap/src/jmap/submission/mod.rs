@@ -14,6 +14,7 @@ use super::email::set::too_large;
 use super::error::SetError;
 use model::UnixMillis;
 use model::limits::ALIAS_TARGETS_MAX;
+use model::queue::NewQueued;
 use protocols_smtp::smtp::{Mail, Recipient};
 use serde_json::{Value, json};
 
@@ -30,6 +31,15 @@ pub struct Outgoing {
     pub recipients: Vec<Recipient>,
     /// Not before this.
     pub send_at: UnixMillis,
+}
+
+/// A message that is ready for the queue.
+#[derive(Clone, Debug)]
+pub struct Prepared {
+    /// Its rows.
+    pub queued: Vec<NewQueued>,
+    /// A queued address, and an alias of the envelope that leads to it after an earlier recipient did.
+    pub overlaps: Vec<(String, String)>,
 }
 
 /// Why a message cannot be sent.

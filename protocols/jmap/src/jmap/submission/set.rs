@@ -1,10 +1,10 @@
 //! EmailSubmission/set (RFC 8621 section 7.5): sends Emails, perhaps later, and takes back those that have not left.
 
-use super::Kept;
 use super::create::create;
-use super::delivery_status::submission_id;
+use super::delivery_status::{OVERLAPS, submission_id};
 use super::get::{all, find, messages, send_at, show, state, undo_status};
 use super::scheduled::IS_SCHEDULED;
+use super::{Kept, Prepared};
 use crate::jmap::arguments::read;
 use crate::jmap::email::header::utc_date;
 use crate::jmap::error::{MethodError, SetError};
@@ -20,7 +20,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{ObjectAction, ObjectChange};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
-use model::queue::{NewQueued, view};
+use model::queue::view;
 use model::{Reply, hex};
 use protocols_base::store::StoreError;
 use serde::Deserialize;
@@ -88,9 +88,9 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
         }
     }
     let with_messages = move |store: &dyn Store, done: Done, _: &mut Created| {
-        for ((name, kept), queued) in new.into_iter().zip(done.outgoing()) {
-            match queued {
-                Ok(queued) => plan.send(store, name, kept, queued),
+        for ((name, kept), prepared) in new.into_iter().zip(done.outgoing()) {
+            match prepared {
+                Ok(prepared) => plan.send(store, name, kept, prepared),
                 Err(refused) => plan.answer.refuse(Of::Create(name, String::new(), Value::Null), &refused.to_error()),
             }
         }
@@ -107,7 +107,8 @@ impl Plan {
         self.of.push(of);
     }
 
-    fn send(&mut self, store: &dyn Store, name: String, mut kept: Kept, queued: Vec<NewQueued>) {
+    fn send(&mut self, store: &dyn Store, name: String, mut kept: Kept, Prepared { queued, overlaps }: Prepared) {
+        kept.insert(OVERLAPS.into(), json!(overlaps));
         // This client keeps no copy of what it sends.
         if self.after.destroy.contains(&format!("#{name}")) {
             kept.remove(IS_SCHEDULED);
