@@ -4,13 +4,14 @@
 use crate::limits::{DRAIN_AFTER_RESPONSE, DRAIN_BEFORE_RESPONSE, DRAINED_BYTES_MAX};
 use axum::body::{Body, BodyDataStream, Bytes};
 use axum::extract::Request;
-use axum::http::{Method, Version, header};
+use axum::http::{Method, StatusCode, Version, header};
 use axum::middleware::Next;
 use axum::response::Response;
 use futures::{Stream, StreamExt};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
+use std::time::Duration;
 use tokio::time::timeout;
 
 /// The body of a request, which the handler may drop before its end.
@@ -50,15 +51,18 @@ pub async fn read_rest(request: Request, next: Next) -> Response {
     let body = Shared(Arc::new(Mutex::new(State { pieces: body.into_data_stream(), awaits_continue })));
     let response = next.run(Request::from_parts(parts, Body::from_stream(body.clone()))).await;
     let is_sending = !body.state().awaits_continue;
-    if is_sending && timeout(DRAIN_BEFORE_RESPONSE, discard(body.clone())).await.is_err() {
-        tokio::spawn(timeout(DRAIN_AFTER_RESPONSE, discard(body)));
+    if is_sending && timeout(DRAIN_BEFORE_RESPONSE, discard(body.clone(), DRAIN_AFTER_RESPONSE)).await.is_err() {
+        // A stalled request must not keep the connection of a revoked credential open (I18).
+        let is_unauthorized = response.status() == StatusCode::UNAUTHORIZED;
+        let pause_max = if is_unauthorized { DRAIN_BEFORE_RESPONSE } else { DRAIN_AFTER_RESPONSE };
+        tokio::spawn(timeout(DRAIN_AFTER_RESPONSE, discard(body, pause_max)));
     }
     response
 }
 
-async fn discard(mut body: Shared) {
+async fn discard(mut body: Shared, pause_max: Duration) {
     let mut bytes = 0;
-    while let Some(Ok(piece)) = body.next().await {
+    while let Ok(Some(Ok(piece))) = timeout(pause_max, body.next()).await {
         bytes += piece.len();
         if bytes > DRAINED_BYTES_MAX {
             break;
@@ -70,7 +74,6 @@ async fn discard(mut body: Shared) {
 mod tests {
     use super::*;
     use axum::Router;
-    use axum::http::StatusCode;
     use axum::middleware::from_fn;
     use axum::routing::post;
     use futures::stream;
