@@ -54,7 +54,7 @@
     const { id } = card;
     untrack(() => whole?.id !== id && (whole = null));
     readCard(id).then(
-      (read) => card.id === id && (whole = read ?? null),
+      (read) => card?.id === id && (whole = read ?? null),
       () => undefined,
     );
   });
