@@ -36,7 +36,7 @@ TIMEOUT_SECONDS = 120
 EXIT_USAGE = 2
 # Each setting accepts one of these.
 VALUES = ['"a.example"', "true", "30", '"127.0.0.1:9"', '"127.0.0.1"', '"5d"', '"json"', '"127.0.0.0/8"']
-VALUES += ['"a@a.example"', '"a.example=127.0.0.1:9"', '"127.0.0.1:9=file"', '"MN1.a.b.c"']
+VALUES += ['"a@a.example"', '"a.example=127.0.0.1:9"', '"127.0.0.1:9=file"', '"MN1.a.b.c"', '"https://a.example"']
 
 ROUTES = """
 /healthz /readyz /metrics /login /login/passkey /logout /contacts.vcf /mbox/scan /mail/config-v1.1.xml
