@@ -123,7 +123,6 @@ async fn refusals_name_the_limit_and_its_value() {
     for (command, status, limit) in [
         (format!("STORE 1 +FLAGS ({})", words(121)), "NO [LIMIT]", "120 keywords in a mailbox"),
         (format!("STORE 1 +FLAGS ({})", words(1001)), "BAD", "1000 keywords in a command"),
-        (format!("STORE 1 +FLAGS ({})", "k".repeat(101)), "BAD", "100 bytes in a keyword"),
         (format!("LIST \"\" ({})", words(1001)), "BAD", "1000 patterns in LIST"),
         (format!("FETCH 1 BODY[HEADER.FIELDS ({})]", words(201)), "BAD", "200 header names in a section"),
         (set(0, 100_000), "NO [METADATA MAXSIZE 16384]", "16384 bytes in a metadata value"),
@@ -131,6 +130,27 @@ async fn refusals_name_the_limit_and_its_value() {
     ] {
         assert_eq!(result(&mut ann, &command).await, format!("{status} Limit exceeded: at most {limit}"));
     }
+    node.shut_down().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_long_keyword_gets_no_wherever_it_would_be_stored() {
+    let node = Node::start().await;
+    let mut ann = node.login().await;
+    let (long, message) = ("k".repeat(101), literal(20));
+    ann.ok(&format!("APPEND INBOX ({}) {message}", &long[1..])).await;
+    ann.ok("SELECT INBOX").await;
+    for command in [
+        format!("STORE 1 +FLAGS ({long})"),
+        format!("UID STORE 1 FLAGS {long}"),
+        format!("APPEND INBOX ({long}) {message}"),
+        format!("APPEND INBOX {message} ({long}) {message}"),
+        format!("REPLACE 1 INBOX ({long}) {message}"),
+    ] {
+        assert_eq!(result(&mut ann, &command).await, "NO [LIMIT] Limit exceeded: at most 100 bytes in a keyword");
+    }
+    ann.ok(&format!("STORE 1 -FLAGS ({long})")).await;
+    assert_eq!(ann.ok(&format!("UID SEARCH UNKEYWORD {long}")).await, ["* SEARCH 1"]);
     node.shut_down().await;
 }
 

@@ -23,7 +23,7 @@ pub(super) enum Command {
 pub(super) fn parse(bytes: &[u8]) -> Result<Command, String> {
     command(&mut Cursor::new(bytes)).map_err(|error| match error {
         ParseError::Syntax(text) => text.to_owned(),
-        ParseError::Exceeded(limit) => limit.to_string(),
+        ParseError::Exceeded(limit) | ParseError::Unstorable(limit) => limit.to_string(),
         ParseError::BadMailboxName | ParseError::BadSpecialUse => "Invalid argument".to_owned(),
     })
 }

@@ -325,7 +325,9 @@ impl Append {
                 (self.pieces, self.state) = (pieces.into(), State::Ready);
                 self.advance(core)
             }
-            Err(error @ (ParseError::Syntax(_) | ParseError::Exceeded(_))) => self.fail(Finish::unparsed(error)),
+            Err(error @ (ParseError::Syntax(_) | ParseError::Exceeded(_) | ParseError::Unstorable(_))) => {
+                self.fail(Finish::unparsed(error))
+            }
             Err(_) => self.fail(Finish::bad("Invalid APPEND arguments")),
         }
     }

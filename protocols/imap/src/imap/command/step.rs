@@ -94,6 +94,7 @@ impl Finish {
         match error {
             ParseError::Syntax(text) => Self::bad(text),
             ParseError::Exceeded(limit) => Self::bad("").with_text(limit),
+            ParseError::Unstorable(limit) => Self::exceeded(limit),
             ParseError::BadMailboxName => Self::undecodable_name(),
             ParseError::BadSpecialUse => Self::refused(StoreError::UseAttribute),
         }

@@ -13,6 +13,8 @@ pub enum ParseError {
     Syntax(&'static str),
     /// Answered with BAD and the limit.
     Exceeded(Limit),
+    /// A valid argument that is too large to store. Answered with NO and the limit.
+    Unstorable(Limit),
     /// An argument names a mailbox in octets that are no name: such a mailbox does not exist and cannot be made, which is
     /// no error of syntax.
     BadMailboxName,

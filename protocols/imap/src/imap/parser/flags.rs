@@ -3,8 +3,9 @@
 use super::cursor::{Cursor, ParseError, Parsed, exceeded, syntax};
 use crate::imap::attributes::system_flag;
 use crate::imap::mailbox_name;
-use crate::imap::types::FlagNames;
+use crate::imap::types::{FlagNames, StoreMode};
 use crate::limits::imap::{KEYWORD_BYTES_MAX, KEYWORDS_MAX};
+use protocols_base::store::Limit;
 
 /// ```text
 /// mailbox = "INBOX" / astring
@@ -17,13 +18,17 @@ pub fn mailbox(cursor: &mut Cursor<'_>, utf8: bool) -> Parsed<String> {
 /// flag-list = "(" [flag *(SP flag)] ")"
 /// ```
 pub fn flag_list(cursor: &mut Cursor<'_>) -> Parsed<FlagNames> {
+    list(cursor, StoreMode::Add)
+}
+
+fn list(cursor: &mut Cursor<'_>, action: StoreMode) -> Parsed<FlagNames> {
     cursor.expect(b'(', "Expected a flag list")?;
     let mut flags = FlagNames::default();
     if cursor.skip(b')') {
         return Ok(flags);
     }
     loop {
-        flag(cursor, &mut flags)?;
+        flag(cursor, action, &mut flags)?;
         if cursor.skip(b')') {
             return Ok(flags);
         }
@@ -34,14 +39,14 @@ pub fn flag_list(cursor: &mut Cursor<'_>) -> Parsed<FlagNames> {
 /// ```text
 /// store-att-flags = flag-list / (flag *(SP flag))
 /// ```
-pub fn store_flags(cursor: &mut Cursor<'_>) -> Parsed<FlagNames> {
+pub fn store_flags(cursor: &mut Cursor<'_>, action: StoreMode) -> Parsed<FlagNames> {
     if cursor.peek() == Some(b'(') {
-        return flag_list(cursor);
+        return list(cursor, action);
     }
     let mut flags = FlagNames::default();
-    flag(cursor, &mut flags)?;
+    flag(cursor, action, &mut flags)?;
     while cursor.skip(b' ') {
-        flag(cursor, &mut flags)?;
+        flag(cursor, action, &mut flags)?;
     }
     Ok(flags)
 }
@@ -50,7 +55,7 @@ pub fn store_flags(cursor: &mut Cursor<'_>) -> Parsed<FlagNames> {
 /// flag = "\Answered" / "\Flagged" / "\Deleted" / "\Seen" / "\Draft" / flag-keyword / flag-extension
 /// ```
 /// `\Recent` cannot be set by clients (RFC 3501 section 2.3.2); it is passed over.
-fn flag(cursor: &mut Cursor<'_>, flags: &mut FlagNames) -> Parsed<()> {
+fn flag(cursor: &mut Cursor<'_>, action: StoreMode, flags: &mut FlagNames) -> Parsed<()> {
     if cursor.skip(b'\\') {
         let name = cursor.atom()?;
         match system_flag(name) {
@@ -62,7 +67,11 @@ fn flag(cursor: &mut Cursor<'_>, flags: &mut FlagNames) -> Parsed<()> {
     }
     let keyword = cursor.atom()?;
     if keyword.len() > KEYWORD_BYTES_MAX {
-        return exceeded(KEYWORD_BYTES_MAX, "bytes in a keyword");
+        return match action {
+            // No message has it.
+            StoreMode::Remove => Ok(()),
+            _ => Err(ParseError::Unstorable(Limit::new(KEYWORD_BYTES_MAX, "bytes in a keyword"))),
+        };
     }
     let known = flags.keywords.iter().any(|known| known.eq_ignore_ascii_case(keyword));
     if !known {

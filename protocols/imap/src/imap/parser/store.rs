@@ -49,7 +49,7 @@ pub fn store(cursor: &mut Cursor<'_>) -> Parsed<StoreArguments> {
     }
     let silent = cursor.skip_word(".SILENT");
     cursor.space()?;
-    let flags = store_flags(cursor)?;
+    let flags = store_flags(cursor, action)?;
     Ok(StoreArguments { set, unchanged_since, action, silent, flags })
 }
 
