@@ -22,7 +22,7 @@ pub struct ContactIndex(Arc<Mutex<Books>>);
 #[derive(Default)]
 struct Books {
     by_account: BTreeMap<AccountId, Arc<Mutex<Book>>>,
-    /// At least the number of entries in them.
+    /// At least the number of entries in them, without the book that `grow` has spared.
     entries: usize,
 }
 
@@ -54,12 +54,14 @@ impl ContactIndex {
         if cards.count == 0 {
             return Ok(None);
         }
-        let book = Arc::clone(self.0.lock().by_account.entry(account).or_default());
-        let mut book = book.lock();
+        let shared = Arc::clone(self.0.lock().by_account.entry(account).or_default());
+        let mut book = shared.lock();
         if book.state != Some(cards.state) {
             let before = book.entries.len();
             let updated = book.update(rows, account, cards.state);
-            self.0.lock().grow(book.entries.len().saturating_sub(before) + 1);
+            self.0
+                .lock()
+                .grow(book.entries.len().saturating_sub(before) + 1, (before == 0).then_some((account, &shared)));
             updated?;
         }
         let wanted = comparable(address);
@@ -75,10 +77,13 @@ impl ContactIndex {
 }
 
 impl Books {
-    fn grow(&mut self, entries: usize) {
+    /// Empties a full index, but spares a book that was just built: one that fills the index by itself would otherwise be
+    /// built again for each lookup.
+    fn grow(&mut self, entries: usize, built: Option<(AccountId, &Arc<Mutex<Book>>)>) {
         self.entries += entries;
         if self.entries > INDEXED_CONTACTS_MAX {
             *self = Books::default();
+            self.by_account.extend(built.map(|(account, book)| (account, Arc::clone(book))));
         }
     }
 }
@@ -129,6 +134,16 @@ mod tests {
     use crate::mailbox::sample::Sample;
     use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
     use model::mailbox::{MailboxCommand, Rules};
+
+    #[test]
+    fn a_book_that_fills_the_index_stays_until_it_is_full_again() {
+        let mut books = Books::default();
+        books.grow(INDEXED_CONTACTS_MAX + 1, Some((AccountId(1), &Arc::default())));
+        books.grow(1, None);
+        assert!(books.by_account.contains_key(&AccountId(1)));
+        books.grow(INDEXED_CONTACTS_MAX, None);
+        assert!(books.by_account.is_empty());
+    }
 
     #[test]
     fn the_index_follows_changes_without_reading_all_cards_again() {
