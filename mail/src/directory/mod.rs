@@ -22,9 +22,9 @@ use cluster::{Cluster, DirectoryState, ProposeError};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use known::Known;
-use model::directory::domain_of;
 use model::directory::row::AccountRow;
 use model::directory::view::{self, Expansion, NoTarget, Target};
+use model::directory::{domain_aliases, domain_of, forward};
 use model::{AccountId, GroupId, ReadError};
 use names::older_form;
 use parking_lot::Mutex;
@@ -121,7 +121,7 @@ impl Directory {
         self.look_up(address, |found| &mut found.expansions, |all: &Expansion| all.targets.len(), view::expand)
     }
 
-    /// Whether `address` may be an alias with many members, without expanding it.
+    /// Whether `address` may lead to many members, also by forwarding or a catch-all, without expanding it.
     ///
     /// # Errors
     /// When the rows cannot be read.
@@ -134,8 +134,15 @@ impl Directory {
             return Ok(false);
         }
         self.with_rows(|rows| match view::named_by(rows, &address)? {
-            Some((name, _)) => Ok(view::account_id(rows, &name)?.is_none()),
-            None => Ok(false),
+            Some((name, _)) => match view::account_id(rows, &name)? {
+                Some(account) => Ok(forward::of(rows, account)?.is_some()),
+                None => Ok(true),
+            },
+            None => {
+                let domain = domain_of(&address);
+                let has_catch_all = view::domain(rows, domain)?.is_some_and(|row| row.catch_all.is_some());
+                Ok(has_catch_all || domain_aliases::target(rows, domain)?.is_some())
+            }
         })
     }
 
@@ -315,6 +322,18 @@ mod tests {
         assert!(directory.is_local_domain("XN--BCHER-KVA.EXAMPLE").unwrap());
         assert_eq!(directory.resolve("bob@bücher.example").unwrap(), Resolution::Nowhere(NoTarget::Unknown));
         assert_eq!(directory.resolve("bob@example.net").unwrap(), Resolution::Nowhere(NoTarget::NotLocal));
+    }
+
+    #[test]
+    fn a_catch_all_or_a_forwarding_may_lead_to_a_list() {
+        let (rows, directory) = with_ann();
+        let answers = || ["ann@bücher.example", "nobody@bücher.example"].map(|to| directory.may_be_list(to).unwrap());
+        assert_eq!(answers(), [false, false]);
+        let list = "all@bücher.example".to_owned();
+        change(&rows, DirectoryCommand::SetCatchAll { domain: "bücher.example".into(), target: Some(list.clone()) });
+        let forward = Some(forward::Forward { targets: vec![list], keeps_copy: false });
+        change(&rows, DirectoryCommand::SetForward { account: AccountId(1), forward });
+        assert_eq!(answers(), [true, true]);
     }
 
     #[test]
