@@ -89,7 +89,7 @@ fn a_new_email_has_defaults_and_its_errors_are_complete() {
     assert_eq!(missing["notFound"], json!(["U0", "U1"]));
     let (parts, text) = (vec![json!({ "partId": "1" }); 201], "x".repeat(100_000));
     let large = create(&mut account, json!({ "attachments": parts, "bodyValues": { "1": { "value": text } } }));
-    assert_eq!(large["description"], "the texts of a message are limited to 20000000 bytes");
+    assert_eq!(large["description"], "the texts of a call are limited to 20000000 bytes");
 }
 
 #[test]
@@ -140,4 +140,27 @@ fn a_missing_mailbox_is_named_along_with_other_invalid_properties() {
     for error in [&set["notCreated"]["e"], &set["notUpdated"][&id]] {
         assert_eq!(error["properties"], json!(["keywords", "mailboxIds"]));
     }
+}
+
+#[test]
+fn the_emails_of_a_call_share_the_limit_of_texts() {
+    let mut account = Account::new();
+    let (mailboxes, values) = (inbox(&mut account), json!({ "1": { "value": "x".repeat(100_000) } }));
+    let email = |count: usize| {
+        let parts = vec![json!({ "partId": "1" }); count];
+        json!({ "mailboxIds": mailboxes, "bodyValues": values, "attachments": parts })
+    };
+    let set = account.call("Email/set", json!({ "create": { "a": email(1), "b": email(200) } })).unwrap();
+    assert!(set["created"]["a"].is_object());
+    assert_eq!(set["notCreated"]["b"]["type"], "tooLarge");
+}
+
+#[test]
+fn a_long_field_of_a_part_is_not_read_again_for_each_other_field() {
+    let mut part = json!({ "partId": "1", "location": "abcdefg ".repeat(500_000), "header:content-location": "a" });
+    for number in 0..100_000 {
+        part[format!("header:A{number}")] = json!("a");
+    }
+    let error = create(&mut Account::new(), json!({ "bodyValues": { "1": { "value": "x" } }, "bodyStructure": part }));
+    assert_eq!(error["description"], "this field is already set by other properties");
 }

@@ -259,3 +259,17 @@ fn a_renamed_tree_stays_subscribed_and_out_of_other_namespaces() {
     let parent_first = ["a", "b", "c"].map(|name| &made["created"][name]["id"]);
     assert_eq!(account.call("Mailbox/set", json!({ "destroy": parent_first })).unwrap()["notDestroyed"], Value::Null);
 }
+
+#[test]
+fn nested_renames_move_a_bounded_number_of_subscriptions() {
+    let (mut account, mut parent, mut patches) = (Account::new(), Value::Null, json!({}));
+    for _ in 0..150 {
+        let create = json!({ "create": { "k": { "name": "a", "parentId": parent } } });
+        parent = account.call("Mailbox/set", create).unwrap()["created"]["k"]["id"].clone();
+        patches[parent.as_str().unwrap()] = json!({ "name": "b" });
+    }
+    let set = account.call("Mailbox/set", json!({ "update": patches })).unwrap();
+    assert!(set["notUpdated"].as_object().unwrap().values().all(|error| error["type"] == "rateLimit"));
+    let deepest = account.call("Mailbox/get", json!({ "ids": [parent] })).unwrap();
+    assert_eq!(deepest["list"][0]["isSubscribed"], true);
+}

@@ -3,12 +3,12 @@
 use super::error::SetError;
 use super::object::Members;
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// The object with a patch applied. `null` removes a member.
 pub fn apply(mut object: Members, patch: Members) -> Result<Members, SetError> {
-    let is_covered = |path: &&String| path.match_indices('/').any(|(at, _)| patch.contains_key(&path[..at]));
-    if let Some(path) = patch.keys().find(is_covered) {
-        return Err(invalid(path, "overlaps another patch"));
+    if let Some(path) = covered_path(&patch) {
+        return Err(invalid(&path, "overlaps another patch"));
     }
     for (path, value) in patch {
         let (parents, name) = path.rsplit_once('/').map_or((None, path.as_str()), |(above, name)| (Some(above), name));
@@ -22,6 +22,15 @@ pub fn apply(mut object: Members, patch: Members) -> Result<Members, SetError> {
         }
     }
     Ok(object)
+}
+
+/// A path that lies within another one.
+fn covered_path(patch: &Members) -> Option<String> {
+    let paths: BTreeSet<String> = patch.keys().cloned().collect();
+    patch.keys().find_map(|outer| {
+        let prefix = format!("{outer}/");
+        paths.range(prefix.clone()..).next().filter(|path| path.starts_with(&prefix)).cloned()
+    })
 }
 
 /// For a type whose properties can only be replaced as a whole.
@@ -54,6 +63,13 @@ mod tests {
                 Err("invalidPatch")
             }
         }
+    }
+
+    #[test]
+    fn overlaps_are_found_without_comparing_every_prefix() {
+        assert_eq!(patched(json!({ "a": {}, "a-b": 1, "a/b": 3 })), Err("invalidPatch"));
+        let long = "/".repeat(9_000_000);
+        assert_eq!(patched(json!({ long: 1 })), Err("invalidPatch"));
     }
 
     #[test]

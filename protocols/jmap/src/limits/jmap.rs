@@ -44,10 +44,12 @@ pub const NEW_PARTS_MAX: usize = 1_000;
 pub const NEW_PARTS_DEPTH_MAX: usize = 16;
 /// Characters of a header field that a client composes: long lists of recipients fit.
 pub const NEW_FIELD_BYTES_MAX: usize = 512 * 1024;
-/// Bytes of the texts of a message that a client composes: parts that share a body value would multiply it.
+/// Bytes of the texts of all messages that one call composes: parts that share a body value would multiply it.
 pub const NEW_TEXT_BYTES_MAX: usize = REQUEST_BYTES_MAX + REFERENCED_BYTES_MAX;
 /// Bytes of a part's `cid`: it fits into a line.
 pub const CONTENT_ID_BYTES_MAX: usize = 900;
+/// Moved subscriptions after which a call renames no more mailboxes: nested renames move the same ones again.
+pub const SUBSCRIPTIONS_MOVED_MAX: usize = model::limits::SUBSCRIPTIONS_PER_ACCOUNT_MAX;
 /// Bytes of ENVID (RFC 3461 section 4.4).
 pub const ENVELOPE_ID_BYTES_MAX: usize = 100;
 /// Submissions of an account from which on the oldest finished ones are destroyed, well before it could create none.

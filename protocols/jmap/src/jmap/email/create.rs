@@ -87,11 +87,12 @@ impl NewEmail {
 /// Properties that tell what is in the message.
 const OF_BODY: [&str; 5] = ["bodyStructure", "bodyValues", "textBody", "htmlBody", "attachments"];
 
-/// Reads the properties of a new Email.
+/// Reads the properties of a new Email, and adds its texts to the `text_bytes` of the call.
 pub fn create(
     store: &dyn Store,
     mut properties: Map<String, Value>,
     created: &Created,
+    text_bytes: &mut usize,
 ) -> Result<(NewEmail, Composition), SetError> {
     if properties.len() > PROPERTIES_MAX {
         return Err(SetError::new("tooLarge", format!("an Email is limited to {PROPERTIES_MAX} properties")));
@@ -108,7 +109,7 @@ pub fn create(
             invalid.check(header.add(&name, &value));
         }
     }
-    let part = new_body::read(store, body, invalid)?;
+    let part = new_body::read(store, body, invalid, text_bytes)?;
     let unique = hex::encode(&store.random());
     let composition = Composition::message(header.finish(store, &unique), &part, &format!("b{unique}p"));
     Ok((email, composition))

@@ -9,9 +9,14 @@ use crate::jmap::store::Store;
 use serde_json::{Map, Value};
 
 /// Reads the properties of the body. Its errors join those in `invalid`.
-pub fn read(store: &dyn Store, mut body: Map<String, Value>, mut invalid: Invalid) -> Result<NewPart, SetError> {
+pub fn read(
+    store: &dyn Store,
+    mut body: Map<String, Value>,
+    mut invalid: Invalid,
+    text_bytes: &mut usize,
+) -> Result<NewPart, SetError> {
     body.retain(|_, value| !value.is_null());
-    let mut reading = Reading::new(store, invalid.take(&mut body, "bodyValues").unwrap_or_default());
+    let mut reading = Reading::new(store, invalid.take(&mut body, "bodyValues").unwrap_or_default(), text_bytes);
     let structure = body.remove("bodyStructure").and_then(|structure| {
         for name in body.keys().flat_map(|other| ["bodyStructure", other.as_str()]) {
             invalid.add(name, "the body is specified twice");

@@ -21,7 +21,8 @@ pub struct Reading<'a> {
     store: &'a dyn Store,
     values: Members,
     parts: usize,
-    text_bytes: usize,
+    /// Of all Emails of the call, which are in memory together.
+    text_bytes: &'a mut usize,
     missing_blobs: BTreeSet<String>,
 }
 
@@ -39,8 +40,8 @@ fn take_string(part: &mut Members, name: &str, of: &str) -> Result<Option<String
 
 impl<'a> Reading<'a> {
     /// With the Email's `bodyValues`.
-    pub fn new(store: &'a dyn Store, values: Members) -> Self {
-        Reading { store, values, parts: 0, text_bytes: 0, missing_blobs: BTreeSet::new() }
+    pub fn new(store: &'a dyn Store, values: Members, text_bytes: &'a mut usize) -> Self {
+        Reading { store, values, parts: 0, text_bytes, missing_blobs: BTreeSet::new() }
     }
 
     /// Fails with all blobs that were not found; their parts are empty.
@@ -111,9 +112,9 @@ impl<'a> Reading<'a> {
             return Err(invalid("bodyValues", "the text is truncated or has encoding problems"));
         }
         let text = value["value"].as_str().ok_or_else(|| invalid("bodyValues", "a body value must be a string"))?;
-        self.text_bytes += text.len();
-        if self.text_bytes > NEW_TEXT_BYTES_MAX {
-            let text = format!("the texts of a message are limited to {NEW_TEXT_BYTES_MAX} bytes");
+        *self.text_bytes += text.len();
+        if *self.text_bytes > NEW_TEXT_BYTES_MAX {
+            let text = format!("the texts of a call are limited to {NEW_TEXT_BYTES_MAX} bytes");
             return Err(SetError::new("tooLarge", text));
         }
         Ok(text.to_owned())
@@ -150,15 +151,14 @@ fn with_other_fields(mut fields: String, mut part: Members, of: &str) -> Result<
         let tags = Vec::from_iter(tags.iter().filter_map(Value::as_str).filter(|tag| is_token(tag))).join(", ");
         fields.extend((!tags.is_empty()).then(|| field("Content-Language", &text(&tags))));
     }
+    let starts = fields.lines().filter(|line| !line.starts_with([' ', '\t']));
+    let mut written = vec!["Content-Type", "Content-Transfer-Encoding"];
+    written.extend(starts.filter_map(|line| line.split(':').next()));
     let mut header = Header::default();
     for (name, value) in part {
         let property = HeaderProperty::parse(&name).filter(|_| name.starts_with("header:"));
         let Some(Ok(property)) = property else { return Err(invalid(of, &format!("a part's {name} cannot be set"))) };
-        let written = fields.lines().filter_map(|line| line.split(':').next());
-        if written
-            .chain(["Content-Type", "Content-Transfer-Encoding"])
-            .any(|own| own.eq_ignore_ascii_case(&property.field))
-        {
+        if written.iter().any(|own| own.eq_ignore_ascii_case(&property.field)) {
             return Err(invalid(of, "this field is already set by other properties"));
         }
         header.add_field(of, &property, &value)?;

@@ -53,8 +53,9 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     let (old_state, if_in_state) = check_state(store, arguments.if_in_state.as_deref())?;
     let mut answer = Answer { account_id: arguments.account_id, old_state, ..Answer::default() };
     let (mut written, mut of, mut changes) = (Vec::new(), Vec::new(), Vec::new());
+    let mut text_bytes = 0;
     for (name, properties) in new {
-        match create(store, properties, created) {
+        match create(store, properties, created, &mut text_bytes) {
             Ok((email, composition)) => written.push((name, email, composition)),
             Err(error) => drop(answer.not_created.insert(name, error.to_json())),
         }

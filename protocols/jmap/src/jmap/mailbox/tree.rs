@@ -8,6 +8,7 @@ use crate::jmap::exchange::Created;
 use crate::jmap::ids;
 use crate::jmap::properties::Invalid;
 use crate::jmap::store::{Store, require};
+use crate::limits::jmap::SUBSCRIPTIONS_MOVED_MAX;
 use model::mailbox::name::{SEPARATOR, SNOOZED, canonical, check_new, is_within};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::sharing::Rights;
@@ -30,6 +31,7 @@ pub struct Tree<'a> {
     placeholders: Vec<String>,
     /// The roles that this call has assigned.
     assigned: Vec<SpecialUse>,
+    subscriptions_moved: usize,
     /// Mailboxes that are expected to give up this role in this call, so that another may take it.
     pub releasing: Vec<(FolderId, SpecialUse)>,
 }
@@ -44,6 +46,7 @@ impl<'a> Tree<'a> {
             coming: BTreeMap::new(),
             placeholders: view::names_without_folder(store.rows(), store.account())?,
             assigned: Vec::new(),
+            subscriptions_moved: 0,
             releasing: Vec::new(),
         })
     }
@@ -137,6 +140,7 @@ impl<'a> Tree<'a> {
             let Some(to) = moved(&mailbox.row.name, old, new) else { continue };
             let from = std::mem::replace(&mut mailbox.row.name, to.clone());
             if mailbox.is_subscribed && !self.is_guest {
+                self.subscriptions_moved += 1;
                 commands.extend([(from, false), (to, true)].map(|(name, on)| MailboxCommand::Subscribe {
                     account,
                     name,
@@ -190,6 +194,11 @@ impl<'a> Tree<'a> {
             return Err(SetError::invalid_properties(["parentId"], "a mailbox cannot be moved into itself"));
         }
         self.check_parent(new)?;
+        if self.subscriptions_moved >= SUBSCRIPTIONS_MOVED_MAX {
+            let text =
+                format!("a call stops renaming once it has moved {SUBSCRIPTIONS_MOVED_MAX} subscribed mailboxes");
+            return Err(SetError::new("rateLimit", text));
+        }
         if self.placeholders.iter().any(|path| path == new) {
             return Err(already_exists());
         }
