@@ -6,6 +6,7 @@ use super::kept_uids::Adoption;
 use super::object::ObjectChanges;
 use super::row::SpecialUse;
 use super::submission::{Effect, SubmissionChanges};
+use super::thread::ThreadKeys;
 use super::upgrade::IndexPart;
 use super::{FilingRecipient, LocalRecipient, NewMessage, StoreMode, upload};
 use crate::body::BodyRef;
