@@ -264,8 +264,6 @@ pub const SNAPSHOTS_SENT_MAX: usize = 2;
 pub const SNAPSHOTS_RECEIVED_MAX: usize = 2;
 /// Names of bodies in one frame of a snapshot: 256 KiB.
 pub const MANIFEST_NAMES_PER_FRAME: usize = 8_192;
-/// Bodies one snapshot may name: 640 MB of names in memory while it is received.
-pub const MANIFEST_NAMES_MAX: usize = 20_000_000;
 /// Bodies requested at once: 32 KiB of names, and enough small bodies to keep a link busy.
 pub const BODIES_PER_REQUEST_MAX: usize = 1_024;
 /// Bytes of bodies in one frame.

@@ -48,6 +48,8 @@ pub enum Local {
     Missing = b'M' as isize,
     /// Something that the snapshot being installed has.
     Incoming = b'I' as isize,
+    /// A body of a snapshot that is arriving or was abandoned.
+    Manifest = b'B' as isize,
     /// A name that could not be brought in line after an error.
     Deferred = b'W' as isize,
 }
@@ -137,6 +139,13 @@ pub fn redo(group: GroupId, serial: u64) -> Vec<u8> {
 /// The trash row of a body taken away by the entry at `index`.
 pub fn trash(group: GroupId, index: u64, hash: &BodyHash) -> Vec<u8> {
     let mut key = number(local(group, Local::Trash), index);
+    key.extend_from_slice(&hash.0);
+    key
+}
+
+/// The row of a body in the manifest of an arriving snapshot.
+pub fn manifest(group: GroupId, hash: &BodyHash) -> Vec<u8> {
+    let mut key = local(group, Local::Manifest);
     key.extend_from_slice(&hash.0);
     key
 }

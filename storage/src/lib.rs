@@ -23,7 +23,7 @@ pub use free_space::{SpaceStatus, SpaceWatch};
 pub use histogram::{BUCKETS, Histogram, HistogramView};
 pub use log::{Bounds, GroupLog, LogRecord, LogSize, Metrics, SyncClock};
 pub use rows::RowsFigures;
-pub use snapshot::{Install, Manifest, Snapshot};
+pub use snapshot::{Install, Snapshot};
 pub use state::{ApplyItem, DeferredNames, GroupState, ReadView};
 pub use store::{BodyName, ClosedStore, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store};
 

@@ -42,6 +42,12 @@ pub const UNSYNCED_BYTES_MAX: usize = 32 * 1024 * 1024;
 pub const REOPEN_BYTES: u64 = 16 * 1024 * 1024;
 /// Rows of a snapshot sent in one piece, in bytes.
 pub const SNAPSHOT_CHUNK_BYTES_MAX: usize = 1024 * 1024;
+/// Hashes that the sender of a snapshot sorts at once: about 13 MiB. Each such page costs one scan of the group's names.
+pub const MANIFEST_PAGE_BODIES: usize = if cfg!(test) { 3 } else { 256 * 1024 };
+/// Rows read at once where a whole group or folder is walked: under a megabyte. Tests cross pages with little mail.
+pub const PAGE_ROWS: usize = if cfg!(test) { 3 } else { 500 };
+/// Removed bodies that a group remembers before files are synced early: about 2 MiB.
+pub const REMOVED_UNSYNCED_MAX: usize = 16 * 1024;
 /// Names on disk that a restore creates per batch of rows: under a megabyte of memory.
 pub const IMPORT_NAMES_PER_BATCH: usize = 1_000;
 /// Write buffers that a restore fills before it flushes them, in bytes. Its rows come sorted, so more would gain little.

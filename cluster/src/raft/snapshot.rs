@@ -4,6 +4,7 @@
 //! apply wrote before is synced (C6). Nothing stays pinned afterwards: openraft keeps only what a snapshot covers, and
 //! a sender has storage pin a fresh, later one.
 
+use crate::limits::BODIES_PER_REQUEST_MAX;
 use crate::raft::codec;
 use crate::raft::completion::completed;
 use crate::raft::types::{LogId, SnapshotMeta, StoredMembership, TypeConfig};
@@ -14,7 +15,7 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use storage::snapshot::{Cursor, Position};
-use storage::{Bodies, BodyHold, GroupState, Install};
+use storage::{Bodies, GroupState, Install};
 
 /// Buffer for copying a body.
 const COPY_BUFFER_BYTES: usize = 64 * 1024;
@@ -25,22 +26,14 @@ pub enum SnapshotData {
     Nothing,
     /// A state pinned on this node, to be read by the sender.
     Pinned(Box<Pinned>),
-    /// A state received from another node, to be installed.
-    Received(Box<Received>),
+    /// A state received from another node with its bodies, to be installed.
+    Received(Box<Install>),
 }
 
 /// A state that stays readable while this exists, and the store of its bodies.
 pub struct Pinned {
     snapshot: storage::Snapshot,
     bodies: Arc<Bodies>,
-}
-
-/// Received rows, whose bodies are all here.
-pub struct Received {
-    /// The rows.
-    pub install: Install,
-    /// Keeps the bodies until the rows name them.
-    pub hold: BodyHold,
 }
 
 /// The snapshots of one group. Clones share what was built last.
@@ -81,16 +74,15 @@ impl Snapshots {
         let last = meta.last_log_id.ok_or_else(refused)?;
         let membership = Some(codec::encode(&meta.last_membership));
         let position = Position { index: last.index, position: codec::encode(&last), membership };
-        let (install, hold) = match data {
+        let install = match data {
             SnapshotData::Nothing => return Err(refused()),
-            SnapshotData::Received(received) => (received.install, Some(received.hold)),
+            SnapshotData::Received(install) => *install,
             SnapshotData::Pinned(pinned) => {
                 let (state, bodies) = (self.state.clone(), self.bodies.clone());
-                (crate::runtime::blocking(move || pinned.copy_into(&state, &bodies)).await??, None)
+                crate::runtime::blocking(move || pinned.copy_into(&state, &bodies)).await??
             }
         };
         completed(|done| install.finish(position, done)).await?;
-        drop(hold);
         self.built.store(true, Relaxed);
         Ok(())
     }
@@ -114,8 +106,16 @@ impl Pinned {
         while let Some(chunk) = self.snapshot.read(&mut cursor)? {
             install.write(&chunk)?;
         }
-        for hash in install.missing(&self.snapshot.manifest()?)? {
-            self.copy_body(hash, bodies)?;
+        let mut page = self.snapshot.manifest(None)?;
+        while let Some(&last) = page.last() {
+            install.add_to_manifest(&page)?;
+            page = self.snapshot.manifest(Some(last))?;
+        }
+        let mut after = None;
+        while let Some(batch) = install.batch(after, BODIES_PER_REQUEST_MAX)? {
+            batch.missing.iter().try_for_each(|hash| self.copy_body(*hash, bodies))?;
+            after = Some(batch.last);
+            install.place(batch)?;
         }
         Ok(install)
     }

@@ -1,20 +1,20 @@
 //! Receiving a snapshot: rows are written under a new generation as they arrive, missing bodies are requested and
-//! staged, then consensus decides whether the snapshot is installed. An aborted transfer leaves the group unchanged,
-//! and the bodies that have arrived need not be sent again.
+//! placed in batches, then consensus decides whether the snapshot is installed. An aborted transfer leaves the group
+//! unchanged, and the bodies that have arrived need not be sent again.
 
 use crate::body_transfer::{FetchError, IncomingBodies, connected_first, fetch};
-use crate::limits::{BODIES_PER_REQUEST_MAX, MANIFEST_NAMES_MAX};
+use crate::limits::BODIES_PER_REQUEST_MAX;
 use crate::raft::codec;
 use crate::raft::message::{SnapshotFrame, SnapshotHeader, SnapshotReply};
 use crate::raft::replica::Replica;
-use crate::raft::snapshot::{Received, SnapshotData};
+use crate::raft::snapshot::SnapshotData;
 use crate::transport::{CallError, Duplex, FrameReceiver, FrameSender};
 use bytes::Bytes;
-use model::BodyHash;
+use model::{BodyHash, GroupId};
 use openraft::storage::Snapshot;
 use std::io;
-use std::sync::Arc;
-use storage::{Bodies, Install, Manifest};
+use storage::Install;
+use storage::snapshot::BodyBatch;
 
 /// Receives the snapshot of `duplex` and responds with the vote after it.
 pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) -> Result<(), FetchError> {
@@ -23,29 +23,11 @@ pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) ->
     let Duplex { mut sender, mut receiver } = duplex;
     let state = context.state.clone();
     let install = blocking(move || state.install()).await?;
-    let (install, names) = take_rows(install, &mut receiver).await?;
-    let hold = context.bodies.hold(&names);
-    let (install, missing) = blocking(move || {
-        let missing = install.missing(&Manifest { bodies: names })?;
-        Ok((install, missing))
-    })
-    .await?;
-    let (group, count) = (head.to.group, missing.len());
-    tracing::info!(%group, missing = count, "received snapshot rows, fetching message bodies");
-    let absent = take_bodies(&context.bodies, missing, &mut sender, &mut receiver).await?;
-    if !absent.is_empty() {
-        let transport = context.peer_client.transport()?;
-        match fetch(&transport, connected_first(&transport), &context.bodies, absent).await {
-            // A message that is lost on every node must not keep its shard from getting a replica.
-            Err(error @ FetchError::Absent(_)) => {
-                tracing::warn!(%group, %error, "installing a snapshot with lost bodies")
-            }
-            // An unreachable node may have the last sound copy, and be released once this replica counts.
-            fetched => fetched?,
-        }
-    }
-    let received = Box::new(Received { install, hold });
-    let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(received) };
+    let (install, bodies) = take_rows(install, &mut receiver).await?;
+    let group = head.to.group;
+    tracing::info!(%group, bodies, "received snapshot rows, fetching message bodies");
+    let install = take_bodies(replica, group, install, &mut sender, &mut receiver).await?;
+    let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Box::new(install)) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
     let vote = installed.map_err(|fatal| CallError::Unknown(fatal.to_string()))?.vote;
     sender.send(codec::encode(&SnapshotReply::Installed(vote))).await?;
@@ -53,47 +35,70 @@ pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) ->
     Ok(())
 }
 
-async fn take_rows(install: Install, receiver: &mut FrameReceiver) -> Result<(Install, Vec<BodyHash>), FetchError> {
-    let (mut install, mut names) = (install, Vec::new());
+/// Also returns the number of bodies in the manifest.
+async fn take_rows(mut install: Install, receiver: &mut FrameReceiver) -> Result<(Install, usize), FetchError> {
+    let mut bodies = 0;
     loop {
-        match codec::decode(&next(receiver).await?).map_err(io::Error::from)? {
-            SnapshotFrame::Rows(chunk) => install = blocking(move || install.write(&chunk).map(|()| install)).await?,
-            SnapshotFrame::Bodies(some) => names.extend(some),
-            SnapshotFrame::End => return Ok((install, names)),
-        }
-        if names.len() > MANIFEST_NAMES_MAX {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "the snapshot references too many bodies").into());
-        }
+        install = match codec::decode(&next(receiver).await?).map_err(io::Error::from)? {
+            SnapshotFrame::Rows(chunk) => blocking(move || install.write(&chunk).map(|()| install)).await?,
+            SnapshotFrame::Bodies(hashes) => {
+                bodies += hashes.len();
+                blocking(move || install.add_to_manifest(&hashes).map(|()| install)).await?
+            }
+            SnapshotFrame::End => return Ok((install, bodies)),
+        };
     }
 }
 
-/// Requests the next bodies while the last ones are still arriving, so that the peer is never idle. Returns those
-/// of which it has no sound copy.
+/// Requests the next batch while the last one is still arriving, so that the peer is never idle.
 async fn take_bodies(
-    bodies: &Arc<Bodies>,
-    missing: Vec<BodyHash>,
+    replica: &Replica,
+    group: GroupId,
+    install: Install,
     sender: &mut FrameSender,
     receiver: &mut FrameReceiver,
-) -> Result<Vec<BodyHash>, FetchError> {
-    let mut absent = Vec::new();
-    let mut request = missing.chunks(BODIES_PER_REQUEST_MAX);
-    let coming = missing.chunks(BODIES_PER_REQUEST_MAX);
-    ask(request.next(), sender).await?;
-    for some in coming {
-        ask(request.next(), sender).await?;
-        let mut incoming = IncomingBodies::new(bodies.clone(), some.iter().copied().collect());
+) -> Result<Install, FetchError> {
+    let (mut install, mut requested) = request(install, None, sender).await?;
+    while let Some(batch) = requested {
+        (install, requested) = request(install, Some(batch.last), sender).await?;
+        let mut incoming =
+            IncomingBodies::new(replica.context().bodies.clone(), batch.missing.iter().copied().collect());
         while incoming.waits() {
             incoming = incoming.take(next(receiver).await?).await?;
         }
-        absent.extend(incoming.absent());
+        if !incoming.absent().is_empty() {
+            fetch_elsewhere(replica, group, incoming.absent().to_vec()).await?;
+        }
+        install = blocking(move || install.place(batch).map(|()| install)).await?;
     }
-    Ok(absent)
+    Ok(install)
 }
 
-async fn ask(hashes: Option<&[BodyHash]>, sender: &mut FrameSender) -> Result<(), CallError> {
-    match hashes {
-        Some(hashes) => sender.send(codec::encode(&SnapshotReply::Missing(hashes.to_vec()))).await,
-        None => Ok(()),
+async fn request(
+    install: Install,
+    after: Option<BodyHash>,
+    sender: &mut FrameSender,
+) -> Result<(Install, Option<BodyBatch>), FetchError> {
+    let look = move || install.batch(after, BODIES_PER_REQUEST_MAX).map(|batch| (install, batch));
+    let (install, batch) = blocking(look).await?;
+    if let Some(batch) = batch.as_ref().filter(|batch| !batch.missing.is_empty()) {
+        sender.send(codec::encode(&SnapshotReply::Missing(batch.missing.clone()))).await?;
+    }
+    Ok((install, batch))
+}
+
+/// Stages bodies of which the sender has no sound copy.
+async fn fetch_elsewhere(replica: &Replica, group: GroupId, hashes: Vec<BodyHash>) -> Result<(), FetchError> {
+    let context = replica.context();
+    let transport = context.peer_client.transport()?;
+    match fetch(&transport, connected_first(&transport), &context.bodies, hashes).await {
+        // A message that is lost on every node must not keep its shard from getting a replica.
+        Err(error @ FetchError::Absent(_)) => {
+            tracing::warn!(%group, %error, "installing a snapshot with lost bodies");
+            Ok(())
+        }
+        // An unreachable node may have the last sound copy, and be released once this replica counts.
+        fetched => fetched,
     }
 }
 

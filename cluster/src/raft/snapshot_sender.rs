@@ -53,10 +53,16 @@ async fn send_rows(pinned: Pinned, rate: &RateLimit, sender: &mut FrameSender) -
     }
 }
 
-async fn send_names(pinned: Pinned, sender: &mut FrameSender) -> Result<Pinned, CallError> {
-    let (pinned, manifest) = blocking(move || pinned.snapshot().manifest().map(|manifest| (pinned, manifest))).await?;
-    for some in manifest.bodies.chunks(MANIFEST_NAMES_PER_FRAME) {
-        sender.send(codec::encode(&SnapshotFrame::Bodies(some.to_vec()))).await?;
+async fn send_names(mut pinned: Pinned, sender: &mut FrameSender) -> Result<Pinned, CallError> {
+    let mut after = None;
+    loop {
+        let page;
+        (pinned, page) = blocking(move || pinned.snapshot().manifest(after).map(|page| (pinned, page))).await?;
+        let Some(&last) = page.last() else { break };
+        for some in page.chunks(MANIFEST_NAMES_PER_FRAME) {
+            sender.send(codec::encode(&SnapshotFrame::Bodies(some.to_vec()))).await?;
+        }
+        after = Some(last);
     }
     sender.send(codec::encode(&SnapshotFrame::End)).await?;
     Ok(pinned)

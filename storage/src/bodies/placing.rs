@@ -50,7 +50,7 @@ impl Bodies {
 
     /// Whether the whole body is in its place. A disk that fails to write a small body may also fail to remove the file.
     /// Such a remainder has no second name, so only a small file with one name is read.
-    pub(super) fn is_placed(&self, hash: &BodyHash) -> io::Result<bool> {
+    pub(crate) fn is_placed(&self, hash: &BodyHash) -> io::Result<bool> {
         let path = place(hash);
         match self.disk.stat(&path)? {
             None => Ok(false),

@@ -153,6 +153,23 @@ impl Bodies {
         self.disk.sync_directory(directory)
     }
 
+    /// Places those of a snapshot's bodies that are staged; the caller holds them. They are synced first, because no
+    /// log record could repair a torn one. The same sync frees the staged names of the batch before.
+    pub(crate) fn place_received(&self, hashes: &[BodyHash]) -> io::Result<()> {
+        let is_staged = |hash: &&BodyHash| self.waiting.lock().staged.contains_key(*hash);
+        let received: Vec<&BodyHash> = hashes.iter().filter(is_staged).collect();
+        let placed = self.placed_staged();
+        self.disk.sync_all()?;
+        self.sweep_staging(&placed)?;
+        for hash in received {
+            self.place(hash, None, false)?;
+            if let Some(staged) = self.waiting.lock().staged.get_mut(hash) {
+                staged.fresh_since = None;
+            }
+        }
+        Ok(())
+    }
+
     /// Bodies whose staged name may go once files are synced.
     pub(crate) fn placed_staged(&self) -> Vec<BodyHash> {
         let waiting = self.waiting.lock();

@@ -164,9 +164,9 @@ impl Disk for FlawedDisk {
         self.inner.rmdir(path)
     }
 
-    fn list(&self, path: &str) -> io::Result<Vec<String>> {
+    fn visit_names(&self, path: &str, visit: &mut dyn FnMut(&str) -> io::Result<()>) -> io::Result<()> {
         self.look(path)?;
-        self.inner.list(path)
+        self.inner.visit_names(path, visit)
     }
 
     fn sync_file(&self, path: &str) -> io::Result<()> {

@@ -74,8 +74,17 @@ pub trait Disk: Send + Sync {
     fn mkdir(&self, path: &str) -> io::Result<()>;
     /// Removes an empty directory.
     fn rmdir(&self, path: &str) -> io::Result<()>;
-    /// The names in a directory, unsorted.
-    fn list(&self, path: &str) -> io::Result<Vec<String>>;
+    /// Visits the names in a directory, unsorted, until `visit` fails. `visit` may remove the name that it is given.
+    fn visit_names(&self, path: &str, visit: &mut dyn FnMut(&str) -> io::Result<()>) -> io::Result<()>;
+    /// The names in a small directory, unsorted.
+    fn list(&self, path: &str) -> io::Result<Vec<String>> {
+        let mut names = Vec::new();
+        self.visit_names(path, &mut |name| {
+            names.push(name.to_owned());
+            Ok(())
+        })?;
+        Ok(names)
+    }
     /// Makes a file's bytes durable. Blocks; a failure ends the process, since a failed sync must not be retried (C1).
     fn sync_file(&self, path: &str) -> io::Result<()>;
     /// Makes the names in a directory durable. Blocks; a failure ends the process.
@@ -111,11 +120,7 @@ pub fn ensure_tree_removed(disk: &dyn Disk, path: &str) -> io::Result<()> {
         Some(stat) if !stat.directory => return ensure_unlinked(disk, path),
         Some(_) => {}
     }
-    let mut names = disk.list(path)?;
-    names.sort();
-    for name in names {
-        ensure_tree_removed(disk, &format!("{path}/{name}"))?;
-    }
+    disk.visit_names(path, &mut |name| ensure_tree_removed(disk, &format!("{path}/{name}")))?;
     absent_is_fine(disk.rmdir(path))
 }
 

@@ -91,10 +91,9 @@ impl Disk for RealDisk {
         Ok(fs::unlinkat(&self.root, path, AtFlags::REMOVEDIR)?)
     }
 
-    fn list(&self, path: &str) -> io::Result<Vec<String>> {
+    fn visit_names(&self, path: &str, visit: &mut dyn FnMut(&str) -> io::Result<()>) -> io::Result<()> {
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
         let directory = fs::openat(&self.root, here(path), flags, Mode::empty())?;
-        let mut names = Vec::new();
         for entry in fs::Dir::read_from(&directory)? {
             let entry = entry?;
             // Names this crate did not make may be anything; it never needs those that are not text.
@@ -102,10 +101,10 @@ impl Disk for RealDisk {
                 && name != "."
                 && name != ".."
             {
-                names.push(name.to_string());
+                visit(name)?;
             }
         }
-        Ok(names)
+        Ok(())
     }
 
     fn sync_file(&self, path: &str) -> io::Result<()> {

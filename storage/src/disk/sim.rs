@@ -311,10 +311,12 @@ impl Disk for SimDisk {
         Ok(())
     }
 
-    fn list(&self, path: &str) -> io::Result<Vec<String>> {
+    fn visit_names(&self, path: &str, visit: &mut dyn FnMut(&str) -> io::Result<()>) -> io::Result<()> {
         let tree = self.tree.lock();
         let names = tree.find(path).and_then(|inode| tree.names(inode));
-        Ok(names.ok_or_else(|| error(io::ErrorKind::NotFound, path))?.keys().cloned().collect())
+        let names = names.ok_or_else(|| error(io::ErrorKind::NotFound, path))?.clone();
+        drop(tree);
+        names.keys().try_for_each(|name| visit(name))
     }
 
     fn sync_file(&self, path: &str) -> io::Result<()> {

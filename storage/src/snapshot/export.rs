@@ -1,24 +1,17 @@
 //! Making a snapshot: a view of the rows, a sync of the files behind them, and a hold on log and bodies while it is used.
 
-use super::{Piece, Position, hash_in, push_piece};
+use super::{Piece, Position, push_piece};
 use crate::Done;
 use crate::key::{self, Local};
 use crate::limits;
 use crate::rows::Column;
-use crate::state::{ReadView, Shared};
+use crate::state::{ReadView, Shared, for_names};
 use bytes::Bytes;
-use model::{BodyHash, codec};
+use model::BodyHash;
 use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 use std::sync::Arc;
-
-/// The distinct bodies a snapshot names, ascending.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Manifest {
-    /// Their hashes.
-    pub bodies: Vec<BodyHash>,
-}
 
 /// How far a snapshot has been read.
 #[derive(Clone, Debug, Default)]
@@ -65,23 +58,18 @@ impl Snapshot {
         &self.view
     }
 
-    /// The bodies it names.
-    pub fn manifest(&self) -> io::Result<Manifest> {
-        let mut bodies = BTreeSet::new();
-        self.local(Local::Message, &mut |value| {
-            let file: Result<crate::state::MessageOnDisk, _> = codec::decode(value);
-            bodies.extend(file.ok().map(|file| file.hash));
-        })?;
-        self.local(Local::Queue, &mut |value| bodies.extend(hash_in(value)))?;
-        Ok(Manifest { bodies: bodies.into_iter().collect() })
-    }
-
-    fn local(&self, kind: Local, visit: &mut dyn FnMut(&[u8])) -> io::Result<()> {
-        let range = key::under(key::local(self.shared.group, kind));
-        self.view.rows().scan(Column::Local, &range.start..&range.end, &mut |_, value| {
-            visit(value);
+    /// The next page of the distinct bodies that it names, ascending; empty at the end. Blocks on the disk.
+    pub fn manifest(&self, after: Option<BodyHash>) -> io::Result<Vec<BodyHash>> {
+        let mut page = BTreeSet::new();
+        for_names(self.view.rows(), self.shared.group, &[], &mut |_, _, hash| {
+            let is_full = page.len() == limits::MANIFEST_PAGE_BODIES;
+            let belongs = Some(hash) > after && (!is_full || Some(&hash) < page.last());
+            if belongs && page.insert(hash) && is_full {
+                page.pop_last();
+            }
             ControlFlow::Continue(())
-        })
+        })?;
+        Ok(page.into_iter().collect())
     }
 
     /// The next piece of the stream, about [`limits::SNAPSHOT_CHUNK_BYTES_MAX`] long; `None` at its end. Blocks on the disk.

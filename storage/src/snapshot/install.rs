@@ -1,38 +1,37 @@
 //! Taking over a snapshot: rows go under a new generation, files are brought in line with them, and one synced batch
 //! makes the new generation the one that is read. A crash before that batch leaves the old state, mended at the start.
 
-use super::{Manifest, Piece, Position, take_piece, touch_of};
+use super::new_rows::NewRows;
+use super::steps::Steps;
+use super::{Piece, Position, take_piece};
 use crate::key::{self, Generation, Local, Meta};
 use crate::rows::{Batch, Column, Sync};
-use crate::state::{LocalRows, Projection, Redo, Shared, Touches, encode_applied, io_error, when_settled};
+use crate::state::{LocalRows, Projection, Redo, Shared, Touches, encode_applied, io_error, manifest, when_settled};
 use crate::{Done, limits};
+use model::Touch;
 use model::mailbox::maildir;
-use model::{BodyHash, Read, ReadError, Touch};
-use parking_lot::Mutex;
 use std::io;
-use std::ops::{ControlFlow, Range};
 use std::sync::Arc;
-
-/// Things brought in line before the apply thread's hold on files is released for a moment.
-const PER_STEP: usize = 500;
 
 /// A snapshot that is arriving. Dropped unfinished it leaves rows that the next installation or start removes.
 pub struct Install {
     pub(super) shared: Arc<Shared>,
     pub(super) generation: Generation,
-    pending: Mutex<Batch>,
 }
 
 impl Install {
     pub(crate) fn begin(shared: &Arc<Shared>) -> io::Result<Self> {
         let generation = shared.generation() + 1;
+        shared.meta.lock().installs += 1;
+        let install = Install { shared: shared.clone(), generation };
+        manifest::restart(shared)?;
         let mut batch = Batch::default();
         for column in [Column::Index, Column::Cache] {
             batch.delete_range(column, key::under(key::generation(shared.group, generation)));
         }
         batch.delete_range(Column::Local, key::under(key::local(shared.group, Local::Incoming)));
         shared.core.rows.write(batch, Sync::No)?;
-        Ok(Install { shared: shared.clone(), generation, pending: Mutex::default() })
+        Ok(install)
     }
 
     /// Takes the next piece of the stream, as [`super::Snapshot::read`] gave it. `InvalidData` when it is not one.
@@ -40,26 +39,15 @@ impl Install {
         let prefix = key::generation(self.shared.group, self.generation);
         let incoming = key::local(self.shared.group, Local::Incoming);
         let mut rest = chunk;
-        let mut batch = self.pending.lock();
+        let mut batch = Batch::default();
         while !rest.is_empty() {
             match take_piece(&mut rest)? {
                 Piece::Row(key, value) => batch.put(Column::Index, [prefix.as_slice(), key].concat(), value.to_vec()),
                 Piece::OnDisk(key) => batch.put(Column::Local, [incoming.as_slice(), key].concat(), Vec::new()),
             }
         }
-        self.shared.core.rows.write(std::mem::take(&mut *batch), Sync::No)
-    }
-
-    /// Which of a snapshot's bodies this node lacks: stage each with [`crate::StagedBody::finish_as_file`] before finishing.
-    pub fn missing(&self, manifest: &Manifest) -> io::Result<Vec<BodyHash>> {
-        let bodies = &self.shared.core.bodies;
-        let mut missing = Vec::new();
-        for hash in &manifest.bodies {
-            if !bodies.contains(hash)? {
-                missing.push(*hash);
-            }
-        }
-        Ok(missing)
+        // Unsynced batches would stay in memory.
+        self.shared.core.rows.write(batch, Sync::Yes)
     }
 
     /// Makes the snapshot the group's state, on its apply thread. The log up to it is purged with it; its position is
@@ -72,46 +60,25 @@ impl Install {
     }
 
     fn finish_now(&self, position: &Position) -> io::Result<()> {
-        let incoming = NewRows { shared: &self.shared, prefix: key::generation(self.shared.group, self.generation) };
-        let (places, things) = self.touches()?;
-        self.step(&incoming, places, true, position.index)?;
-        for step in things.chunks(PER_STEP) {
-            let touches = step.iter().map(|touch| (touch.clone(), Vec::new())).collect();
-            self.step(&incoming, touches, false, position.index)?;
+        let shared = &*self.shared;
+        let files = |kind| (Steps::files(shared, kind), false);
+        for (mut steps, thorough) in [(Steps::directories(shared), true), files(Local::Message), files(Local::Queue)] {
+            while let Some(touches) = steps.advance()? {
+                self.step(touches, thorough, position.index)?;
+            }
         }
-        self.shared.core.disk.sync_all()?;
+        manifest::discard_earlier(shared, position.index)?;
+        shared.core.disk.sync_all()?;
         self.flip(position)
     }
 
-    /// Everything on disk before or after: accounts and folders, then messages and queue messages.
-    fn touches(&self) -> io::Result<(Touches, Vec<Touch>)> {
-        let (mut places, mut things) = (Touches::new(), std::collections::BTreeSet::new());
-        let mut take = |key: &[u8]| match touch_of(key) {
-            Some(touch @ (Touch::Account(_) | Touch::Folder(..))) => drop(places.insert(touch, Vec::new())),
-            Some(touch) => drop(things.insert(touch)),
-            None => {}
-        };
-        for kind in [Local::Account, Local::Folder, Local::Message, Local::Queue] {
-            self.scan(key::local(self.shared.group, kind), 4, &mut take)?;
-        }
-        self.scan(key::local(self.shared.group, Local::Incoming), key::LOCAL_BYTES, &mut take)?;
-        Ok((places, things.into_iter().collect()))
-    }
-
-    fn scan(&self, prefix: Vec<u8>, cut: usize, visit: &mut dyn FnMut(&[u8])) -> io::Result<()> {
-        let range = key::under(prefix);
-        self.shared.core.rows.scan(Column::Local, &range.start..&range.end, &mut |key, _| {
-            visit(key.get(cut..).unwrap_or_default());
-            ControlFlow::Continue(())
-        })
-    }
-
     /// Notes durably what will change, then changes it: after a crash the old rows find every name again.
-    fn step(&self, rows: &NewRows<'_>, touches: Touches, thorough: bool, index: u64) -> io::Result<()> {
+    fn step(&self, touches: Touches, thorough: bool, index: u64) -> io::Result<()> {
         if touches.is_empty() {
             return Ok(());
         }
         let shared = &self.shared;
+        let rows = &NewRows::for_step(self, &touches)?;
         let _files = shared.core.files.read();
         let local = LocalRows::new(&*shared.core.rows, shared.group, self.generation);
         let mut intent = touches.keys().map(|touch| intent(rows, &local, touch)).collect::<io::Result<Vec<Redo>>>()?;
@@ -149,8 +116,9 @@ impl Install {
         for column in [Column::Index, Column::Cache] {
             batch.delete_range(column, key::generation(group, 0)..key::generation(group, self.generation));
         }
-        batch.delete_range(Column::Local, key::under(key::local(group, Local::Incoming)));
-        batch.delete_range(Column::Local, key::under(key::local(group, Local::Redo)));
+        for kind in [Local::Incoming, Local::Manifest, Local::Redo] {
+            batch.delete_range(Column::Local, key::under(key::local(group, kind)));
+        }
         self.shared.log.purge_into(position.index, &position.position, &mut batch)?;
         self.shared.core.rows.write(batch, Sync::Yes)?;
         let mut meta = self.shared.meta.lock();
@@ -163,11 +131,22 @@ impl Install {
         meta.removed.retain(|row| !redo.contains(row));
         meta.files_unsynced = false;
         meta.repeat_until = None;
+        meta.manifest_abandoned_at = None;
         (meta.renames, meta.renames_unsure) = (false, false);
         drop(meta);
         self.shared.core.bodies.forget(group, 0, position.index);
         self.shared.move_purge_limit();
         Ok(())
+    }
+}
+
+impl Drop for Install {
+    fn drop(&mut self) {
+        let mut meta = self.shared.meta.lock();
+        meta.installs -= 1;
+        if meta.generation < self.generation {
+            meta.manifest_abandoned_at = Some(meta.applied.as_ref().map_or(0, |(index, _)| *index));
+        }
     }
 }
 
@@ -190,22 +169,6 @@ fn intent(rows: &NewRows<'_>, local: &LocalRows<'_>, touch: &Touch) -> io::Resul
         }
         Touch::Queue(message) => Redo::Queue(*message),
     })
-}
-
-/// The rows that are arriving, as the rules read them.
-struct NewRows<'a> {
-    shared: &'a Shared,
-    prefix: Vec<u8>,
-}
-
-impl Read for NewRows<'_> {
-    fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, ReadError> {
-        crate::state::get_under(&*self.shared.core.rows, &self.prefix, key)
-    }
-
-    fn scan(&self, range: Range<&[u8]>, visit: &mut model::txn::Visit<'_>) -> Result<(), ReadError> {
-        crate::state::scan_under(&*self.shared.core.rows, &self.prefix, range, visit)
-    }
 }
 
 /// The longest stream piece a peer may send: a chunk and one row that did not fit.

@@ -3,18 +3,22 @@
 //! A snapshot is the replicated rows at one applied entry, a list of what they have on disk, and the hashes of the
 //! bodies they name. Bodies travel beside it, and only those that are missing.
 
+mod bodies;
 mod export;
 mod import;
 mod install;
+mod new_rows;
+mod steps;
 
-pub use export::{Cursor, Manifest, Snapshot};
+pub use bodies::BodyBatch;
+pub use export::{Cursor, Snapshot};
 pub use import::scan;
 pub use install::{Install, PIECE_BYTES_MAX};
 
 use crate::Done;
 use crate::state::{GroupState, when_settled};
 use bytes::Bytes;
-use model::{AccountId, BodyHash, FolderId, Touch};
+use model::{AccountId, FolderId, Touch};
 use std::io;
 
 /// Where a snapshot stands.
@@ -107,11 +111,6 @@ fn touch_of(key: &[u8]) -> Option<Touch> {
 /// The error of a stream that no snapshot makes.
 fn broken() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "corrupt snapshot stream")
-}
-
-/// A body hash from a local row's value.
-fn hash_in(value: &[u8]) -> Option<BodyHash> {
-    Some(BodyHash(value.try_into().ok()?))
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use super::idle_memory::IdleMemory;
 use super::local::{LocalRows, Redo, Spot};
 use super::project::Projection;
 use super::view::io_error;
-use super::{Core, Shared, trash};
+use super::{Core, Shared, manifest, trash};
 use crate::executor::Executor;
 use crate::free_space::SpaceWatch;
 use crate::key::{self, Local, Meta};
@@ -39,6 +39,11 @@ impl Background {
     /// Adds a group to look after.
     pub fn add(&self, group: &Arc<Shared>) {
         self.state.lock().groups.push(Arc::downgrade(group));
+    }
+
+    /// The groups that are open.
+    pub fn groups(&self) -> Vec<Arc<Shared>> {
+        self.state.lock().groups.iter().filter_map(Weak::upgrade).collect()
     }
 
     /// Runs rounds on the calling thread until [`Self::stop`].
@@ -95,8 +100,7 @@ impl Background {
     /// Once the apply threads have ended: puts the flags that are left into file names, then one round of everything. Names
     /// that are left after as many as are made in a second wait for the next start.
     pub fn finish(&self, core: &Core) -> io::Result<()> {
-        let groups: Vec<Arc<Shared>> = self.state.lock().groups.iter().filter_map(Weak::upgrade).collect();
-        for group in groups.into_iter().filter(|group| group.meta.lock().recovered) {
+        for group in self.groups().into_iter().filter(|group| group.meta.lock().recovered) {
             for _ in 0..limits::RENAME_ROUNDS_AT_ONCE {
                 if !name_round(&group)? {
                     break;
@@ -129,11 +133,14 @@ impl Background {
         }
         synced?;
         groups.iter().for_each(super::defer::tend);
-        // The names of a body say whether it is needed: while some are not as the rows ask, no body is removed.
-        let names_are_sure = || all.iter().all(|group| group.meta.lock().names_are_sure());
         for group in &groups {
+            manifest::discard_abandoned(group)?;
             let mut from = None;
-            while trash::sweep(group, &mut from, &names_are_sure)? {}
+            while trash::sweep(group, &mut from, &all)? {
+                if group.meta.lock().removed.len() >= limits::REMOVED_UNSYNCED_MAX {
+                    sync_files(core, &groups, false)?;
+                }
+            }
         }
         Ok(())
     }

@@ -1,13 +1,14 @@
 //! Rows that say what lies on this node's disk now. Not replicated: every node has its own.
 
 use crate::key::{self, Generation, Local};
+use crate::limits::PAGE_ROWS;
 use crate::rows::{Batch, Column, RowsRead};
 use model::codec;
 use model::{AccountId, BodyHash, FolderId, GroupId, MessageId, Touch, Uid};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::io;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 
 /// Account, folder, UID.
 pub type Spot = (AccountId, FolderId, Uid);
@@ -19,6 +20,13 @@ pub struct MessageOnDisk {
     pub name: String,
     /// The body it is a name of.
     pub hash: BodyHash,
+}
+
+/// Some files of a folder, by ascending UID.
+pub struct FilePage {
+    pub files: Vec<(Uid, MessageOnDisk)>,
+    /// Where the next page starts, if there is one.
+    pub next: Option<Uid>,
 }
 
 /// Something on disk that changed since the last sync of files, with the names it may still have after a crash.
@@ -214,7 +222,7 @@ impl<'a> LocalRows<'a> {
         let mut prefix = key::local(self.group, Local::Folder);
         prefix.extend_from_slice(&account.0.to_be_bytes());
         let mut found = HashMap::new();
-        for (key, value) in self.under(prefix)? {
+        for (key, value) in self.within(&mut key::under(prefix), usize::MAX)? {
             if let Some(folder) = key::number_at(&key, key::LOCAL_BYTES + 8) {
                 found.insert(FolderId(folder), text(value)?);
             }
@@ -222,25 +230,32 @@ impl<'a> LocalRows<'a> {
         Ok(found)
     }
 
-    /// Files of all messages of a folder, with changes.
-    pub fn messages(&self, account: AccountId, folder: FolderId) -> io::Result<Vec<(Uid, MessageOnDisk)>> {
-        let mut found = Vec::new();
-        for (key, value) in self.under(key::messages_on_disk(self.group, account, folder))? {
-            if let Some(uid) = key::short_at(&key, key::LOCAL_BYTES + 16) {
-                found.push((uid, codec::decode(&value).map_err(super::view::io_error)?));
+    /// The files of a folder from UID `first` on, with changes.
+    pub fn messages(&self, account: AccountId, folder: FolderId, first: Uid) -> io::Result<FilePage> {
+        let end = key::under(key::messages_on_disk(self.group, account, folder)).end;
+        let mut range = key::message(self.group, Local::Message, (account, folder, first))..end;
+        let mut files = Vec::new();
+        for (key, value) in self.within(&mut range, PAGE_ROWS)? {
+            if let Some((_, _, uid)) = key::message_of(&key) {
+                files.push((uid, codec::decode(&value).map_err(super::view::io_error)?));
             }
         }
-        Ok(found)
+        Ok(FilePage { files, next: key::message_of(&range.end).map(|(_, _, uid)| uid) })
     }
 
-    fn under(&self, prefix: Vec<u8>) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
+    /// The rows in `range`, with changes. Shortens `range` if it has more than `stored_max` stored rows.
+    fn within(&self, range: &mut Range<Vec<u8>>, stored_max: usize) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
         let mut found = std::collections::BTreeMap::new();
-        let range = key::under(prefix.clone());
-        self.rows.scan(Column::Local, &range.start..&range.end, &mut |key, value| {
+        let Range { start, end } = range.clone();
+        self.rows.scan(Column::Local, &start..&end, &mut |key, value| {
+            if found.len() == stored_max {
+                range.end = key.to_vec();
+                return ControlFlow::Break(());
+            }
             found.insert(key.to_vec(), value.to_vec());
             ControlFlow::Continue(())
         })?;
-        for (key, value) in self.changes.iter().filter(|(key, _)| key.starts_with(&prefix)) {
+        for (key, value) in self.changes.iter().filter(|(key, _)| range.contains(*key)) {
             match value {
                 Some(value) => drop(found.insert(key.clone(), value.clone())),
                 None => drop(found.remove(key)),

@@ -10,6 +10,7 @@ mod cache;
 mod defer;
 mod idle_memory;
 mod local;
+pub(crate) mod manifest;
 mod overlay;
 mod project;
 mod recover;
@@ -21,7 +22,7 @@ mod view;
 pub(crate) use background::Background;
 pub use cache::VisitCache;
 pub use defer::DeferredNames;
-pub(crate) use local::{LocalRows, MessageOnDisk, Redo};
+pub(crate) use local::{LocalRows, Redo};
 pub(crate) use project::{Projection, Touches, path_of};
 pub(crate) use recover::files_synced_at_start;
 pub(crate) use repair::for_names;
@@ -127,6 +128,10 @@ pub(crate) struct GroupMeta {
     /// Snapshots in use, by serial number, with the entry each holds.
     pub pins: BTreeMap<u64, u64>,
     pub next_pin: u64,
+    /// Installations of snapshots in progress.
+    pub installs: u32,
+    /// The last applied entry when a transfer was interrupted, while its manifest may exist.
+    pub manifest_abandoned_at: Option<u64>,
 }
 
 impl GroupMeta {

@@ -12,7 +12,7 @@ use crate::bodies::{Linked, Placed};
 use crate::disk::{self, Disk};
 use bytes::Bytes;
 use model::mailbox::maildir;
-use model::{AccountId, BodyHash, FolderId, GroupId, MessageId, Read, Touch};
+use model::{AccountId, BodyHash, FolderId, GroupId, MessageId, Read, Touch, Uid};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::io;
 
@@ -218,9 +218,8 @@ impl<'a> Projection<'a> {
         if self.disk().stat(&directory)?.is_none() {
             return Ok(());
         }
-        let mut names = self.disk().list(&directory)?;
-        names.sort();
-        names.iter().try_for_each(|name| disk::ensure_unlinked(self.disk(), &format!("{directory}/{name}")))
+        self.disk()
+            .visit_names(&directory, &mut |name| disk::ensure_unlinked(self.disk(), &format!("{directory}/{name}")))
     }
 
     /// Whether the directory took its new name; not when it is not there or the name is taken.
@@ -240,20 +239,26 @@ impl<'a> Projection<'a> {
 
     /// Makes a folder's `cur` hold exactly the files its local rows name.
     fn refill(&mut self, account: AccountId, folder: FolderId, path: &str) -> io::Result<()> {
-        let files = self.local.messages(account, folder)?;
-        let known: HashSet<&String> = files.iter().map(|(_, file)| &file.name).collect();
-        let mut names = self.disk().list(&format!("{path}/cur"))?;
-        names.sort();
-        let mut unknown = names.iter().filter(|name| !known.contains(name));
-        unknown.try_for_each(|name| disk::ensure_unlinked(self.disk(), &format!("{path}/cur/{name}")))?;
+        self.disk().visit_names(&format!("{path}/cur"), &mut |name| {
+            let known = uid_in(name).map_or(Ok(None), |uid| self.local.message((account, folder, uid)))?;
+            match known {
+                Some(known) if known.name == name => Ok(()),
+                _ => disk::ensure_unlinked(self.disk(), &file(path, name)),
+            }
+        })?;
         if self.fills_later {
             self.unfilled.push((account, folder));
             return Ok(());
         }
-        for (uid, file) in files {
-            // A name that is there may be that of a file whose bytes a crash took: linking again replaces such a one.
-            let linked = self.link(&file.hash, &format!("{path}/cur/{}", file.name), path);
-            linked.or_else(|error| self.defer(&Touch::Message(account, folder, uid), &[], error))?;
+        let mut next = Some(0);
+        while let Some(first) = next {
+            let page = self.local.messages(account, folder, first)?;
+            next = page.next;
+            for (uid, file) in page.files {
+                // An existing name may be that of a file whose bytes a crash took: linking again replaces it.
+                let linked = self.link(&file.hash, &format!("{path}/cur/{}", file.name), path);
+                linked.or_else(|error| self.defer(&Touch::Message(account, folder, uid), &[], error))?;
+            }
         }
         Ok(())
     }
@@ -467,6 +472,11 @@ fn under(home: &str, directory: &str) -> String {
 
 fn file(home: &str, name: &str) -> String {
     format!("{home}/cur/{name}")
+}
+
+/// The UID in a name of [`maildir::message_file`].
+fn uid_in(name: &str) -> Option<Uid> {
+    name.split_once('U')?.1.split_once(',')?.0.parse().ok()
 }
 
 /// The name of a folder between two names; escaping gives no folder such a one.

@@ -45,6 +45,7 @@ pub fn read_meta(core: &Core, group: GroupId, log: &GroupLog) -> io::Result<Grou
         // The node may have been killed between the change of a flag and that of the name.
         renames: true,
         renames_unsure: true,
+        manifest_abandoned_at: Some(applied_index.unwrap_or(0)),
         ..GroupMeta::default()
     })
 }

@@ -1,12 +1,13 @@
 //! Removes bodies that lost their last name, once the entry that took it is purged here and no snapshot needs it (C7).
 
-use super::Shared;
+use super::{Shared, manifest};
 use crate::bodies::Removal;
 use crate::key;
 use crate::rows::{Batch, Column, Sync};
 use model::BodyHash;
 use std::io;
 use std::ops::ControlFlow;
+use std::sync::Arc;
 
 /// Bodies looked at in one round.
 const PER_ROUND: usize = 256;
@@ -14,8 +15,10 @@ const PER_ROUND: usize = 256;
 /// One round over the rows after `from`, which it moves; whether there may be more to do. Removed rows leave marks that a
 /// scan from the first row on would walk over in every round.
 ///
-/// Removes nothing unless `names_are_sure`, which is asked while no files change.
-pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, names_are_sure: &dyn Fn() -> bool) -> io::Result<bool> {
+/// `groups` are all groups of the node, which share its bodies.
+pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, groups: &[Arc<Shared>]) -> io::Result<bool> {
+    // The names of a body say whether it is needed: while some are not as the rows ask, no body is removed.
+    let names_are_sure = || groups.iter().all(|group| group.meta.lock().names_are_sure());
     let Some(purged) = shared.log.purged_index() else { return Ok(false) };
     let pinned = shared.meta.lock().pins.values().min().copied();
     let upto = pinned.map_or(purged, |pinned| purged.min(pinned));
@@ -49,7 +52,7 @@ pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, names_are_sure: &dyn F
                 if !names_are_sure() {
                     break;
                 }
-                shared.core.bodies.remove_unreferenced(&hash)?
+                remove(shared, &hash)?
             }
             None => Removal::Unneeded,
         };
@@ -66,4 +69,14 @@ pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, names_are_sure: &dyn F
         shared.core.rows.write(batch, Sync::No)?;
     }
     Ok(full)
+}
+
+fn remove(shared: &Shared, hash: &BodyHash) -> io::Result<Removal> {
+    // Includes groups that were opened after the sweep began.
+    for group in shared.core.background.groups() {
+        if manifest::holds(&group, hash)? {
+            return Ok(Removal::Wanted);
+        }
+    }
+    shared.core.bodies.remove_unreferenced(hash)
 }

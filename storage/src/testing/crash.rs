@@ -1,7 +1,8 @@
 //! The crash test: a script of commands, the power cut after every single operation, and the invariants afterwards.
 
 use super::checks;
-use super::driver::{Driver, GROUP, Witness, decode, wait};
+use super::driver::{Driver, GROUP, Witness, decode};
+use super::transfer::transfer;
 use super::workload::{Step, effort, script, seeds};
 use crate::Store;
 use crate::disk::SimDisk;
@@ -215,22 +216,4 @@ fn a_crash_while_a_snapshot_is_taken_over_leaves_one_state() {
         }
         assert!(taken_over > 0);
     }
-}
-
-pub fn transfer(source: &Driver, target: &Driver) -> std::io::Result<()> {
-    let snapshot = wait(|done| source.store.state(GROUP).unwrap().snapshot(done))?;
-    let install = target.store.state(GROUP)?.install()?;
-    let mut cursor = crate::snapshot::Cursor::default();
-    while let Some(chunk) = snapshot.read(&mut cursor)? {
-        install.write(&chunk)?;
-    }
-    for hash in install.missing(&snapshot.manifest()?)? {
-        let body = source.store.bodies().open_body(&hash)?;
-        let mut bytes = vec![0; body.len() as usize];
-        body.read_at(0, &mut bytes)?;
-        let mut staged = target.store.bodies().stage();
-        staged.write(&bytes)?;
-        assert_eq!(staged.finish_as_file()?, hash);
-    }
-    wait(|done| install.finish(snapshot.position().clone(), done))
 }

@@ -10,4 +10,5 @@ mod full;
 mod order;
 mod real;
 mod start;
+mod transfer;
 mod workload;

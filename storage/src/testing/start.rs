@@ -3,6 +3,7 @@
 
 use super::driver::{Driver, GROUP, Witness};
 use super::flaws::{World, append, propose};
+use super::transfer::transfer;
 use super::workload::{Step, body, body_bytes, effort, script};
 use super::{checks, crash};
 use crate::disk::{Disk, Errno, Failure};
@@ -210,7 +211,7 @@ fn a_snapshot_is_taken_over_by_a_group_that_could_not_start() {
     let target = to.open().unwrap();
     assert!(!target.store.state(GROUP).unwrap().is_recovered());
     to.flawed.heal();
-    crash::transfer(&source, &target).unwrap();
+    transfer(&source, &target).unwrap();
     checks::rows_agree(&target.store, &Witness::of(&from.witness)).unwrap();
     checks::bodies_whole(&target.store).unwrap();
     checks::files_agree(&target.store, &to.disk.paths()).unwrap();

@@ -1,0 +1,113 @@
+//! The manifest of an arriving snapshot: one local row per body, because all hashes would not fit in memory.
+//!
+//! Received bodies are placed before any file links to them, so their rows are all that knows of them. A row is
+//! removed only when the snapshot is installed, or in exchange for a trash row.
+
+use super::Shared;
+use crate::key::{self, Local};
+use crate::limits::PAGE_ROWS;
+use crate::rows::{Batch, Column, Sync};
+use model::BodyHash;
+use std::io;
+use std::ops::ControlFlow;
+
+/// Which transfer listed a body last; the value of its row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Transfer {
+    Earlier = 0,
+    Latest = 1,
+}
+
+/// Lists bodies durably. While an installation exists, those that are placed when this returns stay.
+pub fn add(shared: &Shared, hashes: &[BodyHash], transfer: Transfer) -> io::Result<()> {
+    let mut batch = Batch::default();
+    for hash in hashes {
+        batch.put(Column::Local, key::manifest(shared.group, hash), vec![transfer as u8]);
+    }
+    shared.core.rows.write(batch, Sync::Yes)?;
+    // Waits for a removal that did not see the rows.
+    drop(shared.core.files.read());
+    Ok(())
+}
+
+/// Up to `count_max` hashes above `after`, ascending.
+pub fn page(
+    shared: &Shared,
+    transfer: Transfer,
+    after: Option<BodyHash>,
+    count_max: usize,
+) -> io::Result<Vec<BodyHash>> {
+    let all = key::under(key::local(shared.group, Local::Manifest));
+    let start = after.map_or(all.start, |hash| [key::manifest(shared.group, &hash), vec![0]].concat());
+    let mut hashes = Vec::new();
+    shared.core.rows.scan_uncached(Column::Local, &start..&all.end, &mut |key, value| {
+        if value == [transfer as u8] {
+            hashes.extend(key.last_chunk().copied().map(BodyHash));
+        }
+        if hashes.len() < count_max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    })?;
+    Ok(hashes)
+}
+
+fn for_pages(shared: &Shared, transfer: Transfer, visit: impl Fn(&[BodyHash]) -> io::Result<()>) -> io::Result<()> {
+    let mut hashes = page(shared, transfer, None, PAGE_ROWS)?;
+    while let Some(&last) = hashes.last() {
+        visit(&hashes)?;
+        hashes = page(shared, transfer, Some(last), PAGE_ROWS)?;
+    }
+    Ok(())
+}
+
+/// Starts a new transfer. The bodies of an interrupted one stay, since the new one needs most of them.
+pub fn restart(shared: &Shared) -> io::Result<()> {
+    // Waits for a page of `discard_abandoned` that did not see the installation.
+    drop(shared.core.files.read());
+    for_pages(shared, Transfer::Latest, |hashes| add(shared, hashes, Transfer::Earlier))
+}
+
+/// Whether an installation in progress needs the body. The caller holds `core.files` for writing.
+pub fn holds(shared: &Shared, hash: &BodyHash) -> io::Result<bool> {
+    let is_installing = shared.meta.lock().installs > 0;
+    Ok(is_installing && shared.core.rows.get(Column::Local, &key::manifest(shared.group, hash))?.is_some())
+}
+
+/// Discards the bodies that only earlier transfers listed, for the snapshot at `index`.
+pub fn discard_earlier(shared: &Shared, index: u64) -> io::Result<()> {
+    for_pages(shared, Transfer::Earlier, |hashes| discard(shared, hashes, index))
+}
+
+/// Discards an abandoned manifest once the group has applied a further entry, and thus needs no snapshot.
+pub fn discard_abandoned(shared: &Shared) -> io::Result<()> {
+    let abandoned_at = shared.meta.lock().manifest_abandoned_at;
+    let obsolete_at = || {
+        let meta = shared.meta.lock();
+        let applied = meta.applied.as_ref()?.0;
+        (meta.installs == 0 && applied > meta.manifest_abandoned_at?).then_some(applied)
+    };
+    if obsolete_at().is_none() {
+        return Ok(());
+    }
+    for transfer in [Transfer::Earlier, Transfer::Latest] {
+        for_pages(shared, transfer, |hashes| {
+            let _files = shared.core.files.write();
+            obsolete_at().map_or(Ok(()), |index| discard(shared, hashes, index))
+        })?;
+    }
+    let mut meta = shared.meta.lock();
+    if meta.manifest_abandoned_at == abandoned_at {
+        meta.manifest_abandoned_at = None;
+    }
+    Ok(())
+}
+
+/// The trash removes those bodies that have no name, once the entry `index` is purged (C7).
+fn discard(shared: &Shared, hashes: &[BodyHash], index: u64) -> io::Result<()> {
+    let mut batch = Batch::default();
+    for hash in hashes {
+        batch.delete(Column::Local, key::manifest(shared.group, hash));
+        if shared.core.bodies.is_placed(hash)? {
+            batch.put(Column::Local, key::trash(shared.group, index, hash), Vec::new());
+        }
+    }
+    shared.core.rows.write(batch, Sync::No)
+}
