@@ -41,6 +41,6 @@ jepsen *ARGUMENTS="--workload set,flags,bank,uids,rights --nemesis kill-leader,k
     {{as_root}} env MAILNODE_BINARY={{CARGO_TARGET_DIR}}/release/mailnode \
       {{CARGO_TARGET_DIR}}/release/jepsen run --store {{CARGO_TARGET_DIR}}/jepsen-store {{ARGUMENTS}}
 
-# Compares with Postfix and Dovecot on this machine; needs root and both of them
-bench DIR="":
-    bench/run.sh {{DIR}}
+# Runs a benchmark, or lists them
+bench *ARGUMENTS:
+    bench/run {{ARGUMENTS}}

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""One node or three against one Postfix + Dovecot: medians of alternating pairs, and their bars.
+"""One node or three against one Postfix + Dovecot: medians of alternating pairs.
 
     bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL] [--parts idle writes multiappend reads]
 
 BIN is the directory with `mailnode` and `bench`. Needs root and the packages that peer.sh names. Prints one line of JSON for each
-bar, and fails when one is missed. The peer has no full-text index, so by default the nodes keep none either.
-The bar for SEARCH needs `--search-index true`. The parts `idle` and `reads` have bars for one node only.
+figure. The peer has no full-text index, so by default the nodes keep none either.
+By default, the parts `idle` and `reads` run for one node only.
 """
 
 import argparse
@@ -14,11 +14,9 @@ import json
 import os
 import statistics
 import subprocess
-import sys
 import tempfile
 import time
 
-from beside import Bars
 from jmap_bench import Node, wait_for_index
 
 PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
@@ -65,10 +63,10 @@ def is_even(shards, nodes):
 
 
 class Pairs:
-    """Runs workloads against servers in turns, and judges ratios."""
+    """Runs workloads against servers in turns, and prints ratios."""
 
     def __init__(self, options, servers):
-        self.options, self.servers, self.bars = options, servers, Bars()
+        self.options, self.servers = options, servers
 
     def run(self, server, *workload):
         command = [f"{self.options.bin}/bench", *self.servers[server], *map(str, workload)]
@@ -77,14 +75,18 @@ class Pairs:
     def rounds(self, servers, *workload):
         return [{server: self.run(server, *workload) for server in servers} for _ in range(self.options.rounds)]
 
-    def faster(self, what, rounds, peer, figure, bound):
+    def faster(self, what, rounds, peer, figure):
         ratios = sorted(one["mailnode"][figure] / one[peer][figure] for one in rounds)
         ratios = sorted(1 / ratio for ratio in ratios) if figure.endswith("_ms") else ratios
         medians = {server: round(median(rounds, server, figure), 1) for server in ("mailnode", peer)}
-        self.bars.at_least(what, statistics.median(ratios), bound, **medians, pairs=[round(ratio, 2) for ratio in ratios])
+        report(what, statistics.median(ratios), **medians, pairs=[round(ratio, 2) for ratio in ratios])
 
-    def cheap(self, what, rounds, bound):
-        self.bars.at_most(f"{what}, CPU ms", median(rounds, "mailnode", CPU), bound, peer=round(median(rounds, "maildir", CPU), 2))
+    def cheap(self, what, rounds):
+        report(f"{what}, CPU ms", median(rounds, "mailnode", CPU), peer=round(median(rounds, "maildir", CPU), 2))
+
+
+def report(what: str, figure: float, **more: object) -> None:
+    print(json.dumps({"measured": what, **more, "figure": round(figure, 2)}), flush=True)
 
 
 def median(rounds, server, figure):
@@ -96,29 +98,27 @@ def idle(pairs, nodes, options):
     time.sleep(SETTLE_S)
     kb = pairs.run("mailnode", "idle-memory")["kb_per_connection"]
     assert kb > 0, "the node freed other memory during the measurement"
-    pairs.bars.at_most("idle IMAP connection, kB", kb, 8)
+    report("idle IMAP connection, kB", kb)
 
 
 def writes(pairs, nodes, options):
-    is_one = options.nodes == 1
     pairs.run("mailnode", "smtp", "--reuse")
-    for what, flags, cpu_of_one in [("new connections", [], 0.35), ("kept connections", ["--reuse"], 0.22)]:
+    for what, flags in [("new connections", []), ("kept connections", ["--reuse"])]:
         rounds = pairs.rounds(["maildir", "mailnode"], "smtp", "--messages", options.messages, *flags)
-        pairs.faster(f"accepted, {what}", rounds, "maildir", "accepted_per_s", 3)
-        pairs.faster(f"visible, {what}", rounds, "maildir", "visible_per_s", 5)
-        pairs.cheap(what, rounds, cpu_of_one if is_one else 1.0)
+        pairs.faster(f"accepted, {what}", rounds, "maildir", "accepted_per_s")
+        pairs.faster(f"visible, {what}", rounds, "maildir", "visible_per_s")
+        pairs.cheap(what, rounds)
     rounds = pairs.rounds(pairs.servers, "append", "--messages", options.messages, "--warm", 500)
-    pairs.faster("APPEND against Maildir", rounds, "maildir", "appended_per_s", 5 if is_one else 1.5)
-    pairs.faster("APPEND against mdbox", rounds, "mdbox", "appended_per_s", 1)
-    if not is_one:
-        pairs.cheap("APPEND", rounds, 1.0)
+    pairs.faster("APPEND against Maildir", rounds, "maildir", "appended_per_s")
+    pairs.faster("APPEND against mdbox", rounds, "mdbox", "appended_per_s")
+    pairs.cheap("APPEND", rounds)
 
 
 def multiappend(pairs, nodes, options):
-    """One command of 10,000 messages, each time new ones into a new folder. Its bar is the peer's rate."""
+    """One command of 10,000 messages, each time new ones into a new folder."""
     fill = lambda turn: ["fill", "--messages", TOGETHER, "--together", TOGETHER, "--first", turn * TOGETHER, "--folder", f"together{turn}"]
     rounds = [{server: pairs.run(server, *fill(turn)) for server in ("maildir", "mailnode")} for turn in range(options.rounds)]
-    pairs.faster("MULTIAPPEND of 10,000", rounds, "maildir", "per_s", 1)
+    pairs.faster("MULTIAPPEND of 10,000", rounds, "maildir", "per_s")
 
 
 def reads(pairs, nodes, options):
@@ -128,8 +128,8 @@ def reads(pairs, nodes, options):
         time.sleep(BURST_S)
         wait_for_index(nodes[0])
     rounds = pairs.rounds(["maildir", "mailnode"], "mailbox", "--runs", 1)
-    pairs.faster("FETCH ENVELOPE", rounds, "maildir", "fetch_envelope_ms", 8)
-    pairs.faster("SEARCH SUBJECT", rounds, "maildir", "search_subject_ms", 9)
+    pairs.faster("FETCH ENVELOPE", rounds, "maildir", "fetch_envelope_ms")
+    pairs.faster("SEARCH SUBJECT", rounds, "maildir", "search_subject_ms")
 
 
 PARTS = {part.__name__: part for part in (idle, writes, multiappend, reads)}
@@ -156,8 +156,7 @@ def main():
             for mailbox in ("maildir", "mdbox"):
                 subprocess.run([PEER, "stop", f"{directory}/{mailbox}"], check=False)
             kill_nodes(nodes)
-    return pairs.bars.exit_code()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

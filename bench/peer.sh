@@ -3,6 +3,7 @@
 #   peer.sh start DIR USERS   prints SMTP port, IMAP port, the two master pids and the POP3 port
 #   peer.sh stop DIR
 # PEER_MAILBOX=mdbox chooses that format of mailboxes instead of Maildir.
+# PEER_IMAPS_PORT adds IMAP over TLS. PEER_FTS=xapian adds dovecot-fts-xapian, with the index options of its README.
 # Needs root and the packages postfix, dovecot-imapd, dovecot-lmtpd, dovecot-pop3d. Settings are Debian's but for addresses, users and
 # concurrency; fsync stays on (Postfix always, Dovecot mail_fsync=optimized, its default).
 set -euo pipefail
@@ -10,6 +11,31 @@ set -euo pipefail
 command=$1 dir=$2
 smtp_port=${PEER_SMTP_PORT:-12525} imap_port=${PEER_IMAP_PORT:-12143} lmtp_port=${PEER_LMTP_PORT:-12024}
 pop3_port=${PEER_POP3_PORT:-12110}
+
+tls_settings() {
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench.test \
+    -keyout "$dir/dovecot/key.pem" -out "$dir/dovecot/certificate.pem" 2>"$dir/openssl.log"
+  cat <<C
+ssl = yes
+ssl_cert = <$dir/dovecot/certificate.pem
+ssl_key = <$dir/dovecot/key.pem
+C
+}
+
+xapian_settings() {
+  cat <<C
+mail_plugins = fts fts_xapian
+plugin {
+  fts = xapian
+  fts_xapian = partial=3 full=20
+  fts_autoindex = yes
+  fts_enforced = yes
+}
+service indexer-worker {
+  vsz_limit = 2G
+}
+C
+}
 
 start() {
   local users=$1
@@ -77,7 +103,7 @@ service imap-login {
     port = $imap_port
   }
   inet_listener imaps {
-    port = 0
+    port = ${PEER_IMAPS_PORT:-0}
   }
 }
 service imap {
@@ -110,6 +136,8 @@ namespace inbox {
   }
 }
 C
+  [ -z "${PEER_IMAPS_PORT:-}" ] || tls_settings >>"$dir/dovecot/dovecot.conf"
+  [ "${PEER_FTS:-}" != xapian ] || xapian_settings >>"$dir/dovecot/dovecot.conf"
   dovecot -c "$dir/dovecot/dovecot.conf"
   postfix -c "$dir/postfix" start 2>/dev/null
   echo "$smtp_port $imap_port $(cat "$dir/spool/pid/master.pid" | tr -d ' ') $(cat "$dir/dovecot/run/master.pid") $pop3_port"

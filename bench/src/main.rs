@@ -1,7 +1,6 @@
 //! Load and timings over SMTP and IMAP against any server, printed as one JSON line per workload.
 //!
-//! `run.sh` starts mailnode and Postfix + Dovecot on this machine and compares them in one run; `growth.sh` measures
-//! mailnode with more and more messages.
+//! The scripts behind `bench/run` start the servers.
 #![forbid(unsafe_code)]
 
 mod append;
@@ -36,12 +35,8 @@ enum Workload {
     Smtp(smtp::Options),
     /// Messages in by IMAP APPEND.
     Append(append::Options),
-    /// From the end of DATA to EXISTS in IDLE.
-    IdleLatency(idle::LatencyOptions),
     /// Memory of idle IMAP connections.
     IdleMemory(idle::MemoryOptions),
-    /// CPU time and memory while nothing happens.
-    Rest(idle::RestOptions),
     /// Fills one mailbox, or one of each of many users.
     Fill(fill::Options),
     /// SELECT, FETCH, SEARCH and STORE on a large mailbox.
@@ -64,9 +59,7 @@ fn main() -> anyhow::Result<()> {
     let figures = match &arguments.workload {
         Workload::Smtp(options) => smtp::run(target, options)?,
         Workload::Append(options) => append::run(target, options)?,
-        Workload::IdleLatency(options) => idle::latency(target, options)?,
         Workload::IdleMemory(options) => idle::memory(target, options)?,
-        Workload::Rest(options) => idle::rest(target, options),
         Workload::Fill(options) => fill::run(target, options)?,
         Workload::Mailbox(options) => mailbox::run(target, options)?,
         Workload::Large(options) => large::run(target, options)?,

@@ -1,0 +1,186 @@
+"""The servers under test, on free loopback ports: Postfix with Dovecot, and clusters of mailnode."""
+
+import json
+import os
+import socket
+import subprocess
+import time
+from abc import ABC, abstractmethod
+from collections import Counter, defaultdict, deque
+from collections.abc import Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, suppress
+from pathlib import Path
+from typing import TypeVar
+
+from clients import PASSWORD, TIMEOUT_S, Imap, Smtp
+from mix import Message, address
+
+PEER = Path(__file__).resolve().parent.parent / "peer.sh"
+SMTP_SESSIONS = 20
+# Longer than a node's pauses before indexing and before the commit, which starts the merges (INDEX_COMMIT_INTERVAL).
+REST_S = 4.5
+REST_SAMPLE_S = 0.5
+# Of a core, for each node. An idle member of a cluster uses about half of this.
+REST_LOAD = 0.04
+
+Item = TypeVar("Item")
+
+
+def concurrently(work: Callable[[Item], object], items: Iterable[Item]) -> None:
+    with ThreadPoolExecutor(SMTP_SESSIONS) as pool:
+        list(pool.map(work, items))
+
+
+def wait_for(what: str, condition: Callable[[], bool], interval_s: float = 0.2) -> None:
+    deadline = time.monotonic() + TIMEOUT_S
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"waited {TIMEOUT_S} s for {what}")
+        time.sleep(interval_s)
+
+
+class Server(ABC):
+    index_pattern: str
+
+    def __init__(self, directory: Path) -> None:
+        self.directory, self.name = directory, directory.name
+        self.pids: list[int] = []
+        self.ports: dict[str, list[int]] = defaultdict(list)
+        self.delivered: Counter[int] = Counter()
+
+    @abstractmethod
+    def start(self, users: int, cleanup: ExitStack) -> None: ...
+
+    @abstractmethod
+    def has_backlog(self) -> bool: ...
+
+    def port(self, service: str, user: int) -> int:
+        return self.ports[service][user % len(self.ports[service])]
+
+    def imap(self, user: int) -> Imap:
+        return Imap(self.port("imaps", user), user)
+
+    def smtp(self, user: int) -> Smtp:
+        """In a cluster, mail arrives at one node and the user reads it at another."""
+        return Smtp(self.port("smtp", user + 1))
+
+    def deliver(self, messages: list[Message]) -> None:
+        def session(number: int) -> None:
+            with self.smtp(number) as smtp:
+                for message in messages[number::SMTP_SESSIONS]:
+                    smtp.deliver(message)
+
+        concurrently(session, range(SMTP_SESSIONS))
+        self.delivered.update(message.user for message in messages)
+
+    def cpu_s(self) -> float:
+        """CPU time of the server's processes and their descendants, including those that have ended."""
+        children, ticks = defaultdict(list), {}
+        for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+            with suppress(FileNotFoundError, ProcessLookupError), open(f"/proc/{pid}/stat", "rb") as stat:
+                fields = stat.read().rpartition(b")")[2].split()
+                children[int(fields[1])].append(pid)
+                ticks[pid] = sum(map(int, fields[11:15]))
+
+        def with_descendants(pid: int) -> int:
+            return ticks[pid] + sum(map(with_descendants, children[pid]))
+
+        return sum(map(with_descendants, self.pids)) / os.sysconf("SC_CLK_TCK")
+
+    def rest(self) -> None:
+        """Waits until background work has ended. On a busy machine, a starved merge can pass for rest."""
+        samples: deque[float] = deque(maxlen=round(REST_S / REST_SAMPLE_S) + 1)
+
+        def is_resting() -> bool:
+            samples.append(self.cpu_s())
+            is_quiet = samples[-1] - samples[0] < REST_LOAD * REST_S * len(self.ports["smtp"])
+            return len(samples) == samples.maxlen and is_quiet and not self.has_backlog()
+
+        wait_for(f"{self.name} to rest", is_resting, REST_SAMPLE_S)
+
+    def index_bytes(self) -> float:
+        """The mean size of a node's full-text index."""
+        files = filter(Path.is_file, self.directory.glob(self.index_pattern))
+        return sum(file.stat().st_size for file in files) / len(self.ports["smtp"])
+
+
+class Peer(Server):
+    index_pattern = "mail/*/xapian-indexes/**/*"
+
+    def start(self, users: int, cleanup: ExitStack) -> None:
+        environment = {**os.environ, "PEER_RELAY": "[127.0.0.1]:9"}
+        if self.name == "xapian":
+            environment["PEER_FTS"] = "xapian"
+        with ExitStack() as reserved:
+            for service in ("smtp", "lmtp", "imap", "imaps", "pop3"):
+                port = reserved.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+                self.ports[service].append(port)
+                environment[f"PEER_{service.upper()}_PORT"] = str(port)
+        cleanup.callback(subprocess.call, [PEER, "stop", self.directory])
+        started = subprocess.check_output([PEER, "start", self.directory, str(users)], env=environment)
+        self.pids = [int(pid) for pid in started.split()[2:4]]
+
+    def has_backlog(self) -> bool:
+        return any(any((self.directory / "spool" / queue).iterdir()) for queue in ("incoming", "active"))
+
+
+class Cluster(Server):
+    index_pattern = "*/search/**/*"
+
+    def __init__(self, directory: Path, binary: Path, size: int) -> None:
+        super().__init__(directory)
+        self.binary, self.size = binary, size
+
+    def start(self, users: int, cleanup: ExitStack) -> None:
+        self.directory.mkdir()
+        for node in range(self.size):
+            self.start_node(node, cleanup)
+        accounts = "".join(f"{address(user)},{PASSWORD}\n" for user in range(users))
+        self.cli("account", "import", "-", text=f"address,password\n{accounts}")
+        wait_for(f"{self.name} to balance its shards", self.is_balanced, 0.5)
+
+    def start_node(self, node: int, cleanup: ExitStack) -> None:
+        flags = f"--name n{node} --hostname n{node}.bench.test --domain bench.test --bind 127.0.0.1 --ephemeral-ports"
+        command = self.command(node, *flags.split(), "--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9")
+        if self.name == "scan1":
+            command += ["--search-index", "false"]
+        if node:
+            token = json.loads(self.cli("token", "create", "--json"))["token"]
+            command += ["--join", f"127.0.0.1:{self.ports['cluster'][0]}", "--token", token]
+        # A release without the filter ignores the variable, but would reject the flag.
+        environment = {**os.environ, "MAILNODE_SPAM_FILTER": "false"}
+        log, listeners = self.directory / f"n{node}.log", self.directory / f"n{node}/listeners.json"
+        with log.open("w") as output:
+            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+        cleanup.callback(process.wait)
+        cleanup.callback(process.kill)
+        self.pids.append(process.pid)
+
+        def is_ready() -> bool:
+            if process.poll() is not None:
+                raise RuntimeError(f"{self.name} did not start:\n{log.read_text()}")
+            status = subprocess.run(self.command(node, "status"), capture_output=True, check=False)
+            return status.returncode == 0 and listeners.exists()
+
+        wait_for(f"{self.name} to start", is_ready)
+        for listener in json.loads(listeners.read_text())["listeners"]:
+            self.ports[listener["name"]].append(int(listener["address"].rpartition(":")[2]))
+
+    def command(self, node: int, *arguments: str) -> list[str]:
+        return [str(self.binary), "--data", str(self.directory / f"n{node}"), *arguments]
+
+    def cli(self, *arguments: str, node: int = 0, text: str = "") -> str:
+        done = subprocess.run(self.command(node, *arguments), input=text, capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise RuntimeError(f"{self.name}, {' '.join(arguments)}: {done.stdout}{done.stderr}")
+        return done.stdout
+
+    def is_balanced(self) -> bool:
+        shards = json.loads(self.cli("status", "--json"))["shards"]
+        voters = {sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) for shard in shards}
+        leaders = Counter(str(shard["leader"]) for shard in shards)
+        return voters == {self.size} and max(leaders.values()) <= len(shards) // self.size + 1
+
+    def has_backlog(self) -> bool:
+        return any("search index:" in self.cli("status", node=node) for node in range(self.size))
