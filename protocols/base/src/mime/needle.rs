@@ -3,6 +3,7 @@
 //! few more: each character is mapped on its own, so that a text can be folded in pieces. Hangul syllables are whole, so that none
 //! is found in another.
 
+use encoding_rs::Encoding;
 use memchr::memmem::Finder;
 use unicode_normalization::char::{compose, decompose_compatible};
 
@@ -127,21 +128,21 @@ fn single_spaced(text: &str) -> String {
 }
 
 /// Appends the text with case taken out.
-pub(super) fn fold(text: &str, into: &mut String) {
-    let start = into.len();
-    if text.is_ascii() {
-        into.push_str(text);
+pub(super) fn fold(mut text: &str, into: &mut String) {
+    while !text.is_empty() {
+        let (ascii, rest) = text.split_at(Encoding::ascii_valid_up_to(text.as_bytes()));
+        let start = into.len();
+        into.push_str(ascii);
         into[start..].make_ascii_lowercase();
-    } else {
-        text.chars().for_each(|character| fold_character(character, into));
+        let other;
+        (other, text) = rest.split_at(rest.bytes().take_while(|byte| !byte.is_ascii()).count());
+        other.chars().for_each(|character| fold_character(character, into));
     }
 }
 
 /// Appends the parts of a character (RFC 5051 section 2: its title case, decomposed) without case.
 fn fold_character(character: char, into: &mut String) {
-    if character.is_ascii() {
-        into.push(character.to_ascii_lowercase());
-    } else if matches!(character, '\u{ac00}'..='\u{d7a3}') {
+    if matches!(character, '\u{ac00}'..='\u{d7a3}') {
         into.push(character);
     } else if matches!(character, '\u{1161}'..='\u{11c2}')
         && let Some(syllable) = into.chars().next_back().and_then(|before| compose(before, character))

@@ -47,7 +47,7 @@ pub(super) fn visit_unwrapped(
             paragraphs.clear();
             flowed.push(piece, is_last, &mut paragraphs);
             wraps.push(&paragraphs, is_last, &mut text);
-        } else if text.is_empty() && !wraps.is_open && piece.is_ascii() {
+        } else if text.is_empty() && !wraps.is_open && precedes_unspaced_scripts(piece) {
             return visit(piece);
         } else {
             wraps.push(piece, is_last, &mut text);
@@ -59,6 +59,11 @@ pub(super) fn visit_unwrapped(
         flow
     })?;
     Ok(())
+}
+
+/// Whether all characters take at most two bytes. The greatest byte is found by vector instructions.
+fn precedes_unspaced_scripts(text: &str) -> bool {
+    text.bytes().fold(0, u8::max) < 0xe0
 }
 
 fn has_parameter(part: &Part, name: &str, value: &str) -> bool {
