@@ -1,18 +1,20 @@
 //! Opens the index of a data directory, or begins a new one.
 
+use crate::grams::GramPlugin;
 use crate::schema::Columns;
-use crate::tokens::{CHARACTERS, Characters, Tokens, WORDS, Waiting};
+use crate::tokens::{Tokens, WORDS};
 use crate::{Error, Reader, Writer};
 use std::fs;
 use std::io;
 use std::path::Path;
+use std::sync::Arc;
+use tantivy::Index;
 use tantivy::directory::MmapDirectory;
 use tantivy::tokenizer::TokenizerManager;
-use tantivy::{Index, ReloadPolicy};
 
 /// The folder of this version; those of others are deleted. To be raised when the schema changes, words are cut differently,
 /// or a search for strings reads or folds messages differently.
-pub const VERSION: &str = "4";
+pub const VERSION: &str = "5";
 
 /// Opens the index in `folder`. One that is damaged or of another version is deleted and begun anew. Blocks while all of it is
 /// read.
@@ -45,18 +47,16 @@ fn remove(path: &Path) -> io::Result<()> {
 fn try_open(folder: &Path) -> Result<(Writer, Reader), Error> {
     fs::create_dir_all(folder)?;
     let (schema, columns) = Columns::new();
-    let waiting = Waiting::default();
     let tokenizers = TokenizerManager::default();
-    tokenizers.register(WORDS, Tokens::new(waiting.clone()));
-    tokenizers.register(CHARACTERS, Characters::new(waiting.clone()));
+    tokenizers.register(WORDS, Tokens::default());
     let directory = MmapDirectory::open(folder).map_err(tantivy::TantivyError::from)?;
-    let index = Index::builder().schema(schema).tokenizers(tokenizers).open_or_create(directory)?;
+    let builder = Index::builder().schema(schema).tokenizers(tokenizers);
+    let index = builder.register_plugin(Arc::new(GramPlugin(columns.grams))).open_or_create(directory)?;
     // tantivy trusts its files: a wrong length in one may ask for more memory than there is, which ends the process.
     let damaged = index.validate_checksum()?;
     if let Some(file) = damaged.iter().next() {
         return Err(Error::Damaged(format!("checksum mismatch in {}", file.display())));
     }
-    let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
-    let reader = Reader::new(reader, columns);
-    Ok((Writer::new(index, columns, reader.clone(), waiting), reader))
+    let reader = Reader::open(index.clone(), columns)?;
+    Ok((Writer::new(index, columns, reader.clone()), reader))
 }

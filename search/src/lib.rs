@@ -6,13 +6,16 @@
 #![forbid(unsafe_code)]
 
 mod error;
-mod hits;
+mod grams;
 mod index;
 mod limits;
-mod prefix;
+mod merge_policy;
+mod phrase;
 mod reader;
 mod schema;
+mod segment;
 mod tokens;
+mod waiting;
 mod writer;
 
 pub use error::Error;

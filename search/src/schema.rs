@@ -31,7 +31,7 @@ pub struct Columns {
     pub state: Column,
     /// See [`Progress::covered`].
     pub covered: Column,
-    /// Sequences of bytes, each as a character ([`words::Grams`]).
+    /// The input of [`crate::grams::GramPlugin`]; tantivy neither indexes nor stores it.
     pub grams: Column,
     texts: [Column; Field::ALL.len()],
 }
@@ -40,11 +40,9 @@ impl Columns {
     /// The schema and its columns. A change of either, or of how words are cut, takes a new [`crate::index::VERSION`].
     pub fn new() -> (Schema, Columns) {
         let mut schema = Schema::builder();
-        let text = |tokenizer, record| {
-            let indexing = TextFieldIndexing::default().set_tokenizer(tokenizer).set_fieldnorms(false);
-            TextOptions::default().set_indexing_options(indexing.set_index_option(record))
-        };
-        let words = text(tokens::WORDS, IndexRecordOption::WithFreqsAndPositions);
+        let indexing = TextFieldIndexing::default().set_tokenizer(tokens::WORDS).set_fieldnorms(false);
+        let indexing = indexing.set_index_option(IndexRecordOption::WithFreqsAndPositions);
+        let words = TextOptions::default().set_indexing_options(indexing);
         let fast = || NumericOptions::default().set_fast();
         let columns = Columns {
             account: schema.add_u64_field("account", NumericOptions::default().set_indexed()),
@@ -52,7 +50,7 @@ impl Columns {
             email: schema.add_u64_field("email", fast()),
             state: schema.add_u64_field("state", fast()),
             covered: schema.add_u64_field("covered", fast()),
-            grams: schema.add_text_field("grams", text(tokens::CHARACTERS, IndexRecordOption::Basic)),
+            grams: schema.add_bytes_field("grams", ()),
             texts: Field::ALL.map(|field| schema.add_text_field(&format!("{field:?}").to_lowercase(), words.clone())),
         };
         (schema.build(), columns)

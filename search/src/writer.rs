@@ -1,13 +1,16 @@
 //! Takes texts into the index. Nothing of it is seen, or kept in a crash, before the next commit.
 
-use crate::limits::{DELETED_MAX, WRITER_BYTES};
+use crate::grams::encode_gaps;
+use crate::limits::WRITER_BYTES;
+use crate::merge_policy::Tiered;
 use crate::reader::without_panic;
 use crate::schema::{Columns, Progress};
-use crate::tokens::{Waiting, of_account};
+use crate::tokens::of_account;
+use crate::waiting::{Queued, Waiting};
 use crate::{Error, Reader};
 use model::AccountId;
 use model::mailbox::email::EmailId;
-use tantivy::indexer::{IndexWriterOptions, LogMergePolicy};
+use tantivy::indexer::IndexWriterOptions;
 use tantivy::{Index, IndexWriter, TantivyDocument};
 use words::{Field, Texts};
 
@@ -18,12 +21,12 @@ pub struct Writer {
     reader: Reader,
     waiting: Waiting,
     /// Its threads and memory exist while there is something to write.
-    open: Option<IndexWriter>,
+    open: Option<IndexWriter<Queued>>,
 }
 
 impl Writer {
-    pub(crate) fn new(index: Index, columns: Columns, reader: Reader, waiting: Waiting) -> Writer {
-        Writer { index, columns, reader, waiting, open: None }
+    pub(crate) fn new(index: Index, columns: Columns, reader: Reader) -> Writer {
+        Writer { index, columns, reader, waiting: Waiting::default(), open: None }
     }
 
     /// Adds an Email, or replaces it.
@@ -45,18 +48,13 @@ impl Writer {
         for field in Field::ALL {
             let text = texts.of(field);
             if !text.is_empty() {
-                let text = of_account(account, text);
-                self.waiting.add(text.len());
-                document.add_text(self.columns.text(field), text);
+                document.add_text(self.columns.text(field), of_account(account, text));
             }
         }
-        // All characters of sequences take four bytes.
-        let mut grams = String::with_capacity(4 * texts.grams.count());
-        grams.extend(texts.grams.characters());
-        if !grams.is_empty() {
-            self.waiting.add(grams.len());
-            document.add_text(self.columns.grams, grams);
-        }
+        let mut grams = Vec::new();
+        encode_gaps(texts.grams.numbers(), &mut grams);
+        document.add_bytes(self.columns.grams, &grams);
+        let document = self.waiting.add(document);
         self.with_writer(|writer| writer.add_document(document).map(drop))
     }
 
@@ -92,7 +90,7 @@ impl Writer {
         let mut document = self.document(account, None);
         document.add_u64(self.columns.state, progress.state);
         document.add_u64(self.columns.covered, progress.covered);
-        let key = self.columns.key(account, None);
+        let (key, document) = (self.columns.key(account, None), self.waiting.add(document));
         self.with_writer(|writer| {
             writer.delete_term(key);
             writer.add_document(document).map(drop)
@@ -116,6 +114,8 @@ impl Writer {
         if let Some(writer) = self.open.take() {
             // Segments that could not be merged are merged by the next writer.
             let _ = without_panic(|| Ok(writer.wait_merging_threads()?));
+            // Frees the disk space of those that were. The next commit reports a failure.
+            let _ = self.reader.reload();
         }
     }
 
@@ -131,7 +131,7 @@ impl Writer {
         document
     }
 
-    fn with_writer(&mut self, work: impl FnOnce(&mut IndexWriter) -> tantivy::Result<()>) -> Result<(), Error> {
+    fn with_writer(&mut self, work: impl FnOnce(&mut IndexWriter<Queued>) -> tantivy::Result<()>) -> Result<(), Error> {
         let done = without_panic(|| {
             let writer = match &mut self.open {
                 Some(writer) => writer,
@@ -147,15 +147,13 @@ impl Writer {
     }
 }
 
-fn open(index: &Index) -> Result<IndexWriter, Error> {
+fn open(index: &Index) -> Result<IndexWriter<Queued>, Error> {
     let options = IndexWriterOptions::builder()
         .num_worker_threads(1)
         .num_merge_threads(1)
         .memory_budget_per_thread(WRITER_BYTES)
         .build();
     let writer = index.writer_with_options(options)?;
-    let mut merging = LogMergePolicy::default();
-    merging.set_del_docs_ratio_before_merge(DELETED_MAX);
-    writer.set_merge_policy(Box::new(merging));
+    writer.set_merge_policy(Box::new(Tiered));
     Ok(writer)
 }

@@ -90,7 +90,7 @@ fn what_was_not_committed_is_forgotten() {
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
-    fs::read_dir(folder.join("4")).unwrap().map(|entry| entry.unwrap().path()).collect()
+    fs::read_dir(folder.join("5")).unwrap().map(|entry| entry.unwrap().path()).collect()
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn a_damaged_index_is_an_error_or_begun_anew() {
             }
             drop((writer, reader));
             fs::remove_dir_all(folder.path()).unwrap();
-            fs::create_dir_all(folder.path().join("4")).unwrap();
+            fs::create_dir_all(folder.path().join("5")).unwrap();
             sound.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
         }
         let (_, reader) = open(folder.path()).unwrap();
@@ -166,6 +166,67 @@ fn the_pieces_of_a_long_email_are_found_and_removed_together() {
     writer.remove(ANN, id(1)).unwrap();
     record(&mut writer, 2);
     assert_eq!(["first", "last"].map(count), [0; 2]);
+}
+
+fn gram_files(folder: &Path) -> Vec<PathBuf> {
+    files(folder).into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "gram")).collect()
+}
+
+#[test]
+fn rare_and_common_strings_are_found_after_merges_and_deletions() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    // The lists range from gaps of two bytes to bitmaps.
+    let steps = [1, 2, 7, 8, 9, 50, 200];
+    let mut alive = Vec::new();
+    for number in 0..=u8::MAX {
+        let body: String = steps.iter().filter(|step| number % **step == 0).map(|step| format!("{step:03} ")).collect();
+        for account in [ANN, BOB] {
+            writer.add(account, id(number), &texts("", &body)).unwrap();
+        }
+        alive.push(number);
+        if number % 21 == 3 {
+            writer.remove(ANN, id(alive.remove(alive.len() / 2))).unwrap();
+            record(&mut writer, number.into());
+            writer.rest();
+            for (one, other) in steps.into_iter().flat_map(|one| steps.map(|other| (one, other))) {
+                let question = Question::Grams(Grams::of(format!("{one:03} {other:03}").as_bytes()));
+                let with_both = alive.iter().filter(|number| **number % one == 0 && **number % other == 0);
+                let expected: Vec<u64> = with_both.map(|number| id(*number).short()).collect();
+                assert_eq!(reader.find(ANN, &question).unwrap().unwrap().emails, expected, "{one} and {other}");
+            }
+        }
+    }
+    assert!(gram_files(folder.path()).len() < 10, "segments were merged");
+}
+
+#[test]
+fn old_mail_is_rewritten_for_its_deletions_but_not_for_new_mail() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, _) = open(folder.path()).unwrap();
+    (0..200).for_each(|number| writer.add(ANN, id(number), &texts("", "old")).unwrap());
+    record(&mut writer, 1);
+    let old = gram_files(folder.path()).remove(0);
+    for number in 200..215 {
+        writer.add(ANN, id(number), &texts("", "new")).unwrap();
+        record(&mut writer, number.into());
+        writer.rest();
+    }
+    assert!(old.exists());
+    (0..50).for_each(|number| writer.remove(ANN, id(number)).unwrap());
+    record(&mut writer, 300);
+    writer.rest();
+    assert!(!old.exists());
+}
+
+#[test]
+fn a_prefix_counts_only_right_behind_the_whole_phrase() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    let bodies = ["ann lee host", "ann lee, bob lee host", "ann lee x host", "hot ann lee, ann lee hotel", "lee host"];
+    (0..).zip(bodies).for_each(|(number, body)| writer.add(ANN, id(number), &texts("", body)).unwrap());
+    record(&mut writer, 1);
+    assert_eq!(find(&reader, ANN, "ann.lee@ho"), [0, 3]);
 }
 
 /// Resident memory of this process without mapped files, which the kernel may drop at any time.
@@ -228,7 +289,7 @@ fn another_version_is_deleted() {
     fs::write(folder.path().join("file"), "").unwrap();
     open(folder.path()).unwrap();
     let left: Vec<_> = fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
-    assert_eq!(left, ["4"]);
+    assert_eq!(left, ["5"]);
 }
 
 /// Texts of few different words, so that searches find some.
@@ -281,7 +342,7 @@ proptest! {
             if !grams.is_empty() {
                 let found = reader.find(ANN, &Question::Grams(grams.clone())).unwrap().unwrap();
                 // Of a long string not all sequences are searched: messages are found that do not have the others.
-                let is_exact = grams.characters().count() <= GRAMS_SEARCHED;
+                let is_exact = grams.numbers().count() <= GRAMS_SEARCHED;
                 for number in 0..6 {
                     let may = all.get(&number).is_some_and(|texts| texts.grams.may_contain(&grams));
                     let is_found = is_among(number, &found);

@@ -10,12 +10,28 @@ use std::iter;
 const PLAIN: u32 = 36 * 36 * 36;
 /// Numbers that all other sequences share.
 const SHARED_BITS: u32 = 16;
-/// The number that a text has which may contain anything.
-const ANYTHING: u32 = PLAIN + (1 << SHARED_BITS);
-/// Every number is a character of its own behind this one.
-const FIRST_CHARACTER: u32 = 0x1_0000;
 /// Between texts.
 const BORDER: u8 = b' ';
+/// The length of the bitmap.
+const WORDS: usize = Grams::ANYTHING as usize / 64 + 1;
+
+const DIGIT: u32 = 0x3f;
+const NOT_ASCII: u32 = 0x40;
+const SEPARATOR: u32 = 0x80;
+/// For each byte its value as a digit of base 36, or one of the two flags.
+static CLASSES: [u32; 256] = {
+    let (mut table, mut byte) = ([SEPARATOR; 256], u8::MAX);
+    while byte > 0 {
+        table[byte as usize] = match byte {
+            b'0'..=b'9' => (byte - b'0') as u32,
+            b'a'..=b'z' => (byte - b'a') as u32 + 10,
+            0x80.. => NOT_ASCII,
+            _ => SEPARATOR,
+        };
+        byte -= 1;
+    }
+    table
+};
 
 /// A set of sequences, in 14 KiB at most.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -25,6 +41,9 @@ pub struct Grams {
 }
 
 impl Grams {
+    /// The greatest number, which a text has that may contain anything.
+    pub const ANYTHING: u32 = PLAIN + (1 << SHARED_BITS);
+
     /// The sequences of a text.
     pub fn of(folded: &[u8]) -> Grams {
         let mut grams = Grams::default();
@@ -34,19 +53,28 @@ impl Grams {
 
     /// Those of a text that cannot be read: it may contain anything.
     pub fn of_unknown() -> Grams {
-        let mut grams = Grams::default();
-        grams.insert(ANYTHING);
+        let mut grams = Grams::of(&[]);
+        grams.bits[WORDS - 1] = 1 << (Grams::ANYTHING % 64);
         grams
     }
 
     /// Adds the next piece of a text.
     pub fn push(&mut self, folded: &[u8]) {
+        self.bits.resize(WORDS, 0);
         let [mut first, mut second] = self.before;
-        for third in folded {
-            if let Some(number) = number([first, second, *third]) {
-                self.insert(number);
-            }
-            (first, second) = (second, *third);
+        let (mut high, mut middle) = (CLASSES[usize::from(first)], CLASSES[usize::from(second)]);
+        let bits = self.bits.as_mut_slice();
+        for &third in folded {
+            let low = CLASSES[usize::from(third)];
+            let kinds = (high | middle | low) & !DIGIT;
+            let number = if kinds == NOT_ASCII {
+                shared([first, second, third])
+            } else {
+                ((high & DIGIT) * 36 + (middle & DIGIT)) * 36 + (low & DIGIT)
+            };
+            // No branch on the borders of words, which a processor cannot predict.
+            bits[number as usize / 64] |= u64::from(kinds & SEPARATOR == 0) << (number % 64);
+            (first, second, high, middle) = (second, third, middle, low);
         }
         self.before = [first, second];
     }
@@ -56,64 +84,34 @@ impl Grams {
         self.before = [BORDER; 2];
     }
 
-    fn insert(&mut self, number: u32) {
-        if self.bits.is_empty() {
-            self.bits.resize(ANYTHING as usize / 64 + 1, 0);
-        }
-        if let Some(bits) = self.bits.get_mut(number as usize / 64) {
-            *bits |= 1 << (number % 64);
-        }
-    }
-
     /// Whether there are none: the text is too short.
     pub fn is_empty(&self) -> bool {
-        self.bits.is_empty()
+        self.bits.iter().all(|bits| *bits == 0)
     }
 
-    /// One character for each, ascending.
-    pub fn characters(&self) -> impl Iterator<Item = char> {
+    /// The number of each, ascending.
+    pub fn numbers(&self) -> impl Iterator<Item = u32> {
         let words = self.bits.iter().copied().zip(0_u32..).filter(|(bits, _)| *bits != 0);
         words.flat_map(|(mut bits, word)| {
             iter::from_fn(move || {
                 let bit = (bits != 0).then(|| bits.trailing_zeros())?;
                 bits &= bits - 1;
-                char::from_u32(FIRST_CHARACTER + word * 64 + bit)
+                Some(word * 64 + bit)
             })
         })
-    }
-
-    /// How many there are.
-    pub fn count(&self) -> usize {
-        self.bits.iter().map(|bits| bits.count_ones() as usize).sum()
     }
 
     /// Whether a text with these may contain a string with those.
     pub fn may_contain(&self, string: &Grams) -> bool {
         let has = |at: usize| self.bits.get(at).copied().unwrap_or(0);
-        let is_unknown = has(ANYTHING as usize / 64) >> (ANYTHING % 64) & 1 == 1;
+        let is_unknown = has(Grams::ANYTHING as usize / 64) >> (Grams::ANYTHING % 64) & 1 == 1;
         is_unknown || string.bits.iter().enumerate().all(|(at, bits)| bits & !has(at) == 0)
     }
 }
 
-/// The character of a text that may contain anything.
-pub fn anything() -> char {
-    char::from_u32(FIRST_CHARACTER + ANYTHING).unwrap_or(char::REPLACEMENT_CHARACTER)
-}
-
-fn number(gram: [u8; 3]) -> Option<u32> {
-    let digits = gram.map(|byte| match byte {
-        b'0'..=b'9' => Some(u32::from(byte - b'0')),
-        b'a'..=b'z' => Some(u32::from(byte - b'a') + 10),
-        _ => None,
-    });
-    if let [Some(first), Some(second), Some(third)] = digits {
-        return Some((first * 36 + second) * 36 + third);
-    }
-    let is_within = digits.iter().zip(gram).all(|(digit, byte)| digit.is_some() || !byte.is_ascii());
-    let [first, second, third] = gram.map(u32::from);
-    // Multiplicative hashing (Fibonacci).
-    let hash = (first << 16 | second << 8 | third).wrapping_mul(0x9e37_79b1) >> (32 - SHARED_BITS);
-    is_within.then_some(PLAIN + hash)
+/// The number of a sequence that is not ASCII, by multiplicative (Fibonacci) hashing.
+fn shared([first, second, third]: [u8; 3]) -> u32 {
+    PLAIN + (u32::from_be_bytes([0, first, second, third]).wrapping_mul(0x9e37_79b1) >> (32 - SHARED_BITS))
 }
 
 #[cfg(test)]
@@ -137,7 +135,7 @@ mod tests {
         }
         assert!(Grams::of(b"a-b cd").is_empty());
         assert!(Grams::of_unknown().may_contain(&Grams::of(b"invoice")));
-        assert!(Grams::of_unknown().characters().eq([anything()]));
+        assert!(Grams::of_unknown().numbers().eq([Grams::ANYTHING]));
     }
 
     #[test]
@@ -145,7 +143,7 @@ mod tests {
         let mut grams = Grams::of(b"ab");
         grams.end_text();
         grams.push(b"cde");
-        assert_eq!(grams.characters().count(), 1);
+        assert_eq!(grams.numbers().count(), 1);
     }
 
     proptest! {

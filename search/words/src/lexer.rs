@@ -11,6 +11,18 @@ use unicode_normalization::char::is_combining_mark;
 
 /// A character and its marks; further marks are left out.
 const CLUSTER_CHARACTERS_MAX: usize = 5;
+const SEPARATOR: u8 = 0;
+/// Each byte in lower case; [`SEPARATOR`] for ASCII that is no letter or digit.
+static FOLDED: [u8; 256] = {
+    let (mut table, mut byte) = ([SEPARATOR; 256], u8::MAX);
+    while byte > 0 {
+        if byte.is_ascii_alphanumeric() || !byte.is_ascii() {
+            table[byte as usize] = byte.to_ascii_lowercase();
+        }
+        byte -= 1;
+    }
+    table
+};
 
 /// A word of a text. Words are numbered as they come; a phrase is found by these numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +67,29 @@ impl<'a> Lexer<'a> {
 
     /// Finds the next word and writes it, folded, over `word`.
     pub fn next(&mut self, word: &mut String) -> Option<Word> {
+        self.ascii(word).or_else(|| self.unicode(word))
+    }
+
+    /// The next word, if it and its surroundings are ASCII: most are, and need no tables of Unicode.
+    fn ascii(&mut self, word: &mut String) -> Option<Word> {
+        let rest = self.text.as_bytes().get(self.at..)?;
+        let gap = rest.iter().position(|byte| FOLDED[usize::from(*byte)] != SEPARATOR)?;
+        let mut range = self.at + gap..self.at + gap;
+        word.clear();
+        for byte in rest.get(gap..)? {
+            match FOLDED[usize::from(*byte)] {
+                SEPARATOR => break,
+                0x80.. => return None,
+                folded => word.push(char::from(folded)),
+            }
+            range.end += 1;
+        }
+        word.truncate(WORD_BYTES_MAX);
+        (self.at, self.is_in_run) = (range.end, false);
+        Some(Word { range, kind: Kind::Whole })
+    }
+
+    fn unicode(&mut self, word: &mut String) -> Option<Word> {
         loop {
             word.clear();
             let Some(start) = self.start() else { return self.symbol(word) };
@@ -204,6 +239,15 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn ascii_is_cut_as_any_text(text in "([ -~]{1,6}|[a-zA-Z]{38,42}|[é東京\u{301}\u{ad}€\0]){0,12}") {
+            let (mut fast, mut general) = (Lexer::new(&text), Lexer::new(&text));
+            let (mut word, mut expected) = (String::new(), String::new());
+            for _ in 0..=2 * text.len() {
+                prop_assert_eq!((fast.next(&mut word), &word), (general.unicode(&mut expected), &expected));
+            }
+        }
+
         #[test]
         fn words_end_where_those_of_uax_29_do(text in "[a-zA-Zäéß0-9 ,;()\u{430}-\u{44f}-]{0,40}") {
             let theirs: Vec<&str> = text.unicode_words().collect();

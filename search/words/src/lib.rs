@@ -12,7 +12,7 @@ mod script;
 mod symbols;
 mod texts;
 
-pub use grams::{Grams, anything};
+pub use grams::Grams;
 pub use lexer::{Kind, Lexer, Word};
 pub use phrase::{Phrase, PhraseWord};
 pub use script::wraps_anywhere;

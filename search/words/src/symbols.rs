@@ -9,8 +9,7 @@ use unicode_properties::{GeneralCategory, UnicodeGeneralCategory};
 /// Finds the next symbol at or behind `from` and appends its term. No term begins like a word, so that no prefix finds one.
 pub fn next_symbol(text: &str, mut from: usize, term: &mut String) -> Option<Range<usize>> {
     loop {
-        let may_begin = |byte: &u8| matches!(byte, b'#' | b'$' | b'+' | 0xc2..);
-        let start = from + text.as_bytes().get(from..)?.iter().position(may_begin)?;
+        let start = from + next_candidate(text.as_bytes().get(from..)?)?;
         let mut characters = text.get(start..)?.chars();
         let first = characters.next()?;
         from = start + first.len_utf8();
@@ -30,6 +29,15 @@ pub fn next_symbol(text: &str, mut from: usize, term: &mut String) -> Option<Ran
             return Some(start..from);
         }
     }
+}
+
+/// The first byte with which a symbol may begin. Blocks are tested without branches, so that the test is vectorised.
+fn next_candidate(bytes: &[u8]) -> Option<usize> {
+    const BLOCK: usize = 16;
+    let may_begin = |byte: &u8| (byte.wrapping_sub(b'#') <= b'$' - b'#') | (*byte == b'+') | (*byte >= 0xc2);
+    let is_plain = |block: &&[u8; BLOCK]| !block.iter().fold(false, |any, byte| any | may_begin(byte));
+    let skipped = BLOCK * bytes.as_chunks().0.iter().take_while(is_plain).count();
+    Some(skipped + bytes.get(skipped..)?.iter().position(may_begin)?)
 }
 
 /// A word before `++`, or one letter before `#` or `+`. Behind longer words these divide, as in `ann+list` and `order#12`.

@@ -1,0 +1,33 @@
+//! Which segments are merged: those of about one size, so that a message is rewritten once for each tenfold of the index.
+
+use crate::limits::{DELETED_MAX, MERGE_FACTOR};
+use std::collections::BTreeMap;
+use tantivy::index::{SegmentId, SegmentMeta};
+use tantivy::indexer::{MergeCandidate, MergePolicy};
+
+/// Unlike tantivy's `LogMergePolicy`, it rewrites a segment with many deletions without the rest of its tier. Nearly every
+/// commit leaves one, because it replaces the progress of accounts.
+#[derive(Debug)]
+pub struct Tiered;
+
+impl MergePolicy for Tiered {
+    fn compute_merge_candidates(&self, segments: &[SegmentMeta]) -> Vec<MergeCandidate> {
+        let mut tiers = BTreeMap::<u32, Vec<&SegmentMeta>>::new();
+        for segment in segments {
+            tiers.entry(segment.num_docs().max(1).ilog(MERGE_FACTOR)).or_default().push(segment);
+        }
+        let mut merges = Vec::<Vec<SegmentId>>::new();
+        for tier in tiers.into_values() {
+            if tier.len() >= MERGE_FACTOR as usize {
+                merges.push(tier.into_iter().map(SegmentMeta::id).collect());
+            } else {
+                merges.extend(tier.into_iter().filter(|segment| is_sparse(segment)).map(|segment| vec![segment.id()]));
+            }
+        }
+        merges.into_iter().map(MergeCandidate).collect()
+    }
+}
+
+fn is_sparse(segment: &SegmentMeta) -> bool {
+    segment.num_deleted_docs() as f32 > DELETED_MAX * segment.max_doc() as f32
+}
