@@ -59,7 +59,7 @@ pub const INDEX_COMMIT_INTERVAL: Duration = Duration::from_secs(3);
 /// Changes that come this close together are looked at once.
 pub const INDEX_GATHER: Duration = Duration::from_millis(500);
 /// Applied log entries per second from which indexing waits: a mailing or a migration, not everyday mail.
-pub const BURST_ENTRIES_PER_S: f64 = 200.0;
+pub const BURST_ENTRIES_PER_S: f64 = 50.0;
 /// For so long at most; then it indexes all that has come. Searches read the messages that are not indexed yet.
 pub const INDEX_DELAY_MAX: Duration = Duration::from_secs(30);
 /// How long there is nothing to index before the memory for it is freed.

@@ -1,8 +1,8 @@
 //! Bounds of the index, each with its reason.
 
-/// Bytes of postings in memory before they are written as a segment. With half of it, a large import takes twice as long: segments are merged more
-/// often.
-pub const WRITER_BYTES: usize = 30_000_000;
+/// Bytes of postings in memory before they are written as a segment: some 700 messages of real sizes, so only a backlog
+/// takes that much. Smaller segments are merged more often.
+pub const WRITER_BYTES: usize = 60_000_000;
 /// Bytes of texts that may wait for the indexing thread; tantivy alone would queue 10,000 messages of any size.
 pub const WAITING_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// How long to wait for the indexing thread before asking whether it is still there, in milliseconds.

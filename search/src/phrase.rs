@@ -36,8 +36,8 @@ pub fn with_prefix(segment: &SegmentReader, mut terms: Terms) -> tantivy::Result
         head.push(((position - place) as u32, info));
     }
     let mut hits = Hits::new(segment, terms)?;
+    let mut postings = index.read_block_postings_from_terminfo(expansions.value(), IndexRecordOption::Basic)?;
     while hits.candidates > 0 {
-        let mut postings = index.read_block_postings_from_terminfo(expansions.value(), IndexRecordOption::Basic)?;
         while !postings.docs().is_empty() {
             if head.is_empty() {
                 postings.docs().iter().for_each(|document| hits.add(*document));
@@ -50,6 +50,7 @@ pub fn with_prefix(segment: &SegmentReader, mut terms: Terms) -> tantivy::Result
         if !expansions.advance() {
             break;
         }
+        index.reset_block_postings_from_terminfo(expansions.value(), &mut postings)?;
     }
     Ok(hits.found)
 }
