@@ -167,6 +167,13 @@ pub const IDLE_TIMEOUT: Duration = Duration::from_secs(4);
 pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 /// Initial estimate of the round trip: peers are near, and lost first packets are retransmitted soon.
 pub const INITIAL_ROUND_TRIP: Duration = Duration::from_millis(100);
+/// The UDP payload that fits Ethernet under IPv6. Every path is probed up to it.
+pub const DATAGRAM_BYTES_ETHERNET: u16 = 1_452;
+/// The largest UDP payload: quinn sends ten datagrams in one system call, and the kernel rejects more than 64 KiB.
+pub const DATAGRAM_BYTES_MAX: u16 = 6_500;
+/// The kernel's receive buffer of the cluster port: bursts of several peers while the workers are busy. It takes memory
+/// only while datagrams wait, and `net.core.rmem_max` caps it.
+pub const SOCKET_BUFFER_BYTES: usize = 4 * 1024 * 1024;
 /// Receive window of a stream on the control lane: one frame.
 pub const CONTROL_STREAM_WINDOW: u32 = 4 * 1024 * 1024;
 /// Bytes that a control connection may always have in flight, whatever was lost: the heartbeats of all groups, and entries

@@ -13,8 +13,8 @@ use tokio::net::UdpSocket;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 
-/// The largest UDP payload there is.
-const DATAGRAM_BYTES_MAX: usize = 65_536;
+/// What Ethernet carries. A longer datagram is truncated, and so is lost to QUIC.
+const DATAGRAM_BYTES_MAX: usize = 1_472;
 
 /// Senders that one relay remembers: far more than a test has nodes.
 const SENDERS_MAX: usize = 64;

@@ -9,7 +9,7 @@ use crate::transport::error::{Code, TransportError, describe};
 use crate::transport::outgoing::{Outgoing, Reached};
 use crate::transport::peer::Peer;
 use crate::transport::service::Lane;
-use crate::transport::settings;
+use crate::transport::{settings, socket};
 use futures::FutureExt;
 use futures::future::select_ok;
 use model::NodeId;
@@ -76,6 +76,7 @@ impl Dialer {
             Lane::Control => self.control.clone(),
             Lane::Bulk => self.bulk.clone(),
         };
+        let config = settings::for_path(config, lane, socket::datagram_bytes_max(address));
         let connecting = self.endpoint.connect_with(config, address, &node_name(node));
         let connection = connecting.map_err(|error| error.to_string())?.await.map_err(|error| describe(&error))?;
         if peer_certificate(&connection).and_then(|certificate| certificate_key_hash(&certificate)) != Some(peer.key) {

@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::task::{Context, Poll};
 use std::time::Instant;
 
-/// The runtime of one endpoint: tokio's, but for the order of tasks.
+/// The runtime of one endpoint: tokio's, but for the order of tasks and the buffers of the socket.
 #[derive(Debug, Default)]
 pub struct Drivers {
     /// The first task drives the endpoint. It only receives, and runs as soon as it is woken.
@@ -36,7 +36,7 @@ impl Runtime for Drivers {
     }
 
     fn wrap_udp_socket(&self, socket: UdpSocket) -> io::Result<Arc<dyn AsyncUdpSocket>> {
-        TokioRuntime.wrap_udp_socket(socket)
+        super::socket::wrap(socket)
     }
 
     fn now(&self) -> Instant {

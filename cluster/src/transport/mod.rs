@@ -32,6 +32,7 @@ mod protocol;
 mod quic;
 mod service;
 mod settings;
+mod socket;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -110,7 +111,7 @@ impl Transport {
         let server = settings::server(&authority)?;
         let socket = socket.map_or_else(|| UdpSocket::bind(bind), Ok);
         let socket = socket.map_err(|error| TransportError::Bind { address: bind, error })?;
-        let endpoint = settings::endpoint(&authority);
+        let endpoint = settings::endpoint(&authority)?;
         let endpoint = Endpoint::new(endpoint, Some(server), socket, Arc::new(drivers::Drivers::default()));
         let endpoint = endpoint.map_err(|error| TransportError::Bind { address: bind, error })?;
         let (instance, rejections) = (Instance::draw().map_err(TransportError::Tls)?, Arc::<Rejections>::default());

@@ -2,8 +2,9 @@
 
 use crate::authority::Authority;
 use crate::limits::{
-    BULK_STREAM_WINDOW, CONNECTION_WINDOW, CONTROL_STREAM_WINDOW, FIRST_PACKET_BYTES_MAX, FIRST_PACKETS_BYTES_MAX,
-    FIRST_PACKETS_MAX, IDLE_TIMEOUT, INITIAL_ROUND_TRIP, KEEP_ALIVE_INTERVAL, PROBE_BYTES_MAX, STREAMS_MAX,
+    BULK_STREAM_WINDOW, CONNECTION_WINDOW, CONTROL_STREAM_WINDOW, DATAGRAM_BYTES_MAX, FIRST_PACKET_BYTES_MAX,
+    FIRST_PACKETS_BYTES_MAX, FIRST_PACKETS_MAX, IDLE_TIMEOUT, INITIAL_ROUND_TRIP, KEEP_ALIVE_INTERVAL, PROBE_BYTES_MAX,
+    STREAMS_MAX,
 };
 use crate::transport::congestion::{BulkCongestion, ControlCongestion};
 use crate::transport::error::TransportError;
@@ -13,8 +14,8 @@ use hmac::{Hmac, Mac};
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::crypto::{CryptoError, HmacKey};
 use quinn::{
-    ClientConfig, ConnectionId, ConnectionIdGenerator, EndpointConfig, IdleTimeout, ServerConfig, TransportConfig,
-    VarInt,
+    ClientConfig, ConnectionId, ConnectionIdGenerator, EndpointConfig, IdleTimeout, MtuDiscoveryConfig, ServerConfig,
+    TransportConfig, VarInt,
 };
 use rustls::client::{ResolvesClientCert, Resumption, WebPkiServerVerifier};
 use rustls::crypto::CryptoProvider;
@@ -64,12 +65,22 @@ pub fn finish_client(mut config: rustls::ClientConfig, side: Side) -> Result<Cli
     Ok(config)
 }
 
+/// The configuration of `lane` for a path that may carry UDP payloads of `datagram_bytes_max`.
+pub fn for_path(mut config: ClientConfig, lane: Lane, datagram_bytes_max: u16) -> ClientConfig {
+    let (mut transport, mut discovery) = (transport(Side::Dialing(lane)), MtuDiscoveryConfig::default());
+    discovery.upper_bound(datagram_bytes_max);
+    transport.mtu_discovery_config(Some(discovery));
+    config.transport_config(Arc::new(transport));
+    config
+}
+
 /// The endpoint. Its reset key outlives the process: peers of a restarted node learn with their next packet that their
 /// connection is lost (RFC 9000 section 10.3), not after the idle timeout.
-pub fn endpoint(authority: &Authority) -> EndpointConfig {
+pub fn endpoint(authority: &Authority) -> Result<EndpointConfig, TransportError> {
     let mut config = EndpointConfig::new(Arc::new(ResetKey(authority.reset_secret())));
     config.cid_generator(|| Box::new(RandomIds));
-    config
+    config.max_udp_payload_size(DATAGRAM_BYTES_MAX).map_err(tls)?;
+    Ok(config)
 }
 
 /// The cryptographic algorithms of TLS.

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::files::Files;
-use crate::limits::{FRAME_BYTES_FIRST, JOIN_BYTES_MAX};
+use crate::limits::{DATAGRAM_BYTES_MAX, FRAME_BYTES_FIRST, JOIN_BYTES_MAX};
 use bytes::{BufMut, BytesMut};
 use futures::future::BoxFuture;
 use std::net::UdpSocket;
@@ -141,6 +141,20 @@ async fn a_call_is_answered_refused_or_unknown() {
     assert_eq!(*two.handler.seen.lock(), seen);
     let status = one.transport.peers();
     assert!(matches!(&status[..], [status] if status.node == two.id && status.connected && status.sent_bytes > 0));
+}
+
+#[tokio::test]
+async fn datagrams_grow_where_the_path_allows() {
+    let [one, two] = nodes().await;
+    let Backend::Quic(quic) = &one.transport.backend else { unreachable!() };
+    let deadline = later();
+    let connection = quic.connection(two.id, Lane::Control, deadline).await.unwrap();
+    while connection.stats().path.current_mtu < DATAGRAM_BYTES_MAX - 100 {
+        assert!(Instant::now() < deadline, "{:?}", connection.stats().path);
+        one.call(&two, Service::Vote, b"").await.unwrap();
+    }
+    let large = Bytes::from(vec![7; 1_000_000]);
+    assert!(one.transport.call(two.id, Service::Vote, large.clone(), deadline).await == Ok(large));
 }
 
 #[tokio::test]
