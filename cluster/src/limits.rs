@@ -125,7 +125,9 @@ const DAY_SECONDS: u64 = 24 * 3600;
 pub const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// The largest join request, and response to it: names, hashes, two PEM texts and peers.
 pub const JOIN_BYTES_MAX: usize = 64 * 1024;
-/// Memory allocated for a frame before its bytes arrive; more is allocated as they do.
+/// Memory allocated for a frame before its bytes arrive; more is allocated as they do. A frame of bodies fits.
+pub const FRAME_BYTES_RESERVED: usize = BODY_FRAME_BYTES + 1024;
+/// A request up to this size does not count towards [`REQUEST_BYTES_MAX`].
 pub const FRAME_BYTES_FIRST: usize = 64 * 1024;
 /// Bytes of requests of one peer that are read or processed concurrently; further ones wait in their streams.
 pub const REQUEST_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -309,6 +311,8 @@ pub const PUSH_STRAGGLER_TIMEOUT_MIN: Duration = Duration::from_millis(20);
 pub const PUSH_STRAGGLER_TIMEOUT_MAX: Duration = Duration::from_secs(2);
 /// Pushed bodies that a node receives concurrently: what several peers may push, an open file each.
 pub const PUSHES_RECEIVED_MAX: usize = 256;
+/// Bytes of a pushed body that are gathered for one write: most mail then needs a blocking thread only once.
+pub const PUSH_GATHERED_BYTES: usize = 128 * 1024;
 /// The largest pushed body: several times the largest accepted message.
 pub const PUSHED_BODY_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// How long a pushed body may pause: longer than an SMTP client may (RFC 5321 section 4.5.3.2).

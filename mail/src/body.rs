@@ -7,8 +7,8 @@ use crate::limits::{LARGE_PIECES_MAX, STAGING_PIECE_BYTES, STAGING_PIECE_BYTES_M
 use bytes::Bytes;
 use cluster::runtime::{blocking, blocking_detached};
 use cluster::{Bodies, BodyReader, HEAD_BYTES, Push, StagedBody};
+use model::BodyRef;
 use model::limits::INLINE_BODY_BYTES_MAX;
-use model::{BodyHash, BodyRef};
 use std::io;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -163,9 +163,8 @@ impl BodyWriter {
     ) -> io::Result<BodyRef> {
         let Some(bodies) = self.below_head.take() else { return Err(io::Error::other("the body has no header block")) };
         if self.size() > INLINE_BODY_BYTES_MAX as u64 {
-            let whole = self.end(Some(head.filled)).await?;
-            push_file(&bodies, whole.hash, push().await).await?;
-            return Ok(whole);
+            self.push_below(&head.filled, push().await).await?;
+            return self.end(Some(head.filled)).await;
         }
         let staged = self.staged.take().ok_or_else(lost)?;
         // It is in memory: nothing blocks. The fields are shorter than what was reserved for them.
@@ -218,6 +217,17 @@ impl BodyWriter {
         self.push = Some(push);
     }
 
+    /// Sends the head and what is staged below it: a body whose head is known last cannot be sent while it arrives.
+    async fn push_below(&mut self, head: &[u8], mut push: Push) -> io::Result<()> {
+        if push.is_idle() {
+            return Ok(());
+        }
+        let staged = Arc::new(self.staged.take().ok_or_else(lost)?);
+        let pushed = push_staged(head, &staged, &mut push).await;
+        (self.staged, self.push) = (Arc::into_inner(staged), Some(push));
+        pushed
+    }
+
     async fn write_piece(&mut self) -> io::Result<()> {
         let piece = self.take_piece().await;
         let mut staged = self.staged.take().ok_or_else(lost)?;
@@ -266,21 +276,17 @@ async fn read_piece(read: impl FnOnce(&mut [u8]) -> io::Result<usize> + Send + '
     if piece.is_empty() { Err(io::Error::other("the staged body is truncated")) } else { Ok(piece) }
 }
 
-/// Sends a complete body to the nodes that will hold it: one whose head was known last cannot go there while it arrives.
-async fn push_file(bodies: &Arc<Bodies>, hash: BodyHash, mut push: Push) -> io::Result<()> {
-    if push.is_idle() {
-        return Ok(());
-    }
-    let bodies = Arc::clone(bodies);
-    let body = Arc::new(blocking(move || bodies.open_here(&hash)).await??);
-    let mut offset = 0;
-    while offset < body.len() && !push.is_idle() {
-        let body = Arc::clone(&body);
-        let piece = read_piece(move |into| body.read_at(offset, into)).await?;
+/// The file is not verified here: the receivers compare its bytes with the hash of those that arrived.
+async fn push_staged(head: &[u8], staged: &Arc<StagedBody>, push: &mut Push) -> io::Result<()> {
+    let first = Bytes::from([head, staged.in_memory().get(head.len()..).unwrap_or_default()].concat());
+    push.write(&first).await;
+    let mut offset = first.len() as u64;
+    while offset < staged.size() && !push.is_idle() {
+        let staged = Arc::clone(staged);
+        let piece = read_piece(move |into| staged.read_at(offset, into)).await?;
         offset += piece.len() as u64;
         push.write(&piece).await;
     }
-    push.finish(hash).await;
     Ok(())
 }
 

@@ -28,8 +28,8 @@ pub enum FetchError {
 
 /// Those of `hashes` that have no sound copy on this node, without duplicates.
 pub async fn missing(bodies: &Arc<Bodies>, hashes: Vec<BodyHash>) -> io::Result<Vec<BodyHash>> {
-    if hashes.is_empty() {
-        return Ok(hashes);
+    if hashes.iter().all(|hash| bodies.is_staged(hash)) {
+        return Ok(Vec::new());
     }
     let bodies = bodies.clone();
     let look = move || {

@@ -2,13 +2,14 @@
 //! known and verified. An aborted push leaves nothing here.
 
 use crate::body_transfer::fetch::FetchError;
-use crate::limits::{PUSH_PAUSE_MAX, PUSHED_BODY_BYTES_MAX};
-use crate::runtime::timeout;
+use crate::limits::{PUSH_GATHERED_BYTES, PUSH_PAUSE_MAX, PUSHED_BODY_BYTES_MAX};
+use crate::runtime::{blocking, timeout};
 use crate::transport::{CallError, Duplex, FrameReceiver};
 use bytes::Bytes;
 use model::{BodyHash, codec};
 use serde::{Deserialize, Serialize};
 use std::io;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use storage::{Bodies, StagedBody};
 
@@ -19,6 +20,21 @@ pub enum StageFrame {
     Bytes(Bytes),
     /// The body is complete and has this hash; nothing follows.
     End(BodyHash),
+}
+
+impl StageFrame {
+    /// As [`codec::decode`], but the bytes of a long frame are not copied.
+    fn decode(frame: &Bytes) -> io::Result<Self> {
+        // The format, the variant, and a length of three or five bytes.
+        let is_prefix = |bytes: &usize| {
+            let split = frame.split_at_checked(*bytes);
+            split.is_some_and(|(prefix, rest)| prefix == codec::encode(&(0_u32, rest.len())))
+        };
+        match [5, 7].into_iter().find(is_prefix) {
+            Some(prefix_bytes) => Ok(StageFrame::Bytes(frame.slice(prefix_bytes..))),
+            None => codec::decode(frame).map_err(invalid),
+        }
+    }
 }
 
 /// The response to a complete body: whether the received bytes have its hash. They are not durable yet: the log syncs
@@ -36,50 +52,55 @@ pub async fn receive_push(bodies: &Arc<Bodies>, duplex: Duplex) -> Result<bool, 
 }
 
 async fn stage(bodies: &Arc<Bodies>, receiver: &mut FrameReceiver, bytes_max: u64) -> Result<bool, FetchError> {
-    let mut body = Some(bodies.stage());
-    let staged = loop {
-        match next(receiver).await {
-            Ok(StageFrame::Bytes(bytes)) => match write(&mut body, bytes, bytes_max).await {
-                Ok(()) => {}
-                Err(error) => break Err(error.into()),
-            },
-            Ok(StageFrame::End(hash)) => break name(body.take(), hash).await.map_err(FetchError::from),
-            Err(error) => break Err(error),
+    let mut body = bodies.stage();
+    loop {
+        let gathered = gather(receiver, bytes_max - body.size()).await;
+        // An error drops the body, and deleting its file blocks as well.
+        match blocking(move || Ok::<_, FetchError>(gathered?.write(body)?)).await.map_err(io::Error::from)?? {
+            ControlFlow::Continue(longer) => body = longer,
+            ControlFlow::Break(is_sound) => return Ok(is_sound),
         }
-    };
-    // Deleting an incomplete body blocks.
-    if let Some(rest) = body {
-        crate::runtime::blocking(move || drop(rest)).await.map_err(io::Error::from)?;
     }
-    staged
+}
+
+/// Frames that are written together.
+struct Gathered {
+    chunks: Vec<Bytes>,
+    end: Option<BodyHash>,
+}
+
+impl Gathered {
+    /// Returns the body, or at its end whether it has the announced hash. Blocks.
+    fn write(self, mut body: StagedBody) -> io::Result<ControlFlow<bool, StagedBody>> {
+        self.chunks.iter().try_for_each(|chunk| body.write(chunk))?;
+        match self.end {
+            Some(hash) => body.finish_as(hash).map(ControlFlow::Break),
+            None => Ok(ControlFlow::Continue(body)),
+        }
+    }
+}
+
+async fn gather(receiver: &mut FrameReceiver, bytes_max: u64) -> Result<Gathered, FetchError> {
+    let (mut chunks, mut bytes) = (Vec::new(), 0);
+    while bytes + size_of_val(chunks.as_slice()) < PUSH_GATHERED_BYTES {
+        let chunk = match next(receiver).await? {
+            StageFrame::Bytes(chunk) => chunk,
+            StageFrame::End(hash) => return Ok(Gathered { chunks, end: Some(hash) }),
+        };
+        bytes += chunk.len();
+        if bytes as u64 > bytes_max {
+            return Err(invalid("pushed body exceeds the size limit").into());
+        }
+        chunks.push(chunk);
+    }
+    Ok(Gathered { chunks, end: None })
 }
 
 async fn next(receiver: &mut FrameReceiver) -> Result<StageFrame, FetchError> {
     let late = |_| CallError::Unknown("body push timed out".into());
     let frame = timeout(PUSH_PAUSE_MAX, receiver.next()).await.map_err(late)??;
     let frame = frame.ok_or_else(|| CallError::Unknown("body push aborted".into()))?;
-    Ok(codec::decode(&frame).map_err(invalid)?)
-}
-
-/// Appends bytes; the body is gone when the thread that wrote them panicked.
-async fn write(body: &mut Option<StagedBody>, bytes: Bytes, bytes_max: u64) -> io::Result<()> {
-    let Some(mut writing) = body.take() else { return Err(invalid("staged body is missing")) };
-    if writing.size() + bytes.len() as u64 > bytes_max {
-        *body = Some(writing);
-        return Err(invalid("pushed body exceeds the size limit"));
-    }
-    let (written, result) = crate::runtime::blocking(move || {
-        let result = writing.write(&bytes);
-        (writing, result)
-    })
-    .await?;
-    *body = Some(written);
-    result
-}
-
-async fn name(body: Option<StagedBody>, hash: BodyHash) -> io::Result<bool> {
-    let Some(body) = body else { return Err(invalid("staged body is missing")) };
-    crate::runtime::blocking(move || body.finish_as(hash)).await?
+    Ok(StageFrame::decode(&frame)?)
 }
 
 fn invalid(why: impl ToString) -> io::Error {
@@ -94,7 +115,7 @@ mod tests {
     use tempfile::TempDir;
 
     /// More than is kept in memory.
-    const CHUNK: &[u8] = &[b'x'; 100_000];
+    const CHUNK: &[u8] = &[b'x'; PUSH_GATHERED_BYTES];
 
     fn store() -> (TempDir, Store) {
         let directory = tempfile::tempdir().unwrap();
@@ -104,6 +125,17 @@ mod tests {
 
     async fn send(end: &mut Duplex, part: StageFrame) {
         end.sender.send(codec::encode(&part).into()).await.unwrap();
+    }
+
+    #[test]
+    fn a_long_frame_is_decoded_in_place() {
+        for size in [0, 2, 4, 250, 251, 65_535, 65_536, CHUNK.len()] {
+            let frame = Bytes::from(codec::encode(&StageFrame::Bytes(CHUNK[..size].into())));
+            let Ok(StageFrame::Bytes(bytes)) = StageFrame::decode(&frame) else { panic!("{size}") };
+            assert!(bytes == CHUNK[..size]);
+            assert!(size <= 250 || frame.as_ptr_range().contains(&bytes.as_ptr()), "{size}");
+            assert!(StageFrame::decode(&frame.slice(..frame.len() - 1)).is_err());
+        }
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Length-prefixed frames on a stream, one direction each. Back-pressure is the stream's own: a sender waits while its
 //! receiver does not read.
 
-use crate::limits::{FRAME_BYTES_FIRST, FRAME_BYTES_MAX};
+use crate::limits::{FRAME_BYTES_MAX, FRAME_BYTES_RESERVED};
 use crate::transport::error::{CallError, Code};
 use crate::transport::service::Service;
 use crate::transport::stream::{FrameSink, FrameSource};
@@ -208,7 +208,7 @@ impl FrameReceiver {
         }
         let Some(length) = self.length().await? else { return Ok(None) };
         if self.frame.capacity() == 0 {
-            self.frame.reserve(length.min(FRAME_BYTES_FIRST));
+            self.frame.reserve(length.min(FRAME_BYTES_RESERVED));
         }
         while self.frame.len() < length {
             let left = length - self.frame.len();

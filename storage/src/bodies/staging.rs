@@ -68,6 +68,11 @@ impl Bodies {
         format!("{STAGING}/arriving-{}", self.next_temporary.fetch_add(1, Ordering::Relaxed))
     }
 
+    /// Whether a body is staged. Does not read the disk.
+    pub fn is_staged(&self, hash: &BodyHash) -> bool {
+        self.waiting.lock().staged.contains_key(hash)
+    }
+
     /// Gives an arrived file its name.
     pub(super) fn staged(&self, temporary: &str, hash: BodyHash) -> io::Result<()> {
         self.overwrite_damaged(temporary, &hash)?;

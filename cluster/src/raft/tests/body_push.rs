@@ -1,7 +1,7 @@
 //! Tests: bodies that are pushed to a group's replicas while they arrive.
 
 use crate::body_transfer::{Push, StageFrame, StageResponse};
-use crate::limits::{PUSHES_MAX, PUSHES_RECEIVED_MAX};
+use crate::limits::{PUSH_GATHERED_BYTES, PUSHES_MAX, PUSHES_RECEIVED_MAX};
 use crate::raft::tests::harness::{TestCluster, create_account, inbox_append, patience};
 use crate::runtime::{Instant, timeout_at};
 use crate::transport::{Duplex, Service};
@@ -9,7 +9,7 @@ use bytes::Bytes;
 use futures::future::{join_all, select_all};
 use model::{BodyHash, BodyRef, NodeId, codec};
 
-const CHUNK_BYTES: usize = 100_000;
+const CHUNK_BYTES: usize = PUSH_GATHERED_BYTES;
 
 /// Starts a push from one node to others, with a chunk that is large enough to need a file.
 async fn begin(cluster: &TestCluster, from: u64, to: &[u64]) -> Push {
