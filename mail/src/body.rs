@@ -290,6 +290,12 @@ async fn push_staged(head: &[u8], staged: &Arc<StagedBody>, push: &mut Push) -> 
     Ok(())
 }
 
+/// The start of a body with its whole header, if that is in memory.
+pub fn header_in_memory(bodies: &Bodies, body: &BodyRef) -> Option<Bytes> {
+    let has_header = |bytes: &Bytes| bytes.windows(4).any(|window| window == b"\r\n\r\n");
+    body.inline.clone().or_else(|| bodies.cached_beginning(&body.hash).filter(has_header))
+}
+
 /// The first `bytes_max` bytes of a body. Blocks on the disk.
 ///
 /// # Errors
@@ -342,6 +348,10 @@ mod tests {
         let top = if whole.inline.is_some() { &b"A: b\r\n"[..] } else { &[b'h'; HEAD_BYTES] };
         let expected = [top, bytes].concat();
         assert_eq!((whole.hash.0, whole.size), (*blake3::hash(&expected).as_bytes(), expected.len() as u64));
+        if whole.inline.is_none() {
+            assert!(bodies.cached_beginning(&whole.hash).unwrap() == expected[..storage::limits::BEGINNING_BYTES]);
+            assert!(header_in_memory(bodies, &whole).is_none(), "the header does not end there");
+        }
         assert!(whole.inline.is_none_or(|inline| inline == expected));
     }
 

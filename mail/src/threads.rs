@@ -1,7 +1,7 @@
 //! Which messages belong to one thread: the proposer reads their headers, and the entry carries hashes, which the rules only
 //! look up (I3, [`model::mailbox::thread`]).
 
-use crate::body::beginning;
+use crate::body::{beginning, header_in_memory};
 use crate::limits::THREAD_HEADER_BYTES_MAX;
 use crate::optional::Step;
 use cluster::Bodies;
@@ -26,8 +26,8 @@ pub async fn keys_of(bodies: &Arc<Bodies>, command: &MailboxCommand) -> io::Resu
 }
 
 async fn keys_of_body(bodies: &Arc<Bodies>, body: &BodyRef) -> io::Result<ThreadKeys> {
-    if let Some(bytes) = &body.inline {
-        return Ok(keys_or_none(&body.hash, bytes));
+    if let Some(bytes) = header_in_memory(bodies, body) {
+        return Ok(keys_or_none(&body.hash, &bytes));
     }
     let (bodies, hash) = (bodies.clone(), body.hash);
     blocking(move || keys_of_stored(&bodies, &hash)).await?

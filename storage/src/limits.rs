@@ -122,6 +122,10 @@ pub const BODY_LOCKS: usize = 64;
 
 /// A body up to this size is read, verified and kept when it is opened, so that most mail is hashed only once.
 pub const BODY_IN_MEMORY_BYTES_MAX: u64 = 128 * 1024;
+/// The first bytes of a new body that are kept in memory: nearly every header fits.
+pub const BEGINNING_BYTES: usize = 16 * 1024;
+/// Bodies of which they are kept: those between their arrival and their proposal on a busy node.
+pub const CACHED_BEGINNINGS_MAX: usize = 32;
 /// The unit in which larger bodies are verified: a power of two, and enough for BLAKE3's widest instructions.
 pub const BODY_BLOCK_BYTES: usize = 32 * 1024;
 /// Block hashes kept for further partial fetches: 2 MiB of them cover 2 GiB of bodies.

@@ -3,6 +3,7 @@
 
 use super::Delivery;
 use super::top::Top;
+use crate::body::header_in_memory;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
@@ -46,8 +47,8 @@ impl Delivery {
     }
 
     async fn top(&self, body: &BodyRef) -> io::Result<Option<Top>> {
-        if let Some(bytes) = &body.inline {
-            return Ok(Top::of(bytes));
+        if let Some(bytes) = header_in_memory(&self.cluster.bodies(), body) {
+            return Ok(Top::of(&bytes));
         }
         let (bodies, body) = (self.cluster.bodies(), body.clone());
         let read = move || read_range(&mut &MessageSource::of(&bodies, &body), 0..body.size, TRACE_FIELDS_BYTES_MAX);

@@ -7,6 +7,7 @@
 //! `staged` takes them in, `staging` keeps them until they are in their place,
 //! `placing` puts them there and takes them away, `copies` adds files for more names than one file can have.
 
+mod beginnings;
 mod blocks;
 mod copies;
 mod damage;
@@ -29,10 +30,11 @@ pub use staged::StagedBody;
 
 use crate::disk::Disk;
 use crate::limits;
+use bytes::Bytes;
 use model::BodyHash;
 use parking_lot::Mutex;
 use staging::{STAGING, Waiting};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::io;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock, Weak};
@@ -46,6 +48,8 @@ pub struct Bodies {
     missing: Mutex<BTreeSet<BodyHash>>,
     lender: OnceLock<Box<dyn Lender>>,
     block_hashes: Mutex<blocks::BlockHashCache>,
+    /// The newest first.
+    beginnings: Mutex<VecDeque<(BodyHash, Bytes)>>,
     suspects: Mutex<BTreeSet<BodyHash>>,
     repaired: AtomicU64,
     /// For readers that meet damage.
@@ -70,6 +74,7 @@ impl Bodies {
             missing: Mutex::default(),
             lender: OnceLock::new(),
             block_hashes: Mutex::default(),
+            beginnings: Mutex::default(),
             suspects: Mutex::default(),
             repaired: AtomicU64::new(0),
             this: this.clone(),

@@ -3,6 +3,7 @@
 use super::Bodies;
 use super::head::{HEAD_BYTES, Hashing, Tail};
 use crate::disk::{self, DiskFile};
+use crate::limits::BEGINNING_BYTES;
 use bytes::Bytes;
 use model::limits::INLINE_BODY_BYTES_MAX;
 use model::{BodyHash, BodyRef};
@@ -15,12 +16,21 @@ pub struct StagedBody {
     hashing: Hashing,
     size: u64,
     memory: Vec<u8>,
+    /// The first bytes, once the body has outgrown `memory`.
+    beginning: Vec<u8>,
     file: Option<(String, Box<dyn DiskFile>)>,
 }
 
 impl StagedBody {
     pub(super) fn new(bodies: Arc<Bodies>) -> Self {
-        StagedBody { bodies, hashing: Hashing::Whole(Box::default()), size: 0, memory: Vec::new(), file: None }
+        StagedBody {
+            bodies,
+            hashing: Hashing::Whole(Box::default()),
+            size: 0,
+            memory: Vec::new(),
+            beginning: Vec::new(),
+            file: None,
+        }
     }
 
     /// Adds bytes at the end.
@@ -29,6 +39,12 @@ impl StagedBody {
         if self.file.is_none() && self.memory.len() + bytes.len() <= INLINE_BODY_BYTES_MAX {
             self.memory.extend_from_slice(bytes);
         } else {
+            if self.file.is_none() {
+                for part in [self.memory.as_slice(), bytes] {
+                    self.beginning
+                        .extend_from_slice(part.get(..BEGINNING_BYTES - self.beginning.len()).unwrap_or(part));
+                }
+            }
             let offset = self.size;
             self.file()?.write_at(offset, bytes)?;
         }
@@ -51,6 +67,9 @@ impl StagedBody {
             return Err(io::Error::other("the staged body has no reserved header block"));
         };
         **kept = *head;
+        if let Some(start) = self.beginning.first_chunk_mut() {
+            *start = *head;
+        }
         match (&self.file, self.memory.get_mut(..HEAD_BYTES)) {
             (Some((_, file)), _) => file.write_at(0, head),
             (None, Some(start)) => {
@@ -92,6 +111,7 @@ impl StagedBody {
         let hash = BodyHash(self.hashing.finish());
         self.file()?;
         self.name(hash)?;
+        self.bodies.cache_beginning(hash, std::mem::take(&mut self.beginning).into());
         Ok(hash)
     }
 
