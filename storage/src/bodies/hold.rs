@@ -57,6 +57,26 @@ mod tests {
     use std::sync::Arc;
 
     #[test]
+    fn a_body_that_is_placed_during_a_sync_stays_staged_until_the_next() {
+        let directory = tempfile::tempdir().unwrap();
+        let disk = Arc::new(RealDisk::open(directory.path()).unwrap());
+        Bodies::directories().for_each(|made| ensure_directory(&*disk, &made).unwrap());
+        let (bodies, group) = (Bodies::new(disk), model::GroupId(1));
+        let hash = bodies.stage().finish_as_file().unwrap();
+        // The first entry is rejected.
+        bodies.name(group, 1, &[hash]);
+        bodies.forget(group, 1, 1);
+        let before_sync = bodies.placed_staged();
+        bodies.name(group, 2, &[hash]);
+        bodies.place(&hash, None, false).unwrap();
+        bodies.forget(group, 2, 2);
+        bodies.sweep_staging(&before_sync).unwrap();
+        assert!(bodies.is_staged(&hash));
+        bodies.sweep_staging(&bodies.placed_staged()).unwrap();
+        assert!(!bodies.is_staged(&hash));
+    }
+
+    #[test]
     fn what_is_held_is_neither_swept_nor_removed() {
         let directory = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::open(directory.path()).unwrap());
