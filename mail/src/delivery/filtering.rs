@@ -93,11 +93,10 @@ impl Delivery {
         decided.await.unwrap_or_else(|error| Err(error.into())).map_err(|error| unread(&error))
     }
 
-    /// Whether to try the message without asking for scripts first, which takes a round trip to the leader. A large message is worth the
-    /// round trip: a refused entry releases its body on the replicas.
-    pub(super) async fn expects_no_scripts(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Result<bool, Reply> {
+    /// Whether to try the message without asking for scripts first, which takes a round trip to the leader.
+    pub(super) async fn expects_no_scripts(&self, targets: &[LocalTarget]) -> Result<bool, Reply> {
         let Some(filters) = &self.filters else { return Ok(false) };
-        if arrival.body.inline.is_none() || !self.cluster.supports(Feature::UnfilteredDelivery).await {
+        if !self.cluster.supports(Feature::UnfilteredDelivery).await {
             return Ok(false);
         }
         Ok(!filters.expects_scripts(targets).map_err(|error| unread(&error))?)

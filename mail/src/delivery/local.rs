@@ -75,7 +75,9 @@ impl Delivery {
         let recipient =
             |target: &LocalTarget| LocalRecipient { account: target.account, folder: target.folder.clone() };
         let parts = || (arrival.body.clone(), targets.iter().map(recipient).collect());
-        if self.expects_no_scripts(arrival, targets).await? {
+        // A rejected entry releases its body, which the scripts and the second entry need.
+        let _hold = arrival.body.inline.is_none().then(|| self.cluster.bodies().hold(&[arrival.body.hash]));
+        if self.expects_no_scripts(targets).await? {
             let (body, recipients) = parts();
             let command = MailboxCommand::DeliverUnfiltered { message, body, recipients };
             match self.propose_delivery((shard, operation), command, targets).await? {
