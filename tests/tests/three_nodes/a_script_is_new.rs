@@ -24,9 +24,11 @@ fn manage(cluster: &Cluster, node: usize, commands: &[&str]) {
     assert!(results.len() == 2 + commands.len() && results.iter().all(|line| line.starts_with("OK")), "{results:?}");
 }
 
-fn through_each_node(cluster: &Cluster, messages: u32) {
+fn through_each_node(cluster: &Cluster, messages: u32, lines: usize) {
     for node in (0..3).cycle().take(messages as usize) {
-        cluster.deliver(node, USER, "news").unwrap().expect(250).unwrap();
+        let message = format!("From: <bob@example.net>\r\nSubject: news\r\n\r\n{}", "hello\r\n".repeat(lines));
+        let reply = cluster.smtp(node).unwrap().deliver("bob@example.net", &[USER], message.as_bytes());
+        reply.unwrap().expect(250).unwrap();
     }
 }
 
@@ -36,6 +38,15 @@ fn inbox_and_archive(cluster: &Cluster) -> [u64; 2] {
 
 #[test]
 fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_entry() {
+    a_new_script_sorts(1);
+}
+
+#[test]
+fn a_new_script_sorts_the_next_large_message_on_every_node() {
+    a_new_script_sorts(6_000);
+}
+
+fn a_new_script_sorts(lines: usize) {
     let cluster = Cluster::start(3);
     cluster.add_account(USER);
     for node in 0..3 {
@@ -44,26 +55,26 @@ fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_en
     let count = |node, name: &str| Scrape::fetch(cluster.address(node, "metrics")).unwrap().value(name).unwrap();
     let barriers = || (0..3).map(|node| count(node, "mailnode_read_barriers_total")).sum::<f64>();
     let before = barriers();
-    through_each_node(&cluster, MESSAGES);
+    through_each_node(&cluster, MESSAGES, lines);
     // Background work takes a few.
     let taken = barriers() - before;
     assert!(taken < f64::from(MESSAGES), "{taken} barriers");
 
     let put = format!("PUTSCRIPT \"sort\" {{{}+}}\r\n{SCRIPT}", SCRIPT.len());
     manage(&cluster, 1, &[&put, "SETACTIVE \"sort\""]);
-    through_each_node(&cluster, 3);
+    through_each_node(&cluster, 3, lines);
     assert_eq!(inbox_and_archive(&cluster), [MESSAGES, 3].map(u64::from));
 
     let applied = || count(0, "mailnode_applied_entries_total");
     let before = applied();
-    through_each_node(&cluster, MESSAGES);
+    through_each_node(&cluster, MESSAGES, lines);
     assert_eq!(inbox_and_archive(&cluster), [MESSAGES, 3 + MESSAGES].map(u64::from));
     // Other groups add a few entries, as when leaders move.
     let entries = applied() - before;
     assert!(entries < f64::from(2 * MESSAGES), "{entries} entries");
 
     manage(&cluster, 2, &["SETACTIVE \"\"", "DELETESCRIPT \"sort\""]);
-    through_each_node(&cluster, 6);
+    through_each_node(&cluster, 6, lines);
     assert_eq!(inbox_and_archive(&cluster), [MESSAGES + 6, 3 + MESSAGES].map(u64::from));
 }
 
