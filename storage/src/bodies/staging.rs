@@ -29,15 +29,15 @@ pub(super) struct Staged {
     fresh_since: Option<Instant>,
     /// Linked to its place or not wanted: the staged name is needed only until files are synced.
     placed: bool,
-    /// Unused since before the last sync of files began. A link to its place that was made later may not be durable.
-    unused: bool,
+    /// How often it was placed or released. A link that is made during a sync of files may not be durable after it.
+    uses: u64,
 }
 
 impl Staged {
     /// Nobody needs the staged name but one who staged the same bytes again and has not named them yet.
     pub(super) fn settle(&mut self) {
         self.placed |= self.fresh_since.is_none();
-        self.unused = false;
+        self.uses += 1;
     }
 }
 
@@ -92,7 +92,7 @@ impl Bodies {
             }
             None => {
                 self.disk.rename(temporary, &staged_path(&hash))?;
-                let staged = Staged { durable: false, fresh_since: Some(Instant::now()), placed: false, unused: false };
+                let staged = Staged { durable: false, fresh_since: Some(Instant::now()), placed: false, uses: 0 };
                 waiting.staged.insert(hash, staged);
                 Ok(())
             }
@@ -178,31 +178,29 @@ impl Bodies {
         Ok(())
     }
 
-    /// Bodies whose staged name may go once files are synced.
-    pub(crate) fn placed_staged(&self) -> Vec<BodyHash> {
-        let mut waiting = self.waiting.lock();
-        let Waiting { staged, names, .. } = &mut *waiting;
-        let mut over = Vec::new();
-        for (hash, staged) in staged.iter_mut().filter(|(hash, staged)| staged.placed && !names.contains_key(hash)) {
-            staged.unused = true;
-            over.push(*hash);
-        }
+    /// Bodies whose staged name may go once files are synced, each with its uses so far.
+    pub(crate) fn placed_staged(&self) -> Vec<(BodyHash, u64)> {
+        let waiting = self.waiting.lock();
+        let over = waiting.staged.iter().filter(|(hash, staged)| staged.placed && !waiting.names.contains_key(hash));
+        let mut over: Vec<_> = over.map(|(hash, staged)| (*hash, staged.uses)).collect();
         over.sort();
         over
     }
 
     /// Removes staged names: of placed bodies whose place is durable, and of those nothing named in time.
-    pub(crate) fn sweep_staging(&self, placed: &[BodyHash]) -> io::Result<()> {
+    pub(crate) fn sweep_staging(&self, placed: &[(BodyHash, u64)]) -> io::Result<()> {
         let age = Duration::from_secs(limits::STAGED_ORPHAN_AGE_S);
         let orphan = |staged: &Staged| staged.fresh_since.is_some_and(|since| since.elapsed() > age);
-        let mut over: Vec<BodyHash> = placed.to_vec();
-        over.extend(self.waiting.lock().staged.iter().filter(|(_, staged)| orphan(staged)).map(|(hash, _)| *hash));
-        for hash in over {
+        let mut over = placed.to_vec();
+        over.extend(
+            self.waiting.lock().staged.iter().filter(|(_, one)| orphan(one)).map(|(hash, one)| (*hash, one.uses)),
+        );
+        for (hash, uses) in over {
             // Async workers take this lock too, so it is released between files.
             let mut waiting = self.waiting.lock();
             let named = waiting.names.contains_key(&hash);
             if let (false, Some(staged)) = (named, waiting.staged.get(&hash))
-                && ((staged.placed && staged.unused) || orphan(staged))
+                && ((staged.placed && staged.uses == uses) || orphan(staged))
             {
                 disk::ensure_unlinked(&*self.disk, &staged_path(&hash))?;
                 waiting.staged.remove(&hash);
@@ -220,9 +218,7 @@ impl Bodies {
         for name in found {
             match hash_of(&name).filter(|hash| named.contains(hash)) {
                 Some(hash) => {
-                    waiting
-                        .staged
-                        .insert(hash, Staged { durable: false, fresh_since: None, placed: false, unused: false });
+                    waiting.staged.insert(hash, Staged { durable: false, fresh_since: None, placed: false, uses: 0 });
                 }
                 None => {
                     disk::ensure_unlinked(&*self.disk, &format!("{STAGING}/{name}"))?;
