@@ -42,7 +42,7 @@ pub const UNSYNCED_BYTES_MAX: usize = 32 * 1024 * 1024;
 pub const REOPEN_BYTES: u64 = 16 * 1024 * 1024;
 /// Rows of a snapshot sent in one piece, in bytes.
 pub const SNAPSHOT_CHUNK_BYTES_MAX: usize = 1024 * 1024;
-/// Hashes that the sender of a snapshot sorts at once: about 13 MiB. Each such page costs one scan of the group's names.
+/// Hashes that the sender of a snapshot sorts at once: about 13 MiB. Each page costs one scan of the group's names.
 pub const MANIFEST_PAGE_BODIES: usize = if cfg!(test) { 3 } else { 256 * 1024 };
 /// Rows read at once where a whole group or folder is walked: under a megabyte. Tests cross pages with little mail.
 pub const PAGE_ROWS: usize = if cfg!(test) { 3 } else { 500 };
