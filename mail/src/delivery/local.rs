@@ -8,6 +8,7 @@ use crate::limits::ACCEPT_PATIENCE;
 use crate::recipients::LocalTarget;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::{Arrival, Decision};
+use cluster::BodyHold;
 use futures::FutureExt as _;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
@@ -28,6 +29,7 @@ impl Delivery {
     pub async fn deliver_queued(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Vec<Result<(), Reply>> {
         let mut targets = targets.to_vec();
         self.prepare_copies(arrival, &mut targets).await;
+        let _hold = self.hold_bodies(arrival, &targets);
         let mut results = vec![Err(unavailable()); targets.len()];
         let mut by_shard: BTreeMap<GroupId, Vec<usize>> = BTreeMap::new();
         for (place, target) in targets.iter().enumerate() {
@@ -45,6 +47,13 @@ impl Delivery {
             }
         }
         results
+    }
+
+    /// Keeps a message's staged bodies for scripts and later entries: a rejected entry releases them.
+    pub(super) fn hold_bodies(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Option<BodyHold> {
+        let bodies = targets.iter().filter_map(|target| target.body.as_ref()).chain([&arrival.body]);
+        let staged: Vec<_> = bodies.filter(|body| body.inline.is_none()).map(|body| body.hash).collect();
+        (!staged.is_empty()).then(|| self.cluster.bodies().hold(&staged))
     }
 
     /// The shard of a mailbox.
@@ -75,8 +84,7 @@ impl Delivery {
         let recipient =
             |target: &LocalTarget| LocalRecipient { account: target.account, folder: target.folder.clone() };
         let parts = || (arrival.body.clone(), targets.iter().map(recipient).collect());
-        // A rejected entry releases its body, which the scripts and the second entry need.
-        let _hold = arrival.body.inline.is_none().then(|| self.cluster.bodies().hold(&[arrival.body.hash]));
+        let _hold = self.hold_bodies(arrival, &[]);
         if self.expects_no_scripts(targets).await? {
             let (body, recipients) = parts();
             let command = MailboxCommand::DeliverUnfiltered { message, body, recipients };

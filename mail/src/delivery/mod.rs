@@ -218,6 +218,7 @@ impl Delivery {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
         let arrival = Arrival { id: message.id, mail: message.mail.clone(), body: body.clone() };
         self.prepare_copies(&arrival, &mut targets).await;
+        let _hold = self.hold_bodies(&arrival, &[]);
         let outcome = self.deliver_in(shard, message.id, &arrival, &targets).await?;
         let of_target = |target: &Target| match target {
             Target::Account { account, .. } => outcome_for(*account, &targets, &outcome),
