@@ -46,6 +46,10 @@ pub const SNAPSHOT_CHUNK_BYTES_MAX: usize = 1024 * 1024;
 pub const MANIFEST_PAGE_BODIES: usize = if cfg!(test) { 3 } else { 256 * 1024 };
 /// Rows read at once where a whole group or folder is walked: under a megabyte. Tests cross pages with little mail.
 pub const PAGE_ROWS: usize = if cfg!(test) { 3 } else { 500 };
+/// Rounds of the background thread for which the bodies of an interrupted snapshot are kept: about an hour.
+pub const ABANDONED_ROUNDS_MAX: u32 = 3_600;
+/// Bodies of such a snapshot that one round moves to the trash. Apply waits for that batch of rows.
+pub const DISCARDS_PER_ROUND: usize = 4_096;
 /// Removed bodies that a group remembers before files are synced early: about 2 MiB.
 pub const REMOVED_UNSYNCED_MAX: usize = 16 * 1024;
 /// Names on disk that a restore creates per batch of rows: under a megabyte of memory.

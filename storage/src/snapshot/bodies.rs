@@ -6,7 +6,7 @@ use crate::state::manifest::{self, Transfer};
 use model::BodyHash;
 use std::io;
 
-/// Consecutive bodies of a manifest.
+/// Bodies of a manifest that are not placed on this node.
 pub struct BodyBatch {
     /// The bodies to stage before [`Install::place`]. May be empty.
     pub missing: Vec<BodyHash>,
@@ -20,38 +20,38 @@ pub struct BodyBatch {
 impl Install {
     /// Adds to the manifest. While this installation exists, none of these bodies is removed. Blocks.
     pub fn add_to_manifest(&self, hashes: &[BodyHash]) -> io::Result<()> {
-        self.ensure_current()?;
+        let _latest = self.lock_as_latest()?;
         manifest::add(&self.shared, hashes, Transfer::Latest)
     }
 
-    /// Looks for the next `count_max` bodies of the manifest on this node; `None` at its end. Blocks.
-    pub fn batch(&self, after: Option<BodyHash>, count_max: usize) -> io::Result<Option<BodyBatch>> {
+    /// The next `count_max` bodies that are not placed; `None` at the end of the manifest. Blocks.
+    pub fn batch(&self, mut after: Option<BodyHash>, count_max: usize) -> io::Result<Option<BodyBatch>> {
+        let _latest = self.lock_as_latest()?;
         let bodies = &self.shared.core.bodies;
-        let hashes = manifest::page(&self.shared, Transfer::Latest, after, count_max)?;
-        let Some(&last) = hashes.last() else { return Ok(None) };
-        let mut batch = BodyBatch { missing: Vec::new(), last, unplaced: Vec::new(), _hold: bodies.hold(&hashes) };
-        for hash in hashes {
-            if !bodies.is_placed(&hash)? {
-                batch.unplaced.push(hash);
-                if !bodies.contains(&hash)? {
-                    batch.missing.push(hash);
+        let mut unplaced = Vec::new();
+        while unplaced.len() < count_max {
+            let page = manifest::page(&self.shared, Transfer::Latest, after, count_max)?;
+            let Some(&last) = page.last() else { break };
+            after = Some(last);
+            for hash in page {
+                if unplaced.len() < count_max && !bodies.is_placed(&hash)? {
+                    unplaced.push(hash);
                 }
             }
         }
-        Ok(Some(batch))
+        let Some(&last) = unplaced.last() else { return Ok(None) };
+        let (hold, mut missing) = (bodies.hold(&unplaced), Vec::new());
+        for hash in &unplaced {
+            if !bodies.contains(hash)? {
+                missing.push(*hash);
+            }
+        }
+        Ok(Some(BodyBatch { missing, last, unplaced, _hold: hold }))
     }
 
     /// Places the staged bodies of a batch. Any that are still missing are installed as lost. Blocks.
     pub fn place(&self, batch: BodyBatch) -> io::Result<()> {
-        self.ensure_current()?;
-        if batch.unplaced.is_empty() { Ok(()) } else { self.shared.core.bodies.place_received(&batch.unplaced) }
-    }
-
-    /// Erasing the group removes the manifest, and nothing would remove a body that is placed afterwards.
-    fn ensure_current(&self) -> io::Result<()> {
-        match self.shared.generation() < self.generation {
-            true => Ok(()),
-            false => Err(io::Error::other("the replica was erased during the snapshot transfer")),
-        }
+        let _latest = self.lock_as_latest()?;
+        self.shared.core.bodies.place_received(&batch.unplaced)
     }
 }

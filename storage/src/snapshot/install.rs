@@ -10,6 +10,7 @@ use crate::state::{LocalRows, Projection, Redo, Shared, Touches, encode_applied,
 use crate::{Done, limits};
 use model::Touch;
 use model::mailbox::maildir;
+use parking_lot::MutexGuard;
 use std::io;
 use std::sync::Arc;
 
@@ -17,13 +18,16 @@ use std::sync::Arc;
 pub struct Install {
     pub(super) shared: Arc<Shared>,
     pub(super) generation: Generation,
+    serial: u64,
 }
 
 impl Install {
     pub(crate) fn begin(shared: &Arc<Shared>) -> io::Result<Self> {
+        let mut latest = shared.latest_install.lock();
+        *latest += 1;
         let generation = shared.generation() + 1;
         shared.meta.lock().installs += 1;
-        let install = Install { shared: shared.clone(), generation };
+        let install = Install { shared: shared.clone(), generation, serial: *latest };
         manifest::restart(shared)?;
         let mut batch = Batch::default();
         for column in [Column::Index, Column::Cache] {
@@ -34,8 +38,15 @@ impl Install {
         Ok(install)
     }
 
+    /// Fails once a later installation, such as the erasing of the group, has taken over the rows and the manifest.
+    pub(super) fn lock_as_latest(&self) -> io::Result<MutexGuard<'_, u64>> {
+        let latest = self.shared.latest_install.lock();
+        if *latest == self.serial { Ok(latest) } else { Err(io::Error::other("the snapshot was superseded")) }
+    }
+
     /// Takes the next piece of the stream, as [`super::Snapshot::read`] gave it. `InvalidData` when it is not one.
     pub fn write(&self, chunk: &[u8]) -> io::Result<()> {
+        let _latest = self.lock_as_latest()?;
         let prefix = key::generation(self.shared.group, self.generation);
         let incoming = key::local(self.shared.group, Local::Incoming);
         let mut rest = chunk;
@@ -60,6 +71,7 @@ impl Install {
     }
 
     fn finish_now(&self, position: &Position) -> io::Result<()> {
+        let _latest = self.lock_as_latest()?;
         let shared = &*self.shared;
         let files = |kind| (Steps::files(shared, kind), false);
         for (mut steps, thorough) in [(Steps::directories(shared), true), files(Local::Message), files(Local::Queue)] {
@@ -144,6 +156,7 @@ impl Drop for Install {
     fn drop(&mut self) {
         let mut meta = self.shared.meta.lock();
         meta.installs -= 1;
+        meta.manifest_rounds = 0;
         if meta.generation < self.generation {
             meta.manifest_abandoned_at = Some(meta.applied.as_ref().map_or(0, |(index, _)| *index));
         }

@@ -66,6 +66,7 @@ impl Background {
                 Err(_) => tracing::error!("background storage task panicked, will retry"),
             }
             if space.status().full {
+                self.groups().iter().for_each(|group| manifest::expire(group));
                 // Writing buffers to files takes the space that is left.
                 continue;
             }

@@ -3,9 +3,9 @@
 //! Received bodies are placed before any file links to them, so their rows are all that knows of them. A row is
 //! removed only when the snapshot is installed, or in exchange for a trash row.
 
-use super::Shared;
+use super::{GroupMeta, Shared};
 use crate::key::{self, Local};
-use crate::limits::PAGE_ROWS;
+use crate::limits::{ABANDONED_ROUNDS_MAX, DISCARDS_PER_ROUND, PAGE_ROWS};
 use crate::rows::{Batch, Column, Sync};
 use model::BodyHash;
 use std::io;
@@ -76,28 +76,40 @@ pub fn discard_earlier(shared: &Shared, index: u64) -> io::Result<()> {
     for_pages(shared, Transfer::Earlier, |hashes| discard(shared, hashes, index))
 }
 
-/// Discards an abandoned manifest once the group has applied a further entry, and thus needs no snapshot.
+/// Gives up an abandoned manifest early, to free its space.
+pub fn expire(shared: &Shared) {
+    shared.meta.lock().manifest_rounds = ABANDONED_ROUNDS_MAX;
+}
+
+/// One round of discarding an abandoned manifest, once it has expired or the group has continued from the log.
 pub fn discard_abandoned(shared: &Shared) -> io::Result<()> {
-    let abandoned_at = shared.meta.lock().manifest_abandoned_at;
-    let obsolete_at = || {
-        let meta = shared.meta.lock();
-        let applied = meta.applied.as_ref()?.0;
-        (meta.installs == 0 && applied > meta.manifest_abandoned_at?).then_some(applied)
+    let rounds = {
+        let mut meta = shared.meta.lock();
+        meta.manifest_rounds = meta.manifest_rounds.saturating_add(1);
+        meta.manifest_rounds
     };
-    if obsolete_at().is_none() {
+    let obsolete_at = |meta: &GroupMeta| {
+        let applied = meta.applied.as_ref().map_or(0, |(index, _)| *index);
+        let is_obsolete = applied > meta.manifest_abandoned_at? || rounds > ABANDONED_ROUNDS_MAX;
+        // A transfer that ended during this round has reset the count.
+        (is_obsolete && meta.installs == 0 && meta.manifest_rounds > 0).then_some(applied)
+    };
+    if obsolete_at(&shared.meta.lock()).is_none() {
         return Ok(());
     }
-    for transfer in [Transfer::Earlier, Transfer::Latest] {
-        for_pages(shared, transfer, |hashes| {
-            let _files = shared.core.files.write();
-            obsolete_at().map_or(Ok(()), |index| discard(shared, hashes, index))
-        })?;
+    let mut hashes = page(shared, Transfer::Latest, None, DISCARDS_PER_ROUND)?;
+    if hashes.is_empty() {
+        hashes = page(shared, Transfer::Earlier, None, DISCARDS_PER_ROUND)?;
     }
+    let _files = shared.core.files.write();
     let mut meta = shared.meta.lock();
-    if meta.manifest_abandoned_at == abandoned_at {
+    let Some(index) = obsolete_at(&meta) else { return Ok(()) };
+    if hashes.is_empty() {
         meta.manifest_abandoned_at = None;
+        return Ok(());
     }
-    Ok(())
+    drop(meta);
+    discard(shared, &hashes, index)
 }
 
 /// The trash removes those bodies that have no name, once the entry `index` is purged (C7).
@@ -105,9 +117,7 @@ fn discard(shared: &Shared, hashes: &[BodyHash], index: u64) -> io::Result<()> {
     let mut batch = Batch::default();
     for hash in hashes {
         batch.delete(Column::Local, key::manifest(shared.group, hash));
-        if shared.core.bodies.is_placed(hash)? {
-            batch.put(Column::Local, key::trash(shared.group, index, hash), Vec::new());
-        }
+        batch.put(Column::Local, key::trash(shared.group, index, hash), Vec::new());
     }
     shared.core.rows.write(batch, Sync::No)
 }

@@ -81,6 +81,8 @@ pub(crate) struct Shared {
     pub log: GroupLog,
     pub executor: Arc<Executor>,
     pub meta: Mutex<GroupMeta>,
+    /// The serial number of the latest installation. Locked while it works, and before `core.files`.
+    pub latest_install: Mutex<u64>,
 }
 
 /// How far a group has come.
@@ -132,6 +134,8 @@ pub(crate) struct GroupMeta {
     pub installs: u32,
     /// The last applied entry when a transfer was interrupted, while its manifest may exist.
     pub manifest_abandoned_at: Option<u64>,
+    /// Rounds of the background thread since then.
+    pub manifest_rounds: u32,
 }
 
 impl GroupMeta {
@@ -151,7 +155,8 @@ impl GroupState {
     /// See `docs/internals/states.md`.
     pub(crate) fn open(group: GroupId, core: Arc<Core>, log: GroupLog, executor: Arc<Executor>) -> io::Result<Self> {
         let meta = recover::read_meta(&core, group, &log)?;
-        let state = GroupState { shared: Arc::new(Shared { group, core, log, executor, meta: Mutex::new(meta) }) };
+        let shared = Shared { group, core, log, executor, meta: Mutex::new(meta), latest_install: Mutex::new(0) };
+        let state = GroupState { shared: Arc::new(shared) };
         // Whatever happens now, these bodies stay.
         recover::keep_unapplied(&state.shared)?;
         let recovered = recover::drop_other_generations(&state.shared).and_then(|()| state.shared.recovered());

@@ -19,7 +19,9 @@ const PER_ROUND: usize = 256;
 pub fn sweep(shared: &Shared, from: &mut Option<Vec<u8>>, groups: &[Arc<Shared>]) -> io::Result<bool> {
     // The names of a body say whether it is needed: while some are not as the rows ask, no body is removed.
     let names_are_sure = || groups.iter().all(|group| group.meta.lock().names_are_sure());
-    let Some(purged) = shared.log.purged_index() else { return Ok(false) };
+    // A new replica has no entry to purge, but may have the bodies of an abandoned snapshot.
+    let is_new = shared.meta.lock().applied.is_none();
+    let Some(purged) = shared.log.purged_index().or(is_new.then_some(0)) else { return Ok(false) };
     let pinned = shared.meta.lock().pins.values().min().copied();
     let upto = pinned.map_or(purged, |pinned| purged.min(pinned));
     let first = from.take().unwrap_or_else(|| key::trash(shared.group, 0, &BodyHash([0; 32])));

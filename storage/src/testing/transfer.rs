@@ -7,7 +7,7 @@ use super::flaws::{append, propose};
 use super::workload::{Step, body, script};
 use crate::bodies::place;
 use crate::disk::Disk;
-use crate::limits::{MANIFEST_PAGE_BODIES, PAGE_ROWS};
+use crate::limits::{ABANDONED_ROUNDS_MAX, MANIFEST_PAGE_BODIES, PAGE_ROWS};
 use crate::snapshot::{Cursor, Position};
 use crate::{Install, Snapshot};
 use model::{BodyHash, GroupId};
@@ -175,4 +175,26 @@ fn a_manifest_holds_a_body_that_another_group_removes() {
     target.store.erase(other).unwrap();
     assert_eq!(present(), [false, false]);
     assert!(install.add_to_manifest(&hashes).is_err());
+}
+
+#[test]
+fn a_new_replica_frees_the_bodies_of_an_abandoned_transfer() {
+    let ((_, source), world) = (node(0..5), World::new(ALWAYS, 2));
+    let target = world.open().unwrap();
+    drop(receive(&source, &target).unwrap());
+    (0..ABANDONED_ROUNDS_MAX).for_each(|_| target.store.tick().unwrap());
+    assert!(target.store.bodies().contains(&body(0, false).hash).unwrap());
+    assert_has_only(&world, &target, &target);
+}
+
+#[test]
+fn scattered_missing_bodies_share_a_batch_until_the_transfer_is_superseded() {
+    let ((_, source), (_, target)) = (node(0..40), node(0..37));
+    let state = target.store.state(GROUP).unwrap();
+    let install = state.install().unwrap();
+    install.add_to_manifest(&manifest_pages(&snapshot(&source)).concat()).unwrap();
+    let batch = install.batch(None, 3).unwrap().unwrap();
+    assert_eq!(batch.missing.len(), 3);
+    let _later = state.install().unwrap();
+    assert!(install.place(batch).is_err() && install.batch(None, 3).is_err() && install.write(&[]).is_err());
 }
