@@ -33,6 +33,7 @@ pub fn open(folder: &Path) -> Result<(Writer, Reader), Error> {
     match crate::reader::without_panic(|| try_open(&folder)) {
         // A file that is too short is an error of reading.
         Err(error) if error.is_damage() => {
+            tracing::warn!(%error, "full-text index is corrupt, rebuilding");
             remove(&folder)?;
             try_open(&folder)
         }
