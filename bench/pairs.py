@@ -145,6 +145,8 @@ def main():
     parser.add_argument("--dir")
     parser.add_argument("--parts", nargs="+", choices=PARTS)
     options, nodes = parser.parse_args(), []
+    if not all(os.access(f"{options.bin}/{program}", os.X_OK) for program in ("mailnode", "bench")):
+        parser.error(f"{options.bin} is not a directory with the programs mailnode and bench")
     with tempfile.TemporaryDirectory(dir=options.dir, ignore_cleanup_errors=True) as directory:
         os.chmod(directory, 0o755)
         try:

@@ -42,7 +42,7 @@ def new_parser(name: str, description: str) -> argparse.ArgumentParser:
     )
     parser.add_argument("binary", type=executable, help="mailnode, for the columns new1 and new3 (one and three nodes)")
     parser.add_argument("--old", type=executable, help="another mailnode, for the columns old1 and old3")
-    parser.add_argument("--columns", nargs="+", choices=COLUMNS, metavar="NAME", help=f"only some of {COLUMNS}")
+    parser.add_argument("--columns", nargs="+", choices=COLUMNS, metavar="NAME", help="of " + ", ".join(COLUMNS))
     parser.add_argument("--corpus", type=Path, default=os.environ.get("MAILNODE_CORPUS"), help=CORPUS_HELP)
     return parser
 
