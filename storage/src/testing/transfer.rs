@@ -111,8 +111,8 @@ fn a_large_folder_is_installed_in_bounded_steps() {
     let redo_rows = || target.store.state(GROUP).unwrap().shared().meta.lock().redo_next as usize;
     let before = redo_rows();
     transfer(&source, &target).unwrap();
-    // One more for the directories.
-    assert_eq!(redo_rows() - before, 40_usize.div_ceil(PAGE_ROWS) + 1);
+    // One more for the directories of each of the two accounts.
+    assert_eq!(redo_rows() - before, 40_usize.div_ceil(PAGE_ROWS) + 2);
 }
 
 #[test]
