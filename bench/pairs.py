@@ -12,6 +12,7 @@ import argparse
 import collections
 import json
 import os
+import signal
 import statistics
 import subprocess
 import tempfile
@@ -136,6 +137,7 @@ PARTS = {part.__name__: part for part in (idle, writes, multiappend, reads)}
 
 
 def main():
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     parser = argparse.ArgumentParser()
     parser.add_argument("bin")
     parser.add_argument("--nodes", type=int, choices=[1, 3], default=3)
