@@ -43,7 +43,8 @@ def new_parser(name: str, description: str) -> argparse.ArgumentParser:
     parser.add_argument("binary", type=executable, help="mailnode, for the columns new1 and new3 (one and three nodes)")
     parser.add_argument("--old", type=executable, help="another mailnode, for the columns old1 and old3")
     parser.add_argument("--columns", nargs="+", choices=COLUMNS, metavar="NAME", help="of " + ", ".join(COLUMNS))
-    parser.add_argument("--corpus", type=Path, default=os.environ.get("MAILNODE_CORPUS"), help=CORPUS_HELP)
+    corpus_help = f"{CORPUS_HELP}; or set MAILNODE_CORPUS"
+    parser.add_argument("--corpus", type=Path, default=os.environ.get("MAILNODE_CORPUS"), help=corpus_help)
     return parser
 
 
