@@ -21,8 +21,7 @@ use std::sync::Arc;
 /// The state that dialing needs.
 pub struct Dialer {
     endpoint: Endpoint,
-    control: ClientConfig,
-    bulk: ClientConfig,
+    config: ClientConfig,
     instance: Instance,
     rejections: Arc<Rejections>,
 }
@@ -35,8 +34,7 @@ impl Dialer {
         instance: Instance,
         rejections: Arc<Rejections>,
     ) -> Result<Self, TransportError> {
-        let control = settings::client(authority, Lane::Control)?;
-        Ok(Dialer { endpoint, control, bulk: settings::client(authority, Lane::Bulk)?, instance, rejections })
+        Ok(Dialer { endpoint, config: settings::client(authority)?, instance, rejections })
     }
 
     /// Dials the address in the directory, and `seen` at the same time.
@@ -72,11 +70,7 @@ impl Dialer {
     }
 
     async fn connect(&self, node: NodeId, peer: &Peer, lane: Lane, address: SocketAddr) -> Result<Reached, String> {
-        let config = match lane {
-            Lane::Control => self.control.clone(),
-            Lane::Bulk => self.bulk.clone(),
-        };
-        let config = settings::for_path(config, lane, socket::datagram_bytes_max(address));
+        let config = settings::for_path(self.config.clone(), lane, socket::datagram_bytes_max(address));
         let connecting = self.endpoint.connect_with(config, address, &node_name(node));
         let connection = connecting.map_err(|error| error.to_string())?.await.map_err(|error| describe(&error))?;
         if peer_certificate(&connection).and_then(|certificate| certificate_key_hash(&certificate)) != Some(peer.key) {

@@ -9,7 +9,7 @@ use crate::transport::error::{CallError, Code, JoinError, TransportError, descri
 use crate::transport::frame::{ANSWERED, Duplex, FrameReceiver, FrameSender, REFUSED};
 use crate::transport::protocol::{JOIN_PROTOCOL, VERSION};
 use crate::transport::quic::QuicTransport;
-use crate::transport::settings::{self, Side};
+use crate::transport::settings;
 use bytes::Bytes;
 use quinn::{ClientConfig, Connection, Endpoint};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
@@ -122,7 +122,7 @@ fn client(pinned: Arc<Pinned>) -> Result<ClientConfig, TransportError> {
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(settings::tls)?;
     let mut config = config.dangerous().with_custom_certificate_verifier(pinned).with_no_client_auth();
     config.alpn_protocols = vec![JOIN_PROTOCOL.into()];
-    settings::finish_client(config, Side::Asking)
+    settings::join_client(config)
 }
 
 async fn ask(connection: &Connection, request: impl FnOnce([u8; 32]) -> Bytes) -> Result<Bytes, JoinError> {

@@ -46,23 +46,27 @@ pub fn server(authority: &Arc<Authority>) -> Result<ServerConfig, TransportError
     Ok(config)
 }
 
-/// The dialing side of a lane between members.
-pub fn client(authority: &Arc<Authority>, lane: Lane) -> Result<ClientConfig, TransportError> {
+/// The dialing side between members, to be completed by [`for_path`].
+pub fn client(authority: &Arc<Authority>) -> Result<ClientConfig, TransportError> {
     let servers = WebPkiServerVerifier::builder_with_provider(roots(authority)?, provider()).build().map_err(tls)?;
     let config = rustls::ClientConfig::builder_with_provider(provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(tls)?;
     let resolver = Arc::new(Current(authority.clone()));
     let mut config = config.with_webpki_verifier(servers).with_client_cert_resolver(resolver);
     config.alpn_protocols = vec![MEMBER_PROTOCOL.into()];
-    finish_client(config, Side::Dialing(lane))
+    finish_client(config)
 }
 
-/// The QUIC configuration of a dialing side, from its TLS configuration.
-pub fn finish_client(mut config: rustls::ClientConfig, side: Side) -> Result<ClientConfig, TransportError> {
-    config.resumption = Resumption::disabled();
-    let mut config = ClientConfig::new(Arc::new(QuicClientConfig::try_from(config).map_err(tls)?));
-    config.transport_config(Arc::new(transport(side)));
+/// The dialing side of a join request, from its TLS configuration.
+pub fn join_client(config: rustls::ClientConfig) -> Result<ClientConfig, TransportError> {
+    let mut config = finish_client(config)?;
+    config.transport_config(Arc::new(transport(Side::Asking)));
     Ok(config)
+}
+
+fn finish_client(mut config: rustls::ClientConfig) -> Result<ClientConfig, TransportError> {
+    config.resumption = Resumption::disabled();
+    Ok(ClientConfig::new(Arc::new(QuicClientConfig::try_from(config).map_err(tls)?)))
 }
 
 /// The configuration of `lane` for a path that may carry UDP payloads of `datagram_bytes_max`.
@@ -101,7 +105,7 @@ fn roots(authority: &Authority) -> Result<Arc<RootCertStore>, TransportError> {
 
 /// The end of a connection that is configured.
 #[derive(Clone, Copy)]
-pub enum Side {
+enum Side {
     /// Accepts connections; the client opens the streams.
     Accepting,
     /// A lane to a peer. Each side opens one stream for its hello.
