@@ -1,5 +1,5 @@
 //! Taking over a snapshot: rows go under a new generation, files are brought in line with them, and one synced batch
-//! makes the new generation the one that is read. A crash before that batch leaves the old state, mended at the start.
+//! makes the new generation the one that is read. A crash before that batch leaves the old rows (S19).
 
 use super::new_rows::NewRows;
 use super::steps::Steps;
@@ -72,19 +72,25 @@ impl Install {
 
     fn finish_now(&self, position: &Position) -> io::Result<()> {
         let _latest = self.lock_as_latest()?;
+        self.change_files(position.index)?;
+        manifest::discard_earlier(&self.shared, position.index)?;
+        self.shared.core.disk.sync_all()?;
+        self.flip(position)
+    }
+
+    /// Brings the files in line with the rows of the snapshot at `index` (S19).
+    pub(crate) fn change_files(&self, index: u64) -> io::Result<()> {
         let shared = &*self.shared;
         let files = |kind| (Steps::files(shared, kind), false);
         for (mut steps, thorough) in [(Steps::directories(shared), true), files(Local::Message), files(Local::Queue)] {
             while let Some(touches) = steps.advance()? {
-                self.step(touches, thorough, position.index)?;
+                self.step(touches, thorough, index)?;
             }
         }
-        manifest::discard_earlier(shared, position.index)?;
-        shared.core.disk.sync_all()?;
-        self.flip(position)
+        Ok(())
     }
 
-    /// Notes durably what will change, then changes it: after a crash the old rows find every name again.
+    /// Notes durably what will change, then changes it: after a crash every name is found again.
     fn step(&self, touches: Touches, thorough: bool, index: u64) -> io::Result<()> {
         if touches.is_empty() {
             return Ok(());

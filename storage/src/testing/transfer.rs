@@ -4,7 +4,7 @@ use super::checks;
 use super::crash::{ALWAYS, World};
 use super::driver::{Driver, GROUP, Witness, wait};
 use super::flaws::{append, propose};
-use super::workload::{Step, body, script};
+use super::workload::{Step, body, effort, script};
 use crate::bodies::place;
 use crate::disk::Disk;
 use crate::limits::{ABANDONED_ROUNDS_MAX, MANIFEST_PAGE_BODIES, PAGE_ROWS};
@@ -161,6 +161,41 @@ fn a_crash_in_a_transfer_leaves_no_torn_or_forgotten_body() {
             break;
         }
     }
+}
+
+/// A sync of files removes redo rows, so the next start cannot undo those steps of the installation.
+#[test]
+fn files_ahead_of_their_rows_agree_once_the_replica_has_caught_up() {
+    let mut were_ahead = false;
+    for (seed, by_log) in (1..=effort(8, 60)).flat_map(|seed| [(seed, true), (seed, false)]) {
+        let (steps, world) = (script(seed, 60), World::new(ALWAYS, seed));
+        let (source, target) = (World::new(ALWAYS, seed).open().unwrap(), world.open().unwrap());
+        let play = |driver: &Driver, steps| driver.play(steps).and_then(|()| driver.apply()).unwrap();
+        play(&source, &steps[..40]);
+        play(&target, &steps[..20]);
+        let received = receive(&source, &target).unwrap();
+        received.install.change_files(received.position.index).unwrap();
+        target.store.tick().unwrap();
+        // Any synced write makes their removal durable.
+        received.install.add_to_manifest(&[body(0, false).hash]).unwrap();
+        drop((received, target));
+        world.crash(ALWAYS);
+        let target = world.open().unwrap();
+        target.play(&CLEAN_UP).unwrap();
+        assert_eq!(checks::bodies_whole(&target.store), Ok(()), "seed {seed}");
+        target.settle().unwrap();
+        were_ahead |= checks::files_agree(&target.store, &world.disk.paths()).is_err();
+        play(&source, &steps[40..]);
+        if by_log {
+            play(&target, &steps[20..]);
+        } else {
+            transfer(&source, &target).unwrap();
+        }
+        target.settle().unwrap();
+        println!("seed {seed}, by the log: {by_log}");
+        assert_has_only(&world, &target, &source);
+    }
+    assert!(were_ahead);
 }
 
 #[test]
