@@ -39,10 +39,6 @@ impl Encoder {
             Encoding::RewrappedQuotedPrintable => chunk.iter().for_each(|octet| self.rewrap_quoted(*octet, into)),
             Encoding::RewrappedBase64 => chunk.iter().for_each(|octet| self.rewrap_base64(*octet, into)),
             Encoding::Filtered => into.extend(chunk.iter().filter(|octet| octet.is_ascii())),
-            Encoding::Escaped => chunk.iter().for_each(|octet| match octet {
-                0..=127 => into.push(*octet),
-                _ => into.extend_from_slice(&escaped(*octet)),
-            }),
             Encoding::QuotedPrintable => chunk.iter().for_each(|octet| self.quote(*octet, into)),
             Encoding::Base64 => self.base64(chunk, into),
         }

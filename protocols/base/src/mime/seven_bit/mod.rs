@@ -57,11 +57,9 @@ enum Encoding {
     Folded,
     /// Text that no reader shows: the same, and octets above 127 become `?`.
     Masked,
-    /// Quoted-printable already; octets above 127, which it must not hold, are encoded.
-    Escaped,
     /// Base64 already; octets above 127, which decoders skip, are left out.
     Filtered,
-    /// As `Escaped`, with soft line breaks.
+    /// Quoted-printable already; gets soft line breaks, and octets above 127, which it must not hold, are encoded.
     RewrappedQuotedPrintable,
     /// As `Filtered`, with line breaks.
     RewrappedBase64,

@@ -159,8 +159,7 @@ impl Planner<'_> {
                 (Some("quoted-printable"), Some(Encoding::QuotedPrintable))
             }
             TransferEncoding::Identity => (Some("base64"), Some(Encoding::Base64)),
-            TransferEncoding::QuotedPrintable if body.has_long_line => (None, Some(Encoding::RewrappedQuotedPrintable)),
-            TransferEncoding::QuotedPrintable => (None, Some(Encoding::Escaped)),
+            TransferEncoding::QuotedPrintable => (None, Some(Encoding::RewrappedQuotedPrintable)),
             TransferEncoding::Base64 if body.has_long_line => (None, Some(Encoding::RewrappedBase64)),
             TransferEncoding::Base64 => (None, Some(Encoding::Filtered)),
         })

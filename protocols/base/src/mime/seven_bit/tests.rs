@@ -169,6 +169,15 @@ fn long_lines_in_every_kind_of_part_keep_their_content() {
 }
 
 #[test]
+fn escaping_stray_octets_of_quoted_printable_makes_no_long_line() {
+    let (full_line, stray) = ("x".repeat(75), "é".repeat(200));
+    let message = format!("Content-Transfer-Encoding: quoted-printable\r\n\r\n{full_line}=\r\n{stray}\r\n");
+    let new = text(&message);
+    assert!(new.is_ascii() && !has_long_line(new.as_bytes()), "{new}");
+    assert_eq!(leaves(&new), leaves(&message));
+}
+
+#[test]
 fn what_cannot_be_encoded_is_folded() {
     let long = "word ".repeat(1_000) + "end";
     let many =
