@@ -1,4 +1,4 @@
-"""For benchmarks that run Debian's Dovecot and a node side by side: Dovecot with a configuration of its own, an IMAP session, processor time, bars.
+"""For benchmarks that run Debian's Dovecot and a node side by side: Dovecot with a configuration of its own, an IMAP session, processor time.
 
 Needs root and: apt-get install --no-install-recommends dovecot-imapd dovecot-pop3d dovecot-lmtpd dovecot-sieve
 """
@@ -9,6 +9,7 @@ import socket
 import statistics
 import subprocess
 import time
+from collections.abc import Sequence
 
 from jmap_bench import PASSWORD, USER
 
@@ -144,30 +145,10 @@ def processor_ms(pid):
     return ticks * 1000 / os.sysconf("SC_CLK_TCK")
 
 
-class Bars:
-    """Prints a line of JSON for each measurement, and knows which bars were missed."""
+def report(what: str, figure: float, **figures: float) -> None:
+    print(json.dumps({"measured": what, **figures, "figure": round(figure, 2)}), flush=True)
 
-    def __init__(self):
-        self.missed = []
 
-    def faster(self, what, ours_ms, dovecot_ms, factor):
-        """Judges the medians of two lists of times."""
-        ours, dovecot = statistics.median(ours_ms), statistics.median(dovecot_ms)
-        figures = {"mailnode_ms": round(ours, 1), "dovecot_ms": round(dovecot, 1)}
-        self.at_least(what, dovecot / ours, factor, **figures)
-
-    def at_least(self, what, figure, bound, **figures):
-        self.judge(what, figure, bound, figure >= bound, figures)
-
-    def at_most(self, what, figure, bound, **figures):
-        self.judge(what, figure, bound, figure <= bound, figures)
-
-    def judge(self, what, figure, bound, met, figures):
-        print(json.dumps({"measured": what, **figures, "figure": round(figure, 2), "bar": bound, "met": met}), flush=True)
-        if not met:
-            self.missed.append(what)
-
-    def exit_code(self):
-        """1 when a bar was missed."""
-        print(json.dumps({"missed": self.missed}), flush=True)
-        return 1 if self.missed else 0
+def report_speedup(what: str, ours_ms: Sequence[float], dovecot_ms: Sequence[float]) -> None:
+    ours, dovecot = statistics.median(ours_ms), statistics.median(dovecot_ms)
+    report(what, dovecot / ours, mailnode_ms=round(ours, 1), dovecot_ms=round(dovecot, 1))

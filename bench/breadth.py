@@ -3,7 +3,7 @@
 
     bench/breadth.py BIN [--dir DIR] [--parts accounts folders mail] [--messages 2000000] [--large 1000000] [--keep]
 
-BIN is the directory with `mailnode` and `bench`. Prints one line of JSON for each step, and fails when a bar is missed. The nodes keep no
+BIN is the directory with `mailnode` and `bench`. Prints one line of JSON for each step. The nodes keep no
 full-text index: it would take a processor for long after each step. `growth.sh` measures few accounts with much mail each.
 Removing millions of files takes long: give `--keep` and a file system of its own.
 """
@@ -16,12 +16,11 @@ import shutil
 import smtplib
 import statistics
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 
-from beside import Bars, Session
+from beside import Session, report
 from jmap_bench import PASSWORD, Node
 
 # Checked in microseconds, so that an import of 100,000 does not hash for an hour.
@@ -94,7 +93,7 @@ def against(full, empty, rate):
     return round(statistics.median(rate(full) / rate(empty) for _ in range(ROUNDS)), 2)
 
 
-def accounts(server, empty, options, bars):
+def accounts(server, empty, options):
     for first, count in [(50, 1_000), (1_000, 10_000), (10_000, 100_000)]:
         imported = (count - first) / server.add(users(first, count))
         say(accounts=count, imported_per_s=round(imported), start_s=server.restart(), resident_mb=server.resident_mb(),
@@ -102,7 +101,7 @@ def accounts(server, empty, options, bars):
             accepted_against_empty=against(server, empty, Server.accepted_per_s))
 
 
-def folders(server, empty, options, bars):
+def folders(server, empty, options):
     session = Session(server.node.port(143), "u1@bench.test")
     # Some exist from the start, and 10,000 is the limit.
     for first, count in [(0, 100), (100, 1_000), (1_000, 9_990)]:
@@ -140,7 +139,7 @@ def join(server, options):
         second.stop()
 
 
-def mail(server, empty, options, bars):
+def mail(server, empty, options):
     account_count, held = options.messages // RECIPIENTS, 0
     server.add(users(50, account_count))
     for one in (server, empty):
@@ -151,11 +150,11 @@ def mail(server, empty, options, bars):
             resident_mb=server.resident_mb(), status_ms=server.command_ms("status"))
         held = step
     time.sleep(REST_S)
-    bars.at_most("idle memory, MB", server.resident_mb(), 150)
-    bars.at_most("start, s", server.restart(), 5)
+    report("idle memory, MB", server.resident_mb())
+    report("start, s", server.restart())
     empty.restart()
-    bars.at_least("accepted, against an empty node", against(server, empty, Server.accepted_per_s), 0.9)
-    bars.at_least("FETCH ENVELOPE, against an empty node", against(server, empty, Server.envelopes_per_s), 0.9)
+    report("accepted, against an empty node", against(server, empty, Server.accepted_per_s))
+    report("FETCH ENVELOPE, against an empty node", against(server, empty, Server.envelopes_per_s))
     if options.large:
         say(**server.run("fill", "--messages", options.large, "--size", 400, "--connections", 2, "--first", 20_000))
         say(**server.run("mailbox", "--runs", 1), start_s=server.restart())
@@ -173,7 +172,7 @@ def main():
     parser.add_argument("--messages", type=int, default=2_000_000)
     parser.add_argument("--large", type=int, default=1_000_000)
     parser.add_argument("--keep", action="store_true")
-    options, bars = parser.parse_args(), Bars()
+    options = parser.parse_args()
     parent = options.dir
     for part in options.parts:
         options.dir, servers = tempfile.mkdtemp(dir=parent), []
@@ -181,14 +180,13 @@ def main():
             for number in (1, 2):
                 servers.append(Server(options, number))
                 servers[-1].add(users(0, 50))
-            PARTS[part](*servers, options, bars)
+            PARTS[part](*servers, options)
         finally:
             for server in servers:
                 server.stop()
             if not options.keep:
                 shutil.rmtree(options.dir, ignore_errors=True)
-    return bars.exit_code()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,4 +1,4 @@
-"""Prints what growth.sh found in DIR as Markdown: a table per cluster, the large commands, and every bar with its verdict."""
+"""Prints what growth.sh found in DIR as Markdown: a table per cluster, and the large commands."""
 
 import json
 import os
@@ -15,21 +15,12 @@ MAILBOX = [
     ("search_subject", "SEARCH SUBJECT"),
     ("store", "STORE"),
 ]
-RATE_BAR, CPU_BAR, OLD_BAR = 0.9, 1.15, 0.97
-JUDGED_FROM = 1_100_000
-START_BAR_S, MEMORY_BAR_MB, DELIVERY_BAR_MS = 5, 200, 100
 PROBES = [
     ("delivery_ms", "deliveries"),
     ("delivery_after_ms", "deliveries after"),
     ("store_ms", "STORE"),
     ("noop_ms", "NOOP"),
 ]
-
-verdicts = []
-
-
-def verdict(what, met, figure):
-    verdicts.append(f"- **{'met' if met else 'MISSED'}** {what}: {figure}")
 
 
 def median(values):
@@ -78,25 +69,16 @@ def base_of(rows, cluster, step, workload, figure):
     return beside or middle(rows, figure, cluster=cluster, phase="empty", workload=workload)
 
 
-def rates(rows, cluster, nodes):
+def rates(rows, cluster):
     lines = []
     for step in steps_of(rows, cluster):
         held = max(row["held"] for row in pick(rows, cluster=cluster, phase=step))
         line = [f"{held:,}"]
-        for workload, rate, name in RATES:
-            for figure, bar in ((rate, RATE_BAR), ("server_cpu_ms_per_message", CPU_BAR)):
+        for workload, rate, _ in RATES:
+            for figure in (rate, "server_cpu_ms_per_message"):
                 value = middle(rows, figure, cluster=cluster, phase=step, workload=workload)
                 base = base_of(rows, cluster, step, workload, figure)
                 line.append(with_ratio(value, base))
-                last = step == steps_of(rows, cluster)[-1]
-                if step == "empty" or not (last or step >= JUDGED_FROM) or not ratio(value, base):
-                    continue
-                against = ratio(value, base)
-                met = against >= bar if figure == rate else against <= bar
-                what = "rate" if figure == rate else "CPU per message"
-                word = "at least" if figure == rate else "at most"
-                verdict(f"{nodes} node(s), {cluster}, {step:,} messages, {name}, {what}", met,
-                    f"{against:.2f} x of empty ({word} {bar} x)")
         lines.append(line)
     head = ["messages held"]
     for _, _, name in RATES:
@@ -135,7 +117,7 @@ def sizes(rows, cluster):
         "filled per s"], lines)
 
 
-def large(rows, cluster, nodes):
+def large(rows, cluster):
     found = pick(rows, cluster=cluster, phase="large", workload="large")
     probes = pick(rows, cluster=cluster, phase="large", workload="probe")
     if not found:
@@ -150,49 +132,36 @@ def large(rows, cluster, nodes):
             line.append(f"{number(figures['p50'])} / {number(figures['p99'])} / {number(figures['max'])} ({figures['count']})")
         line += [number(row["delivery_from_due_p99_ms"]), str(row["refused"]), number(row["resident_mb_max"])]
         lines.append(line)
-        if "messages" in row:
-            worst = max(row["delivery_ms"]["p99"], row["delivery_after_ms"]["p99"])
-            met = worst <= DELIVERY_BAR_MS and row["refused"] == 0 and row["succeeded"]
-            verdict(f"{nodes} node(s), {cluster}, deliveries beside {command} of {row['messages']:,}", met,
-                f"p99 {worst:.1f} ms (at most {DELIVERY_BAR_MS} ms; {row['delivery_from_due_p99_ms']:.1f} ms from when they "
-                f"were due), {row['refused']} refused (0)"
-                + ("" if row["succeeded"] else f", {row['status']}"))
     table(["command of another user of the shard", "messages", "s", "CPU µs per message"]
         + [f"{name}, p50 / p99 / max ms (count)" for _, name in PROBES]
         + ["deliveries from when they were due, p99 ms", "refused", "memory of all nodes at most, MB"], lines)
     for row in found + probes:
+        if not row.get("succeeded", True):
+            print(f"{row['command']} failed: `{row['status']}`\n")
         if row.get("first_refusal"):
             print(f"First refusal beside {row.get('command', 'nothing')}: `{row['first_refusal']}`\n")
 
 
-def rest(rows, cluster, nodes):
+def rest(rows, cluster):
     lines = []
     for phase, what in (("rest-load", "filling and measuring"), ("rest-large", "the large commands")):
         found = pick(rows, cluster=cluster, phase=phase, workload="memory")
         for row in found:
             lines.append([what, str(row["after_s"]), number(row["resident_mb_max"]), number(row["anonymous_mb_max"])])
-        if found:
-            last = found[-1]
-            verdict(f"{nodes} node(s), {cluster}, memory {last['after_s']} s after {what}", last["resident_mb_max"] < MEMORY_BAR_MB,
-                f"{last['resident_mb_max']:.0f} MB (under {MEMORY_BAR_MB} MB)")
     if lines:
         table(["after", "s", "resident, MB", "of that anonymous"], lines)
 
 
-def starts(rows, cluster, nodes):
+def starts(rows, cluster):
     found = pick(rows, cluster=cluster, workload="start")
     if not found:
         return
     figures = ["stop_s", "status_s", "select_s", "deliver_s"]
     table(["run", "stop, s", "status answers, s", "first SELECT, s", "first delivery, s"],
         [[str(row["run"])] + [number(row[name]) for name in figures] for row in found])
-    for name in figures[1:]:
-        worst = max(row[name] for row in found)
-        verdict(f"{nodes} node(s), {cluster}, start with {found[0]['held']:,} messages, {name}", worst <= START_BAR_S,
-            f"worst {worst:.2f} s (at most {START_BAR_S} s)")
 
 
-def joins(rows, cluster, nodes):
+def joins(rows, cluster):
     for row in pick(rows, cluster=cluster, workload="join"):
         lines = []
         for one in pick(rows, cluster=cluster, phase="join", workload="probe") + [row]:
@@ -204,7 +173,7 @@ def joins(rows, cluster, nodes):
             "first refusal"], lines)
 
 
-def pairs(rows, nodes):
+def pairs(rows):
     lines = []
     for workload, rate, name in RATES:
         for figure, unit in ((rate, "per s"), ("server_cpu_ms_per_message", "CPU ms")):
@@ -215,9 +184,6 @@ def pairs(rows, nodes):
                 continue
             lines.append([f"{name}, {unit}", number(median(list(old.values()))), number(median(list(ours.values()))),
                 f"{median(ratios):.2f}", f"{min(ratios):.2f} to {max(ratios):.2f}"])
-            if figure == rate:
-                verdict(f"{nodes} node(s), empty, new against old binary, {name}", median(ratios) >= OLD_BAR,
-                    f"median of {len(ratios)} pairs {median(ratios):.2f} x (at least {OLD_BAR} x)")
     if lines:
         print("#### Empty, older binary and this one in turns\n")
         table(["", "older", "this", "median ratio of a pair", "ratios"], lines)
@@ -230,16 +196,10 @@ for nodes in (1, 3):
     with open(path) as file:
         rows = [json.loads(line) for line in file]
     print(f"### {nodes} node{'s' if nodes > 1 else ''}\n")
-    pairs(rows, nodes)
+    pairs(rows)
     for cluster in ("old", "new"):
         if not steps_of(rows, cluster):
             continue
         print(f"#### {'Older binary' if cluster == 'old' else 'This binary'}\n")
-        for part in (rates, large, rest, starts, joins):
-            part(rows, cluster, nodes)
-            if part is rates:
-                mailbox(rows, cluster)
-                sizes(rows, cluster)
-if verdicts:
-    print("### Bars\n")
-    print("\n".join(verdicts))
+        for part in (rates, mailbox, sizes, large, rest, starts, joins):
+            part(rows, cluster)

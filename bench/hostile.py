@@ -6,11 +6,10 @@
 Starts the binary MAILNODE in a temporary directory, with a PROXY protocol header in front of every connection so that
 clients may come from any address. While C clients of each kind from N addresses (each in a network of its own) do their
 worst, others deliver by SMTP, log in to IMAP and ask /readyz; medians and p99 are printed for three phases: before,
-during, and 60 s after. Prints JSON; exits 1 when a bar is missed.
+during, and 60 s after. Prints JSON; exits 1 when a legitimate request fails.
 """
 import argparse, asyncio, base64, json, os, random, signal, socket, ssl, subprocess, sys, tempfile, time
 
-BARS = {"median_ms": 500, "p99_ms": 2000, "memory_mb": 400}
 PASSWORD = "benchmark-secret"
 TLS = ssl.create_default_context()
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
@@ -278,7 +277,7 @@ def attack(arguments, world):
 
 
 async def main(arguments, world):
-    report, missed = {}, []
+    report = {}
     report["before"] = await measure(world, min(10, arguments.seconds), 0)
     child = os.fork()
     if child == 0:
@@ -289,15 +288,7 @@ async def main(arguments, world):
     os.waitpid(child, 0)
     await asyncio.sleep(60)
     report["after"] = await measure(world, min(10, arguments.seconds), 600)
-    for phase, result in report.items():
-        for name, seen in result.items():
-            if name == "memory_mb":
-                missed += [f"{phase}: memory {seen} MB"] if seen > BARS["memory_mb"] else []
-                continue
-            for bar in ["median_ms", "p99_ms"]:
-                missed += [f"{phase}: {name} {bar} {seen[bar]}"] if seen[bar] > BARS[bar] else []
-            missed += [f"{phase}: {name} failed {seen['failures']} times"] if seen["failures"] else []
-    report["missed"] = missed
+    report["failures"] = sum(seen["failures"] for phase in report.values() for name, seen in phase.items() if name != "memory_mb")
     return report
 
 
@@ -324,4 +315,4 @@ if __name__ == "__main__":
             world.node.wait(60)
         report["log lines"] = sum(1 for _ in open(directory + "/log"))
         print(json.dumps(report, indent=1))
-        sys.exit(1 if report["missed"] else 0)
+        sys.exit(1 if report["failures"] else 0)

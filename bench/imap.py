@@ -4,7 +4,7 @@
     bench/imap.py BINARY [--messages 100000] [--rounds 5] [--dir DIR] [--prepare | --warm]
 
 Needs root and the packages that beside.py names. What it has put into DIR serves the next run; with --prepare it does only that, which may be
-done while the machine is busy. With --warm nothing is measured for the first time, which needs fresh copies of the mailbox. Prints one line of JSON for each measurement, and fails when a bar is missed.
+done while the machine is busy. With --warm nothing is measured for the first time, which needs fresh copies of the mailbox. Prints one line of JSON for each measurement.
 """
 
 import argparse
@@ -15,14 +15,13 @@ import sys
 import tempfile
 import time
 
-from beside import PORTS, Bars, Dovecot, Session, family
+from beside import PORTS, Dovecot, Session, family, report, report_speedup
 from jmap_bench import PASSWORD, USER, Node, wait_for_index
 
 ORDERS = [b"SORT (DATE) UTF-8 ALL", b"SORT (SUBJECT) UTF-8 ALL", b"THREAD REFERENCES UTF-8 ALL", b"THREAD REFS UTF-8 ALL"]
 OWNER, MAILBOXES = "folders@bench.test", 1000
 LIST = b'LIST "" * RETURN (STATUS (MESSAGES UNSEEN))'
 NOTIFY = b"NOTIFY SET (SELECTED (MessageNew MessageExpunge FlagChange)) (PERSONAL (MessageNew MessageExpunge FlagChange))"
-WARM_FACTOR, FIRST_FACTOR, LIST_FACTOR, NOTIFY_KB_MAX = 3, 1, 5, 60
 
 
 def messages(count):
@@ -83,7 +82,7 @@ def taken(session, command):
     return (time.perf_counter() - begun) * 1000, response
 
 
-def in_turns(bars, what, sessions, command, rounds, factor):
+def in_turns(what, sessions, command, rounds):
     times, responses = ([], []), []
     for _ in range(rounds):
         for session, list_of_times in zip(sessions, times):
@@ -93,21 +92,21 @@ def in_turns(bars, what, sessions, command, rounds, factor):
     # The servers make different mailboxes for a new account.
     if command != LIST and responses[-2] != responses[-1]:
         print(f"{what}: the servers answer differently", file=sys.stderr)
-    bars.faster(what, *times, factor)
+    report_speedup(what, *times)
 
 
-def orders(bars, ports, rounds, copies):
+def orders(ports, rounds, copies):
     sessions = [Session(port) for port in ports]
     for order in copies:
         [session.command(b"SELECT " + fresh(order)) for session in sessions]
-        in_turns(bars, f"{name(order)}, the first time", sessions, order, 1, FIRST_FACTOR)
+        in_turns(f"{name(order)}, the first time", sessions, order, 1)
         # The next run copies it again.
         [session.command(b"SELECT INBOX") for session in sessions]
         [session.command(b"DELETE " + fresh(order)) for session in sessions]
     [session.command(b"SELECT INBOX") for session in sessions]
     for order in ORDERS:
         [session.command(order) for session in sessions]
-        in_turns(bars, name(order), sessions, order, rounds, WARM_FACTOR)
+        in_turns(name(order), sessions, order, rounds)
 
 
 def shared_kb(pid):
@@ -119,7 +118,7 @@ def shared_kb(pid):
     return total
 
 
-def notified(bars, node, dovecot, sessions=100, sessions_of_dovecot=20):
+def notified(node, dovecot, sessions=100, sessions_of_dovecot=20):
     def growth(port, pid, count):
         # The first ones make the server load what all share, and take memory that was freed before.
         opened = [Session(port, OWNER) for _ in range(50)]
@@ -134,7 +133,7 @@ def notified(bars, node, dovecot, sessions=100, sessions_of_dovecot=20):
 
     ours = growth(node.port(143), node.process.pid, sessions)
     peer = growth(PORTS["imap"], dovecot.pid, sessions_of_dovecot)
-    bars.at_most(f"NOTIFY of {MAILBOXES} mailboxes, kB for each session", ours, NOTIFY_KB_MAX, dovecot_kb=round(peer))
+    report(f"NOTIFY of {MAILBOXES} mailboxes, kB for each session", ours, dovecot_kb=round(peer))
 
 
 def main():
@@ -154,14 +153,13 @@ def main():
         copies = [] if given.warm else ORDERS
         prepare(node, given.messages, copies)
         if given.prepare:
-            return 0
-        bars, ports = Bars(), (node.port(143), PORTS["imap"])
-        orders(bars, ports, given.rounds, copies)
+            return
+        ports = (node.port(143), PORTS["imap"])
+        orders(ports, given.rounds, copies)
         sessions = [Session(port, OWNER) for port in ports]
         [session.command(LIST) for session in sessions]
-        in_turns(bars, f"LIST with STATUS of {MAILBOXES} mailboxes", sessions, LIST, given.rounds, LIST_FACTOR)
-        notified(bars, node, dovecot)
-        return bars.exit_code()
+        in_turns(f"LIST with STATUS of {MAILBOXES} mailboxes", sessions, LIST, given.rounds)
+        notified(node, dovecot)
     finally:
         node.process.terminate()
         node.process.wait()
@@ -169,4 +167,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""JMAP against its bars: lists of a large mailbox, changes, searches, events of another node. `stream_memory.py` has what open event streams take.
+"""JMAP latency: lists of a large mailbox, changes, searches, events of another node. `stream_memory.py` has what open event streams take.
 
     bench/jmap_bench.py BINARY [--emails 100000] [--dir DIR] [--nodes 2]
 

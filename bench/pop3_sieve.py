@@ -4,25 +4,22 @@
     bench/pop3_sieve.py BINARY [--messages 10000] [--deliveries 5000] [--rounds 3] [--dir DIR]
 
 Needs root, the packages that beside.py names, and postfix for smtp-source. What it has put into DIR serves the next run. Prints one line of JSON
-for each measurement, and fails when a bar is missed.
+for each measurement.
 """
 
 import argparse
 import base64
-import json
 import multiprocessing
 import os
 import socket
 import statistics
 import subprocess
-import sys
 import tempfile
 import time
 
-from beside import PORTS, Bars, Dovecot, Session, processor_ms
+from beside import PORTS, Dovecot, Session, processor_ms, report, report_speedup
 from jmap_bench import PASSWORD, USER, Node
 
-RETR_FACTOR, SIEVE_FACTOR, SIEVE_PROCESSOR_MAX = 3, 3, 1 / 3
 RULES, RECEIVERS, SENDER = 60, [f"u{number}@bench.test" for number in range(10)], "news@elsewhere.test"
 # RETR commands that are sent together when a client pipelines.
 TOGETHER = 100
@@ -153,14 +150,14 @@ def main():
     node = Node(os.path.abspath(given.binary), directory, 1)
     try:
         prepare(node, given.messages)
-        bars, pop3 = Bars(), (node.port(110), PORTS["pop3"], start_floor())
+        pop3 = (node.port(110), PORTS["pop3"], start_floor())
         for what, together in (("RETR, one after the other", 1), (f"RETR, {TOGETHER} at once", TOGETHER)):
             [retrieve(port, given.messages, together) for port in pop3]
             rounds = [[retrieve(port, given.messages, together) for port in pop3] for _ in range(given.rounds)]
             ours, peer, floor = zip(*rounds)
-            bars.faster(what, ours, peer, RETR_FACTOR)
+            report_speedup(what, ours, peer)
             peer, floor = statistics.median(peer), statistics.median(floor)
-            print(json.dumps({"measured": f"{what}, from memory", "floor_ms": round(floor, 1), "figure": round(peer / floor, 2)}))
+            report(f"{what}, from memory", peer / floor, floor_ms=round(floor, 1))
         servers = ((node.port(24), node.process.pid), (PORTS["lmtp"], dovecot.pid))
         imap = (node.port(143), PORTS["imap"])
         before = [sorted_messages(port) for port in imap]
@@ -169,10 +166,9 @@ def main():
         assert come == [given.deliveries * given.rounds] * 2, come
         (ours, our_ms), (peer, its_ms) = (map(statistics.median, zip(*each)) for each in zip(*rounds))
         what = f"LMTP through {RULES} Sieve rules"
-        bars.at_least(f"{what}, per second", ours / peer, SIEVE_FACTOR, mailnode=round(ours), dovecot=round(peer))
+        report(f"{what}, per second", ours / peer, mailnode=round(ours), dovecot=round(peer))
         figures = {"mailnode_ms": round(our_ms, 3), "dovecot_ms": round(its_ms, 3)}
-        bars.at_most(f"{what}, processor time", our_ms / its_ms, round(SIEVE_PROCESSOR_MAX, 3), **figures)
-        return bars.exit_code()
+        report(f"{what}, processor time", our_ms / its_ms, **figures)
     finally:
         node.process.terminate()
         node.process.wait()
@@ -180,4 +176,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -3,7 +3,7 @@
 
     bench/stream_memory.py BINARY [--few 1000] [--many 5000]
 
-Starts a node without mail for each protocol, so that no cache grows meanwhile. Prints one line of JSON for each. The bar is 25 kB.
+Starts a node without mail for each protocol, so that no cache grows meanwhile. Prints one line of JSON for each.
 """
 
 import argparse
