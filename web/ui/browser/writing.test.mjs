@@ -59,7 +59,7 @@ async function choose(menu, item) {
 }
 
 /** Pastes through the browser's clipboard. An image is given in base64. */
-async function paste(forms) {
+async function paste(forms, keys = "Control+V") {
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.evaluate((forms) => {
     const bytes = (value) => Uint8Array.from(atob(value), (byte) => byte.charCodeAt(0));
@@ -68,7 +68,7 @@ async function paste(forms) {
       new ClipboardItem(Object.fromEntries(Object.entries(forms).map(blob))),
     ]);
   }, forms);
-  await page.keyboard.press("Control+V");
+  await page.keyboard.press(keys);
 }
 
 test("a reply is written below the last message, and survives leaving, reloading and popping out", async () => {
@@ -165,6 +165,26 @@ test("writing goes on below a pasted table, and its cells take typed and pasted 
     ["A\na", "B\nb1\n2!", "C"],
   );
   assert.match(body(await send(), "text"), /C\nBelow\n3\. Third$/);
+});
+
+test("a paste is complete before the next key, is plain with Shift, and links selected text", async () => {
+  await write();
+  await text().evaluate((root) => {
+    window.pasted = [];
+    root.addEventListener("paste", () => window.pasted.push(root.textContent));
+  });
+  await paste({ "text/plain": "a" });
+  await paste({ "text/html": "<b>B</b>", "text/plain": "b" }, "Control+Shift+V");
+  await paste({ "text/html": "<b>C</b>", "text/plain": "c" });
+  assert.deepEqual(await page.evaluate(() => window.pasted.map((all, at) => all.slice(0, at + 1))), [
+    "a",
+    "ab",
+    "abC",
+  ]);
+  await page.keyboard.press("Shift+Home");
+  await paste({ "text/plain": "https://example.org/plan" });
+  const linked = await text().locator('a[href="https://example.org/plan"]').allInnerTexts();
+  assert.equal(linked.join(""), "abC");
 });
 
 test("pasted tables keep their cells and looks, and pasted images become parts", async () => {

@@ -7,11 +7,25 @@ import { cellAround, endsWithTable, insertInCell, keepLineOpen } from "./tables"
 export class Editor extends Squire {
   constructor(root: HTMLElement, images: ImageSource) {
     super(root, { sanitizeToDOMFragment: (html) => toFragment(html, images) });
-    // Squire takes HTML with a picture of it for an image, and inserts nothing.
-    this.addEventListener("pasteImage", (event: Event) => {
-      const html = (event as CustomEvent).detail.clipboardData.getData("text/html");
-      if (html) this.insertHTML(html, true);
+    // Squire's handler reads the clipboard asynchronously, so that the next key can overtake the paste.
+    // It also takes HTML with a picture of it for an image, and inserts nothing.
+    this.removeEventListener("paste");
+    this.addEventListener("paste", (event: Event) => {
+      event.preventDefault();
+      const { clipboardData } = event as ClipboardEvent;
+      if (clipboardData) this.paste(clipboardData);
     });
+  }
+
+  /** Shift prefers plain text. An address that is pasted over selected text links it. */
+  private paste(data: DataTransfer): void {
+    const html = data.getData("text/html");
+    const text = data.getData("text/plain") || data.getData("text/uri-list");
+    const isOverText = this.getSelection().toString().trim() !== "";
+    if (html && !(this._isShiftDown && text)) this.insertHTML(html, true);
+    else if (isOverText && this.linkRegExp.exec(text)?.[0] === text)
+      this.makeLink(/^ftps?:/i.test(text) ? text : withScheme(text));
+    else if (text) this.insertPlainText(text, true);
   }
 
   override insertHTML(html: string, isPaste?: boolean): this {
