@@ -71,3 +71,13 @@ fn main() -> anyhow::Result<()> {
     println!("{figures}");
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    #[test]
+    fn the_arguments_of_every_workload_are_consistent() {
+        super::Arguments::command().debug_assert();
+    }
+}

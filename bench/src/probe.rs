@@ -20,6 +20,7 @@ const RECONNECT_WAIT: Duration = Duration::from_millis(50);
 const LEAD_IN: Duration = Duration::from_secs(10);
 
 #[derive(Args)]
+#[group(skip)]
 pub struct Options {
     /// The user who receives and whose mailbox is used, as uN@DOMAIN; best one of the same shard as user 0.
     #[arg(long)]
