@@ -87,10 +87,12 @@ pub enum Fault {
     RemovedSamplesKept = 37,
     /// Concurrent copies of a message do not wait for each other in a `duplicate` test.
     DuplicatesUnclaimed = 38,
+    /// A node picks the rules of a command by the format in its own replica, which may lag.
+    FormatReadsStale = 39,
 }
 
 /// All of them.
-pub const ALL: [Fault; 38] = [
+pub const ALL: [Fault; 39] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -129,6 +131,7 @@ pub const ALL: [Fault; 38] = [
     Fault::StaleListingApplied,
     Fault::RemovedSamplesKept,
     Fault::DuplicatesUnclaimed,
+    Fault::FormatReadsStale,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -192,6 +195,7 @@ impl Fault {
             Fault::StaleListingApplied => "stale-listing-applied",
             Fault::RemovedSamplesKept => "removed-samples-kept",
             Fault::DuplicatesUnclaimed => "duplicates-unclaimed",
+            Fault::FormatReadsStale => "format-reads-stale",
         }
     }
 

@@ -12,7 +12,7 @@ use crate::optional::Step;
 use crate::recipients::LocalTarget;
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
-use crate::replication::rules::by_latest_rules;
+use crate::replication::rules::{by_latest_rules, confirmed_format};
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
 use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted, is_spam, refusal};
@@ -83,7 +83,8 @@ impl Delivery {
         targets: &[LocalTarget],
     ) -> Result<Option<Vec<Decision>>, Reply> {
         let Some(filters) = &self.filters else { return Ok(None) };
-        if !self.cluster.supports(Feature::Filing).await {
+        let format = confirmed_format(&self.cluster, Feature::Filing).await.map_err(|_| unavailable())?;
+        if !Feature::Filing.is_in(format) {
             return Ok(None);
         }
         let rows = self.rows(shard).await?;

@@ -66,6 +66,9 @@ pub enum Rules {
 }
 
 impl Rules {
+    /// The feature that introduced the last variant.
+    pub const LATEST_FEATURE: Feature = Feature::Undelete;
+
     /// The latest rules that a format has.
     pub const fn of_format(format: u32) -> Rules {
         if Feature::MoreKeywords.is_in(format) {

@@ -2,14 +2,13 @@
 //! under one operation id on whatever node it reaches until it is answered, as RFC 5321 lets a sender do.
 
 use super::checks::uids::Seen;
-use super::checks::{exactly_once, minority, uids};
+use super::checks::{exactly_once, minority, rules, uids};
 use super::executor;
 use super::network::Machine;
 use super::random::Random;
 use super::world::{LOOK, World, shard_of};
 use cluster::runtime::{sleep, timeout};
 use cluster::{Cluster, ProposeError, ReadError};
-use mail::replication::rules::by_latest_rules;
 use model::mailbox::{LocalRecipient, MailboxCommand, NewMessage, Rules, StoreMode, view};
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
@@ -84,12 +83,12 @@ impl Client {
             }
             let machine = self.machine;
             let before = minority::Alone::now(&self.world, machine);
-            let make = make.clone();
+            let (make, world) = (make.clone(), Arc::clone(&self.world));
             let patience = Duration::from_millis(self.random.range(300, 5_000));
             let asked = self.world.ask(machine, move |cluster| async move {
                 let command = match make(&cluster)? {
                     Command::Mailbox(command) => {
-                        by_latest_rules(&cluster, command).await.map_err(|error| error.to_string())?
+                        rules::pick(&world, &cluster, command).await.map_err(|error| error.to_string())?
                     }
                     other => other,
                 };

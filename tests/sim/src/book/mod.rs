@@ -12,6 +12,7 @@ pub use messages::Number;
 use imap::{Sets, ToldFlags, ToldMarks, Vanishing};
 use jmap::{Emails, Submissions};
 use messages::{Filed, Letters, Marks};
+use model::mailbox::Rules;
 use model::{AccountId, BodyHash, GroupId};
 use std::collections::BTreeMap;
 
@@ -42,6 +43,8 @@ pub struct Book {
     pub vanishing: Vanishing,
     /// The state of each group at each index at which somebody looked: its hash, and who had it.
     pub states: BTreeMap<(GroupId, u64), (u64, u8)>,
+    /// The latest rules that a node has picked for a command.
+    pub rules: Option<Rules>,
     /// Operations that were answered.
     pub done: u64,
     /// Tries whose outcome was unknown.
