@@ -187,6 +187,55 @@ test("a paste is complete before the next key, is plain with Shift, and links se
   assert.equal(linked.join(""), "abC");
 });
 
+test("typing goes on after a link that is pasted over words, and an address replaces an address", async () => {
+  await write();
+  await paste({ "text/plain": "https://example.org/old" });
+  await page.keyboard.press("Shift+Home");
+  await paste({ "text/plain": "https://example.org/new" });
+  await page.keyboard.type(" or here");
+  await page.keyboard.press("Control+Shift+ArrowLeft");
+  await paste({ "text/plain": "https://example.net/" });
+  await page.keyboard.type(".");
+  assert.equal(body(await send(), "text"), "https://example.org/new or here <https://example.net/>.");
+});
+
+test("undoing a pasted image keeps the text before it", async () => {
+  await write();
+  await page.keyboard.type("Look:");
+  await paste({ "image/png": PIXEL });
+  await text().locator("img").waitFor();
+  await page.keyboard.press("Control+Z");
+  await text().locator("img").waitFor({ state: "detached" });
+  assert.equal(await text().textContent(), "Look:");
+});
+
+test("pasted text keeps its indentation, lines and bullets", async () => {
+  await write();
+  await paste({ "text/plain": " a\n\tb\n  c\n" });
+  await paste({
+    "text/html":
+      '<div style="white-space:pre"><div><span> d</span></div><div><span>  e</span><span> f</span></div></div>' +
+      '<div style="white-space:pre-wrap">g\n  h</div>' +
+      '<p><span style="font-family:Wingdings"><span style="mso-list:Ignore">§</span></span>i</p>',
+  });
+  assert.equal(body(await send(), "text"), " a\n    b\n  c\n d\n  e f\ng\n  h\n• i");
+});
+
+test("text from a dark page stays light only on a background of its own", async () => {
+  await write();
+  const source = await context.newPage();
+  await source.setContent(
+    '<body style="background:#111;color:#eee"><p>one</p><p style="background:navy">two</p><p style="color:red">three</p>',
+  );
+  await source.keyboard.press("Control+A");
+  await source.keyboard.press("Control+C");
+  await source.close();
+  await page.keyboard.press("Control+V");
+  const color = (locator) => locator.evaluate((element) => getComputedStyle(element).color);
+  const colors = await Promise.all(["one", "two", "three"].map((word) => color(text().getByText(word))));
+  assert.deepEqual(colors, [await color(text()), "rgb(238, 238, 238)", "rgb(255, 0, 0)"]);
+});
+
 test("pasted tables keep their cells and looks, and pasted images become parts", async () => {
   await write();
   for (const [index, [program, html]] of Object.entries(TABLES).entries()) {

@@ -1,5 +1,6 @@
 // What other programs put on the clipboard: which of its forms is meant, and their HTML made fit for mail.
 import { styledBody } from "./inlineStyles";
+import { keepWhiteSpace, removeLightColors, replaceWordBullets } from "./pastedStyles";
 import { toFragment } from "./sanitize";
 
 /** "Copy image" gives a file and an `<img>`; a spreadsheet gives a table and a picture of it. */
@@ -17,7 +18,7 @@ export const hasLocalImages = (html: string): boolean => /<img\b[^<>]*\bsrc=["']
 
 /** Office programs keep borders, colours and fonts in a style sheet. */
 export function pastedHtml(html: string): string {
-  if (!/<(?:style|table)\b/i.test(html)) return html;
+  if (!/<(?:style|table)\b|\sstyle=/i.test(html)) return html;
   const body = styledBody(html);
   // LibreOffice marks cells that have a note.
   body.querySelectorAll("a.comment-indicator").forEach((mark) => mark.remove());
@@ -27,6 +28,9 @@ export function pastedHtml(html: string): string {
   // Google Sheets relies on `table-layout` and `<col>`, which many mail programs drop.
   for (const { style } of body.querySelectorAll("table"))
     if (style.width === "0px") style.removeProperty("width");
+  replaceWordBullets(body);
+  removeLightColors(body);
+  keepWhiteSpace(body);
   return body.innerHTML;
 }
 

@@ -3,6 +3,7 @@ import Squire from "squire-rte";
 import { pastedHtml } from "./clipboard";
 import { toFragment, toTrustedHistory, type ImageSource } from "./sanitize";
 import { cellAround, endsWithTable, insertInCell, keepLineOpen } from "./tables";
+import { keepSpaces } from "./text";
 
 export class Editor extends Squire {
   constructor(root: HTMLElement, images: ImageSource) {
@@ -17,15 +18,28 @@ export class Editor extends Squire {
     });
   }
 
-  /** Shift prefers plain text. An address that is pasted over selected text links it. */
+  /** Shift prefers plain text. An address that is pasted over selected words links them. */
   private paste(data: DataTransfer): void {
     const html = data.getData("text/html");
     const text = data.getData("text/plain") || data.getData("text/uri-list");
-    const isOverText = this.getSelection().toString().trim() !== "";
+    const selected = this.getSelection().toString().trim();
+    const isOverWords = selected !== "" && !this.linkRegExp.test(selected);
     if (html && !(this._isShiftDown && text)) this.insertHTML(html, true);
-    else if (isOverText && this.linkRegExp.exec(text)?.[0] === text)
-      this.makeLink(/^ftps?:/i.test(text) ? text : withScheme(text));
-    else if (text) this.insertPlainText(text, true);
+    else if (isOverWords && this.linkRegExp.exec(text)?.[0] === text) this.linkSelection(text);
+    else if (text) this.insertPlainText(this.hasFormat("PRE") ? text : keepSpaces(text), true);
+  }
+
+  /** Leaves the cursor after the link. */
+  private linkSelection(url: string): void {
+    const cursor = this.makeLink(/^ftps?:/i.test(url) ? url : withScheme(url)).getSelection();
+    cursor.collapse(false);
+    this.setSelection(cursor);
+  }
+
+  /** Squire records no undo step for an image. */
+  override insertImage(src: string, attributes: Record<string, string>): HTMLImageElement {
+    this.saveUndoState();
+    return super.insertImage(src, attributes);
   }
 
   override insertHTML(html: string, isPaste?: boolean): this {

@@ -13,8 +13,9 @@ test("quotes get one sign each level and lose the signature", () => {
 });
 
 test("text survives the way through HTML", () => {
-  for (const sample of ["one", "one\n\ntwo", "  indented\n<b>&amp;", "a   b"])
-    expect(text(textToHtml(sample)).trimStart()).toBe(sample.trimStart());
+  for (const sample of ["one", "one\n\ntwo", "  indented\n<b>&amp;", "a   b", "a\n b\n    c"])
+    expect(text(textToHtml(sample))).toBe(sample);
+  expect(text(textToHtml("a\n\tb"))).toBe("a\n    b");
 });
 
 test("blocks, lists and quotes become lines", () => {
@@ -25,6 +26,7 @@ test("blocks, lists and quotes become lines", () => {
     "yes\n> really?\n>> no",
   );
   expect(text("<ol><li>a</li><li>b</li></ol>")).toBe("1. a\n2. b");
+  expect(text("<ul><li> <p>a</p></li><li>b<p>c</p></li></ul>")).toBe("* a\n* b\nc");
 });
 
 test("links say where they lead, once", () => {

@@ -14,14 +14,20 @@ export function escapeHtml(text: string): string {
   return text.replace(/[&<>"]/gu, (character) => entities[character]!);
 }
 
+/** Uses no-break spaces where HTML would collapse white space. A tab counts as four spaces. */
+export function keepSpaces(text: string, startsLine = true): string {
+  const kept = text.replaceAll("\t", "    ").replace(/(?<=\n) | (?= )/gu, "\u00a0");
+  return startsLine ? kept.replace(/^ /u, "\u00a0") : kept;
+}
+
 /** One block for each line, as the editor makes them; runs of spaces stay visible. */
 export function textToHtml(text: string): string {
   const lines = text.replace(/\r\n?/gu, "\n").split("\n");
-  const spaces = (line: string) => escapeHtml(line).replace(/^ | (?= )|(?<=^--) $/gu, "&nbsp;");
+  const spaces = (line: string) => escapeHtml(keepSpaces(line)).replace(/\u00a0|(?<=^--) $/gu, "&nbsp;");
   return lines.map((line) => `<div>${spaces(line) || "<br>"}</div>`).join("");
 }
 
-const BLOCKS = new Set(
+export const BLOCKS = new Set(
   "ADDRESS ARTICLE ASIDE BLOCKQUOTE CENTER DD DIV DL DT FIGURE FOOTER FORM H1 H2 H3 H4 H5 H6 HEADER HR LI MAIN NAV OL P PRE SECTION TABLE TR UL".split(
     " ",
   ),
@@ -41,7 +47,7 @@ class Lines {
     }
     const open = this.lines.at(-1)!;
     const words = text.replace(/[ \t\r\n]+/gu, " ");
-    this.lines[this.lines.length - 1] += open === "" || open.endsWith(" ") ? words.trimStart() : words;
+    this.lines[this.lines.length - 1] += open === "" || open.endsWith(" ") ? words.replace(/^ /u, "") : words;
   }
 
   break(): void {
@@ -55,7 +61,11 @@ class Lines {
   text(): string {
     const lines = this.lines.map((line) => line.replaceAll("\u00a0", " "));
     // The separator of a signature ends with a space (RFC 3676 section 4.3).
-    return lines.map((line) => (line === "-- " ? line : line.trimEnd())).join("\n");
+    return lines
+      .map((line) => (line === "-- " ? line : line.trimEnd()))
+      .join("\n")
+      .replace(/^\n+/u, "")
+      .trimEnd();
   }
 }
 
@@ -84,7 +94,7 @@ function walk(node: Node, lines: Lines, isPreformatted: boolean): void {
       lines.endBlock();
       const inner = new Lines();
       walk(element, inner, isPreformatted);
-      for (const line of inner.text().trim().split("\n")) {
+      for (const line of inner.text().split("\n")) {
         lines.add(line === "" || line.startsWith(">") ? `>${line}` : `> ${line}`, true);
         lines.break();
       }
@@ -97,7 +107,8 @@ function walk(node: Node, lines: Lines, isPreformatted: boolean): void {
       continue;
     }
     const isBlock = BLOCKS.has(element.nodeName);
-    if (isBlock) lines.endBlock();
+    const followsBullet = opensItem(element);
+    if (isBlock && !followsBullet) lines.endBlock();
     if (element.nodeName === "LI") lines.add(bullet(element), true);
     if (element.nodeName === "IMG")
       lines.add(element.getAttribute("alt") ? `[${element.getAttribute("alt")}]` : "", false);
@@ -106,18 +117,24 @@ function walk(node: Node, lines: Lines, isPreformatted: boolean): void {
     if (element.nodeName === "TD" && element.nextElementSibling) lines.add(" ", false);
     if (element.nodeName === "A") lines.add(link(element), false);
     if (isBlock) lines.endBlock();
-    if (element.nodeName === "P") lines.break();
+    if (element.nodeName === "P" && !followsBullet) lines.break();
   }
 }
 
 /** A row of data is one line, with tabs between its cells. */
 function rowText(row: Element): string {
-  const cells = [...row.children].map(htmlToText);
+  const cells = [...row.children].map((cell) => htmlToText(cell).trimStart());
   return cells.join(cells.some((cell) => cell.includes("\n")) ? "\n" : "\t");
 }
 
 function isAlone(element: Element): boolean {
   return element.previousSibling === null && element.nextSibling === null;
+}
+
+/** Whether it is a paragraph at the start of a list item. */
+function opensItem(element: Element): boolean {
+  const isFirst = !element.previousElementSibling && !element.previousSibling?.nodeValue?.trim();
+  return isFirst && element.matches("li > p, li > div");
 }
 
 function bullet(item: Element): string {
@@ -130,8 +147,5 @@ function bullet(item: Element): string {
 export function htmlToText(root: Node): string {
   const lines = new Lines();
   walk(root, lines, false);
-  return lines
-    .text()
-    .replace(/\n{3,}/gu, "\n\n")
-    .trim();
+  return lines.text().replace(/\n{3,}/gu, "\n\n");
 }
