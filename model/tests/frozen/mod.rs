@@ -13,6 +13,7 @@ pub use directory::{access_commands, directory_commands, member_commands, sync, 
 pub use shard::{mailbox_commands, queue_commands};
 pub use spam::spam_commands;
 
+use model::mailbox::Rules;
 use model::{Feature, codec};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
@@ -106,4 +107,12 @@ fn every_command_is_gated_by_the_format_that_introduced_it() {
     check(access_commands(), |command| Some(command.feature()));
     check(mailbox_commands(), |command| command.feature());
     check(queue_commands(), |command| command.feature());
+}
+
+#[test]
+fn the_latest_feature_of_rules_is_that_of_their_last_variant() {
+    let mut encoded = Encoded::default();
+    shard::encode(&mut encoded);
+    let formats = encoded.0.iter().filter(|(name, _)| name.starts_with("Rules::")).map(|(_, (since, _))| *since);
+    assert_eq!(formats.max(), Some(Rules::LATEST_FEATURE.since()));
 }

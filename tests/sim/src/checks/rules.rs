@@ -8,11 +8,11 @@ use model::mailbox::{MailboxCommand, Rules};
 
 /// [`by_latest_rules`], checked.
 pub async fn pick(world: &World, cluster: &Cluster, command: MailboxCommand) -> Result<Command, ProposeError> {
-    let floor = world.book.lock().rules.unwrap_or(Rules::First);
+    let latest = world.book.lock().rules.unwrap_or(Rules::First);
+    // Only deletions are retained. No run turns undelete off.
+    let floor = if command.deletes() { latest } else { latest.min(Rules::Format9) };
     let command = by_latest_rules(cluster, command).await?;
     let picked = match command {
-        // Retention depends on the command and on a setting.
-        Command::Threaded(Rules::Retaining, ..) => Rules::Format9,
         Command::MailboxBy(rules, _) | Command::Threaded(rules, ..) => rules,
         _ => Rules::First,
     };
