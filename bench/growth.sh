@@ -44,7 +44,7 @@ new=${MAILNODE_BINARY:-$BIN/mailnode} bench=$BIN/bench
 unset MAILNODE_BINARY
 
 declare -A pid=() data=() binary=() slots=()
-job='' probe='' server=() out='' phase='' run=0 nodes=0
+job='' probe='' failed=() server=() out='' phase='' run=0 nodes=0
 declare -A held=() filled=()
 
 finish() {
@@ -372,7 +372,7 @@ large_commands() { # cluster
   figure "$name" probe --neighbour "$who" --seconds 10
   for command in store unstore copy move mark expunge copy-again delete; do
     figure "$name" large "$command" --messages "$command_messages" --neighbour "$who" --after 5 \
-      || say "large $command failed"
+      && grep -q '"succeeded": *true' "$dir/line" || failed+=("$command")
     until_idle "$name"
   done
 }
@@ -512,3 +512,4 @@ for nodes in ${NODES:-1 3}; do
   everything
 done
 python3 bench/growth.py "$dir" | tee "$dir/growth.md"
+[ ${#failed[@]} = 0 ] || { say "large commands failed: ${failed[*]}"; exit 1; }
