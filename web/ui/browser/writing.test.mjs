@@ -199,6 +199,14 @@ test("typing goes on after a link that is pasted over words, and an address repl
   assert.equal(body(await send(), "text"), "https://example.org/new or here <https://example.net/>.");
 });
 
+test("a link that is pasted over a sentence with an address keeps the sentence", async () => {
+  await write();
+  await page.keyboard.type("Ask bob@example.org first");
+  await page.keyboard.press("Shift+Home");
+  await paste({ "text/plain": "https://example.net/" });
+  assert.match(body(await send(), "text"), /^Ask bob@example.org first <https:/);
+});
+
 test("undoing a pasted image keeps the text before it", async () => {
   await write();
   await page.keyboard.type("Look:");
@@ -225,7 +233,8 @@ test("text from a dark page stays light only on a background of its own", async 
   await write();
   const source = await context.newPage();
   await source.setContent(
-    '<body style="background:#111;color:#eee"><p>one</p><p style="background:navy">two</p><p style="color:red">three</p>',
+    '<body style="background:#111;color:#eee"><p>one</p><p>a <code style="background:navy">two</code></p>' +
+      '<p style="color:red">three</p><p>b <mark>c</mark></p><table><td bgcolor=black><font color=white>four</table>',
   );
   await source.keyboard.press("Control+A");
   await source.keyboard.press("Control+C");
@@ -234,6 +243,12 @@ test("text from a dark page stays light only on a background of its own", async 
   const color = (locator) => locator.evaluate((element) => getComputedStyle(element).color);
   const colors = await Promise.all(["one", "two", "three"].map((word) => color(text().getByText(word))));
   assert.deepEqual(colors, [await color(text()), "rgb(238, 238, 238)", "rgb(255, 0, 0)"]);
+  assert.match(await text().textContent(), /b\sc/);
+  await text().getByText("four").click();
+  await page.keyboard.press("End");
+  await paste({ "text/html": '<span style="color:white">five</span>' });
+  for (const word of ["four", "five"])
+    assert.equal(await color(text().getByText(word)), "rgb(255, 255, 255)");
 });
 
 test("pasted tables keep their cells and looks, and pasted images become parts", async () => {

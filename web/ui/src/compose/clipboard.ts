@@ -1,6 +1,6 @@
 // What other programs put on the clipboard: which of its forms is meant, and their HTML made fit for mail.
 import { styledBody } from "./inlineStyles";
-import { keepWhiteSpace, removeLightColors, replaceWordBullets } from "./pastedStyles";
+import { keepWhiteSpace, moveColorsToSpans, removeLightColors, replaceWordBullets } from "./pastedStyles";
 import { toFragment } from "./sanitize";
 
 /** "Copy image" gives a file and an `<img>`; a spreadsheet gives a table and a picture of it. */
@@ -17,8 +17,8 @@ export function meansFiles(data: DataTransfer): boolean {
 export const hasLocalImages = (html: string): boolean => /<img\b[^<>]*\bsrc=["']?file:/i.test(html);
 
 /** Office programs keep borders, colours and fonts in a style sheet. */
-export function pastedHtml(html: string): string {
-  if (!/<(?:style|table)\b|\sstyle=/i.test(html)) return html;
+export function pastedHtml(html: string, isOntoBackground: boolean): string {
+  if (!/<(?:style|table|mark|font)\b|\sstyle=/i.test(html)) return html;
   const body = styledBody(html);
   // LibreOffice marks cells that have a note.
   body.querySelectorAll("a.comment-indicator").forEach((mark) => mark.remove());
@@ -29,7 +29,8 @@ export function pastedHtml(html: string): string {
   for (const { style } of body.querySelectorAll("table"))
     if (style.width === "0px") style.removeProperty("width");
   replaceWordBullets(body);
-  removeLightColors(body);
+  moveColorsToSpans(body);
+  if (!isOntoBackground) removeLightColors(body);
   keepWhiteSpace(body);
   return body.innerHTML;
 }

@@ -1,6 +1,7 @@
 // Squire with what the page's Content-Security-Policy and our treatment of images ask for.
 import Squire from "squire-rte";
 import { pastedHtml } from "./clipboard";
+import { isOnBackground } from "./pastedStyles";
 import { toFragment, toTrustedHistory, type ImageSource } from "./sanitize";
 import { cellAround, endsWithTable, insertInCell, keepLineOpen } from "./tables";
 import { keepSpaces } from "./text";
@@ -23,10 +24,14 @@ export class Editor extends Squire {
     const html = data.getData("text/html");
     const text = data.getData("text/plain") || data.getData("text/uri-list");
     const selected = this.getSelection().toString().trim();
-    const isOverWords = selected !== "" && !this.linkRegExp.test(selected);
+    const isOverWords = selected !== "" && !this.isAddress(selected);
     if (html && !(this._isShiftDown && text)) this.insertHTML(html, true);
-    else if (isOverWords && this.linkRegExp.exec(text)?.[0] === text) this.linkSelection(text);
+    else if (isOverWords && this.isAddress(text)) this.linkSelection(text);
     else if (text) this.insertPlainText(this.hasFormat("PRE") ? text : keepSpaces(text), true);
+  }
+
+  private isAddress(text: string): boolean {
+    return this.linkRegExp.exec(text)?.[0] === text;
   }
 
   /** Leaves the cursor after the link. */
@@ -54,7 +59,8 @@ export class Editor extends Squire {
     };
     // It must be the last listener, since the others change the fragment.
     this.addEventListener("willPaste", place);
-    super.insertHTML(isPaste ? pastedHtml(html) : html, isPaste);
+    const isOntoBackground = isOnBackground(this.getSelection().startContainer, this.getRoot());
+    super.insertHTML(isPaste ? pastedHtml(html, isOntoBackground) : html, isPaste);
     this.removeEventListener("willPaste", place);
     if (cursor) this.setSelection(cursor);
     return this;

@@ -36,23 +36,49 @@ function lightness(color: string): number {
 
 function hasBackground(element: Element): boolean {
   const { backgroundColor, backgroundImage } = (element as HTMLElement).style;
-  const isTransparent = /^(?:|initial|transparent|rgba\(.*, 0\))$/.test(backgroundColor);
-  return !isTransparent || backgroundImage.includes("(") || element.hasAttribute("bgcolor");
+  const isFaint = /^(?:|initial|transparent|rgba\(.*, 0(?:\.[0-4]\d*)?\))$/.test(backgroundColor);
+  return !isFaint || backgroundImage.includes("(") || element.hasAttribute("bgcolor");
 }
 
-/** A browser copies the light text of a dark page without the page's background. */
-export function removeLightColors(parent: Element): void {
+/** Whether the node, or an element around it inside `root`, has a background. */
+export function isOnBackground(node: Node | null, root: Node): boolean {
+  if (!node || node === root) return false;
+  return (node instanceof HTMLElement && hasBackground(node)) || isOnBackground(node.parentNode, root);
+}
+
+/** A browser copies the light text of a dark page without the page's background. Inner backgrounds keep it. */
+export function removeLightColors(parent: Element, removed = ""): void {
   for (const element of parent.children) {
-    if (hasBackground(element)) continue;
     const { style, classList } = element as HTMLElement;
+    const color = style.color || removed;
+    if (hasBackground(element)) {
+      style.color = color;
+      continue;
+    }
     // The class marks a colour that was chosen in the toolbar.
-    if (lightness(style.color) > LIGHTNESS_MAX && !classList.contains("color")) style.removeProperty("color");
-    removeLightColors(element);
+    const isLight = lightness(color) > LIGHTNESS_MAX && !classList.contains("color");
+    if (isLight) style.removeProperty("color");
+    removeLightColors(element, isLight ? color : "");
   }
 }
 
-/** Word's bullets are letters of a symbol font. */
+/** Squire drops colour names of `<font>`, and `<mark>` with the spaces around it. */
+export function moveColorsToSpans(body: HTMLElement): void {
+  for (const element of body.querySelectorAll<HTMLElement>("mark, font[color]")) {
+    const span = body.ownerDocument.createElement("span");
+    span.style.color = element.style.color || (element.getAttribute("color") ?? "");
+    span.append(...element.childNodes);
+    if (element.nodeName === "MARK") {
+      span.style.color ||= "black";
+      span.style.backgroundColor = element.style.backgroundColor || "yellow";
+      element.replaceWith(span);
+    } else element.append(span);
+  }
+}
+
+/** Word's bullets are letters of a symbol font, or an "o". */
 export function replaceWordBullets(body: HTMLElement): void {
   for (const { parentElement: font } of body.querySelectorAll("span > [style*=mso-list][style*=Ignore]"))
-    if (font && /Wingdings|Symbol/.test(font.style.fontFamily)) font.replaceWith("•\u00a0");
+    if (font && (/Wingdings|Symbol/.test(font.style.fontFamily) || font.textContent.trim() === "o"))
+      font.replaceWith("•\u00a0");
 }
