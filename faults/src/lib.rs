@@ -89,10 +89,36 @@ pub enum Fault {
     DuplicatesUnclaimed = 38,
     /// A node picks the rules of a command by the format in its own replica, which may lag.
     FormatReadsStale = 39,
+    /// A replica with less log than it has acknowledged votes all the same (I19).
+    OldDataVotes = 40,
+    /// A node does not persist the log positions of its peers (I19).
+    WitnessForgets = 41,
+    /// Replicas whose committed histories differ carry on as if they agreed (I19).
+    DivergenceIgnored = 42,
+    /// Mail that only an outvoted replica has does not return to its mailbox (I19).
+    SalvageSkipped = 43,
+    /// A folder keeps its UIDVALIDITY although two histories have assigned its UIDs (I6).
+    DivergedUidsKept = 44,
+    /// `status` counts a replica that answers, although it lags, has old data or a sick disk (I20).
+    CanLoseCountsSick = 45,
+    /// A node uses and trusts its system clock, whatever that does (I19).
+    ClockJumpFollowed = 46,
+    /// A node does not compare its clock with those of the others (I19).
+    ClockMajorityIgnored = 47,
+    /// A sender's retry after an unknown outcome is stored as a new message (I7).
+    RetryUnrecognised = 48,
+    /// Every message that equals an unacknowledged one is merged with it, not only the first (I1).
+    RetryUnclaimed = 49,
+    /// A node with a sick disk or a wrong clock keeps its leadership (I19).
+    SickLeaderStays = 50,
+    /// A leader appends although it knows that its group cannot commit.
+    BlockedShardAppends = 51,
+    /// A replica that is far behind counts as able to commit (I20).
+    LagIgnored = 52,
 }
 
 /// All of them.
-pub const ALL: [Fault; 39] = [
+pub const ALL: [Fault; 52] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -132,6 +158,19 @@ pub const ALL: [Fault; 39] = [
     Fault::RemovedSamplesKept,
     Fault::DuplicatesUnclaimed,
     Fault::FormatReadsStale,
+    Fault::OldDataVotes,
+    Fault::WitnessForgets,
+    Fault::DivergenceIgnored,
+    Fault::SalvageSkipped,
+    Fault::DivergedUidsKept,
+    Fault::CanLoseCountsSick,
+    Fault::ClockJumpFollowed,
+    Fault::ClockMajorityIgnored,
+    Fault::RetryUnrecognised,
+    Fault::RetryUnclaimed,
+    Fault::SickLeaderStays,
+    Fault::BlockedShardAppends,
+    Fault::LagIgnored,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -196,6 +235,19 @@ impl Fault {
             Fault::RemovedSamplesKept => "removed-samples-kept",
             Fault::DuplicatesUnclaimed => "duplicates-unclaimed",
             Fault::FormatReadsStale => "format-reads-stale",
+            Fault::OldDataVotes => "old-data-votes",
+            Fault::WitnessForgets => "witness-forgets",
+            Fault::DivergenceIgnored => "divergence-ignored",
+            Fault::SalvageSkipped => "salvage-skipped",
+            Fault::DivergedUidsKept => "diverged-uids-kept",
+            Fault::CanLoseCountsSick => "can-lose-counts-sick",
+            Fault::ClockJumpFollowed => "clock-jump-followed",
+            Fault::ClockMajorityIgnored => "clock-majority-ignored",
+            Fault::RetryUnrecognised => "retry-unrecognised",
+            Fault::RetryUnclaimed => "retry-unclaimed",
+            Fault::SickLeaderStays => "sick-leader-stays",
+            Fault::BlockedShardAppends => "blocked-shard-appends",
+            Fault::LagIgnored => "lag-ignored",
         }
     }
 

@@ -1,12 +1,16 @@
 //! Blocking work, and waiting for futures in code that cannot await.
 
 use super::simulation::{self, Killed};
-use super::task::JoinError;
+use super::task::{JoinError, JoinHandle, spawn};
+use futures::future::BoxFuture;
+use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::pin;
 use tokio::runtime::{Handle, RuntimeFlavor};
 
-/// Runs work that may block on the disk on a thread for it; in a simulation immediately.
+type AnyOutput = Box<dyn Any + Send>;
+
+/// Runs work that may block on the disk on a thread for it; in a simulation immediately, unless the disk is slow.
 pub async fn blocking<T, W>(work: W) -> Result<T, JoinError>
 where
     T: Send + 'static,
@@ -15,10 +19,22 @@ where
     if simulation::current().is_none() {
         return Ok(tokio::task::spawn_blocking(work).await?);
     }
+    if let Some(delay) = simulation::disk_delay() {
+        let output = delayed(delay, Box::new(|| Box::new(work()))).await?;
+        return output.downcast().map(|output| *output).map_err(|other| JoinError::of_panic(&*other));
+    }
     match catch_unwind(AssertUnwindSafe(work)) {
         Err(payload) if payload.is::<Killed>() => resume_unwind(payload),
         done => done.map_err(|payload| JoinError::of_panic(&*payload)),
     }
+}
+
+/// In a task, because blocking work goes on when its caller gives up. Not generic, so that it is compiled only once.
+fn delayed(delay: BoxFuture<'static, ()>, work: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
+    spawn(async move {
+        delay.await;
+        work()
+    })
 }
 
 /// Runs fallible work on a clone of `resource`, as [`blocking`] does. Interrupted work is an error as well.

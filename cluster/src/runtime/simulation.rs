@@ -36,6 +36,11 @@ pub trait Simulation: 'static {
     /// [`Killed`] when that task is dropped meanwhile.
     fn run_until(&self, future: Pin<&mut dyn Future<Output = ()>>);
 
+    /// What blocking work of the running task must wait for, if its machine's disk is slow or hung.
+    fn disk_delay(&self) -> Option<BoxFuture<'static, ()>> {
+        None
+    }
+
     /// A task or blocking work has panicked.
     fn panicked(&self, message: &str);
 }
@@ -79,6 +84,11 @@ pub(super) fn current() -> Option<Rc<dyn Simulation>> {
         return None;
     }
     CURRENT.with_borrow(|current| current.as_ref().map(|current| current.simulation.clone()))
+}
+
+/// See [`Simulation::disk_delay`].
+pub(super) fn disk_delay() -> Option<BoxFuture<'static, ()>> {
+    current()?.disk_delay()
 }
 
 /// The simulation's time as an instant.

@@ -11,6 +11,8 @@ use std::sync::Arc;
 
 type Inode = u64;
 const ROOT: Inode = 0;
+/// Too small for the ballast file, which would be kept in memory.
+const TOTAL_BYTES: u64 = 4 * crate::limits::BALLAST_BYTES;
 
 /// A simulated disk; clones share it.
 #[derive(Clone)]
@@ -28,13 +30,15 @@ enum Node {
 /// A change of directories that a crash keeps or loses as a whole: (directory, name, what it leads to then).
 type NameChange = Vec<(Inode, String, Option<Inode>)>;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Tree {
     nodes: BTreeMap<Inode, Node>,
     /// Names of each inode, as they are now.
     links: BTreeMap<Inode, u64>,
     next: Inode,
     unsynced: Vec<NameChange>,
+    /// What [`SimDisk::set_free_percent`] has set.
+    free_percent: Option<u64>,
 }
 
 fn error(kind: io::ErrorKind, path: &str) -> io::Error {
@@ -145,6 +149,16 @@ impl SimDisk {
         SimDisk { power, tree: Arc::new(Mutex::new(tree)) }
     }
 
+    /// A copy that shares only the power supply, as a snapshot of a running machine. Call [`Self::recover`] before use.
+    pub fn image(&self) -> Self {
+        SimDisk { power: self.power.clone(), tree: Arc::new(Mutex::new(self.tree.lock().clone())) }
+    }
+
+    /// Sets the free space that it reports, by default half. At 0 no file can be created.
+    pub fn set_free_percent(&self, percent: Option<u64>) {
+        self.tree.lock().free_percent = percent;
+    }
+
     /// The power is back: what was synced is there, and whatever else chance kept.
     pub fn recover(&self) {
         let mut tree = self.tree.lock();
@@ -212,6 +226,9 @@ impl Disk for SimDisk {
             let (directory, name) = tree.parent(path)?;
             if tree.find(path).is_some() {
                 return Err(error(io::ErrorKind::AlreadyExists, path));
+            }
+            if tree.free_percent == Some(0) {
+                return Err(super::Errno::NOSPC.into());
             }
             let inode = tree.add(Node::File { now: Vec::new(), durable: Vec::new() });
             tree.change(vec![(directory, name.to_owned(), Some(inode))]);
@@ -350,7 +367,8 @@ impl Disk for SimDisk {
     }
 
     fn space(&self) -> io::Result<Space> {
-        Ok(Space { total: 1 << 40, free: 1 << 39, files: 1 << 30, files_free: 1 << 29 })
+        let free = TOTAL_BYTES / 100 * self.tree.lock().free_percent.unwrap_or(50);
+        Ok(Space { total: TOTAL_BYTES, free, files: 1 << 30, files_free: 1 << 29 })
     }
 }
 

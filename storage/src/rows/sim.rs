@@ -30,6 +30,13 @@ impl SimRows {
         SimRows { power, state: Arc::default() }
     }
 
+    /// A copy of what is synced, as a snapshot of a running machine has it. It shares only the power supply.
+    pub fn image(&self) -> Self {
+        let durable = self.state.lock().durable.clone();
+        let state = SimState { now: Arc::new(durable.clone()), durable, unsynced: Vec::new() };
+        SimRows { power: self.power.clone(), state: Arc::new(Mutex::new(state)) }
+    }
+
     /// The power is back: what was synced is there, with a prefix of what was not.
     pub fn recover(&self) {
         let mut state = self.state.lock();

@@ -20,6 +20,9 @@ use std::time::Duration;
 /// How long a client waits for what it reads before it goes elsewhere.
 const READ_PATIENCE: Duration = Duration::from_secs(6);
 
+/// No seed lasts so long: only a wrong clock can make a message bounce.
+const QUEUE_LIFETIME_MS: u64 = 5 * 86_400_000;
+
 /// One client: where it is connected now, and its dice.
 pub struct Client {
     world: Arc<World>,
@@ -174,7 +177,7 @@ impl Client {
                 dsn: DsnEnvelope::default(),
                 content: Content::default(),
                 accepted_at: 1_800_000_000_000,
-                expires_at: u64::MAX,
+                expires_at: 1_800_000_000_000 + QUEUE_LIFETIME_MS,
                 next_attempt_at: 0,
                 attempts: 0,
                 delay_told: false,
@@ -238,7 +241,8 @@ impl Client {
     }
 }
 
-fn look(rows: &dyn model::Read, account: AccountId, name: &str) -> Result<Option<Seen>, model::ReadError> {
+/// A folder as these rows have it.
+pub fn look(rows: &dyn model::Read, account: AccountId, name: &str) -> Result<Option<Seen>, model::ReadError> {
     let Some(found) = view::folder_by_name(rows, account, name)? else { return Ok(None) };
     let states = view::states(rows, account, found.id)?;
     let mut messages = BTreeMap::new();

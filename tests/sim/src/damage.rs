@@ -5,13 +5,14 @@ use crate::checks::liveness;
 use crate::client::hash_of;
 use crate::network::Machine;
 use crate::random::Random;
+use crate::world::host::STRAY_KEY;
 use crate::world::{SHARDS, World};
 use bytes::Bytes;
 use cluster::runtime::{Instant, blocking, sleep};
 use cluster::{BodyFallback, Cluster};
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use model::{BodyHash, GroupId};
+use model::{BodyHash, GroupId, Read};
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
@@ -46,8 +47,7 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
 pub async fn scrub(world: &Arc<World>, mut random: Random) {
     let shard = any_shard(&mut random);
     let Some((victim, _)) = random.pick(&world.stores_with(shard)).cloned() else { return };
-    let replica = || world.cluster(victim)?.status().groups.iter().find(|it| it.group == shard).map(|it| it.replica);
-    let before = replica();
+    let stray_row = || world.cluster(victim)?.read_stale(shard).ok()?.get(STRAY_KEY).ok();
     if world.hosts.lock().get(&victim).is_some_and(|host| host.add_stray_row(shard).is_ok()) {
         world.happened("changed row");
     }
@@ -59,7 +59,7 @@ pub async fn scrub(world: &Arc<World>, mut random: Random) {
     if !world.until(PATIENCE, || world.machines().into_iter().filter_map(|it| world.cluster(it)).all(has_ended)).await {
         world.violation("I15: the scrub does not end".into());
     }
-    if replica() == before || !world.until(PATIENCE, || liveness::is_whole(world)).await {
+    if !world.until(PATIENCE, || stray_row() == Some(None) && liveness::is_whole(world)).await {
         world.violation(format!("I15: the changed replica of {shard} on machine {victim} is not replaced"));
     }
     liveness::check(world).await;

@@ -18,6 +18,8 @@ use std::time::Duration;
 
 /// Who a task belongs to.
 pub type Owner = u64;
+/// Gives what the next blocking work of an owner must wait for.
+pub type DiskDelay = Box<dyn Fn() -> Option<BoxFuture<'static, ()>>>;
 /// The world's own tasks: no crash ends them.
 pub const WORLD: Owner = 0;
 /// More tasks than this at one moment of simulated time means that some task never waits.
@@ -32,6 +34,7 @@ pub struct Executor {
     ready: Arc<Mutex<Vec<u64>>>,
     /// Owners that stand still, with those of their tasks that would run.
     paused: RefCell<BTreeMap<Owner, BTreeSet<u64>>>,
+    disk_delays: RefCell<BTreeMap<Owner, DiskDelay>>,
     random: RefCell<Random>,
     now: Cell<Duration>,
     next: Cell<u64>,
@@ -98,6 +101,7 @@ impl Executor {
             timers: RefCell::default(),
             ready: Arc::default(),
             paused: RefCell::default(),
+            disk_delays: RefCell::default(),
             random: RefCell::new(Random::new(seed)),
             now: Cell::new(Duration::ZERO),
             next: Cell::new(1),
@@ -148,6 +152,11 @@ impl Executor {
         self.paused.borrow_mut().entry(owner).or_default();
     }
 
+    /// Holds until the owner is killed.
+    pub fn set_disk_delay(&self, owner: Owner, delay: DiskDelay) {
+        self.disk_delays.borrow_mut().insert(owner, delay);
+    }
+
     /// Lets the tasks of an owner run again.
     pub fn resume(&self, owner: Owner) {
         let Some(waiting) = self.paused.borrow_mut().remove(&owner) else { return };
@@ -164,6 +173,7 @@ impl Executor {
     /// Drops every task of an owner.
     pub fn kill(&self, owner: Owner) {
         self.paused.borrow_mut().remove(&owner);
+        let disk_delay = self.disk_delays.borrow_mut().remove(&owner);
         let mut dropped = Vec::new();
         {
             let mut tasks = self.tasks.borrow_mut();
@@ -175,7 +185,7 @@ impl Executor {
             tasks.retain(|number, task| !task.is_killed || running.contains(number));
         }
         // Only now: what they drop may ask for this executor.
-        drop(dropped);
+        drop((dropped, disk_delay));
     }
 
     /// The owner of the task that runs.
@@ -369,6 +379,10 @@ impl Simulation for Executor {
                 std::panic::resume_unwind(Box::new(Killed));
             }
         }
+    }
+
+    fn disk_delay(&self) -> Option<BoxFuture<'static, ()>> {
+        self.disk_delays.borrow().get(&self.owner())?()
     }
 
     fn panicked(&self, message: &str) {

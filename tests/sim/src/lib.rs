@@ -4,7 +4,7 @@
 //! from the seed; the same seed gives the same trace (I12), so whatever a seed finds can be looked at again.
 //!
 //! ```text
-//! run → audits → nemesis, client, sessions → checks → administration → world (host: disk, rows, clock, node) → book, network
+//! run → audits, scenarios → nemesis, sickness, client, sessions → checks → administration → world (hosts) → book, network
 //!       executor: which task goes next, what time it is, what has happened (hash)
 //! ```
 #![forbid(unsafe_code)]
@@ -24,7 +24,9 @@ mod nemesis;
 mod network;
 pub mod random;
 mod run;
+mod scenarios;
 pub mod sessions;
+mod sickness;
 mod turns;
 mod upgrade;
 mod world;

@@ -14,7 +14,7 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 /// A long campaign is done in processes of so many seeds: what killed nodes leave in memory goes with each.
 const SEEDS_PER_PROCESS: u64 = 1_000;
 
-const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--sessions PERCENT] [--jmap PERCENT] [--admin PERCENT] [--backup PERCENT] [--disk-errors PERCENT] [--damage PERCENT]; RUST_LOG=info tells more";
+const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--sessions PERCENT] [--jmap PERCENT] [--admin PERCENT] [--backup PERCENT] [--disk-errors PERCENT] [--damage PERCENT] [--sickness PERCENT] [--divergence PERCENT]; RUST_LOG=info tells more";
 
 struct Arguments {
     seeds: std::ops::Range<u64>,
@@ -148,6 +148,16 @@ fn parse() -> Option<Arguments> {
             "--damage" => {
                 let percent = given.next()?;
                 arguments.settings.damage_percent = percent.parse().ok()?;
+                arguments.rest.extend([argument, percent]);
+            }
+            "--sickness" => {
+                let percent = given.next()?;
+                arguments.settings.sickness_percent = percent.parse().ok()?;
+                arguments.rest.extend([argument, percent]);
+            }
+            "--divergence" => {
+                let percent = given.next()?;
+                arguments.settings.divergence_percent = percent.parse().ok()?;
                 arguments.rest.extend([argument, percent]);
             }
             "--backup" => {

@@ -2,6 +2,7 @@
 
 use super::network::{Machine, Weather};
 use super::random::Random;
+use super::sickness;
 use super::world::World;
 use cluster::runtime::{Instant, sleep};
 use std::sync::Arc;
@@ -11,17 +12,21 @@ use storage::disk::{Errno, Failure};
 const CALM: Weather = Weather { delay_min_us: 100, delay_max_us: 1_500, loss_percent: 0, twice_percent: 0 };
 
 /// How far a clock may jump, either way.
-pub const CLOCK_JUMP_MAX_MS: i64 = 3_600_000;
+const CLOCK_JUMP_MAX_MS: i64 = 3_600_000;
 
-/// Lets things go wrong for a time, then puts everything right again: all links open, all machines on.
+/// Lets things go wrong for a time. [`calm`] puts them right again.
 pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
     let until = Instant::now() + length;
     while Instant::now() < until {
         sleep(Duration::from_millis(random.range(50, 1_200))).await;
         strike(&world, &mut random).await;
     }
-    calm(&world);
-    *world.healed.lock() = Some(Instant::now());
+}
+
+/// Leaves cuts and sick nodes as they are, and ends the delays under which no time is promised.
+pub fn steady(world: &World) {
+    world.links.set_weather(CALM);
+    world.hosts.lock().values().for_each(|host| host.set_sync_time(Duration::from_millis(2)));
 }
 
 /// Lets disks fail for a time: single operations and all of them, wherever apply changes files. [`calm`] heals them.
@@ -52,15 +57,12 @@ pub async fn spoil_disks(world: Arc<World>, mut random: Random, length: Duration
 
 /// Puts everything right.
 pub fn calm(world: &World) {
-    world.links.set_weather(CALM);
+    steady(world);
     world.links.heal();
     for machine in world.machines() {
+        sickness::cure(world, machine);
         world.start(machine);
-        if let Some(host) = world.hosts.lock().get(&machine) {
-            host.heal_disk();
-            host.set_sync_time(Duration::from_millis(2));
-            host.set_clock(0);
-        }
+        world.with_host(machine, |host| host.heal_disk());
     }
 }
 
@@ -137,6 +139,7 @@ async fn strike(world: &Arc<World>, random: &mut Random) {
             "clock jump"
         }
     };
+    tracing::info!(machine, name);
     world.happened(name);
 }
 

@@ -3,8 +3,8 @@
 use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
-    accounts, acknowledged, alerts, bodies, certificates, dkim_keys, filed, index, liveness, outside, replicas,
-    reports, snoozes, submissions,
+    accounts, acknowledged, alerts, bodies, certificates, dkim_keys, filed, incidents, index, liveness, outside,
+    replicas, reports, snoozes, status, submissions,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
@@ -12,13 +12,13 @@ use super::network::{Machine, address_of};
 use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, organiser, pop3_user, sharer, snoozer};
 use super::world::{SHARDS, World, shard_of};
-use super::{administration, damage, nemesis, upgrade};
+use super::{administration, damage, nemesis, scenarios, sickness, upgrade};
 use crate::audits::{backup, same_mail, send_as, sequential, spam_hold, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
 use cluster::Join;
-use cluster::runtime::{sleep, spawn};
+use cluster::runtime::{Instant, sleep, spawn};
 use model::directory::DirectoryCommand;
 use model::reply::Delivered;
 use model::{AccountId, Command, FORMAT, GroupId, OperationId, Reply};
@@ -59,6 +59,10 @@ pub struct Settings {
     /// How many seeds in a hundred, of those without an administrator, start at the format of an earlier release and
     /// are upgraded during the faults.
     pub upgrade_percent: u64,
+    /// How many seeds in a hundred have nodes that are alive and wrong. The others are as they are with 0.
+    pub sickness_percent: u64,
+    /// How many seeds in a hundred, with three machines, run only the scenario of diverged histories.
+    pub divergence_percent: u64,
 }
 
 impl Default for Settings {
@@ -76,6 +80,8 @@ impl Default for Settings {
             backup_percent: 20,
             admin_percent: 15,
             upgrade_percent: 30,
+            sickness_percent: 35,
+            divergence_percent: 8,
         }
     }
 }
@@ -108,7 +114,11 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
     let executor = Executor::new(seed);
     let mut random = Random::new(seed ^ 0x006d_6169_6c6e_6f64);
     let plan = random.fork();
-    let has_admin = Random::new(seed ^ 0x0061_646d_696e).chance(settings.admin_percent);
+    let diverges =
+        settings.machines == 3 && Random::new(seed ^ 0x0064_6976_6572_6765).chance(settings.divergence_percent);
+    let mut sick = Random::new(seed ^ 0x7369_636b);
+    let sick = sick.chance(settings.sickness_percent).then_some(sick);
+    let has_admin = !diverges && Random::new(seed ^ 0x0061_646d_696e).chance(settings.admin_percent);
     let has_sessions = !has_admin && Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
     let has_jmap = !has_admin && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
@@ -126,7 +136,13 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
         if bucket.chance(settings.backup_percent) {
             world.bucket.get_or_init(|| Bucket::new(bucket));
         }
-        live(&world, plan, settings, (has_sessions, has_jmap), (disks, damage), upgrade).await;
+        if !diverges {
+            live(&world, plan, settings, (has_sessions, has_jmap), (disks, damage), upgrade, sick).await;
+        } else if form(&world, settings.machines, FORMAT).await {
+            scenarios::divergence::run(&world, plan, settings.length).await;
+        } else {
+            world.violation("liveness: the cluster does not form".into());
+        }
         let book = world.book.lock();
         let counts = [book.done, book.unknown, book.reads, book.commands];
         let faults = book.faults.clone();
@@ -154,6 +170,7 @@ async fn live(
     (has_sessions, has_jmap): (bool, bool),
     (disks, mut damage): (Option<Random>, Option<Random>),
     mut upgrade: Option<Random>,
+    mut sick: Option<Random>,
 ) {
     // The released formats. Format 2 has no JMAP.
     let format = upgrade.as_mut().map_or(FORMAT, |random| if has_jmap || random.chance(25) { 11 } else { 2 });
@@ -170,7 +187,7 @@ async fn live(
     let shards_with_accounts = if administration.is_some() { 0 } else { u64::from(SHARDS) };
     world.book.lock().has_jmap = has_jmap;
     let exchanges = plan.chance(settings.changes_percent);
-    let times = if exchanges { 2 } else { 1 };
+    let times = if exchanges || sick.is_some() { 2 } else { 1 };
     let steps = settings.steps * u64::from(times);
     let running = Arc::new(AtomicUsize::new(0));
     let accounts: Vec<AccountId> = (0..2 * shards_with_accounts).map(AccountId).collect();
@@ -182,6 +199,13 @@ async fn live(
         let address = format!("a{}@example.org", account.0);
         client.create_old_account(*account, address).await;
         clients.push((client, *account));
+    }
+    if let Some(random) = &mut sick {
+        // New machines and earlier formats are no witnesses, and damage could hit the only other copy of a body.
+        if settings.machines == 3 && !exchanges && upgrade.is_none() && damage.is_none() {
+            sickness::plan_rollback(world, random, settings.length * times).await;
+        }
+        spawn(sickness::run(world.clone(), random.fork(), settings.length * times));
     }
     for (client, account) in clients {
         let others = accounts.iter().copied().filter(|other| shard_of(*other) == shard_of(account)).collect();
@@ -251,7 +275,19 @@ async fn live(
             upgrade::run(world.clone(), random, settings.machines, settings.length * times).await;
         }
     };
-    futures::future::join(nemesis::run(world.clone(), plan.fork(), settings.length * times), upgrading).await;
+    let faults = async {
+        nemesis::run(world.clone(), plan.fork(), settings.length * times).await;
+        if let Some(random) = sick.as_mut().filter(|_| format == FORMAT) {
+            nemesis::steady(world);
+            sleep(status::NOTICED_WITHIN).await;
+            if changes.under_way().is_empty() {
+                status::check(world, random).await;
+            }
+        }
+        nemesis::calm(world);
+        *world.healed.lock() = Some(Instant::now());
+    };
+    futures::future::join(faults, upgrading).await;
     // Machines that were stopped a moment ago come back by themselves.
     sleep(Duration::from_secs(5)).await;
     nemesis::calm(world);
@@ -261,6 +297,10 @@ async fn live(
     liveness::check(world).await;
     upgrade::check(world, format).await;
     liveness::clients_end(world, || running.load(Relaxed)).await;
+    // Damaged bodies are only repaired at the end, and an administrator's jobs would delete the accounts.
+    if let Some(random) = sick.filter(|_| administration.is_none() && damage.is_none()) {
+        scenarios::run(world, random, has_sessions).await;
+    }
     if has_sessions {
         sessions::read_everywhere(world).await;
         sessions::screening::check(world).await;
@@ -297,6 +337,7 @@ async fn live(
     }
     liveness::check(world).await;
     watch.abort();
+    incidents::check(world);
     if let Some(random) = damage {
         replicas::check(world);
         damage::scrub(world, random).await;

@@ -15,6 +15,11 @@ fn run(seed: u64, settings: Settings) -> Outcome {
     thread.expect("a thread").join().expect("the seed ends")
 }
 
+/// The faults that the named seeds were chosen for.
+fn without_sick_nodes() -> Settings {
+    Settings { sickness_percent: 0, divergence_percent: 0, ..Settings::default() }
+}
+
 #[test]
 #[ignore = "long: .ci/full simulation"]
 fn named_seeds_have_one_trace_and_break_no_promise() {
@@ -37,7 +42,7 @@ fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
 
 #[test]
 fn damaged_files_and_rows_are_never_served_and_are_repaired() {
-    let settings = Settings { damage_percent: 100, admin_percent: 0, ..Settings::default() };
+    let settings = Settings { damage_percent: 100, admin_percent: 0, ..without_sick_nodes() };
     let (first, second) = (run(3, settings), run(3, settings));
     assert_eq!(first, second, "two runs differ");
     assert_eq!(first.violations, Vec::<String>::new());
@@ -48,7 +53,7 @@ fn damaged_files_and_rows_are_never_served_and_are_repaired() {
 #[test]
 fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
     assert_eq!(
-        run(7805, Settings { damage_percent: 0, admin_percent: 0, ..Settings::default() }).violations,
+        run(7805, Settings { damage_percent: 0, admin_percent: 0, ..without_sick_nodes() }).violations,
         Vec::<String>::new()
     );
 }
@@ -57,7 +62,7 @@ fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() 
 fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
     let mut cancelled = 0;
     for seed in 0..8 {
-        let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, admin_percent: 0, ..Settings::default() });
+        let outcome = run(seed, Settings { steps: 30, jmap_percent: 100, admin_percent: 0, ..without_sick_nodes() });
         assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
         cancelled += outcome.faults.get("scheduled message cancelled by deletion").copied().unwrap_or(0);
     }
@@ -66,13 +71,13 @@ fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
 
 #[test]
 fn a_deleted_message_that_falls_due_after_a_clock_jump_is_cancelled() {
-    let outcome = run(1095, Settings { damage_percent: 0, ..Settings::default() });
+    let outcome = run(1095, Settings { damage_percent: 0, ..without_sick_nodes() });
     assert_eq!(outcome.violations, Vec::<String>::new());
 }
 
 #[test]
 fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
-    let settings = Settings { admin_percent: 100, ..Settings::default() };
+    let settings = Settings { admin_percent: 100, ..without_sick_nodes() };
     let (first, second) = (run(0, settings), run(0, settings));
     assert_eq!(first, second, "two runs differ");
     assert_eq!(first.violations, Vec::<String>::new());
@@ -85,7 +90,7 @@ fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
 
 #[test]
 fn a_backup_during_faults_has_one_trace_and_restores_the_rows_of_the_replicas() {
-    let settings = Settings { backup_percent: 100, upgrade_percent: 0, ..Settings::default() };
+    let settings = Settings { backup_percent: 100, upgrade_percent: 0, ..without_sick_nodes() };
     let (first, second) = (run(3, settings), run(3, settings));
     assert_eq!(first, second, "two runs differ");
     assert_eq!(first.violations, Vec::<String>::new());
@@ -95,10 +100,19 @@ fn a_backup_during_faults_has_one_trace_and_restores_the_rows_of_the_replicas() 
 #[test]
 fn rolling_upgrades_during_faults_break_no_promise() {
     for seed in 0..4 {
-        let outcome = run(seed, Settings { upgrade_percent: 100, admin_percent: 0, ..Settings::default() });
+        let outcome = run(seed, Settings { upgrade_percent: 100, admin_percent: 0, ..without_sick_nodes() });
         assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
         assert_eq!(outcome.faults.get("rolling upgrade"), Some(&1), "seed {seed}");
     }
+}
+
+#[test]
+fn diverged_histories_have_one_trace_and_lose_no_mail() {
+    let settings = Settings { divergence_percent: 100, ..Settings::default() };
+    let outcome = run(0, settings);
+    assert_eq!(outcome.violations, Vec::<String>::new());
+    assert_eq!(outcome, run(0, settings), "two runs differ");
+    assert!(outcome.faults.contains_key("divergence"));
 }
 
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
@@ -108,7 +122,7 @@ fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
         admin_percent: 0,
         damage_percent: 0,
         disk_errors_percent,
-        ..Settings::default()
+        ..without_sick_nodes()
     };
     let (first, second) = (run(seed, settings), run(seed, settings));
     assert_eq!(first, second, "seed {seed}: two runs differ");

@@ -93,7 +93,7 @@ pub fn is_whole(world: &World) -> bool {
 }
 
 /// What each replica says of itself, in short.
-fn replicas(world: &World) -> String {
+pub fn replicas(world: &World) -> String {
     let mut all = Vec::new();
     for machine in world.machines() {
         let Some(cluster) = world.cluster(machine) else {

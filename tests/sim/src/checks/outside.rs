@@ -1,7 +1,6 @@
 //! I7 for mail to other servers: every accepted message arrives at each of its destinations at least once, and nothing
 //! else arrives. Under which claim a machine sends is looked at when it does (`world/queue.rs`).
 
-use crate::nemesis::CLOCK_JUMP_MAX_MS;
 use crate::network::Machine;
 use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
@@ -19,9 +18,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub async fn drain(world: &Arc<World>) -> bool {
     let mut patience = PATIENCE;
     if world.book.lock().faults.contains_key("clock jump") {
-        // A claim that was made under a clock that was ahead ends when time has come so far. Queues that sleep until then by the
-        // clock as it was look again after their longest sleep.
-        world.set_clocks(2 * CLOCK_JUMP_MAX_MS);
+        // Queues that sleep by the clock as it was look again after their longest sleep.
         patience += QUEUE_SLEEP_MAX;
     }
     let is_drained = world.until(patience, || shards().all(|shard| is_empty(world, shard))).await;

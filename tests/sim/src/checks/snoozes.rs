@@ -17,7 +17,7 @@ pub async fn check(world: &World, account: AccountId) {
     let (shard, deadline) = (shard_of(account), Instant::now() + PATIENCE);
     loop {
         let Some((machine, store)) = world.stores_with(shard).into_iter().next() else { return };
-        let Some(now) = world.hosts.lock().get(&machine).map(|host| host.clock().now()) else { return };
+        let Some(now) = world.cluster(machine).map(|cluster| cluster.clock().now()) else { return };
         let rows = store.state(shard).and_then(|state| state.read()).map_err(|error| error.to_string());
         let waiting = rows.and_then(|rows| overdue(&rows, account, now).map_err(|error| error.to_string()));
         if waiting == Ok(0) {

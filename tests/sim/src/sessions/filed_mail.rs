@@ -8,6 +8,7 @@ use crate::executor;
 use crate::network::Machine;
 use crate::random::Random;
 use crate::world::application::{delivery, owner, pieces};
+use crate::world::host::true_clock;
 use crate::world::{World, shard_of};
 use cluster::runtime::{Instant, sleep, timeout};
 use futures::future::{BoxFuture, join_all};
@@ -61,7 +62,7 @@ pub async fn run(world: Arc<World>, messages: u64) {
 }
 
 async fn send(world: &Arc<World>, random: &mut Random, folder: &'static str, bytes: &[u8]) {
-    let (hash, id) = (hash_of(bytes), message_id(world, random));
+    let (hash, id) = (hash_of(bytes), message_id(random));
     world.book.lock().filed.begin(hash, folder);
     for _ in 0..TRIES_MAX {
         let bytes = bytes.to_vec();
@@ -90,7 +91,7 @@ async fn send_copies(world: &Arc<World>, random: &mut Random, number: u64) {
     let bytes = format!("Message-ID: <{number}@example.net>\r\n\r\ncopy\r\n").into_bytes();
     let began = Instant::now();
     let copies = [(); 3].map(|()| {
-        let (id, bytes) = (message_id(world, random), bytes.clone());
+        let (id, bytes) = (message_id(random), bytes.clone());
         let given = at(world, world.any_machine(), move |mailboxes| Box::pin(deliver(mailboxes, id, bytes, &[SORTED])));
         timeout(PATIENCE + DUPLICATE_CLAIM_TIMEOUT, given)
     });
@@ -172,11 +173,10 @@ async fn set_up(mailboxes: Mailboxes, is_large: bool) -> bool {
     stored.is_ok()
 }
 
-fn message_id(world: &World, random: &mut Random) -> MessageId {
+fn message_id(random: &mut Random) -> MessageId {
     let mut bytes = [0; 10];
     bytes.iter_mut().for_each(|byte| *byte = random.below(256) as u8);
-    let now = world.hosts.lock().values().next().map(|host| host.clock().now());
-    OperationId::new(now.unwrap_or_default(), bytes)
+    OperationId::new(true_clock().now(), bytes)
 }
 
 /// Lets the application layer of a machine do something; `None` when it does not run, or is gone before it has answered.

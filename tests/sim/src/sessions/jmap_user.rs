@@ -7,6 +7,7 @@ use crate::checks::email_changes::{Copy, Must};
 use crate::checks::minority::Alone;
 use crate::random::Random;
 use crate::world::World;
+use crate::world::host::true_clock;
 use chrono::DateTime;
 use cluster::runtime::sleep;
 use model::mailbox::email::EmailId;
@@ -223,7 +224,7 @@ impl JmapUser {
         let Some(id) = self.pick_own() else { return };
         let seconds = self.random.below(6);
         let from = format!("w{}@example.org", self.account.0);
-        let now = self.world.hosts.lock().values().next().map_or(0, |host| host.clock().now());
+        let now = true_clock().now();
         let until = DateTime::from_timestamp_millis((now + 1_000 * seconds).cast_signed()).unwrap_or_default();
         let is_scheduled = self.random.chance(50);
         let hold = match is_scheduled {

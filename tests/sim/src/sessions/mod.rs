@@ -31,7 +31,7 @@ mod user;
 
 pub use jmap_user::JmapUser;
 pub use last::read_everywhere;
-pub use sender::Sender;
+pub use sender::{Sender, Sent};
 pub use user::User;
 
 use super::executor;

@@ -1,21 +1,23 @@
 //! Somebody who sends letters over SMTP to one or both of the accounts that are used through sessions, each again until it
-//! is taken: what comes after an unknown outcome is another message, which may be the second copy.
+//! is taken. A retry may make a second copy, except after a 4xx reply of the same process.
 
 use super::line::Line;
 use super::user::write;
 use super::{Service, connect};
 use crate::checks::minority::Alone;
 use crate::executor;
+use crate::network::Machine;
 use crate::random::Random;
 use crate::world::World;
 use crate::world::application::{accounts, name_of, owner};
 use crate::world::inbound::{ALLOWED, GREYLIST_DELAY_MS, unlisted};
 use cluster::runtime::{sleep, timeout};
 use mail::scripts::stored::StoredScript;
+use model::directory::view::active_format;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::{AccountId, Reply};
+use model::{AccountId, Feature, GroupId, Reply};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,9 +36,12 @@ pub struct Sender {
 
 /// What became of one try.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Sent {
+pub enum Sent {
+    /// It is there.
     Taken,
-    /// It may be there.
+    /// The reply was 4xx. It may be there.
+    Deferred,
+    /// There was no reply. It may be there.
     Unknown,
     /// It is not.
     Refused,
@@ -83,16 +88,37 @@ impl Sender {
         let _ = timeout(FILTER_PATIENCE, change).await;
     }
 
+    /// A new letter, with its number.
+    pub fn write(&mut self) -> (u64, Arc<[u8]>) {
+        write(&self.world, &mut self.random, self.number)
+    }
+
+    /// One transaction, with no time limit and no entry in the book.
+    pub async fn attempt(&self, machine: Machine, to: AccountId, bytes: &[u8]) -> Sent {
+        let Some(line) = connect(&self.world, machine, Service::Smtp(ALLOWED)) else { return Sent::Refused };
+        Conversation::new(line).send(&[to], bytes).await.unwrap_or(Sent::Unknown)
+    }
+
+    /// The process of a machine, if it remembers the attempts that it defers.
+    fn remembering(&self, machine: Machine) -> Option<(Machine, executor::Owner)> {
+        let format = active_format(&self.world.cluster(machine)?.read_stale(GroupId::DIRECTORY).ok()?).ok()?;
+        Feature::SickNodes.is_in(format).then_some((machine, self.world.life(machine)?.owner))
+    }
+
     async fn send(&mut self, to: &[AccountId]) {
-        let (number, bytes) = write(&self.world, &mut self.random, self.number);
+        let (number, bytes) = self.write();
+        let mut deferred_by = None;
         let peer = if self.random.chance(25) { unlisted(0) } else { ALLOWED };
         for _ in 0..TRIES_MAX {
-            let machine = self.world.any_machine();
+            let last = deferred_by.take().filter(|_| self.random.chance(70));
+            let machine = last.map_or_else(|| self.world.any_machine(), |(machine, _)| machine);
+            let process = self.remembering(machine);
+            let may_get_copy = if last.is_some() && last == process { &[] } else { to };
             let Some(line) = connect(&self.world, machine, Service::Smtp(peer)) else {
                 sleep(Duration::from_millis(self.random.range(5, 200))).await;
                 continue;
             };
-            to.iter().for_each(|account| self.world.book.lock().letters.begin(*account, number, &bytes));
+            may_get_copy.iter().for_each(|account| self.world.book.lock().letters.begin(*account, number, &bytes));
             let before = Alone::now(&self.world, machine);
             let patience = Duration::from_millis(self.random.range(800, 9_500));
             let mut conversation = Conversation::new(line);
@@ -103,9 +129,10 @@ impl Sender {
                     self.taken(to, number);
                     return;
                 }
+                Sent::Deferred => deferred_by = process,
                 Sent::Unknown => self.world.book.lock().unknown += 1,
                 Sent::Refused => {
-                    to.iter().for_each(|account| self.world.book.lock().letters.refused(*account, number));
+                    may_get_copy.iter().for_each(|account| self.world.book.lock().letters.refused(*account, number));
                     if peer != ALLOWED {
                         sleep(Duration::from_millis(GREYLIST_DELAY_MS)).await;
                     }
@@ -164,7 +191,7 @@ impl Conversation {
         self.say(format!("{stuffed}.\r\n").into_bytes()).await?;
         let outcome = match self.reply().await? {
             200..300 => Sent::Taken,
-            400..500 => Sent::Unknown,
+            400..500 => Sent::Deferred,
             _ => Sent::Refused,
         };
         Some(outcome)

@@ -21,7 +21,7 @@ use mail::reports::Question;
 use mail::settings::{Overrides, Settings};
 use mail::sources::Sources;
 use mail::spam::SpamFilter;
-use mail_api::admin::{AdminError, AdminReply, Attention, SettingSource};
+use mail_api::admin::{AdminError, AdminReply, SettingSource};
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
 use std::time::Duration;
@@ -174,14 +174,6 @@ struct NoMachine;
 impl LocalNode for NoMachine {
     fn execute<'a>(&'a self, _: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
         Box::pin(std::future::ready(Err(AdminError::Refused(format!("{command:?} needs a real machine")))))
-    }
-
-    fn attention(&self) -> BoxFuture<'_, Vec<Attention>> {
-        Box::pin(std::future::ready(Vec::new()))
-    }
-
-    fn open_alerts(&self) -> Vec<Attention> {
-        Vec::new()
     }
 
     fn parse_accounts(&self, _: &[u8]) -> Result<Accounts, String> {

@@ -47,7 +47,6 @@ impl Host for Incidents {
             to: Some(vec![format!("operator@{DOMAIN}")]),
             webhook: Some(format!("https://{DOMAIN}/")),
             delay: Duration::from_millis(600),
-            queue_age: Duration::MAX,
             block_lists: Vec::new(),
         }
     }

@@ -2,12 +2,14 @@
 //! the node that runs on them now.
 
 use super::admin_node::Node;
+use super::latency::Latency;
 use crate::executor::{self, Owner};
 use crate::network::{Links, Machine, address_of};
 use crate::random::Random;
 use cluster::runtime::simulation::Simulation;
 use cluster::runtime::{sleep, spawn};
 use cluster::{Clock, Cluster, Join, LogBounds, StartOptions};
+use futures::FutureExt;
 use mail::backup::Backup;
 use mail::inbound::Inbound;
 use mail::mailbox::Mailboxes;
@@ -16,16 +18,18 @@ use parking_lot::Mutex;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
-use storage::disk::{Failure, FlawedDisk, SimDisk};
+use storage::disk::{Disk, Failure, FlawedDisk, SimDisk};
 use storage::rows::{self, Batch, Column, Rows, RowsRead, SimRows};
 use storage::sim::Power;
-use storage::{Store, SyncClock};
+use storage::{Access, Store, SyncClock};
 use tokio_util::sync::DropGuard;
 
 /// When the simulated world begins, in milliseconds since 1970.
 const BEGINNING_MS: i64 = 1_800_000_000_000;
 /// How often a node looks after its files.
 const KEEPER: Duration = Duration::from_millis(1000);
+/// The row of [`Host::add_stray_row`].
+pub const STRAY_KEY: &[u8] = b"~stray";
 
 /// See the module.
 pub struct Host {
@@ -33,6 +37,10 @@ pub struct Host {
     pub machine: Machine,
     /// The format that its node announces from the next start on.
     pub format: u32,
+    /// Its node's limit for lagging replicas from the next start on.
+    pub catch_up_bytes_per_second: Option<u64>,
+    /// Delays all blocking work of its node.
+    pub read_latency: Latency,
     disk: SimDisk,
     flawed: FlawedDisk,
     rows: SimRows,
@@ -46,6 +54,12 @@ pub struct Host {
     has_run: bool,
     log_bounds: LogBounds,
     life: Option<Life>,
+}
+
+/// A snapshot of a machine's disk.
+pub struct Image {
+    disk: SimDisk,
+    rows: SimRows,
 }
 
 /// What runs since the machine was last switched on.
@@ -101,14 +115,17 @@ pub fn true_clock() -> Arc<dyn Clock> {
 struct Syncs {
     random: Mutex<Random>,
     longest_us: AtomicU64,
+    latency: Latency,
 }
 
 impl SyncClock for Syncs {
     fn sync(&self, then: Box<dyn FnOnce() + Send>) {
         let longest = self.longest_us.load(Relaxed);
         let wait = Duration::from_micros(self.random.lock().range(longest / 20, longest));
+        let latency = self.latency.clone();
         spawn(async move {
             sleep(wait).await;
+            latency.pass().await;
             then();
         });
     }
@@ -118,11 +135,14 @@ impl Host {
     /// A blank machine. The first has no `join` and makes a cluster of its own.
     pub fn new(machine: Machine, join: Option<Join>, format: u32, log_bounds: LogBounds, random: &mut Random) -> Self {
         let power = Power::new(u64::MAX, random.number());
-        let syncs = Syncs { random: Mutex::new(random.fork()), longest_us: AtomicU64::new(2_000) };
+        let syncs =
+            Syncs { random: Mutex::new(random.fork()), longest_us: AtomicU64::new(2_000), latency: Latency::default() };
         let disk = SimDisk::new(power.clone());
         Host {
             machine,
             format,
+            catch_up_bytes_per_second: None,
+            read_latency: Latency::default(),
             flawed: FlawedDisk::new(Arc::new(disk.clone())),
             disk,
             rows: SimRows::new(power.clone()),
@@ -152,9 +172,27 @@ impl Host {
         self.has_run = true;
     }
 
-    /// Its clock.
-    pub fn clock(&self) -> Arc<dyn Clock> {
-        self.clock.clone()
+    /// A snapshot of its disk as a power cut would leave it.
+    pub fn image(&self) -> Image {
+        Image { disk: self.disk.image(), rows: self.rows.image() }
+    }
+
+    /// Replaces its disk while it is off.
+    pub fn restore(&mut self, Image { disk, rows }: Image) {
+        disk.recover();
+        self.flawed = FlawedDisk::new(Arc::new(disk.clone()));
+        self.disk = disk;
+        self.rows = rows;
+    }
+
+    /// Is added to each sync of its log.
+    pub fn sync_latency(&self) -> &Latency {
+        &self.syncs.latency
+    }
+
+    /// Fills its disk, or with `None` frees it.
+    pub fn set_free_percent(&self, percent: Option<u64>) {
+        self.disk.set_free_percent(percent);
     }
 
     /// What runs on it.
@@ -188,7 +226,7 @@ impl Host {
         let mut key = Vec::new();
         // The first generation is the one that is read.
         self.rows.scan(Column::Index, &range.start..&range.end, &mut |first, _| {
-            key.extend(first.iter().take(storage::key::generation(group, 0).len()).chain(b"~stray"));
+            key.extend(first.iter().take(storage::key::generation(group, 0).len()).chain(STRAY_KEY));
             std::ops::ControlFlow::Break(())
         })?;
         let mut batch = Batch::default();
@@ -207,6 +245,10 @@ impl Host {
         self.lives += 1;
         let owner = u64::from(self.machine) * 1_000_000 + self.lives;
         self.power.restore(u64::MAX);
+        // A real node removes its ballast file.
+        if self.disk.space().is_ok_and(|space| space.free == 0) {
+            self.set_free_percent(Some(1));
+        }
         let (disk, rows) = (Arc::new(self.flawed.clone()), Arc::new(self.rows.clone()));
         let store = Store::open_with_clock(disk, rows, Arc::new(cluster::decode_record), self.syncs.clone());
         let store = store.map_err(|error| format!("machine {}: the store does not open: {error}", self.machine))?;
@@ -215,6 +257,7 @@ impl Host {
             join: self.join.clone(),
             clock: self.clock.clone(),
             shards,
+            catch_up_bytes_per_second: self.catch_up_bytes_per_second,
             format: self.format,
             log_bounds: self.log_bounds,
             // Every other machine is always busy.
@@ -234,6 +277,7 @@ impl Host {
             admin: Arc::default(),
         });
         let executor = executor::current();
+        executor.set_disk_delay(owner, read_delay(store.clone(), self.read_latency.clone()));
         let start = async move {
             let now = match Cluster::start(options).await {
                 Ok(cluster) => Started::Running(cluster),
@@ -245,6 +289,7 @@ impl Host {
         let background = async move {
             loop {
                 sleep(KEEPER).await;
+                store.measure_space();
                 if let Err(error) = store.tick() {
                     tracing::error!(%error, "the background work failed");
                 }
@@ -266,4 +311,21 @@ impl Host {
         self.disk.recover();
         self.rows.recover();
     }
+}
+
+/// The store sees the delay as a read in progress.
+fn read_delay(store: Store, latency: Latency) -> executor::DiskDelay {
+    Box::new(move || {
+        if latency.get().is_zero() {
+            return None;
+        }
+        let store = store.clone();
+        let delay = latency.clone().pass();
+        let read = async move {
+            let watch = store.io_watch();
+            let _read = watch.begin(Access::Read);
+            delay.await;
+        };
+        Some(read.boxed())
+    })
 }

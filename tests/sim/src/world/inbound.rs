@@ -41,6 +41,7 @@ pub fn start(proposer: &Proposer, backup: Backup, tallies: Tallies) -> Arc<Inbou
     let greylist = Greylist::new(&[7; 32]).waiting(GREYLIST_DELAY_MS);
     share(&greylist, backup, tallies, proposer);
     let directory = Directory::new(Owners);
+    let space = proposer.cluster.store().space_watch();
     Arc::new(Inbound {
         hostname: HOSTNAME.into(),
         directory: directory.clone(),
@@ -69,7 +70,7 @@ pub fn start(proposer: &Proposer, backup: Backup, tallies: Tallies) -> Arc<Inbou
         counts: None,
         reports: Arc::new(NoReports),
         sending: SendingRate::new(0),
-        is_full: Arc::new(|| false),
+        is_full: Arc::new(move || space.status().full),
     })
 }
 

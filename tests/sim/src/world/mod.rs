@@ -9,6 +9,7 @@ pub mod ca;
 pub mod host;
 pub mod inbound;
 pub mod internet;
+mod latency;
 pub mod login_source;
 pub mod queue;
 pub mod reports;
@@ -20,7 +21,7 @@ use super::random::Random;
 use administration::Administration;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
-use host::{Host, Life, Started};
+use host::{Host, Image, Life, Started};
 use mail::directory::{Directory, LocalDirectory};
 use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
@@ -145,7 +146,7 @@ impl World {
         let mut hosts = self.hosts.lock();
         let Some(host) = hosts.get_mut(&machine).filter(|host| host.life().is_none()) else { return };
         let started = host.start(&self.links, SHARDS);
-        let (life, clock) = (host.life().cloned(), host.clock());
+        let life = host.life().cloned();
         drop(hosts);
         if let (Some(life), Some(world)) = (life, self.me.upgrade()) {
             let running = life.cluster;
@@ -158,6 +159,7 @@ impl World {
                         Started::Failed(_) => return,
                     }
                 };
+                let clock = cluster.clock();
                 let directory = || Directory::new(LocalDirectory(cluster.clone()));
                 let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
                 let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
@@ -191,6 +193,13 @@ impl World {
         self.hosts.lock().insert(machine, host);
     }
 
+    /// Switches a machine off, and restores an earlier image of its disk.
+    pub fn roll_back(&self, machine: Machine, image: Image) {
+        self.crash(machine);
+        self.with_host(machine, |host| host.restore(image));
+        self.happened("rollback");
+    }
+
     /// Stops a node as an operator would, and switches the machine off.
     pub async fn stop(&self, machine: Machine) {
         let Some(life) = self.life(machine) else { return };
@@ -207,8 +216,9 @@ impl World {
             }
             let failed = life.disk.failed();
             let closed = life.store.close();
+            let is_full = life.store.disk().space().is_ok_and(|space| space.free == 0);
             // The store is right to report what its disk refuses; the next start recovers as after a kill.
-            drop(told.send(if life.disk.failed() > failed { Ok(()) } else { closed }));
+            drop(told.send(if is_full || life.disk.failed() > failed { Ok(()) } else { closed }));
         };
         let Some(owner) = self.life(machine).map(|life| life.owner) else { return };
         executor::current().spawn_for(owner, Box::pin(stop));
@@ -313,9 +323,9 @@ impl World {
         self.leaving.lock().insert(machine)
     }
 
-    /// Sets every clock before or behind the time.
-    pub fn set_clocks(&self, skew_ms: i64) {
-        self.hosts.lock().values().for_each(|host| host.set_clock(skew_ms));
+    /// Acts on a machine, unless it is retired.
+    pub fn with_host<T>(&self, machine: Machine, act: impl FnOnce(&mut Host) -> T) -> Option<T> {
+        self.hosts.lock().get_mut(&machine).map(act)
     }
 
     /// How many machines were asked to leave so far.

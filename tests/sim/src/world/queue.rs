@@ -46,6 +46,8 @@ pub struct Elsewhere {
     pub accepted: BTreeMap<MessageId, GroupId>,
     /// How often each message arrived at each of its destinations.
     pub arrived: BTreeMap<(MessageId, u32), u64>,
+    /// Every attempt is deferred.
+    pub is_down: bool,
 }
 
 /// Runs the queues of every shard on a machine for as long as its node lives. Must run as a task of that node.
@@ -145,6 +147,7 @@ impl Outside for Way {
                 (random.chance(70), Duration::from_millis(random.range(5, 2_500)))
             };
             sleep(length).await;
+            let takes = takes && !self.world.elsewhere.lock().is_down;
             if takes {
                 self.check(parcel.message, places, "sends");
                 self.arrive(destination, parcel.message, places);
@@ -179,9 +182,9 @@ impl Way {
     }
 
     /// I7: a machine sends under a claim that is in the log and no later one replaced, and nothing that the log knows to be
-    /// delivered. Clocks that are wrong make a second sending possible.
+    /// delivered. Wrong clocks and diverged histories make a second sending possible.
     fn check(&self, message: MessageId, places: &[u32], what: &str) {
-        if self.world.book.lock().faults.contains_key("clock jump") {
+        if ["clock jump", "divergence"].iter().any(|fault| self.world.book.lock().faults.contains_key(fault)) {
             return;
         }
         let replicas = self.world.stores_with(self.shard);

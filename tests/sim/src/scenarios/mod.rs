@@ -1,0 +1,38 @@
+//! Scenarios of one sick node in an otherwise healthy cluster of three, for promises that random faults would excuse.
+
+mod behind;
+mod clock;
+mod disk;
+pub mod divergence;
+mod old_data;
+mod retry;
+mod stage;
+
+use crate::checks::liveness;
+use crate::random::Random;
+use crate::world::World;
+use cluster::runtime::timeout;
+use stage::Stage;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Its clients retry for ever.
+const SCENARIO_TIMEOUT: Duration = Duration::from_secs(600);
+
+/// Runs one scenario. The checks at the end of the seed cover its mail too.
+pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {
+    let scenario = async {
+        let Some(mut stage) = Stage::prepare(world, random).await else { return };
+        match stage.random.below(if has_sessions { 10 } else { 7 }) {
+            0..2 => disk::run(&mut stage).await,
+            2..4 => clock::run(&mut stage).await,
+            4..6 => old_data::run(&mut stage).await,
+            6 => behind::run(&mut stage).await,
+            _ => retry::run(&mut stage).await,
+        }
+        stage.recover().await;
+    };
+    if timeout(SCENARIO_TIMEOUT, scenario).await.is_err() {
+        world.violation(format!("liveness: the scenario does not end; {}", liveness::replicas(world)));
+    }
+}

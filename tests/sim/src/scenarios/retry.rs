@@ -1,0 +1,55 @@
+//! A sender gets 451 for a message that is committed later, and its retry makes no second copy. A message that is
+//! acknowledged twice stays two, and a shard that cannot commit stops appending (I7, I8).
+
+use super::stage::Stage;
+use crate::checks::outside::leader;
+use crate::sessions::{Sender, Sent};
+use crate::sickness::{Sickness, WITNESSED_AFTER, cure};
+use crate::world::application::accounts;
+use crate::world::shard_of;
+use cluster::runtime::sleep;
+use std::time::Duration;
+
+/// Until followers have reported their disks.
+const BLOCKED_AFTER: Duration = Duration::from_secs(8);
+
+/// `checks::letters` counts the copies at the end of the seed.
+pub async fn run(stage: &mut Stage) {
+    let world = stage.world.clone();
+    world.happened("scenario: retry");
+    let [_, account] = accounts();
+    let shard = shard_of(account);
+    let Some(leader) = leader(&world, shard) else { return };
+    let followers = world.machines().into_iter().filter(|machine| *machine != leader);
+    followers.for_each(|machine| Sickness::Syncs(Duration::MAX).strike(&world, machine));
+    let mut sender = Sender::new(&world, stage.client.number);
+    let (number, bytes) = sender.write();
+    world.book.lock().letters.begin(account, number, &bytes);
+    let mut replies = vec![sender.attempt(world.any_machine(), account, &bytes).await];
+
+    sleep(BLOCKED_AFTER).await;
+    let log = || {
+        let status = world.cluster(leader)?.status().groups.into_iter().find(|status| status.group == shard)?;
+        Some((status.term, status.last_log))
+    };
+    let before = log();
+    replies.push(sender.attempt(leader, account, &bytes).await);
+    if before.zip(log()).is_some_and(|(before, after)| before.0 == after.0 && before.1 < after.1) {
+        world.violation(format!("I10: {shard} cannot commit, and its log grew from {before:?} to {:?}", log()));
+    }
+
+    world.machines().into_iter().for_each(|machine| cure(&world, machine));
+    stage.recover().await;
+    sleep(WITNESSED_AFTER).await;
+    world.book.lock().letters.begin(account, number, &bytes);
+    for machine in stage.peers {
+        replies.push(sender.attempt(machine, account, &bytes).await);
+        world.book.lock().letters.acknowledged(account, number);
+    }
+    if !matches!(
+        replies[..],
+        [Sent::Deferred | Sent::Refused, Sent::Deferred | Sent::Refused, Sent::Taken, Sent::Taken]
+    ) {
+        world.violation(format!("I10: two attempts without a quorum and two with one ended as {replies:?}"));
+    }
+}
