@@ -36,3 +36,11 @@ pub const PLOT_POINTS_MAX: usize = 12_000;
 pub const HELD_PACKETS_MAX: u32 = 20_000;
 /// A line of an SMTP client at the sink.
 pub const SINK_LINE_BYTES_MAX: usize = 64 * 1024;
+/// The least that a stalled disk, or a node that falls behind, lasts: a sick node has 20 s to give up its leadership.
+pub const LONG_FAULT: Duration = Duration::from_secs(28);
+/// How long a node is away to fall behind: most of [`LONG_FAULT`].
+pub const ABSENCE: Duration = Duration::from_secs(20);
+/// A write to a slow disk: mail that needs a few in a row times out.
+pub const SLOW_WRITE: Duration = Duration::from_secs(3);
+/// Copying a disk image of some gigabytes.
+pub const COPY_PATIENCE: Duration = Duration::from_secs(180);

@@ -66,7 +66,7 @@ struct RunArguments {
     #[arg(long, value_delimiter = ',')]
     without: Vec<String>,
     /// How long clients work
-    #[arg(long, default_value_t = 10.0)]
+    #[arg(long, default_value_t = 15.0)]
     minutes: f64,
     /// Decides the schedule and every choice
     #[arg(long, default_value_t = 7)]
@@ -133,8 +133,8 @@ fn go(arguments: &RunArguments) -> Result<Exit> {
         world: Options {
             binary: binary()?,
             nodes: arguments.nodes.max(1),
-            disks: kinds.contains(&"disk-full"),
-            clocks: kinds.contains(&"clock"),
+            disks: kinds.iter().any(|kind| nemesis::needs_disks(kind)),
+            clocks: kinds.iter().any(|kind| kind.starts_with("clock")),
             store: arguments.store.clone(),
             keep: arguments.keep,
         },

@@ -4,27 +4,31 @@ use super::{Fault, named};
 use crate::world::World;
 use anyhow::{Result, bail};
 use fastrand::Rng;
+use std::ops::RangeInclusive;
 
-/// The largest jump, seconds.
-const JUMP_SECONDS_MAX: i64 = 300;
+/// Jumps of a clock that has drifted.
+pub const NEAR_SECONDS: RangeInclusive<i64> = 10..=300;
+/// Jumps beyond the lifetime of queued mail.
+pub const FAR_SECONDS: RangeInclusive<i64> = 7 * 86_400..=366 * 86_400;
 
 struct Jumped {
     node: usize,
+    seconds: RangeInclusive<i64>,
     offset: i64,
     ticks: u32,
     noticed: u64,
 }
 
 /// A node's clock jumps, and jumps again while the fault lasts.
-pub fn jump(world: &World, random: &mut Rng) -> Result<Box<dyn Fault>> {
-    let mut fault = Jumped { node: random.usize(0..world.size()), offset: 0, ticks: 0, noticed: 0 };
+pub fn jump(world: &World, random: &mut Rng, seconds: RangeInclusive<i64>) -> Result<Box<dyn Fault>> {
+    let mut fault = Jumped { node: random.usize(0..world.size()), seconds, offset: 0, ticks: 0, noticed: 0 };
     fault.set(world, random)?;
     Ok(Box::new(fault))
 }
 
 impl Jumped {
     fn set(&mut self, world: &World, random: &mut Rng) -> Result<()> {
-        self.offset = random.i64(10..=JUMP_SECONDS_MAX) * if random.bool() { 1 } else { -1 };
+        self.offset = random.i64(self.seconds.clone()) * if random.bool() { 1 } else { -1 };
         if !world.set_clock(self.node, self.offset)? {
             bail!("the run leaves clocks alone");
         }

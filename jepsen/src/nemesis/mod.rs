@@ -1,5 +1,6 @@
 //! Faults: each begins, may act while it lasts, and ends; each says what it did and what shows that it met something.
 
+mod behind;
 mod clock;
 mod damage;
 mod disk;
@@ -7,12 +8,16 @@ mod kill;
 mod members;
 mod partition;
 mod pause;
+mod power;
+mod rollback;
 pub mod schedule;
 mod slow;
+mod stall;
 
 use crate::world::World;
 use anyhow::{Result, bail};
 use fastrand::Rng;
+use stall::Stall;
 
 /// A fault that is going on.
 pub trait Fault {
@@ -27,7 +32,7 @@ pub trait Fault {
 }
 
 /// All kinds, with what they are.
-pub const KINDS: [(&str, &str); 19] = [
+pub const KINDS: [(&str, &str); 26] = [
     ("kill-one", "kill -9 of a random node"),
     ("kill-leader", "kill -9 of the node that leads the watched account's shard"),
     ("kill-majority", "kill -9 of a majority at once"),
@@ -42,7 +47,14 @@ pub const KINDS: [(&str, &str); 19] = [
     ("slow", "packets 40 to 120 ms late, out of order"),
     ("loss", "a fifth of the packets lost at every node"),
     ("clock", "the wall clock of a node jumps by up to five minutes, back and forth"),
+    ("clock-far", "the wall clock of a node jumps by a week to a year, back and forth"),
     ("disk-full", "the disk of a node is full"),
+    ("disk-hung", "no write to the disk of a leader ends"),
+    ("disk-slow", "writes to the disk of a leader take three seconds"),
+    ("power-one", "a random node loses its power, and what it has not synced"),
+    ("power-all", "all nodes lose their power at once"),
+    ("rollback", "the disk of a node goes back to a snapshot"),
+    ("behind", "a node returns far behind, and another is killed at that moment"),
     ("damage", "body files of a node are flipped, cut and deleted"),
     ("drain", "a node is drained, stopped, started and undrained"),
     ("rolling", "all nodes are stopped and started in turn"),
@@ -72,7 +84,12 @@ pub fn chosen(names: &[String]) -> Result<Vec<&'static str>> {
 
 /// Kinds that change which nodes run: never two at a time, nor beside others that count on a node.
 pub fn is_about_processes(kind: &str) -> bool {
-    kind.starts_with("kill") || matches!(kind, "drain" | "rolling" | "members" | "disk-full")
+    kind.starts_with("kill") || needs_disks(kind) || matches!(kind, "drain" | "rolling" | "members" | "behind")
+}
+
+/// Kinds for which each node needs a file system of its own.
+pub fn needs_disks(kind: &str) -> bool {
+    kind.starts_with("disk") || kind.starts_with("power") || kind == "rollback"
 }
 
 /// Begins a fault.
@@ -91,8 +108,15 @@ pub fn begin(kind: &str, world: &mut World, random: &mut Rng, watched: &str) -> 
         "partition-flapping" => partition::flapping(world, random),
         "slow" => slow::late(world)?,
         "loss" => slow::lost(world)?,
-        "clock" => clock::jump(world, random)?,
+        "clock" => clock::jump(world, random, clock::NEAR_SECONDS)?,
+        "clock-far" => clock::jump(world, random, clock::FAR_SECONDS)?,
         "disk-full" => disk::full(world, random)?,
+        "disk-hung" => stall::leader(world, random, watched, Stall::Hung)?,
+        "disk-slow" => stall::leader(world, random, watched, Stall::Slow)?,
+        "power-one" => power::cut(world, random, 1)?,
+        "power-all" => power::cut(world, random, usize::MAX)?,
+        "rollback" => rollback::one(world, random)?,
+        "behind" => behind::one(world, random),
         "damage" => damage::bodies(world),
         "drain" => members::drain(world, random)?,
         "rolling" => members::rolling(world),

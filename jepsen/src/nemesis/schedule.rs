@@ -2,6 +2,7 @@
 //! Kinds come in rounds, each once per round in a new order; later rounds combine two where that makes sense.
 
 use super::is_about_processes;
+use crate::limits::LONG_FAULT;
 use fastrand::Rng;
 use std::time::Duration;
 
@@ -31,12 +32,19 @@ pub fn plan(seed: u64, length: Duration, kinds: &[&'static str]) -> Vec<Planned>
             let second = if round > 0 && random.bool() { partner(first, kinds, &mut random) } else { None };
             let calm = Duration::from_secs_f64(slot * (0.3 + 0.2 * random.f64()));
             let hold = Duration::from_secs_f64(slot * (0.3 + 0.2 * random.f64()));
+            let kinds: Vec<_> = [first].into_iter().chain(second).collect();
+            let is_long = kinds.iter().any(|kind| freezes(kind) || *kind == "behind");
+            let hold = if is_long { LONG_FAULT } else { hold };
             time += calm + hold;
-            planned.push(Planned { calm, hold, kinds: [first].into_iter().chain(second).collect() });
+            planned.push(Planned { calm, hold, kinds });
         }
         round += 1;
     }
     planned
+}
+
+fn freezes(kind: &str) -> bool {
+    matches!(kind, "disk-hung" | "disk-slow")
 }
 
 /// A kind that can go on at the same time.
@@ -48,9 +56,11 @@ fn partner(first: &str, kinds: &[&'static str], random: &mut Rng) -> Option<&'st
         let both_move = both_move || first.starts_with("pause") && is_about_processes(kind);
         let slow = ["slow", "loss"];
         let both_slow = slow.contains(&first) && slow.contains(*kind);
-        // Membership needs a majority that hears each other.
-        let delicate = |kind: &str| matches!(kind, "members" | "drain" | "rolling");
-        family(kind) != family(first) && !both_move && !both_slow && !delicate(first) && !delicate(kind)
+        // Membership needs a majority that hears each other, and old data a peer that notices it.
+        let delicate = |kind: &str| matches!(kind, "members" | "drain" | "rolling" | "rollback");
+        // The harness would block on the frozen disk.
+        let blocks = freezes(first) && **kind == "damage" || first == "damage" && freezes(kind);
+        family(kind) != family(first) && !both_move && !both_slow && !blocks && !delicate(first) && !delicate(kind)
     };
     let candidates: Vec<_> = kinds.iter().filter(fits).copied().collect();
     random.choice(candidates)
