@@ -86,6 +86,68 @@ groups:
           summary: "{{ $labels.instance }} is rejecting new mail: its disk is nearly full"
           command: "df -h /var/lib/mailnode; df -i /var/lib/mailnode"
 
+      - alert: MailnodeDiskFault
+        expr: mailnode_disk_fault == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is {{ $labels.fault }}"
+          command: "dmesg | tail; iostat -x 5    # on that machine"
+
+      - alert: MailnodeClock
+        expr: mailnode_clock_trusted == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not trust its clock, and erases and bounces nothing"
+          command: "mailnode status; timedatectl    # on that machine"
+
+      - alert: MailnodeOldData
+        expr: mailnode_replicas_fenced > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have old or diverged data and do not vote"
+          command: "mailnode status"
+
+      - alert: MailnodeIncident
+        expr: time() - (mailnode_incident_timestamp_seconds > 0) < 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} had a {{ $labels.kind }} of its data {{ $value | humanizeDuration }} ago"
+          command: "mailnode status    # says what happened to the mail"
+
+      - alert: MailnodeMailSetAside
+        expr: mailnode_messages_set_aside > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} messages on {{ $labels.instance }} are in no mailbox"
+          command: "mailnode status"
+
+      - alert: MailnodeMilterDown
+        expr: mailnode_milters_down > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A milter does not answer {{ $labels.instance }}"
+          command: "mailnode status"
+
+      - alert: MailnodeRelayDown
+        expr: mailnode_relays_down > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A relay does not answer {{ $labels.instance }}"
+          command: "mailnode status"
+
       - alert: MailnodeQueueGrowing
         expr: >-
           sum by (job) (mailnode_queue_messages) > 500

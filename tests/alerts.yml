@@ -3,6 +3,35 @@ rule_files: [../docs/alerts.yml]
 evaluation_interval: 1m
 
 tests:
+  - name: a node that is alive and wrong in every way, and a sound one
+    interval: 1m
+    input_series:
+      - {series: 'mailnode_disk_fault{job="mailnode",instance="a"}', values: '1x120'}
+      - {series: 'mailnode_disk_fault{job="mailnode",instance="b"}', values: '0x120'}
+      - {series: 'mailnode_clock_trusted{job="mailnode",instance="a"}', values: '0x120'}
+      - {series: 'mailnode_clock_trusted{job="mailnode",instance="b"}', values: '1x120'}
+      - {series: 'mailnode_replicas_fenced{job="mailnode",instance="a"}', values: '3x120'}
+      - {series: 'mailnode_replicas_fenced{job="mailnode",instance="b"}', values: '0x120'}
+      - {series: 'mailnode_incident_timestamp_seconds{job="mailnode",instance="a"}', values: '60x120'}
+      - {series: 'mailnode_incident_timestamp_seconds{job="mailnode",instance="b"}', values: '0x120'}
+      - {series: 'mailnode_messages_set_aside{job="mailnode",instance="a"}', values: '2x120'}
+      - {series: 'mailnode_messages_set_aside{job="mailnode",instance="b"}', values: '0x120'}
+      - {series: 'mailnode_milters_down{job="mailnode",instance="a"}', values: '1x120'}
+      - {series: 'mailnode_milters_down{job="mailnode",instance="b"}', values: '0x120'}
+      - {series: 'mailnode_relays_down{job="mailnode",instance="a"}', values: '1x120'}
+      - {series: 'mailnode_relays_down{job="mailnode",instance="b"}', values: '0x120'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - {labels: '{alertname="MailnodeDiskFault",instance="a"}', value: 1}
+          - {labels: '{alertname="MailnodeClock",instance="a"}', value: 1}
+          - {labels: '{alertname="MailnodeOldData",instance="a"}', value: 1}
+          - {labels: '{alertname="MailnodeIncident",instance="a"}', value: 1}
+          - {labels: '{alertname="MailnodeMailSetAside",instance="a"}', value: 1}
+          - {labels: '{alertname="MailnodeMilterDown",instance="a"}', value: 1}
+          - {labels: '{alertname="MailnodeRelayDown",instance="a"}', value: 1}
+
   - name: a failing backup, an old one, and a current one
     interval: 1m
     input_series:

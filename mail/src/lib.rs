@@ -21,6 +21,7 @@ pub mod directory;
 pub mod dkim;
 pub mod dns;
 pub mod doctor;
+pub mod health;
 pub mod history;
 pub mod ids;
 pub mod imap;

@@ -5,6 +5,7 @@ pub mod admin;
 pub mod alerts;
 pub mod backup;
 pub mod console;
+pub mod health;
 pub mod inbound;
 pub mod jobs;
 pub mod logins;

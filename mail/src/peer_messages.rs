@@ -30,7 +30,7 @@ pub enum Query {
     Reports = 2,
     /// A node's part of an overview, a history or a search of the queue.
     Console = b'C',
-    /// Problems of the node's disk and certificates. Has no payload.
+    /// The findings that only the node itself can make. Has no payload.
     Health = b'H',
     /// The TLSA record of the node's certificate. Has no payload.
     Tlsa = b'K',

@@ -1,22 +1,15 @@
-//! Connects [`mail::alerts`] to this machine: its settings, disk, certificates, resolver and HTTP client.
+//! Connects [`mail::alerts`] to this machine: its settings, disk, resolver and HTTP client.
 
 use crate::context::Services;
 use crate::dns::{Dns, DnsError};
-use crate::tls::Tls;
 use crate::{doctor, http_client, state_file};
-use bytes::Bytes;
-use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::admin::Admin;
-use mail::alerts::{Alerts, BlockListSensor, HealthSensor, Host, NodeHealth, Options, RecordSensor};
+use mail::alerts::{Alerts, BlockListSensor, HealthSensor, Host, Options, RecordSensor};
 use mail::delivery::Delivery;
-use mail::limits::alerts::QUEUE_AGE;
 use mail::settings::{AlertTo, Settings};
-use mail_api::admin::Severity;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
-use storage::SpaceStatus;
 use tokio::task::spawn_blocking;
 
 /// In the data directory: the alert for blocked writes.
@@ -43,29 +36,11 @@ pub fn new(services: &Services, delivery: Delivery, dns: Dns) -> Alerts {
 /// The tasks run until the node stops.
 pub fn start(alerts: Alerts, services: &Services, admin: Arc<Admin>) -> Result<(), DnsError> {
     let dns = Dns::without_hosts_file(services.config.dns)?;
-    let own = services.clone();
-    let local = Box::new(move || health(own.cluster.store().space(), own.tls.clone()).boxed());
-    let health =
-        HealthSensor { admin: Arc::clone(&admin), backup: services.backup.clone(), acme: services.acme.clone(), local };
+    let health = HealthSensor(Arc::clone(&admin));
     let (records, lists) = (RecordSensor::new(admin), BlockListSensor(Arc::new(dns)));
     alerts.start(vec![Box::new(health), Box::new(records), Box::new(lists)], &services.stop);
     services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(alerts.watch_blocked_writes()));
     Ok(())
-}
-
-/// The answer to the leader's query.
-pub async fn answer(space: SpaceStatus, tls: Tls) -> Result<Bytes, String> {
-    serde_json::to_vec(&health(space, tls).await?).map(Bytes::from).map_err(|error| error.to_string())
-}
-
-/// The problems of this node's disk and certificates.
-pub async fn health(space: SpaceStatus, tls: Tls) -> Result<NodeHealth, String> {
-    let disk = space.space.map(mail::doctor::disk);
-    let disk = disk.filter(|finding| finding.severity != Severity::Ok);
-    Ok(NodeHealth {
-        disk: disk.map(|finding| format!("only {}; {}", finding.text, finding.remedy)),
-        certificates: tls.own_warnings().await.map_err(|error| error.to_string())?,
-    })
 }
 
 impl Host for Machine {
@@ -79,7 +54,6 @@ impl Host for Machine {
             },
             webhook: values.alert_webhook.clone(),
             delay: values.alert_delay,
-            queue_age: QUEUE_AGE.min(Duration::from_millis(values.retry.delay_told_after_ms)),
             block_lists: if has_relay { Vec::new() } else { doctor::block_lists(&values) },
         }
     }

@@ -10,6 +10,7 @@ use mail::acme::Acme;
 use mail::auth::passwords::Passwords;
 use mail::backup::Backup;
 use mail::directory::Directory;
+use mail::health::Outages;
 use mail::inbound::Greylist;
 use mail::metrics::Metrics;
 use mail::sending_rate::SendingRate;
@@ -53,6 +54,8 @@ pub struct Services {
     pub backup: Backup,
     /// Counters.
     pub metrics: Arc<Metrics>,
+    /// The milters and relays that do not answer.
+    pub outages: Outages,
     /// Whether sessions are taken.
     pub gate: Gate,
     /// Cancelled when the node stops: background work ends.

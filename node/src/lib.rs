@@ -27,6 +27,7 @@ pub mod milter;
 pub mod net;
 pub mod observe;
 pub mod outbound;
+mod probes;
 pub mod reports;
 pub mod runtime;
 pub mod search;

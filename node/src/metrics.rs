@@ -2,6 +2,7 @@
 
 mod damage;
 mod exposition;
+mod health;
 mod legacy;
 mod page;
 mod process;

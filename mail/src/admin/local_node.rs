@@ -3,8 +3,9 @@
 use super::Admin;
 use super::account_lines::Accounts;
 use crate::dns::Resolver;
+use crate::health::{Finding, Findings};
 use futures::future::BoxFuture;
-use mail_api::admin::{AdminError, AdminReply, Attention, LocalCertificate};
+use mail_api::admin::{AdminError, AdminReply, LocalCertificate, VerifyItem};
 
 /// The variants of [`mail_api::admin::AdminCommand`] that are about this machine. Their fields are described there.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,11 +26,20 @@ pub trait LocalNode: Send + Sync {
     /// Executes a command; `admin` provides the cluster's part of the reply.
     fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
 
-    /// The problems of its disk, certificates and listeners.
-    fn attention(&self) -> BoxFuture<'_, Vec<Attention>>;
+    /// What is wrong with its certificates, listeners, files, milters and relays.
+    fn findings(&self) -> BoxFuture<'_, Findings> {
+        Box::pin(async { Findings::default() })
+    }
 
-    /// The open alerts whose checks are too costly to repeat for each overview.
-    fn open_alerts(&self) -> Vec<Attention>;
+    /// The damage that each node has found; a node that does not answer at once lists no groups.
+    fn damage(&self) -> BoxFuture<'_, Vec<VerifyItem>> {
+        Box::pin(async { Vec::new() })
+    }
+
+    /// The open alerts whose checks are too costly to repeat for each survey. Blocks.
+    fn open_alerts(&self) -> Vec<Finding> {
+        Vec::new()
+    }
 
     /// Parses a file of accounts in any format. Blocks.
     ///

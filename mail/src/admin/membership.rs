@@ -2,43 +2,17 @@
 //! groups make it so afterwards, and `status` shows how far they are.
 
 use super::Admin;
-use super::cluster_view::ClusterView;
 use super::errors::{about, accepted, unreadable};
+use crate::health::ClusterOverview;
 use crate::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
 use cluster::{Step, TokenError};
-use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, NodeItem, ShardItem, TokenItem};
+use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, TokenItem};
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
 use std::time::Duration;
-
-/// Nodes and groups as they stand, from every node that answers.
-pub struct ClusterOverview {
-    /// The nodes of the cluster, by name.
-    pub nodes: Vec<NodeItem>,
-    /// Every group, the directory first.
-    pub shards: Vec<ShardItem>,
-    /// What is wrong with replicas on other nodes, with the command to type there.
-    pub elsewhere: Vec<String>,
-    /// Replicas that are being added, moved or removed.
-    pub moves: Vec<MoveItem>,
-}
-
-/// Asks every node for its status.
-///
-/// # Errors
-/// When the directory cannot be read.
-pub async fn cluster_overview(admin: &Admin) -> Result<ClusterOverview, AdminError> {
-    let services = &admin.services;
-    let rows = services.directory.with_rows(|rows| Ok((view::nodes(rows)?, view::groups(rows)?)));
-    let (nodes, groups) = rows.map_err(unreadable)?;
-    let reports = services.cluster.overview().await;
-    let cluster = ClusterView { here: services.cluster.node(), nodes: &nodes, groups: &groups, reports: &reports };
-    let elsewhere = cluster.stopped_elsewhere().into_iter().chain(cluster.names_elsewhere()).collect();
-    Ok(ClusterOverview { nodes: cluster.nodes(), shards: cluster.shards(), elsewhere, moves: cluster.moves() })
-}
 
 /// A token as a joining node takes it: what names the cluster, what names the token, and its secret.
 pub(super) async fn create_token(admin: &Admin, valid_seconds: u64) -> Result<AdminReply, AdminError> {
@@ -114,11 +88,11 @@ pub(super) async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<
 }
 
 pub(super) async fn nodes(admin: &Admin) -> Result<AdminReply, AdminError> {
-    Ok(AdminReply::Nodes(cluster_overview(admin).await?.nodes))
+    Ok(AdminReply::Nodes(ClusterOverview::poll(&admin.services.cluster).await?.nodes))
 }
 
 pub(super) async fn shards(admin: &Admin) -> Result<AdminReply, AdminError> {
-    Ok(AdminReply::Shards(cluster_overview(admin).await?.shards))
+    Ok(AdminReply::Shards(ClusterOverview::poll(&admin.services.cluster).await?.shards))
 }
 
 /// Draining the last node that serves would be stopping it.

@@ -8,7 +8,7 @@ use crate::TRACE;
 use crate::directory::Resolution;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use crate::listing::Pattern;
-use crate::listing::queue::{ids_beginning, state, text};
+use crate::listing::queue::{ids_beginning, quarantine_reason, state, text};
 use crate::queue::relay_fault;
 use crate::retry::Expiry;
 use crate::settings::relay;
@@ -163,6 +163,8 @@ fn target(admin: &Admin, text: &str) -> Result<String, AdminError> {
 pub struct QueueSummary {
     /// Messages.
     pub count: u64,
+    /// Those in quarantine.
+    pub quarantined: u64,
     /// Those that wait because of the relay's settings.
     pub waiting_for_relay: u64,
     /// Why the newest of them waits.
@@ -196,6 +198,7 @@ pub async fn queue_summary(admin: &Admin, most: u64) -> Result<QueueSummary, Adm
 impl QueueSummary {
     fn add(&mut self, message: MessageId, row: &QueueRow) {
         self.count += 1;
+        self.quarantined += u64::from(quarantine_reason(row).is_some());
         if row.attempts > 1 && !row.sender.is_empty() && !is_held(row) {
             self.oldest_deferred = Some(self.oldest_deferred.map_or(message, |oldest| oldest.min(message)));
         }

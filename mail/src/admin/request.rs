@@ -1,8 +1,8 @@
 //! The way of every admin request: rights, audit, execution, redaction, log.
 
 use super::errors::NO_LEADER;
-use super::quorum::lost_quorum;
 use super::{Admin, audit, rights, roles};
+use crate::health::lost_quorum;
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;

@@ -1,12 +1,14 @@
-//! The alert for a node that cannot write at all, for lack of a quorum or of disk space. Its state is local and the
+//! The alert for a node that cannot write at all, for lack of a quorum or a usable disk. Its state is local and the
 //! node calls the webhook itself; the notifications move to the replicated outbox, for mail, once writes work again.
 
 use super::Alerts;
 use super::monitor::{Debounce, Observation};
 use super::state::{Kind, Problem, State};
-use crate::admin::lost_quorum;
+use crate::health::{bounded, lost_quorum};
 use crate::limits::alerts::{OBSERVATIONS_PER_DELAY, TICK};
+use cluster::DiskCondition;
 use cluster::runtime::{Instant, sleep};
+use futures::FutureExt;
 use model::GroupId;
 
 impl Alerts {
@@ -43,23 +45,32 @@ impl Alerts {
 
     async fn save(&self, state: &State, saved: &mut State) {
         if state != saved {
-            self.host.save(serde_json::to_string(state).unwrap_or_default()).await;
-            saved.clone_from(state);
+            let text = serde_json::to_string(state).unwrap_or_default();
+            // A hung disk must not hold up the alert about itself.
+            if bounded(&self.cluster, self.host.save(text).map(Ok)).await.is_ok() {
+                saved.clone_from(state);
+            }
         }
     }
 
+    fn has_unusable_disk(&self) -> bool {
+        matches!(self.cluster.disk().condition, DiskCondition::Full | DiskCondition::Failing | DiskCondition::Hung)
+    }
+
     fn obstacle(&self) -> Option<String> {
-        if self.cluster.store().space().exhausted {
-            return Some(
-                "the disk is full and all writes are rejected; free some space or enlarge the disk".to_owned(),
-            );
+        if self.has_unusable_disk() {
+            let condition = self.cluster.disk().condition;
+            return Some(format!("the disk is {condition} and this node cannot write; see: mailnode status"));
+        }
+        if self.cluster.is_blocked(GroupId::DIRECTORY) && !self.cluster.has_lost_quorum(GroupId::DIRECTORY) {
+            return Some("too few replicas of the directory can commit; see: mailnode status".to_owned());
         }
         self.cluster.has_lost_quorum(GroupId::DIRECTORY).then(|| lost_quorum(&self.cluster, &self.directory))?
     }
 
     /// Of the nodes that still reach each other, the one with the lowest id reports a lost quorum.
     fn is_reporter(&self) -> bool {
-        self.cluster.store().space().exhausted
+        self.has_unusable_disk()
             || self.cluster.peers().iter().all(|peer| !peer.connected || peer.node > self.cluster.node())
     }
 

@@ -1,12 +1,11 @@
-//! `alert list`, `alert test`, and alerts in the overview.
+//! `alert list`, `alert test`, and alerts in a survey.
 
 use super::Alerts;
-use super::state::{Alert, Kind, Notification, Problem};
+use super::state::{Alert, Kind, Notification, Problem, State};
+use crate::health::{Finding, Kind as Found, Level, is_disk_hung};
 use crate::recipients::Policy;
 use crate::time::rfc3339;
-use mail_api::admin::{
-    AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem, Attention, AttentionKind, AttentionLevel,
-};
+use mail_api::admin::{AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
 use protocols::address::Address;
 
 impl Alerts {
@@ -19,7 +18,8 @@ impl Alerts {
         let webhook = self.host.options().webhook.is_some();
         match command {
             AlertCommand::List => {
-                let (state, local) = (self.state().map_err(AdminError::Unavailable)?, self.local_state().await);
+                let state = self.state().map_err(AdminError::Unavailable)?;
+                let local = if is_disk_hung(&self.cluster) { State::default() } else { self.local_state().await };
                 let outbox = state.outbox.iter().chain(&local.outbox);
                 let webhook_pending = outbox.filter(|queued| webhook && queued.webhook_pending).count();
                 let alerts = state.open.into_iter().chain(local.open).map(item).collect();
@@ -32,18 +32,13 @@ impl Alerts {
         }
     }
 
-    /// The open alerts of the kinds that an overview does not check itself.
-    pub fn for_overview(&self) -> Vec<Attention> {
-        let kinds = [
-            (Kind::Queue, AttentionKind::Queue),
-            (Kind::Damage, AttentionKind::Damage),
-            (Kind::Dns, AttentionKind::Dns),
-            (Kind::BlockList, AttentionKind::BlockList),
-        ];
+    /// The open alerts of the kinds that a survey does not always check itself. Blocks.
+    pub fn for_survey(&self) -> Vec<Finding> {
+        let kinds = [(Kind::Queue, Found::Queue), (Kind::Dns, Found::Dns), (Kind::BlockList, Found::BlockList)];
         let item = |Alert { problem, .. }| {
             let (_, kind) = kinds.into_iter().find(|(kind, _)| kind.name() == problem.kind)?;
-            let subject = if kind == AttentionKind::Queue { "" } else { &problem.subject };
-            Some(kind.at(AttentionLevel::Warning, subject, problem.detail))
+            let subject = if kind == Found::Queue { "" } else { &problem.subject };
+            Some(Finding::new(kind, Level::Warning, subject, problem.detail))
         };
         self.state().unwrap_or_default().open.into_iter().filter_map(item).collect()
     }

@@ -1,54 +1,26 @@
-//! The sensor for what `status` and `verify` know: nodes, margin, disks, certificates, backup, queue, damage,
-//! login sources and held accounts.
+//! The sensor that turns the findings of a survey into problems.
 
+use super::monitor::ANY_SUBJECT;
 use super::{Alerts, Kind, Observation, Problem, Sensor};
-use crate::acme::Acme;
-use crate::admin::fault_tolerance::{margin, outlook};
-use crate::admin::{Admin, ClusterOverview, cluster_overview, queue_summary, sync_problems};
-use crate::backup::Backup;
-use crate::limits::alerts::QUEUE_SCANNED_MAX;
-use crate::peer_messages::Query;
-use crate::spam::outgoing::HeldAccount;
+use crate::admin::Admin;
+use crate::admin::survey::Depth;
+use crate::health::{Findings, Kind as Found, Level};
 use crate::time::rfc3339;
-use bytes::Bytes;
-use cluster::runtime::blocking_with;
 use futures::future::BoxFuture;
-use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminError, AdminReply, Caller, ShardItem};
-use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use std::time::Duration;
 
 /// The subject of alerts that concern no single node.
 const CLUSTER: &str = "cluster";
 
-/// The problems that only a node itself knows, each with its remedy. As JSON, the answer to [`Query::Health`].
-#[derive(Default, Serialize, Deserialize)]
-#[serde(default)]
-pub struct NodeHealth {
-    /// Its disk is nearly full.
-    pub disk: Option<String>,
-    /// What is wrong with the certificates that it serves.
-    pub certificates: Vec<String>,
-}
-
 /// See the module.
-pub struct HealthSensor {
-    /// Knows the cluster.
-    pub admin: Arc<Admin>,
-    /// Knows the progress of the backup.
-    pub backup: Backup,
-    /// Knows the certificates that the cluster orders.
-    pub acme: Acme,
-    /// The health of this node.
-    pub local: Box<dyn Fn() -> BoxFuture<'static, Result<NodeHealth, String>> + Send + Sync>,
-}
+pub struct HealthSensor(pub Arc<Admin>);
 
 impl Sensor for HealthSensor {
     fn kinds(&self) -> &'static [Kind] {
         &[
-            Kind::NodeDown,
             Kind::NoMargin,
+            Kind::Relay,
+            Kind::NodeDown,
             Kind::Disk,
             Kind::Certificate,
             Kind::Backup,
@@ -56,124 +28,114 @@ impl Sensor for HealthSensor {
             Kind::Damage,
             Kind::LoginSource,
             Kind::AccountHeld,
+            Kind::ReplicaStopped,
+            Kind::Lag,
+            Kind::DiskFault,
+            Kind::Clock,
+            Kind::OldData,
+            Kind::Rollback,
+            Kind::Divergence,
+            Kind::SetAside,
+            Kind::Milter,
         ]
     }
 
-    fn observe<'a>(&'a mut self, alerts: &'a Alerts) -> BoxFuture<'a, Result<Observation, String>> {
+    fn observe<'a>(&'a mut self, _: &'a Alerts) -> BoxFuture<'a, Result<Observation, String>> {
         Box::pin(async move {
-            let (overview, machines, damage) =
-                futures::join!(cluster_overview(&self.admin), self.machines(alerts), self.damage());
-            let mut seen = Observation::default();
-            seen.problems.extend(membership(&overview.map_err(|error| error.to_string())?));
-            for (node, health) in machines {
-                seen.add(Kind::Certificate, &node, health.as_ref().map(|health| joined(&health.certificates)));
-                seen.add(Kind::Disk, &node, health.map(|health| health.disk));
-            }
-            for (node, checked) in damage.map_err(|error| error.to_string())? {
-                seen.add(Kind::Damage, &node, checked);
-            }
-            seen.add(Kind::Certificate, CLUSTER, self.acme.warnings().await.ok().map(|all| joined(&all)));
-            seen.add(Kind::Backup, CLUSTER, self.backup().await);
-            seen.add(Kind::Queue, CLUSTER, self.queue(alerts).await);
-            for (source, problem) in sync_problems(&self.admin).map_err(|error| error.to_string())? {
-                seen.add(Kind::LoginSource, &source, Some(problem));
-            }
-            if let Some(spam) = alerts.delivery.spam() {
-                seen.problems.extend(spam.held_accounts().map_err(|error| error.to_string())?.iter().map(held));
-            }
-            Ok(seen)
+            let survey = self.0.survey(Depth::Full).await.map_err(|error| error.to_string())?;
+            Ok(observation(survey.cluster.findings))
         })
     }
 }
 
-/// `None` when a check has no result; otherwise the problem, if there is one.
-pub(super) type Checked = Option<Option<String>>;
-
-impl Observation {
-    pub(super) fn add(&mut self, kind: Kind, subject: &str, checked: Checked) {
-        match checked {
-            Some(problem) => self.problems.extend(problem.map(|detail| Problem::new(kind, subject, &detail))),
-            None => self.unknown.push((kind, subject.to_owned())),
-        }
-    }
+/// Each result must be among the sensor's kinds, or its alerts never end.
+fn alert_kind(found: Found) -> Option<Kind> {
+    Some(match found {
+        Found::NoQuorum | Found::Stalled | Found::NoMargin => Kind::NoMargin,
+        Found::Relay | Found::RelayDown => Kind::Relay,
+        Found::NodeDown => Kind::NodeDown,
+        Found::Disk => Kind::Disk,
+        Found::Certificate => Kind::Certificate,
+        Found::Backup => Kind::Backup,
+        Found::Queue => Kind::Queue,
+        Found::Damage => Kind::Damage,
+        Found::LoginSource => Kind::LoginSource,
+        Found::AccountHeld => Kind::AccountHeld,
+        Found::ReplicaStopped => Kind::ReplicaStopped,
+        Found::Lag => Kind::Lag,
+        Found::DiskFault => Kind::DiskFault,
+        Found::Clock => Kind::Clock,
+        Found::OldData => Kind::OldData,
+        Found::Rollback => Kind::Rollback,
+        Found::Divergence => Kind::Divergence,
+        Found::SetAside => Kind::SetAside,
+        Found::Milter => Kind::Milter,
+        // These come from the alerts of other sensors.
+        Found::Dns | Found::BlockList => return None,
+        Found::Draining
+        | Found::Leaving
+        | Found::Learners
+        | Found::Upgrade
+        | Found::NoBackup
+        | Found::Quarantine
+        | Found::Listener
+        | Found::Other => return None,
+    })
 }
 
-impl HealthSensor {
-    async fn machines(&self, alerts: &Alerts) -> Vec<(String, Option<NodeHealth>)> {
-        let own = (alerts.cluster.status().node_name, (self.local)().await.ok());
-        let answers = alerts.cluster.ask_members(Bytes::copy_from_slice(&[Query::Health.tag()])).await;
-        let parse = |answer: Result<Bytes, String>| serde_json::from_slice(&answer.ok()?).ok();
-        answers.into_iter().map(|(node, answer)| (node, parse(answer))).chain([own]).collect()
-    }
-
-    async fn damage(&self) -> Result<Vec<(String, Checked)>, AdminError> {
-        let AdminReply::Verify(items) =
-            self.admin.handle(Caller::local("alerts"), AdminCommand::Verify { start: false }).await?
-        else {
-            return Ok(Vec::new());
+fn observation(findings: Findings) -> Observation {
+    let mut seen = Observation::default();
+    for finding in findings.found.iter().filter(|finding| finding.level != Level::Notice) {
+        let Some(kind) = alert_kind(finding.kind) else { continue };
+        let subject = match (finding.subject.as_str(), finding.at) {
+            ("", _) => CLUSTER.to_owned(),
+            // Each event has its own alert.
+            (subject, Some(at)) => format!("{subject} at {}", rfc3339(at)),
+            (subject, None) => subject.to_owned(),
         };
-        let checked = items.into_iter().map(|mut item| {
-            if item.damaged_bodies > 0 {
-                let count = item.damaged_bodies;
-                item.problems
-                    .insert(0, format!("damaged messages without a sound copy: {count}; see: mailnode verify"));
-            }
-            // A node that did not answer lists no groups, and a running scrub has not repeated its findings yet.
-            let is_sound = item.groups > 0 && !item.running;
-            let checked =
-                if item.problems.is_empty() { is_sound.then_some(None) } else { Some(Some(item.problems.join("; "))) };
-            (item.node, checked)
-        });
-        Ok(checked.collect())
-    }
-
-    async fn backup(&self) -> Checked {
-        let Some(status) = blocking_with(&self.backup, Backup::status).await.ok()? else { return Some(None) };
-        match status.problem {
-            Some(problem) => Some(Some(format!("{problem}; after fixing the cause, check: mailnode backup now"))),
-            // After a restart its progress is not known at once.
-            None => status.saved_until.map(|_| None),
+        let problem = Problem::new(kind, &subject, &finding.detail());
+        match seen.problems.iter_mut().find(|known| known.is_same(&problem)) {
+            Some(known) => *known = Problem::new(kind, &subject, &format!("{}; {}", known.detail, problem.detail)),
+            None => seen.problems.push(problem),
         }
     }
-
-    async fn queue(&self, alerts: &Alerts) -> Checked {
-        let summary = queue_summary(&self.admin, QUEUE_SCANNED_MAX).await.ok()?;
-        let (now, age) = (alerts.clock.now(), alerts.host.options().queue_age);
-        match summary.oldest_deferred.filter(|id| Duration::from_millis(now.saturating_sub(id.millis())) >= age) {
-            Some(id) => Some(Some(format!(
-                "mail from {} has not been delivered yet; see why: mailnode queue show {id}",
-                rfc3339(id.millis())
-            ))),
-            None => (summary.count < QUEUE_SCANNED_MAX && alerts.cluster.lost_quorums().is_empty()).then_some(None),
-        }
+    for (kind, subject) in findings.unchecked {
+        seen.unknown.extend(alert_kind(kind).map(|kind| (kind, subject.unwrap_or_else(|| ANY_SUBJECT.to_owned()))));
     }
+    seen
 }
 
-fn held(account: &HeldAccount) -> Problem {
-    let (address, cause) = (&account.address, account.detail());
-    let detail = format!(
-        "outgoing mail of {address} is held: {cause}; if its password was stolen, change it; \
-         then: mailnode spam release {address} [--discard]"
-    );
-    Problem::new(Kind::AccountHeld, address, &detail)
-}
+#[cfg(test)]
+mod tests {
+    use super::super::monitor::Debounce;
+    use super::super::state::State;
+    use super::*;
+    use crate::health::Finding;
+    use cluster::runtime::Instant;
+    use mail_api::admin::AdminError;
+    use std::time::Duration;
 
-fn joined(problems: &[String]) -> Option<String> {
-    (!problems.is_empty()).then(|| problems.join("; "))
-}
+    #[test]
+    fn a_failed_check_keeps_its_own_alerts_and_holds_up_no_other() {
+        let mut state = State::default();
+        state.begin(&Problem::new(Kind::LoginSource, "ldap", ""), 0);
+        state.begin(&Problem::new(Kind::Disk, "a", ""), 0);
+        let mut findings = Findings::default();
+        findings.checked::<()>(&[Found::LoginSource], Err(AdminError::Unavailable("unreadable".to_owned())));
+        findings.found.push(Finding::new(Found::NodeDown, Level::Warning, "c", ""));
+        let kinds = [Kind::LoginSource, Kind::Disk, Kind::NodeDown];
+        for change in Debounce::default().due(&state, &kinds, &observation(findings), Instant::now(), Duration::ZERO) {
+            change.apply(&mut state, 1);
+        }
+        assert_eq!(Vec::from_iter(state.open.iter().map(|alert| &alert.problem.subject)), ["ldap", "c"]);
+    }
 
-fn membership(ClusterOverview { nodes, shards, .. }: &ClusterOverview) -> Vec<Problem> {
-    let down = nodes.iter().filter(|node| !node.reachable).map(|node| {
-        let (name, hostname) = (&node.name, &node.hostname);
-        let detail = format!(
-            "{name} ({hostname}) is unreachable; start it, or if it is permanently lost: mailnode node remove {name}"
-        );
-        Problem::new(Kind::NodeDown, name, &detail)
-    });
-    // With fewer than three voters there never was a margin.
-    let is_tight = |shard: &ShardItem| {
-        margin(shard).is_none_or(|left| left == 0 && shard.replicas.iter().filter(|replica| replica.voter).count() >= 3)
-    };
-    let detail = || format!("{}; see: mailnode status", outlook(nodes, shards).join("; "));
-    down.chain(shards.iter().any(is_tight).then(|| Problem::new(Kind::NoMargin, CLUSTER, &detail()))).collect()
+    #[test]
+    fn states_of_a_node_share_an_alert_and_events_do_not() {
+        let milter = |text| Finding::new(Found::Milter, Level::Critical, "c", text);
+        let rollback = |at| Finding { at: Some(at), ..Finding::new(Found::Rollback, Level::Warning, "c", "old") };
+        let found = vec![milter("one"), milter("two"), rollback(0), rollback(3_600_000)];
+        let seen = observation(Findings { found, unchecked: Vec::new() });
+        assert_eq!(Vec::from_iter(seen.problems.iter().map(|problem| &problem.detail)), ["one; two", "old", "old"]);
+    }
 }

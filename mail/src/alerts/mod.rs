@@ -14,7 +14,7 @@ mod notify;
 mod records;
 mod state;
 
-pub use health::{HealthSensor, NodeHealth};
+pub use health::HealthSensor;
 pub use monitor::{Observation, Sensor};
 pub use records::{BlockListSensor, RecordSensor};
 pub use state::{Kind, Problem};
@@ -36,8 +36,6 @@ pub struct Options {
     pub webhook: Option<String>,
     /// How long a problem must last, or be gone, before that is reported.
     pub delay: Duration,
-    /// The age at which deferred mail is a problem.
-    pub queue_age: Duration,
     /// Zones of the block lists in which the nodes' addresses are looked up.
     pub block_lists: Vec<String>,
 }

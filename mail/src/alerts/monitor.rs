@@ -8,6 +8,9 @@ use futures::future::BoxFuture;
 use model::GroupId;
 use std::time::Duration;
 
+/// In [`Observation::unknown`], stands for every subject of a kind.
+pub(super) const ANY_SUBJECT: &str = "*";
+
 /// Looks for problems of some kinds.
 pub trait Sensor: Send {
     /// The kinds whose alerts end when it no longer reports them.
@@ -27,8 +30,20 @@ pub trait Sensor: Send {
 pub struct Observation {
     /// What is wrong now.
     pub problems: Vec<Problem>,
-    /// Kinds and subjects that could not be checked; their alerts neither begin nor end.
+    /// Kinds and subjects that could not be checked; unless they are among the problems, nothing changes for them.
     pub unknown: Vec<(Kind, String)>,
+}
+
+/// `None` when a check has no result; otherwise the problem, if there is one.
+pub(super) type Checked = Option<Option<String>>;
+
+impl Observation {
+    pub(super) fn add(&mut self, kind: Kind, subject: &str, checked: Checked) {
+        match checked {
+            Some(problem) => self.problems.extend(problem.map(|detail| Problem::new(kind, subject, &detail))),
+            None => self.unknown.push((kind, subject.to_owned())),
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -64,7 +79,9 @@ impl Debounce {
         delay: Duration,
     ) -> Vec<Change> {
         let is_unknown = |problem: &Problem| {
-            seen.unknown.iter().any(|(kind, subject)| kind.name() == problem.kind && *subject == problem.subject)
+            let mut unknown = seen.unknown.iter().filter(|(kind, _)| kind.name() == problem.kind);
+            unknown.any(|(_, subject)| *subject == problem.subject || subject == ANY_SUBJECT)
+                && !seen.problems.iter().any(|found| found.is_same(problem))
         };
         let is_gone = |open: &&Problem| {
             kinds.iter().any(|kind| kind.name() == open.kind) && !seen.problems.iter().any(|found| found.is_same(open))

@@ -1,7 +1,7 @@
 //! The sensors that query the DNS: for records that were right and no longer are, and for entries of block lists.
 //! A failed query is never a change.
 
-use super::health::Checked;
+use super::monitor::Checked;
 use super::{Alerts, Kind, Observation, Sensor};
 use crate::admin::Admin;
 use crate::dns::Resolver;

@@ -1,25 +1,8 @@
-//! Judges the disk, the clock and the state of the cluster. Pure.
+//! Judges the clock, and shows the findings of a survey as checks. Pure.
 
-use crate::limits::admin::CLOCK_OFFSET_WARNED_MS;
-use crate::limits::alerts::DISK_LOW_PERCENT;
+use crate::health::{self, Kind, Level};
 use mail_api::admin::Severity::{Problem, Skipped, Warning};
-use mail_api::admin::{Finding, StatusReport};
-use storage::disk::Space;
-use storage::limits::FREE_PERCENT_MIN;
-
-/// Free bytes and inodes.
-pub fn disk(space: Space) -> Finding {
-    // Some file systems do not count inodes.
-    let percent = |free: u64, total: u64| free.saturating_mul(100).checked_div(total).unwrap_or(100);
-    let (bytes, inodes) = (percent(space.free, space.total), percent(space.files_free, space.files));
-    let text = format!("{} MiB ({bytes} %) and {inodes} % of the inodes are free", space.free >> 20);
-    let remedy = format!("free some space or enlarge the disk: new mail is deferred below {FREE_PERCENT_MIN} %");
-    match bytes.min(inodes) {
-        free if free < FREE_PERCENT_MIN => Problem.finding("disk", text, remedy),
-        free if free < DISK_LOW_PERCENT => Warning.finding("disk", text, remedy),
-        _ => Finding::ok("disk", text),
-    }
-}
+use mail_api::admin::{Finding, ListenerItem};
 
 /// `is_synchronized` is `None` when the system does not say.
 pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
@@ -37,34 +20,38 @@ pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
     }
 }
 
-/// What `status` knows about ports, other nodes and their clocks.
-pub fn cluster(status: &StatusReport) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    for listener in &status.unavailable_listeners {
-        let text = format!("{} is not listening on {}: {}", listener.name, listener.address, listener.error);
-        findings.push(Warning.finding("ports", text, "free the port (ss -ltnp shows its user) and restart the node"));
-    }
-    if findings.is_empty() {
-        findings.push(Finding::ok("ports", "the node listens on all its ports"));
-    }
-    let mut smtp = status.listeners.iter().filter(|listener| listener.name == "smtp");
-    if !smtp.any(|listener| listener.address.ends_with(":25")) {
-        let remedy = "forward ports 25, 80 and 443 to the node's, or start it as root without --port-offset";
-        findings.push(Warning.finding("ports", "the node is not on port 25, to which other servers deliver", remedy));
-    }
-    for node in &status.nodes {
-        if let Some(offset) = node.clock_offset_ms.map(i64::unsigned_abs).filter(|ms| *ms > CLOCK_OFFSET_WARNED_MS) {
-            let text = format!("the clock of {} differs by {} s", node.name, offset / 1000);
-            findings.push(Warning.finding("clock", text, "on each node: timedatectl set-ntp true"));
-        }
-        if !node.reachable {
-            let remedy = format!("start it, and let the firewall pass UDP to {}", node.address);
-            findings.push(Warning.finding("node", format!("{} is unreachable", node.name), remedy));
-        }
-    }
-    findings.push(match status.notes.first().filter(|_| !status.available) {
-        Some(obstacle) => Problem.finding("node", obstacle, "see: mailnode status"),
-        None => Finding::ok("node", "running and accepting mail"),
+/// Whether other servers can deliver to these listeners.
+pub fn smtp_port(listeners: &[ListenerItem]) -> Option<Finding> {
+    let is_standard = listeners.iter().any(|listener| listener.name == "smtp" && listener.address.ends_with(":25"));
+    let remedy = "forward ports 25, 80 and 443 to the node's, or start it as root without --port-offset";
+    (!is_standard)
+        .then(|| Warning.finding("ports", "the node is not on port 25, to which other servers deliver", remedy))
+}
+
+/// A finding as `doctor` shows it on the node `here`; `None` for a notice and for what `doctor` measures itself.
+pub fn of_survey(finding: &health::Finding, here: &str) -> Option<Finding> {
+    let subject = finding.subject.as_str();
+    let check = match finding.kind {
+        _ if finding.level == Level::Notice => return None,
+        Kind::Dns | Kind::BlockList => return None,
+        Kind::Disk if subject == here => return None,
+        Kind::Disk | Kind::DiskFault => "disk",
+        Kind::Clock => "clock",
+        Kind::Listener => "ports",
+        Kind::Certificate => "certificate",
+        Kind::LoginSource => "login",
+        Kind::AccountHeld => "spam",
+        Kind::Milter => "milter",
+        Kind::Backup => "backup",
+        Kind::Queue | Kind::Relay | Kind::RelayDown => "outgoing",
+        _ => "node",
+    };
+    let remedy = finding.remedy.clone().unwrap_or_else(|| match finding.kind {
+        Kind::Certificate => "see: mailnode certificate list".to_owned(),
+        Kind::LoginSource => format!("see: mailnode auth show {subject}"),
+        _ => "see: mailnode status".to_owned(),
     });
-    findings
+    let stops_mail_here = finding.level == Level::Critical && (subject.is_empty() || subject == here);
+    let severity = if stops_mail_here || finding.kind == Kind::LoginSource { Problem } else { Warning };
+    Some(severity.finding(check, &finding.text, remedy))
 }

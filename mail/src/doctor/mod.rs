@@ -7,7 +7,7 @@ mod outgoing;
 mod records;
 
 pub use addresses::{addresses_of, block_lists};
-pub use machine::{clock, cluster, disk};
+pub use machine::{clock, of_survey, smtp_port};
 pub use outgoing::{NextHop, SmtpProbe};
 pub use records::{address_record, domain, is_needed, is_open, result, to_publish, zone};
 

@@ -1,41 +1,52 @@
 //! `doctor` in a running node, which also knows the cluster, its certificate and the records of its domains.
 
 use super::service::NodeAdmin;
-use super::{AdminError, AdminReply, dns, status};
+use super::{AdminError, AdminReply, dns, obstacle, status};
 use crate::http_client::authorities;
+use futures::FutureExt;
 use futures::future::join_all;
 use mail::admin::Admin;
+use mail::admin::survey::{Depth, Survey};
 use mail::doctor;
+use mail::health::{Kind, bounded, is_disk_hung};
 use mail::limits::alerts::DOCTOR_DOMAINS_MAX;
 use mail_api::admin::{DoctorRequest, Finding, Severity};
 use model::directory::view;
 use std::sync::Arc;
 
 pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorRequest) -> Result<AdminReply, AdminError> {
-    let values = node.services.settings.current();
-    let (mut findings, status, records) = tokio::join!(
-        crate::doctor::check(&node.services.config, &values, request),
-        status::report(node, admin),
-        records(node, admin),
+    let services = &node.services;
+    let here = services.config.name.as_str();
+    let values = services.settings.current();
+    let (mut findings, survey, records, traps) = tokio::join!(
+        crate::doctor::check(&services.config, &values, request),
+        admin.survey(Depth::Full),
+        async { if is_disk_hung(&services.cluster) { Ok(Vec::new()) } else { records(node, admin).await } },
+        bounded(&services.cluster, mail::admin::spam_findings(admin).map(Ok)),
     );
-    if let AdminReply::Status(status) = status? {
-        findings.extend(doctor::cluster(&status));
-        findings.push(certificate(node, &status.certificate_warnings).await);
+    let Survey { cluster, figures } = survey?;
+    let found = &cluster.findings.found;
+    let has = |kind| found.iter().any(|finding| finding.kind == kind && [here, ""].contains(&finding.subject.as_str()));
+    findings.extend((!has(Kind::Listener)).then(|| Finding::ok("ports", "the node listens on all its ports")));
+    findings.extend(doctor::smtp_port(&node.facts.listeners));
+    findings.extend(found.iter().filter_map(|finding| doctor::of_survey(finding, here)));
+    findings.push(match obstacle(services) {
+        Some(obstacle) => Severity::Problem.finding("node", status::not_accepting(obstacle), "see: mailnode status"),
+        None => Finding::ok("node", "running and accepting mail"),
+    });
+    if !has(Kind::Certificate) && !is_disk_hung(&services.cluster) {
+        findings.push(certificate(node).await);
     }
     findings.extend(records?);
-    findings.extend(mail::admin::spam_findings(admin).await?);
-    findings.extend(mail::admin::sync_problems(admin)?.into_iter().map(|(source, problem)| match problem {
-        Some(text) => Severity::Problem.finding("login", text, format!("see: mailnode auth show {source}")),
-        None => Finding::ok("login", format!("the login source {source} is synchronised")),
-    }));
+    findings.extend(traps.unwrap_or_default());
+    for source in figures.synchronised {
+        findings.push(Finding::ok("login", format!("the login source {source} is synchronised")));
+    }
     Ok(AdminReply::Findings(findings))
 }
 
-async fn certificate(node: &NodeAdmin, warnings: &[String]) -> Finding {
+async fn certificate(node: &NodeAdmin) -> Finding {
     let (check, hostname) = ("certificate", &node.services.config.hostname);
-    if !warnings.is_empty() {
-        return Severity::Warning.finding(check, warnings.join("; "), "see: mailnode certificate list");
-    }
     let authorities = tokio::task::spawn_blocking(authorities).await;
     if authorities.is_ok_and(|roots| node.services.tls.is_trusted(hostname, &Arc::new(roots))) {
         return Finding::ok(check, format!("{hostname} has a trusted certificate"));

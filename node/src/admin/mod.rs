@@ -2,11 +2,11 @@
 //! owner of the node can open. The protocol and its client know nothing of the node; `mail::admin` executes the
 //! commands, and hands those about this machine back to the files here.
 
-mod attention;
 mod client;
 mod dns;
 mod dns_check;
 mod doctor;
+mod findings;
 mod frame;
 mod operator;
 mod protocol;
@@ -24,7 +24,7 @@ mod verify;
 
 pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;
-pub use mail::admin::fault_tolerance::{ranges, some_of};
+pub use mail::health::fault_tolerance::{ranges, some_of};
 pub use mail_api::admin::{
     AccessChange, AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimChange,
     DkimKeyItem, DnsCheckItem, DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportItem, ImportOutcome,
@@ -33,7 +33,7 @@ pub use mail_api::admin::{
     ReplicaItem, ReportItem, ReportSourceItem, SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem,
     SieveFailureItem, StatusReport, TokenItem, TraceItem, TraceReport, TransferRequest, group_name,
 };
-pub use readiness::{Obstacle, obstacle};
+pub use readiness::obstacle;
 pub use server::serve;
 pub use service::{NodeFacts, commands};
 pub use socket::bind;

@@ -4,10 +4,10 @@
 use super::service::NodeAdmin;
 use super::{AdminError, AdminReply, RepairReport, group_name};
 use cluster::GroupStatus;
-use mail::admin::failure_of;
+use mail::health::failure_of;
 use model::GroupId;
 use std::io;
-use storage::{DeferredNames, Done, GroupState};
+use storage::{Done, GroupState};
 
 /// Looks, and with `write` repairs.
 pub(super) async fn repair(
@@ -46,25 +46,6 @@ pub(super) async fn repair(
         done,
         dry_run: !write,
     })))
-}
-
-/// What `status` says of replicas here that have stopped and of names that are not on disk.
-pub(super) fn notes(admin: &NodeAdmin, groups: &[GroupStatus]) -> Vec<String> {
-    let mut notes = Vec::new();
-    for status in groups {
-        let name = status.group;
-        if let Some(reason) = failure_of(status) {
-            let next = format!("see: mailnode shard repair {}", name.0);
-            notes.push(format!("{name} has stopped on this node and will be retried: {reason}; {next}"));
-        }
-        let names = admin.services.cluster.store().state(name).and_then(|state| state.deferred());
-        if let Ok(DeferredNames { count: 1.., some }) = &names {
-            let reason = some.first().map_or("", |(_, reason)| reason);
-            let next = format!("see: mailnode shard repair {}", name.0);
-            notes.push(format!("{name}: message files could not be created or removed: {reason}; {next}"));
-        }
-    }
-    notes
 }
 
 /// A group that this node holds a replica of.

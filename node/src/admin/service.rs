@@ -5,13 +5,15 @@ use crate::context::Services;
 use crate::discovery::servers;
 use crate::net::Permits;
 use crate::search::SearchIndex;
+use cluster::limits::{QUESTION_TIMEOUT, STATUS_TIMEOUT};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::admin::account_lines::Accounts;
 use mail::admin::{Admin, LocalCommand, LocalNode};
 use mail::auth::passkeys::Passkeys;
+use mail::health::{Finding, Findings};
 use mail::mailbox::Mailboxes;
-use mail_api::admin::Attention;
+use mail_api::admin::VerifyItem;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -72,7 +74,9 @@ impl LocalNode for NodeAdmin {
                 }
                 LocalCommand::Trace { about } => trace::show(self, &about).await,
                 LocalCommand::ReportList { domain } => reports::list(self, domain.as_deref()).await,
-                LocalCommand::Verify { start } => Ok(verify::verify(self, start).await),
+                LocalCommand::Verify { start } => {
+                    Ok(AdminReply::Verify(verify::verify(self, start, QUESTION_TIMEOUT).await))
+                }
                 LocalCommand::Alert(command) => self.facts.alerts.execute(command).await.map(AdminReply::Alert),
                 LocalCommand::Doctor(request) => super::doctor::check(self, admin, request).await,
                 LocalCommand::ShardRepair { shard, write, skip_entry } => {
@@ -83,12 +87,16 @@ impl LocalNode for NodeAdmin {
         .boxed()
     }
 
-    fn attention(&self) -> BoxFuture<'_, Vec<Attention>> {
-        super::attention::of_machine(self).boxed()
+    fn findings(&self) -> BoxFuture<'_, Findings> {
+        super::findings::of_machine(self).boxed()
     }
 
-    fn open_alerts(&self) -> Vec<Attention> {
-        self.facts.alerts.for_overview()
+    fn damage(&self) -> BoxFuture<'_, Vec<VerifyItem>> {
+        verify::verify(self, false, STATUS_TIMEOUT).boxed()
+    }
+
+    fn open_alerts(&self) -> Vec<Finding> {
+        self.facts.alerts.for_survey()
     }
 
     fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String> {

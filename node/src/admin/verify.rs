@@ -1,51 +1,27 @@
 //! Collects what the nodes know about damage, for `verify` and `status`.
 
 use super::service::NodeAdmin;
-use super::{AdminReply, some_of};
-use cluster::limits::{QUESTION_TIMEOUT, STATUS_TIMEOUT};
 use cluster::scrub::{DamageReport, Finding, LostMessage, Remedy};
-use mail::admin::fault_tolerance::groups;
+use mail::health::fault_tolerance::groups;
 use mail_api::admin::{DamagedMessage, VerifyItem};
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 /// The scrub of every node; with `start`, a new one.
-pub(super) async fn verify(admin: &NodeAdmin, start: bool) -> AdminReply {
-    let reports = admin.services.cluster.damage_reports(start, QUESTION_TIMEOUT).await;
+pub(super) async fn verify(admin: &NodeAdmin, start: bool, timeout: Duration) -> Vec<VerifyItem> {
+    let reports = admin.services.cluster.damage_reports(start, timeout).await;
+    let mut foreign = admin.services.cluster.foreign_files(&reports).await;
     let items = reports.into_iter().map(|(node, report)| match report {
-        Ok(report) => item(node, report, remedy(admin)),
+        Ok(report) => {
+            let foreign_files = foreign.remove(&node).unwrap_or_default();
+            VerifyItem { foreign_files, ..item(node, report, remedy(admin)) }
+        }
         Err(error) => {
             let unchecked = vec![format!("the node is unreachable or not upgraded ({error})")];
             VerifyItem { node, unchecked, ..VerifyItem::default() }
         }
     });
-    AdminReply::Verify(items.collect())
-}
-
-/// What `status` says about damage on the nodes that respond.
-pub(super) async fn notes(admin: &NodeAdmin) -> Vec<String> {
-    let mut notes = Vec::new();
-    for (node, report) in admin.services.cluster.damage_reports(false, STATUS_TIMEOUT).await {
-        let Ok(report) = report else { continue };
-        let VerifyItem { node, damaged_messages, problems, .. } = item(node, report, remedy(admin));
-        let messages: Vec<String> =
-            damaged_messages.iter().map(|message| format!("({})", message.description)).collect();
-        if !messages.is_empty() {
-            notes.push(format!(
-                "{node}: damaged mail without a sound copy: {}; see: mailnode verify",
-                some_of(&messages)
-            ));
-        }
-        notes.extend(problems.iter().map(|problem| format!("{node}: {problem}")));
-    }
-    let store = admin.services.cluster.store().clone();
-    for directory in cluster::runtime::blocking(move || store.rebuild_leftovers()).await.unwrap_or_default() {
-        let path = admin.services.config.data.join(directory);
-        notes.push(format!(
-            "{} holds the data from before a rebuild; delete it once this succeeds: mailnode verify",
-            path.display()
-        ));
-    }
-    notes
+    items.collect()
 }
 
 fn remedy(admin: &NodeAdmin) -> Remedy {
@@ -63,7 +39,7 @@ fn item(node: String, report: DamageReport, remedy: Remedy) -> VerifyItem {
             Finding::Outvoted => problems.push(format!("{group}: its rows differ from the majority's; {remedy}")),
             Finding::Disputed => problems.push(format!(
                 "{group}: the replicas differ and no majority agrees; with all nodes running, try again: mailnode \
-                 verify. Otherwise choose the node to keep: mailnode cluster recover"
+                 verify. Otherwise stop all nodes, and run on the one to keep: mailnode cluster recover"
             )),
         }
     }
@@ -76,6 +52,7 @@ fn item(node: String, report: DamageReport, remedy: Remedy) -> VerifyItem {
         bytes: scrub.bytes,
         repaired_bodies: scrub.repaired,
         replaced_replicas,
+        foreign_files: Vec::new(),
         damaged_bodies: report.lost_bodies,
         damaged_messages: report.lost_messages.into_iter().map(damaged_message).collect(),
         problems,

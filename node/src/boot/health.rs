@@ -15,7 +15,8 @@ pub struct NodeHealth {
 
 impl Health for NodeHealth {
     fn ready(&self) -> Result<(), String> {
-        obstacle(&self.services).map_or(Ok(()), |obstacle| Err(obstacle.to_string()))
+        let obstacle = obstacle(&self.services).filter(|obstacle| obstacle.fails_readiness());
+        obstacle.map_or(Ok(()), |obstacle| Err(obstacle.to_string()))
     }
 
     fn metrics(&self) -> String {

@@ -9,7 +9,9 @@ use crate::admin::{
     AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges,
 };
 use crate::terminal::table;
+use mail::health::fault_tolerance::describe;
 use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
+use mail_api::admin::DiskState;
 
 pub(super) fn token(client: &mut Client, command: TokenCommand) -> Result<Exit, Failure> {
     match command {
@@ -52,6 +54,9 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
             _ => Err(unexpected()),
         },
         NodeCommand::Drain { name, consent, wait } => {
+            if let Some(reason) = waiting::Drain::poll(client, &name)?.needed {
+                eprintln!("warning: {reason}");
+            }
             consent::ask(
                 consent,
                 &format!("{name} will ask its clients to reconnect and stop accepting new sessions."),
@@ -117,7 +122,7 @@ fn moves_shown(moves: &[MoveItem], dry_run: bool, how: Listing) -> Result<Exit, 
 
 /// A table of nodes, titles first.
 pub(super) fn node_rows(nodes: &[NodeItem]) -> Vec<Vec<String>> {
-    let titles = ["NODE", "STATE", "LEADS", "HOLDS", "LAG", "CLOCK", "RELEASE", "ADDRESS"];
+    let titles = ["NODE", "STATE", "LEADS", "HOLDS", "LAG", "CLOCK", "RELEASE", "ADDRESS", "DISK"];
     let row = |node: &NodeItem| {
         let state = match (node.reachable, node.here) {
             (false, _) => format!("{}, unreachable", node.standing.word()),
@@ -133,9 +138,23 @@ pub(super) fn node_rows(nodes: &[NodeItem]) -> Vec<Vec<String>> {
             node.clock_offset_ms.map_or_else(|| "?".to_owned(), clock),
             node.version.clone(),
             node.address.clone(),
+            disk(node),
         ]
     };
     std::iter::once(titles.map(str::to_owned).to_vec()).chain(nodes.iter().map(row)).collect()
+}
+
+fn disk(node: &NodeItem) -> String {
+    let free = node.disk_free_bytes.map_or_else(|| "?".to_owned(), |bytes| format!("{} MiB free", bytes >> 20));
+    let fault = match node.disk_state {
+        None | Some(DiskState::Healthy) => return free,
+        Some(DiskState::NearlyFull) => "nearly full",
+        Some(DiskState::Full) => "full",
+        Some(DiskState::Slow) => "slow",
+        Some(DiskState::Failing) => "failing",
+        Some(DiskState::Hung) => "hung",
+    };
+    format!("{free}, {fault}!")
 }
 
 fn clock(offset_ms: i64) -> String {
@@ -180,6 +199,7 @@ fn replica(replica: &ReplicaItem) -> String {
     if replica.stopped {
         said.push("has stopped".to_owned());
     }
+    said.extend(replica.obstacle.map(|obstacle| describe(obstacle).to_owned()));
     if !replica.voter {
         said.push("non-voter".to_owned());
     }
@@ -200,6 +220,7 @@ mod tests {
             voter: true,
             reachable: true,
             stopped: false,
+            obstacle: None,
             lag: Some(0),
         };
         ShardItem { shard, leader: Some(leader.to_owned()), term: 1, replicas: nodes.iter().map(replica).collect() }
@@ -234,10 +255,13 @@ directory  a       a, b
             address: "192.0.2.2:7025".into(),
             version: "0.1.0".into(),
             clock_offset_ms: Some(-61_000),
+            disk_state: Some(DiskState::Hung),
+            disk_free_bytes: Some(5 << 20),
             ..NodeItem::default()
         };
         let rows = table(&node_rows(&[node]));
-        let expected = "b     active, unreachable  0      0      ?    -61 s!  0.1.0    192.0.2.2:7025\n";
+        let expected =
+            "b     active, unreachable  0      0      ?    -61 s!  0.1.0    192.0.2.2:7025  5 MiB free, hung!\n";
         assert!(rows.ends_with(expected), "{rows}");
     }
 

@@ -5,6 +5,7 @@ use super::exit::{Exit, Failure};
 use super::listing::{json, print};
 use super::members::{node_rows, shard_rows};
 use crate::admin::StatusReport;
+use crate::terminal::printable::printable;
 use crate::terminal::table;
 use mail_api::admin::BackupStatus;
 use model::Feature;
@@ -23,7 +24,7 @@ fn text(report: &StatusReport) -> String {
     }
     let _ = writeln!(text, "node      {} ({}), mailnode {}, {state}", report.name, report.hostname, report.version);
     for note in report.notes.iter().chain(&report.certificate_warnings) {
-        let _ = writeln!(text, "note      {note}");
+        let _ = writeln!(text, "note      {}", printable(note));
     }
     let _ = writeln!(text, "process   {}, up {}", report.pid, duration(report.uptime_seconds));
     let _ = writeln!(text, "data      {}", report.data);
@@ -35,15 +36,11 @@ fn text(report: &StatusReport) -> String {
     let _ = writeln!(text, "scrub     {}{scrubbed}", if report.scrubbing { "running, " } else { "" });
     let _ = writeln!(text, "groups    leading {} of {}", report.groups_led, report.groups);
     let _ = writeln!(text, "logs      {} entries, {} KiB", report.log_entries, report.log_bytes / 1024);
-    let domains = count(report.domains, "domain", "domains");
-    let accounts = count(report.accounts, "account", "accounts");
-    let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
-    let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
-    let _ = writeln!(text, "backup    {}", report.backup.as_ref().map_or("off".to_owned(), backup));
-    let needs_upgrade =
-        !report.spam_filter && report.nodes.iter().any(|node| node.format < Feature::SpamFilter.since());
-    let filter = if needs_upgrade { "off; it needs all nodes upgraded" } else { spam_filter(report.spam_filter) };
-    let _ = writeln!(text, "spam      filter {filter}");
+    if report.incomplete {
+        text += "mail      unknown: accounts, queue or backup cannot be read now\n";
+    } else {
+        write_mail(&mut text, report);
+    }
     let _ = writeln!(text, "sessions  {}", report.sessions);
     let _ = writeln!(text, "authority {}", report.cluster);
     for listener in &report.listeners {
@@ -53,6 +50,18 @@ fn text(report: &StatusReport) -> String {
         let _ = write!(text, "\n{}\n{}", table(&node_rows(&report.nodes)), table(&shard_rows(&report.shards)));
     }
     text
+}
+
+fn write_mail(text: &mut String, report: &StatusReport) {
+    let domains = count(report.domains, "domain", "domains");
+    let accounts = count(report.accounts, "account", "accounts");
+    let _ = writeln!(text, "mail      {domains}, {accounts}, {}", count(report.aliases, "alias", "aliases"));
+    let _ = writeln!(text, "queue     {}", count(report.queued, "message", "messages"));
+    let _ = writeln!(text, "backup    {}", report.backup.as_ref().map_or("off".to_owned(), backup));
+    let needs_upgrade =
+        !report.spam_filter && report.nodes.iter().any(|node| node.format < Feature::SpamFilter.since());
+    let filter = if needs_upgrade { "off; it needs all nodes upgraded" } else { spam_filter(report.spam_filter) };
+    let _ = writeln!(text, "spam      filter {filter}");
 }
 
 fn backup(BackupStatus { target, paused, age_seconds, .. }: &BackupStatus) -> String {

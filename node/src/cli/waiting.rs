@@ -4,6 +4,7 @@ use super::exit::{Exit, Failure};
 use super::run::unexpected;
 use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, NodeItem, RemovedAccount};
 use crate::limits::CLI_WAIT_INTERVAL;
+use mail::health::fault_tolerance::{causes, health};
 
 /// Returns when `look` finds nothing more to wait for; until then it gives what is left.
 #[expect(clippy::disallowed_methods, reason = "an interval between questions, on a thread of its own")]
@@ -22,11 +23,37 @@ pub(super) fn until_done(mut look: impl FnMut() -> Result<Option<String>, Failur
     Ok(Exit::Done)
 }
 
-/// Until a drained node leads nothing.
+/// How far a node is from being safe to stop.
+pub(super) struct Drain {
+    leads: u64,
+    /// Why the others could not commit without it.
+    pub needed: Option<String>,
+    /// With fewer than three nodes, each is always needed.
+    can_be_spared: bool,
+}
+
+impl Drain {
+    pub fn poll(client: &mut Client, name: &str) -> Result<Drain, Failure> {
+        let AdminReply::Nodes(nodes) = client.call(AdminCommand::NodeList)? else { return Err(unexpected()) };
+        let AdminReply::Shards(shards) = client.call(AdminCommand::ShardList)? else { return Err(unexpected()) };
+        let node = nodes.iter().find(|node| node.name == name);
+        let health = health(&nodes, &shards);
+        let needed = (node.is_some() && nodes.len() > 1 && !health.may_lose(name)).then(|| {
+            let causes = causes(&shards);
+            format!(
+                "stopping {name} now would stop writes: {}",
+                if causes.is_empty() { health.text } else { causes.join(", ") }
+            )
+        });
+        Ok(Drain { leads: node.map_or(0, |node| node.leads), needed, can_be_spared: nodes.len() > 2 })
+    }
+}
+
+/// Until a drained node leads nothing, and the others could commit without it.
 pub fn for_drain(client: &mut Client, name: &str) -> Result<Exit, Failure> {
     until_done(|| {
-        let node = find(client, name)?.filter(|node| node.leads > 0);
-        Ok(node.map(|node| format!("{name} leads {} groups", node.leads)))
+        let Drain { leads, needed, can_be_spared } = Drain::poll(client, name)?;
+        Ok(if leads > 0 { Some(format!("{name} leads {leads} groups")) } else { needed.filter(|_| can_be_spared) })
     })
 }
 

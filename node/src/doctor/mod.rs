@@ -4,6 +4,7 @@ mod interfaces;
 mod probe;
 
 pub use interfaces::local_addresses;
+pub use probe::Probe;
 
 use crate::config::Config;
 use crate::dns::Dns;
@@ -47,7 +48,7 @@ async fn network(config: &Arc<Config>, values: &Values, request: DoctorRequest) 
     let network = Network {
         dns: &public_dns,
         sending_dns: &dns,
-        probe: &probe::Probe(&config.source_addresses),
+        probe: &Probe(&config.source_addresses),
         hostname: &config.hostname,
         local_addresses,
         source_addresses: &config.source_addresses,
@@ -78,7 +79,7 @@ pub fn block_lists(values: &Values) -> Vec<String> {
 /// Checks the file system on which `data` is, or would be created. Blocks.
 pub fn disk(data: &Path) -> Finding {
     match rustix::fs::statvfs(data.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."))) {
-        Ok(stat) => doctor::disk(Space {
+        Ok(stat) => mail::health::free_space(Space {
             total: stat.f_blocks.saturating_mul(stat.f_frsize),
             free: stat.f_bavail.saturating_mul(stat.f_frsize),
             files: stat.f_files,

@@ -15,10 +15,12 @@ pub fn answer(services: &Services, admin: Weak<Admin>) {
     let (data, reports) = (services.config.data.clone(), services.reports.clone());
     let (hostname, tls) = (services.config.hostname.clone(), services.tls.clone());
     let source_addresses = sources::answer(&hostname, &services.config.source_addresses);
-    let (store, own_tls) = (services.cluster.store().clone(), services.tls.clone());
     services.cluster.set_question_handler(Arc::new(move |question: Bytes| match Query::of(&question) {
         Some(Query::Reports) => reports.clone().answer(question).boxed(),
-        Some(Query::Health) => crate::alerts::answer(store.space(), own_tls.clone()).boxed(),
+        Some(Query::Health) => {
+            let admin = admin.upgrade();
+            async move { admin.ok_or("the node is stopping")?.answer_health().await }.boxed()
+        }
         Some(Query::Tlsa) => std::future::ready(tlsa::answer(&hostname, &tls)).boxed(),
         Some(Query::SourceAddresses) => std::future::ready(Ok(source_addresses.clone())).boxed(),
         Some(Query::Trace) => trace::answer(data.clone(), question).boxed(),

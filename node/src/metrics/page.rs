@@ -2,11 +2,12 @@
 //! few of the nodes. docs/reference/metrics.md explains every name.
 
 use super::exposition::Exposition;
-use super::{damage, legacy, process, spam};
+use super::{damage, health, legacy, process, spam};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
 use crate::tls;
 use cluster::GroupFigures;
+use mail::health::is_disk_hung;
 use mail::metrics::{Counter, Refusal};
 use mail::optional::Step;
 use model::NodeId;
@@ -42,12 +43,16 @@ impl Page {
         self.groups(&mut out);
         self.proposals(&mut out);
         self.log(&mut out);
-        self.rows(&mut out);
+        health::write(&mut out, &self.services);
         damage::write(&mut out, &self.services.cluster);
         spam::write(&mut out, &self.services.metrics.spam);
         self.disk(&mut out);
-        self.certificates(&mut out);
-        self.backup(&mut out);
+        // These ask the database, and must not hold up the metric of the hung disk.
+        if !is_disk_hung(&self.services.cluster) {
+            self.rows(&mut out);
+            self.certificates(&mut out);
+            self.backup(&mut out);
+        }
         process::write(&mut out, self.started);
         out.finish()
     }
@@ -180,7 +185,9 @@ impl Page {
         out.gauge("mailnode_unapplied_entries", help, sum(|group| group.unapplied_entries));
         out.gauge("mailnode_log_entries", "Entries in the logs of all groups.", sum(|group| group.log_entries));
         out.gauge("mailnode_log_bytes", "Bytes in the logs of all groups.", sum(|group| group.log_bytes));
-        self.peers(out, &groups);
+        if !is_disk_hung(&self.services.cluster) {
+            self.peers(out, &groups);
+        }
     }
 
     fn peers(&self, out: &mut Exposition, groups: &[GroupFigures]) {

@@ -8,4 +8,5 @@ mod session;
 pub mod training;
 
 pub use client::Client;
+pub(crate) use connection::Connection;
 pub use session::Filters;

@@ -17,15 +17,6 @@ impl Tls {
         }
     }
 
-    /// The warnings about this node's certificate, then those of the cluster.
-    ///
-    /// # Errors
-    /// When the directory cannot be read.
-    pub async fn warnings(&self) -> Result<Vec<String>, AdminError> {
-        let Some(replicated) = self.selection.replicated.get() else { return Ok(Vec::new()) };
-        Ok([self.own_warnings().await?, replicated.acme.warnings().await?].concat())
-    }
-
     /// The warnings that other nodes do not share.
     ///
     /// # Errors

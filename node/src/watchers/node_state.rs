@@ -4,8 +4,8 @@
 use crate::context::Services;
 use crate::limits::QUORUM_START_GRACE;
 use crate::net::Gate;
-use mail::admin::lost_quorum;
 use mail::directory::Directory;
+use mail::health::lost_quorum;
 use mail::limits::LEADERSHIP_LOOK_INTERVAL;
 use mail::replication::following::follow;
 use model::directory::row::NodeState;

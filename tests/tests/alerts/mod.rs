@@ -1,6 +1,8 @@
 //! Real problems of real nodes are reported once when they begin and once when they end.
 
 mod counterparts;
+mod outages;
+mod reserve;
 
 use counterparts::{Resolver, Webhook};
 use std::fs;

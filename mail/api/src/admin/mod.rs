@@ -69,7 +69,8 @@ pub use repair::RepairReport;
 pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport, UnavailableListener};
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
 pub use roster::{
-    InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ShardItem, TokenItem, group_name,
+    DiskState, InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ReplicaObstacle,
+    ShardItem, TokenItem, group_name,
 };
 pub use search::{
     AccountPage, AccountSearch, AliasPage, AliasSearch, DomainPage, DomainSearch, QueueCounts, QueueDetails,

@@ -38,8 +38,11 @@ pub struct Health {
     pub unreachable: Vec<String>,
     /// The names of the nodes whose loss would block writes.
     pub critical: Vec<String>,
-    /// Groups without a quorum or a leader; 0 is the directory.
+    /// Groups without a leader, or without a majority that could commit; 0 is the directory.
     pub blocked_shards: Vec<u32>,
+    /// The names of the nodes that defer new mail because of their disk or a milter.
+    #[serde(default)]
+    pub deferring: Vec<String>,
     /// In English, as the first line of `mailnode status`.
     pub text: String,
 }
@@ -50,9 +53,11 @@ pub struct Health {
 pub enum HealthState {
     /// Some group has lost its majority, and rejects writes.
     NoQuorum,
+    /// A majority of some group runs, but too few of its replicas could commit now.
+    Stalled,
     /// Some group is electing a leader.
     Electing,
-    /// A node is unreachable or a replica has stopped; mail flows.
+    /// A node is unreachable, or a replica could not commit now; mail flows.
     Degraded,
     /// Everything runs, but no node can be lost, as with one or two nodes.
     NoRedundancy,
@@ -129,6 +134,30 @@ pub enum AttentionKind {
     LoginSource,
     /// The outgoing mail of the account `subject` is held.
     AccountHeld,
+    /// In `count` groups too few replicas could commit now.
+    Stalled,
+    /// One more failure would stop writes in `count` groups of three or more voters.
+    NoMargin,
+    /// `count` replicas on the node `subject` are behind or cut off.
+    Lag,
+    /// New replicas of `count` shards do not vote yet.
+    Learners,
+    /// The disk of the node `subject` is slow, failing or hung.
+    DiskFault,
+    /// `count` replicas on the node `subject` have old or diverged data, and do not vote.
+    OldData,
+    /// Within the last day, the node `subject` ran on an old copy of its data.
+    Rollback,
+    /// Within the last day, diverged replicas on the node `subject` were replaced; `count` messages were returned.
+    Divergence,
+    /// `count` messages that only the node `subject` has are in no mailbox.
+    SetAside,
+    /// A milter does not answer the node `subject`.
+    Milter,
+    /// A relay does not answer the node `subject`.
+    RelayDown,
+    /// The node `subject` runs without one of its listeners.
+    Listener,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,
@@ -176,16 +205,9 @@ pub struct DiskSpace {
     pub full: bool,
 }
 
-impl AttentionKind {
-    /// An item of this kind, without a count.
-    pub fn at(self, level: AttentionLevel, subject: &str, detail: impl Into<String>) -> Attention {
-        Attention { kind: self, level, subject: subject.to_owned(), count: None, detail: detail.into() }
-    }
-}
-
-impl Attention {
-    /// The same with a count.
-    pub fn counting(self, count: u64) -> Attention {
-        Attention { count: Some(count), ..self }
+impl Health {
+    /// Whether every group would still commit without this node.
+    pub fn may_lose(&self, node: &str) -> bool {
+        self.blocked_shards.is_empty() && self.critical.iter().all(|name| name != node)
     }
 }

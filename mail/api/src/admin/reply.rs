@@ -230,6 +230,15 @@ pub struct StatusReport {
     /// What the cluster can lose right now, in plain words.
     #[serde(default)]
     pub outlook: Vec<String>,
+    /// The same as data.
+    #[serde(default)]
+    pub health: Option<super::Health>,
+    /// The findings of all nodes, the most urgent first.
+    #[serde(default)]
+    pub attention: Vec<super::Attention>,
+    /// Whether the counts, the backup or the spam filter could not be read; those fields are then empty.
+    #[serde(default)]
+    pub incomplete: bool,
     /// The nodes of the cluster, by name.
     #[serde(default)]
     pub nodes: Vec<NodeItem>,

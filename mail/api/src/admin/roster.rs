@@ -114,6 +114,44 @@ pub struct NodeItem {
     pub lag: Option<u64>,
     /// Its clock less the asked node's, milliseconds.
     pub clock_offset_ms: Option<i64>,
+    /// Unknown when it is unreachable or runs an earlier release.
+    #[serde(default)]
+    pub disk_state: Option<DiskState>,
+    /// Free bytes on the disk of its data directory, when known.
+    #[serde(default)]
+    pub disk_free_bytes: Option<u64>,
+}
+
+/// The state of a node's disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum DiskState {
+    /// It responds and has space.
+    Healthy,
+    /// The node rejects new mail, but still replicates.
+    NearlyFull,
+    /// The node rejects all writes.
+    Full,
+    /// Reads or syncs take seconds.
+    Slow,
+    /// It returns I/O errors.
+    Failing,
+    /// A read or a sync does not return.
+    Hung,
+}
+
+/// Why a running replica on a reachable node does not count for a quorum now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ReplicaObstacle {
+    /// It has to catch up first.
+    Behind,
+    /// It has less than it acknowledged, or another history than its peers.
+    OldData,
+    /// Its disk is full, slow, failing or hung.
+    Disk,
+    /// It has no connection with another replica.
+    CutOff,
 }
 
 /// A group and its replicas.
@@ -142,6 +180,9 @@ pub struct ReplicaItem {
     /// Whether it has stopped, because it cannot apply its log.
     #[serde(default)]
     pub stopped: bool,
+    /// Why it could not commit now, although it is reachable and has not stopped.
+    #[serde(default)]
+    pub obstacle: Option<ReplicaObstacle>,
     /// Entries it has not received yet, when known.
     pub lag: Option<u64>,
 }

@@ -11,12 +11,13 @@ use super::Admin;
 use super::errors::unreadable;
 use crate::limits::sources::TIME_LIMIT_MARGIN;
 use crate::sources::sync::SyncOptions;
-use crate::sources::{Pending, SourceError, time_limit};
+use crate::sources::{Pending, SourceError, Sources, time_limit};
 use cluster::runtime::timeout;
 use mail_api::admin::{
     AdminError, AdminReply, AuthCommand, AuthReply, SECRET_MASK, SIGN_ON_CALLBACK, Source, SourceItem, SyncState,
     SyncStatus,
 };
+use model::ReadError;
 use std::collections::BTreeMap;
 
 pub(super) async fn execute(admin: &Admin, command: AuthCommand) -> Result<AdminReply, AdminError> {
@@ -39,13 +40,10 @@ pub(super) async fn execute(admin: &Admin, command: AuthCommand) -> Result<Admin
     }))
 }
 
-/// The names of all PAM and LDAP sources, each with what is wrong with its synchronisation.
-///
-/// # Errors
-/// `Unavailable` when the rows cannot be read.
-pub fn sync_problems(admin: &Admin) -> Result<BTreeMap<String, Option<String>>, AdminError> {
-    let synchronised = list(admin)?.into_iter().filter(|item| item.sync.is_some());
-    Ok(synchronised.map(|item| (item.source.name, item.problem)).collect())
+/// The names of all PAM and LDAP sources, each with what is wrong with its synchronisation. Blocks.
+pub(super) fn sync_problems(sources: &Sources) -> Result<BTreeMap<String, Option<String>>, ReadError> {
+    let judge = |source: &Source| Ok((source.name.clone(), problem(source, &sources.sync_status(&source.name)?)));
+    sources.all()?.iter().filter(|source| source.has_passwords()).map(judge).collect()
 }
 
 fn list(admin: &Admin) -> Result<Vec<SourceItem>, AdminError> {

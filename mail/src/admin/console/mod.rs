@@ -1,6 +1,5 @@
 //! Executes [`ConsoleCommand`]s. An open console repeats them every few seconds, so none scans accounts or the queue.
 
-mod attention;
 mod directory_search;
 pub(super) mod history;
 pub(super) mod jobs;
@@ -10,6 +9,8 @@ pub(super) mod peers;
 mod queue_search;
 mod queued;
 mod table;
+
+pub(super) use overview::indexed_queue;
 
 use super::Admin;
 use crate::history::Recorder;

@@ -1,15 +1,17 @@
-//! Collects the overview and the map of the cluster from the nodes that answer. Needs no quorum.
+//! The console's view of a survey: the overview and the map of the cluster. Needs no quorum.
 
-use super::peers::{Peers, Question};
-use super::{attention, directory_search, queue_search};
-use crate::admin::fault_tolerance::{health, is_outdated, member_of};
-use crate::admin::{Admin, ClusterOverview, cluster_overview};
+use super::peers::Peers;
+use super::{directory_search, queue_search};
+use crate::admin::Admin;
+use crate::admin::queue::QueueSummary;
+use crate::admin::survey::{Depth, Survey};
+use crate::health::bounded;
+use crate::health::fault_tolerance::{is_outdated, member_of};
 use mail_api::admin::{AdminError, Attention, ClusterMap, ClusterNode, DiskSpace, NodeItem, Overview};
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use serde::Serialize;
 
-/// What only a node itself knows.
-#[derive(Serialize, Deserialize)]
+/// What the console of a node before format 19 asks this one.
+#[derive(Serialize)]
 pub struct Machine {
     disk: Option<DiskSpace>,
     attention: Vec<Attention>,
@@ -17,7 +19,8 @@ pub struct Machine {
 
 impl Machine {
     pub async fn local(admin: &Admin) -> Machine {
-        Machine { disk: disk_space(admin), attention: admin.services.local_node.attention().await }
+        let findings = admin.services.local_node.findings().await;
+        Machine { disk: disk_space(admin), attention: findings.found.iter().map(Attention::from).collect() }
     }
 }
 
@@ -26,46 +29,51 @@ pub fn disk_space(admin: &Admin) -> Option<DiskSpace> {
     status.space.map(|space| DiskSpace { free_bytes: space.free, total_bytes: space.total, full: status.full })
 }
 
+/// The counts of the queue, without a scan.
+pub async fn indexed_queue(admin: &Admin) -> Result<QueueSummary, AdminError> {
+    let queue = queue_search::gather(&Peers::all(admin)?, None).await?;
+    Ok(QueueSummary {
+        count: queue.total(),
+        quarantined: queue.counts().quarantined,
+        waiting_for_relay: queue.waiting_for_relay(),
+        ..QueueSummary::default()
+    })
+}
+
 pub async fn overview(admin: &Admin) -> Result<Overview, AdminError> {
-    let ClusterOverview { nodes, shards, .. } = cluster_overview(admin).await?;
-    let health = health(&nodes, &shards);
-    let peers = Peers::except(admin, &health.unreachable)?;
     let counts = directory_search::read_stale(admin, |index, _| {
         Ok((index.domains.total(), index.accounts.count(None), index.aliases.count(None)))
     });
-    let (machines, queue, counts) =
-        futures::join!(machines(&peers, &nodes), queue_search::gather(&peers, None), counts);
-    let (queue, (domains, accounts, aliases)) = (queue?, counts?);
-    let mut attention = attention::of_cluster(&nodes, &shards);
-    attention.extend(machines.into_values().flatten().flat_map(|machine| machine.attention));
-    attention.extend(attention::of_services(admin).await?);
-    attention.extend(attention::of_queue(&queue));
-    attention.sort_by_key(|item| item.level);
-    let (queued, quarantined) = (queue.total(), queue.counts().quarantined);
-    Ok(Overview { node: own_name(&nodes), health, attention, domains, accounts, aliases, queued, quarantined })
+    let (survey, counts) = futures::join!(admin.survey(Depth::Indexed), bounded(&admin.services.cluster, counts));
+    let Survey { mut cluster, figures } = survey?;
+    let (domains, accounts, aliases) = cluster.findings.checked(&[], counts).unwrap_or_default();
+    Ok(Overview {
+        node: cluster.own_name().to_owned(),
+        health: cluster.health(),
+        attention: cluster.findings.found.iter().map(Attention::from).collect(),
+        domains,
+        accounts,
+        aliases,
+        queued: figures.queued,
+        quarantined: figures.quarantined,
+    })
 }
 
 pub async fn cluster_map(admin: &Admin) -> Result<ClusterMap, AdminError> {
-    let ClusterOverview { nodes, shards, moves, .. } = cluster_overview(admin).await?;
-    let (health, attention) = (health(&nodes, &shards), attention::of_cluster(&nodes, &shards));
-    let machines = machines(&Peers::except(admin, &health.unreachable)?, &nodes).await;
+    let rows = admin.services.cluster.directory_rows().await;
+    let cluster = admin.survey_nodes().await?;
     let node = |item: &NodeItem| ClusterNode {
-        member_of: member_of(item, &shards) as u32,
-        outdated: is_outdated(item, &nodes),
-        disk: machines.get(&item.name).and_then(|machine| machine.as_ref()?.disk),
+        member_of: member_of(item, &cluster.shards) as u32,
+        outdated: is_outdated(item, &cluster.nodes),
+        disk: cluster.disks.get(&item.name).copied(),
         item: item.clone(),
     };
-    let nodes = nodes.iter().map(node).collect();
-    let active_format = admin.services.cluster.active_format().await;
-    Ok(ClusterMap { health, attention, nodes, shards, moves, active_format })
-}
-
-async fn machines(peers: &Peers<'_>, nodes: &[NodeItem]) -> BTreeMap<String, Option<Machine>> {
-    let (own, mut all) = futures::join!(Machine::local(peers.admin), peers.ask_all(Question::Machine));
-    all.insert(own_name(nodes), Some(own));
-    all
-}
-
-fn own_name(nodes: &[NodeItem]) -> String {
-    nodes.iter().find(|node| node.here).map(|node| node.name.clone()).unwrap_or_default()
+    Ok(ClusterMap {
+        health: cluster.health(),
+        attention: cluster.findings.found.iter().map(Attention::from).collect(),
+        nodes: cluster.nodes.iter().map(node).collect(),
+        shards: cluster.shards,
+        moves: cluster.moves,
+        active_format: rows.map_or(1, |rows| rows.active_format),
+    })
 }

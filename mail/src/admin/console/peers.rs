@@ -35,11 +35,10 @@ pub struct Peers<'a> {
 }
 
 impl<'a> Peers<'a> {
-    /// All but those with these names.
-    pub fn except(admin: &'a Admin, names: &[String]) -> Result<Peers<'a>, AdminError> {
+    pub fn all(admin: &'a Admin) -> Result<Peers<'a>, AdminError> {
         let mut nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
         nodes.remove(&admin.services.cluster.node());
-        nodes.retain(|_, row| row.is_member() && !names.contains(&row.facts.name));
+        nodes.retain(|_, row| row.is_member());
         Ok(Peers { admin, nodes })
     }
 

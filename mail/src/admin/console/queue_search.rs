@@ -45,7 +45,7 @@ struct Matches {
 }
 
 pub async fn search(admin: &Admin, search: QueueSearch) -> Result<QueuePage, AdminError> {
-    let mut all = gather(&Peers::except(admin, &[])?, Some(&search)).await?;
+    let mut all = gather(&Peers::all(admin)?, Some(&search)).await?;
     let missing = admin.services.cluster.shards().filter(|shard| !all.shards.contains(shard));
     let (missing_shards, counts) = (missing.map(|shard| shard.0).collect(), all.counts());
     all.items.retain(|entry| all.next.as_ref().is_none_or(|next| entry.item.id <= *next));

@@ -39,7 +39,7 @@ pub enum NodeCommand {
         /// Confirmation
         #[command(flatten)]
         consent: Consent,
-        /// Wait until the node no longer leads any group
+        /// Wait until the node leads no group and, with three or more nodes, the others can commit without it
         #[arg(long)]
         wait: bool,
     },
@@ -145,7 +145,7 @@ pub enum ClusterCommand {
     },
     /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(
-        after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nExample:\n  mailnode cluster recover --data /srv/mail"
+        after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nIt refuses while most of the other nodes answer.\nExample:\n  mailnode cluster recover --data /srv/mail"
     )]
     Recover {
         /// Do not ask for confirmation

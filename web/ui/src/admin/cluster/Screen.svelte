@@ -14,7 +14,7 @@
   import Verification from "./Verification.svelte";
 
   /** The picture shows these itself. */
-  const DRAWN = ["no-quorum", "node-down", "draining", "leaving", "other"];
+  const DRAWN = ["no-quorum", "node-down", "draining", "leaving", "no-margin", "learners", "other"];
   const collator = new Intl.Collator("en", { numeric: true });
   const map = resource(
     async () => {

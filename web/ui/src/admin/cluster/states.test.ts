@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nextUpgradeStep, type Cluster, type Node } from "./states";
+import { margin, nextUpgradeStep, replicaState, type Cluster, type Node } from "./states";
 
 function next(changes: Partial<Node>[], critical: string[] = []) {
   const old = { version: "1.0", format: 1, reachable: true, standing: "active", leads: 11 };
@@ -9,6 +9,13 @@ function next(changes: Partial<Node>[], critical: string[] = []) {
 }
 const drained = { standing: "draining", leads: 0 } as const;
 const upgraded = { version: "1.1" };
+
+test("a replica that could not commit is no reserve", () => {
+  const replicas = ["a", "b", "c"].map((node) => ({ node, voter: true, reachable: true }));
+  expect(margin({ shard: 1, replicas })).toBe(1);
+  const shard = { shard: 1, replicas: [...replicas.slice(1), { ...replicas[0], obstacle: "disk" as const }] };
+  expect([margin(shard), replicaState(shard, "a")]).toEqual([0, "stopped"]);
+});
 
 test("an upgrade finishes one node before it begins the next", () => {
   expect(next([{}, {}, {}])).toBe("drain n1");

@@ -5,11 +5,10 @@ export type Cluster = Schema["ClusterMap"];
 export type Node = Schema["ClusterNode"];
 type Shard = Schema["ShardItem"];
 
-/** A busy replica is always a few entries behind its leader. */
-const LAG_NORMAL_MAX = 20;
 export const NODE_TONES = {
   active: "good",
   down: "bad",
+  badDisk: "bad",
   draining: "warning",
   drained: "info",
   leaving: "warning",
@@ -25,8 +24,9 @@ export const REPLICA_COLORS = {
 };
 export type ReplicaState = keyof typeof REPLICA_COLORS;
 
-export function nodeState({ reachable, standing, leads }: Node): keyof typeof NODE_TONES {
+export function nodeState({ reachable, standing, leads, disk_state }: Node): keyof typeof NODE_TONES {
   if (!reachable) return "down";
+  if (disk_state && disk_state !== "healthy") return "badDisk";
   return standing === "draining" && leads === 0 ? "drained" : standing;
 }
 
@@ -34,17 +34,17 @@ export function replicaState({ replicas, leader }: Shard, name: string): Replica
   const replica = replicas.find(({ node }) => node === name);
   if (!replica) return "absent";
   if (!replica.reachable) return "down";
-  if (replica.stopped) return "stopped";
+  if (replica.obstacle === "behind") return "lagging";
+  if (replica.stopped || replica.obstacle) return "stopped";
   if (leader === name) return "leader";
-  if ((replica.lag ?? 0) > LAG_NORMAL_MAX) return "lagging";
   return replica.voter ? "follower" : "learner";
 }
 
-/** How many more voters the group can lose; negative without a quorum. */
+/** How many more voters the group can lose; negative when no majority could commit. */
 export function margin({ replicas }: Shard): number {
   const voters = replicas.filter(({ voter }) => voter);
   return (
-    voters.filter(({ reachable, stopped }) => reachable && !stopped).length -
+    voters.filter(({ reachable, stopped, obstacle }) => reachable && !stopped && !obstacle).length -
     Math.floor(voters.length / 2) -
     1
   );
@@ -64,6 +64,7 @@ export function nextUpgradeStep({ nodes, shards, health }: Cluster, from: string
   const isBehind = (other: Node) =>
     !other.reachable || shards.some((shard) => replicaState(shard, other.name) === "lagging");
   const isNeeded = nodes.length > 2 && health.critical.includes(node.name);
-  if (isNeeded || health.state === "no-quorum" || nodes.some(isBehind)) return at("wait");
-  return at(nodeState(node) === "drained" ? "install" : "drain");
+  const isBlocked = health.state === "no-quorum" || health.state === "stalled";
+  if (isNeeded || isBlocked || nodes.some(isBehind)) return at("wait");
+  return at(node.standing === "draining" && node.leads === 0 ? "install" : "drain");
 }

@@ -7,7 +7,7 @@
   let { items }: { items: Schema["Attention"][] } = $props();
   const TONES = { critical: "bad", warning: "warning", notice: "info" } as const;
   /** Their detail only repeats the title, with the command that the button replaces. */
-  const SELF_EXPLANATORY = ["no-quorum", "node-down", "draining", "no-backup", "quarantine"];
+  const SELF_EXPLANATORY = ["no-quorum", "no-margin", "node-down", "draining", "no-backup", "quarantine"];
 
   function linkOf({ kind, subject }: Schema["Attention"]): [text: string, href: string] | null {
     switch (kind) {
@@ -23,7 +23,10 @@
         return [remedy("backup"), "#/backup"];
       case "queue":
         return [remedy("queue"), "#/queue"];
+      case "milter":
+        return [remedy("milter"), "#/settings?q=milter"];
       case "relay":
+      case "relay-down":
         return [remedy("relay"), "#/settings?q=relay"];
       case "quarantine":
         return [remedy("quarantine"), "#/queue?state=quarantined"];
@@ -34,6 +37,7 @@
       case "account-held":
         return [remedy("holds"), "#/spam"];
       case "block-list":
+      case "listener":
       case "other":
         return null;
       default:

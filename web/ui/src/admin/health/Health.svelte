@@ -7,15 +7,20 @@
 
   let { health, isStale }: { health: Schema["Health"]; isStale: boolean } = $props();
 
-  function describe({ state, nodes, can_lose, critical }: Schema["Health"]): [Tone, string, string?] {
+  function describe(health: Schema["Health"]): [Tone, string, string?] {
+    const { state, nodes, can_lose, critical, deferring = [] } = health;
     if (isStale) return ["plain", t("outdated")];
     const sentence = t(state, { nodes, count: can_lose });
+    const names = new Intl.ListFormat(locale(), { type: "disjunction" }).format(critical);
+    const risk = nodes > 1 && names ? t("critical", { names }) : undefined;
+    if (state === "no-quorum" || state === "stalled") return ["bad", sentence, t("noQuorumHint")];
+    if (deferring.length > 0) {
+      return ["bad", t("deferring", { names: new Intl.ListFormat(locale()).format(deferring) }), risk];
+    }
     if (state === "healthy") return ["good", sentence];
-    if (state === "no-quorum") return ["bad", sentence, t("noQuorumHint")];
     if (state === "electing") return ["warning", sentence, t("electingHint")];
     if (nodes === 1) return ["info", t("single"), t("singleHint")];
-    const names = new Intl.ListFormat(locale(), { type: "disjunction" }).format(critical);
-    return ["warning", sentence, names && t("critical", { names })];
+    return ["warning", sentence, risk];
   }
   const [tone, sentence, hint] = $derived(describe(health));
   const Icon = $derived(TONE_ICONS[tone]);

@@ -25,6 +25,8 @@ export const t = texts({
     "Losing {names} now would block writes.",
     "Ein Ausfall von {names} würde jetzt das Schreiben blockieren.",
   ],
+  stalled: ["Writes are delayed or rejected.", "Schreibzugriffe werden verzögert oder abgelehnt."],
+  deferring: ["New mail is deferred on {names}.", "Neue E-Mails werden auf {names} zurückgestellt."],
   electing: ["Some shards are electing a leader.", "Einige Shards wählen einen Leader."],
   electingHint: [
     "Their writes wait. This normally takes a few seconds.",
@@ -89,6 +91,24 @@ export const problem = texts({
     "The login source {subject} is not synchronised",
     "Die Anmeldequelle {subject} ist nicht synchronisiert",
   ],
+  stalled: ["Too few replicas can commit", "Zu wenige Replikate können schreiben"],
+  "no-margin": ["One more failure would block writes", "Ein weiterer Ausfall blockiert das Schreiben"],
+  lag: ["{subject} is not keeping up", "{subject} ist im Rückstand"],
+  learners: ["New replicas are catching up", "Neue Replikate holen auf"],
+  "disk-fault": [
+    "The disk of {subject} is slow or faulty",
+    "Die Festplatte von {subject} ist langsam oder gestört",
+  ],
+  "old-data": ["{subject} has old or diverged data", "{subject} hat alte oder abweichende Daten"],
+  rollback: ["{subject} ran on an old copy of its data", "{subject} lief mit einer alten Kopie seiner Daten"],
+  divergence: ["Diverged data on {subject} was replaced", "Abweichende Daten auf {subject} wurden ersetzt"],
+  "set-aside": [
+    "{subject} has mail that is in no mailbox",
+    "{subject} hat E-Mails, die in keinem Postfach liegen",
+  ],
+  milter: ["{subject} cannot reach a milter", "{subject} erreicht einen Milter nicht"],
+  "relay-down": ["{subject} cannot reach a relay", "{subject} erreicht ein Relay nicht"],
+  listener: ["A service of {subject} is not listening", "Ein Dienst von {subject} ist nicht erreichbar"],
   other: ["Reported by the node", "Meldung des Knotens"],
 });
 
@@ -101,6 +121,7 @@ export const remedy = texts({
   backup: ["Open the backup", "Sicherung öffnen"],
   queue: ["Open the queue", "Warteschlange öffnen"],
   relay: ["Edit the relay", "Relay bearbeiten"],
+  milter: ["Edit the milters", "Milter bearbeiten"],
   quarantine: ["Review", "Durchsehen"],
   dns: ["Show the records", "Einträge anzeigen"],
   sources: ["Open login sources", "Anmeldequellen öffnen"],

@@ -87,6 +87,8 @@ export const checks = texts<string>({
   certificate: ["Certificate", "Zertifikat"],
   clock: ["Clock", "Uhr"],
   disk: ["Disk", "Datenträger"],
+  backup: ["Backup", "Sicherung"],
+  milter: ["Milter", "Milter"],
   node: ["Node", "Knoten"],
   outgoing: ["Outgoing mail", "Versand"],
   ports: ["Ports", "Ports"],

@@ -1,8 +1,8 @@
 //! Puts together what an operator sees of nodes and groups: the directory says what shall be, each node that answers
 //! says what is. Pure.
 
-use cluster::{GroupStatus, NodeReport, Role};
-use mail_api::admin::{MoveItem, NodeItem, NodeStanding, ReplicaItem, ShardItem};
+use cluster::{DiskCondition, GroupStatus, NodeReport, Obstacle, Role};
+use mail_api::admin::{DiskState, MoveItem, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::{GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,33 +50,11 @@ impl ClusterView<'_> {
         moves
     }
 
-    /// Replicas on other nodes that have stopped.
-    pub fn stopped_elsewhere(&self) -> Vec<String> {
-        let others = self.reports.iter().filter(|(node, _)| **node != self.here);
-        let all = others.flat_map(|(node, report)| report.status.groups.iter().map(move |group| (*node, group)));
-        let line = |(node, status): (NodeId, &GroupStatus)| {
-            let (reason, name) = (failure_of(status)?, self.name(node));
-            let command = format!("mailnode shard repair {}", status.group.0);
-            Some(format!("{} has stopped on {name} and will be retried: {reason}; on {name}: {command}", status.group))
-        };
-        all.filter_map(line).collect()
-    }
-
-    /// Files of messages that other nodes could not make or remove.
-    pub fn names_elsewhere(&self) -> Vec<String> {
-        let others = self.reports.iter().filter(|(node, _)| **node != self.here);
-        let all = others.flat_map(|(node, report)| report.deferred_names.iter().map(move |names| (*node, names)));
-        let line = |(node, (group, count)): (NodeId, (&GroupId, &u64))| {
-            let (name, command) = (self.name(node), format!("mailnode shard repair {}", group.0));
-            format!("{group}: {count} message files could not be created or removed on {name}; on {name}: {command}")
-        };
-        all.map(line).collect()
-    }
-
     fn node(&self, node: NodeId, row: &NodeRow) -> NodeItem {
         let report = self.reports.get(&node);
         let groups = report.map_or(&[][..], |report| &report.status.groups);
         let lags = groups.iter().map(|group| self.lag(group.group, node));
+        let disk = report.and_then(|report| report.health.as_ref()).map(|health| &health.disk);
         NodeItem {
             id: node.0,
             name: row.facts.name.clone(),
@@ -95,6 +73,15 @@ impl ClusterView<'_> {
             replicas: groups.len() as u64,
             lag: report.map(|_| lags.flatten().sum()),
             clock_offset_ms: report.map(|report| report.clock_offset_ms),
+            disk_state: disk.map(|disk| match disk.condition {
+                DiskCondition::Healthy => DiskState::Healthy,
+                DiskCondition::NearlyFull => DiskState::NearlyFull,
+                DiskCondition::Slow => DiskState::Slow,
+                DiskCondition::Full => DiskState::Full,
+                DiskCondition::Failing => DiskState::Failing,
+                DiskCondition::Hung => DiskState::Hung,
+            }),
+            disk_free_bytes: disk.and_then(|disk| disk.space).map(|space| space.free),
         }
     }
 
@@ -105,7 +92,8 @@ impl ClusterView<'_> {
             node: self.name(node),
             voter,
             reachable: self.reports.contains_key(&node),
-            stopped: self.on(node, group).is_some_and(|status| failure_of(status).is_some()),
+            stopped: self.has_stopped(group, node),
+            obstacle: self.obstacle(group, node),
             lag: self.lag(group, node),
         };
         let mut replicas: Vec<ReplicaItem> = match is {
@@ -117,6 +105,22 @@ impl ClusterView<'_> {
         let leader = is.and_then(|status| status.leader).filter(|leader| self.reports.contains_key(leader));
         let term = is.map_or(0, |status| status.term);
         ShardItem { shard: group.0, leader: leader.map(|leader| self.name(leader)), term, replicas }
+    }
+
+    fn has_stopped(&self, group: GroupId, node: NodeId) -> bool {
+        self.on(node, group).is_some_and(|status| failure_of(status).is_some())
+    }
+
+    fn obstacle(&self, group: GroupId, node: NodeId) -> Option<ReplicaObstacle> {
+        match cluster::obstacle(self.reports, group, node)? {
+            Obstacle::Unreachable => None,
+            Obstacle::Stopped if self.has_stopped(group, node) => None,
+            // Its node has not created or started it yet.
+            Obstacle::Stopped | Obstacle::Behind { .. } => Some(ReplicaObstacle::Behind),
+            Obstacle::Fenced => Some(ReplicaObstacle::OldData),
+            Obstacle::Disk(_) => Some(ReplicaObstacle::Disk),
+            Obstacle::CutOff { .. } => Some(ReplicaObstacle::CutOff),
+        }
     }
 
     /// The report of a group by its leader, else by the node that knows the newest term.
@@ -140,7 +144,7 @@ impl ClusterView<'_> {
         self.reports.get(&node)?.status.groups.iter().find(|status| status.group == group)
     }
 
-    fn name(&self, node: NodeId) -> String {
+    pub fn name(&self, node: NodeId) -> String {
         self.nodes.get(&node).map_or_else(|| format!("node {}", node.0), |row| row.facts.name.clone())
     }
 }
@@ -198,7 +202,11 @@ mod tests {
             ca_fingerprint: String::new(),
             groups: vec![group],
         };
-        (NodeId(node), NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new() })
+        (NodeId(node), NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new(), health: None })
+    }
+
+    fn details(view: &ClusterView) -> Vec<String> {
+        crate::health::nodes::judge(view, NodeId(2), 0).found.iter().map(crate::health::Finding::detail).collect()
     }
 
     fn picture(reports: &BTreeMap<NodeId, NodeReport>) -> (Vec<NodeItem>, Vec<ShardItem>) {
@@ -242,7 +250,7 @@ mod tests {
         let (nodes, groups) = rows();
         let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports };
         let line = "shard 7 has stopped on b and will be retried: entry 7: no space; on b: mailnode shard repair 7";
-        assert_eq!(picture.stopped_elsewhere(), [line]);
+        assert_eq!(details(&picture), [line]);
         let stopped: Vec<_> = picture.shards()[0].replicas.iter().map(|at| (at.node.clone(), at.stopped)).collect();
         assert_eq!(stopped, [("a".to_owned(), false), ("b".to_owned(), true), ("c".to_owned(), true)]);
     }
@@ -255,7 +263,7 @@ mod tests {
         let (nodes, groups) = rows();
         let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports };
         let line = "shard 7: 4 message files could not be created or removed on b; on b: mailnode shard repair 7";
-        assert_eq!(picture.names_elsewhere(), [line]);
+        assert_eq!(details(&picture), [line]);
     }
 
     #[test]

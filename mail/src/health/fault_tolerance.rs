@@ -1,19 +1,20 @@
 //! What the cluster can lose right now, in sentences and as data. Pure: looks at nodes and shards.
 
+use super::Level::{Critical, Notice, Warning};
 use super::quorum::remedy;
-use crate::limits::admin::CLOCK_OFFSET_WARNED_MS;
-use mail_api::admin::AttentionLevel::{Notice, Warning};
-use mail_api::admin::{
-    Attention, AttentionKind as Kind, Health, HealthState, NodeItem, NodeStanding, ReplicaItem, ShardItem,
-};
+use super::{Finding, Kind};
+use faults::Fault;
+use mail_api::admin::{Health, HealthState, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
 use std::collections::BTreeSet;
 
 /// Names that are said one by one.
 const NAMED_MAX: usize = 20;
 
-/// The sentences, the most important first; at least one.
+/// Whether writes work and what can be lost, the most important sentence first; at least one.
 pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
-    let mut said = quorum_loss(shards);
+    let mut said =
+        Vec::from_iter(quorum_loss(shards).into_iter().flat_map(|loss| [Some(loss.text), loss.remedy]).flatten());
+    said.extend(stall(shards).map(|stall| stall.text));
     let has_quorum = said.is_empty();
     let leaderless: Vec<u32> =
         shards.iter().filter(|shard| margin(shard).is_some() && shard.leader.is_none()).map(|s| s.shard).collect();
@@ -23,22 +24,23 @@ pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
     if has_quorum {
         said.push(what_can_be_lost(nodes, shards));
     }
-    said.extend(warnings(nodes, shards).into_iter().map(|item| item.detail));
     said
 }
 
 /// What the first sentence of [`outlook`] says.
-pub(super) fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
+pub fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
     let least = shards.iter().map(margin).min().flatten();
     let unreachable = Vec::from_iter(nodes.iter().filter(|node| !node.reachable).map(|node| node.name.clone()));
     let blocked = shards.iter().filter(|shard| margin(shard).is_none() || shard.leader.is_none());
     let blocked_shards = Vec::from_iter(blocked.map(|shard| shard.shard));
-    let has_stopped = shards.iter().flat_map(|shard| &shard.replicas).any(|replica| replica.stopped);
+    let mut replicas = shards.iter().flat_map(|shard| &shard.replicas);
+    let is_degraded = replicas.any(|replica| replica.stopped || (replica.voter && !could_commit(replica)));
     Health {
         state: match least {
+            None if shards.iter().all(has_quorum) => HealthState::Stalled,
             None => HealthState::NoQuorum,
             _ if !blocked_shards.is_empty() => HealthState::Electing,
-            _ if has_stopped || !unreachable.is_empty() => HealthState::Degraded,
+            _ if is_degraded || !unreachable.is_empty() => HealthState::Degraded,
             Some(0) => HealthState::NoRedundancy,
             Some(_) => HealthState::Healthy,
         },
@@ -47,42 +49,95 @@ pub(super) fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
         unreachable,
         critical: critical(nodes, shards).into_iter().map(str::to_owned).collect(),
         blocked_shards,
+        deferring: Vec::new(),
         text: outlook(nodes, shards).remove(0),
     }
 }
 
-/// Which groups have no quorum, and what to do; empty when all have one.
-pub(super) fn quorum_loss(shards: &[ShardItem]) -> Vec<String> {
-    let mut said = Vec::new();
-    let lost: Vec<&ShardItem> = shards.iter().filter(|shard| margin(shard).is_none()).collect();
-    if !lost.is_empty() {
-        said.push(format!(
-            "quorum lost on {}: writes are blocked until {} again",
-            groups(lost.iter().map(|shard| shard.shard)),
-            come_back(&lost)
-        ));
-        let away = away(&lost);
-        if !away.is_empty() {
-            said.push(remedy(&one_of(&away, "and")));
-        }
+/// What is wrong with quorums, members and the progress of replicas.
+pub(super) fn findings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
+    let mut found = Vec::from_iter(quorum_loss(shards).into_iter().chain(stall(shards)));
+    // With fewer than three voters there never was a margin.
+    let tight = shards.iter().filter(|shard| margin(shard) == Some(0) && voters(shard).count() >= 3).count();
+    if found.is_empty() && tight > 0 {
+        let finding = Finding::new(Kind::NoMargin, Warning, "", what_can_be_lost(nodes, shards));
+        found.push(finding.counting(tight as u64).remedy("see: mailnode status"));
     }
-    said
+    found.extend(nodes.iter().flat_map(|node| lag(node, shards)));
+    found.extend(membership(nodes, shards));
+    found
+}
+
+fn quorum_loss(shards: &[ShardItem]) -> Option<Finding> {
+    let lost = Vec::from_iter(shards.iter().filter(|shard| !has_quorum(shard)));
+    let place = groups(lost.iter().map(|shard| shard.shard));
+    let text = format!("quorum lost on {place}: writes are blocked until {} again", come_back(&lost));
+    let away = away(&lost);
+    let remedy = (!away.is_empty()).then(|| remedy(&one_of(&away, "and")));
+    let finding = Finding::new(Kind::NoQuorum, Critical, "", text).counting(lost.len() as u64);
+    (!lost.is_empty()).then_some(Finding { remedy, ..finding })
+}
+
+/// Groups whose majority runs but could not commit. They recover by themselves, so `cluster recover` is no remedy.
+fn stall(shards: &[ShardItem]) -> Option<Finding> {
+    let stalled = Vec::from_iter(shards.iter().filter(|shard| has_quorum(shard) && margin(shard).is_none()));
+    let place = groups(stalled.iter().map(|shard| shard.shard));
+    let text = format!("writes are delayed or rejected on {place}: {}", causes(stalled.iter().copied()).join(", "));
+    let finding = Finding::new(Kind::Stalled, Critical, "", text).counting(stalled.len() as u64);
+    (!stalled.is_empty()).then(|| finding.remedy("see: mailnode status"))
+}
+
+/// Why voters of these groups could not commit, such as `c is catching up`.
+pub fn causes<'a>(shards: impl IntoIterator<Item = &'a ShardItem>) -> Vec<String> {
+    let cause = |replica: &ReplicaItem| {
+        let cause = match replica.obstacle {
+            _ if !replica.reachable => "is unreachable",
+            _ if replica.stopped => "has stopped replicas",
+            obstacle => describe(obstacle?),
+        };
+        Some(format!("{} {cause}", replica.node))
+    };
+    Vec::from_iter(BTreeSet::from_iter(shards.into_iter().flat_map(voters).filter_map(cause)))
+}
+
+/// Continues a sentence whose subject is a node or its replica.
+pub fn describe(obstacle: ReplicaObstacle) -> &'static str {
+    match obstacle {
+        ReplicaObstacle::Behind => "is catching up",
+        ReplicaObstacle::OldData => "has old or diverged data",
+        ReplicaObstacle::Disk => "has a disk problem",
+        ReplicaObstacle::CutOff => "is cut off from a peer",
+    }
+}
+
+fn lag(NodeItem { name, .. }: &NodeItem, shards: &[ShardItem]) -> impl Iterator<Item = Finding> {
+    let cases = [
+        (ReplicaObstacle::Behind, "if that lasts, check its network, its disk and --catch-up-rate"),
+        (ReplicaObstacle::CutOff, "let the firewalls pass UDP between all nodes"),
+    ];
+    cases.into_iter().filter_map(move |(obstacle, remedy)| {
+        let is_hit = |shard: &&ShardItem| voters(shard).any(|at| at.node == *name && at.obstacle == Some(obstacle));
+        let hit = Vec::from_iter(shards.iter().filter(is_hit).map(|shard| shard.shard));
+        let text = format!("{name} {} on {}", describe(obstacle), groups(hit.iter().copied()));
+        (!hit.is_empty())
+            .then(|| Finding::new(Kind::Lag, Warning, name, text).counting(hit.len() as u64).remedy(remedy))
+    })
 }
 
 /// The nodes whose loss would cost a group its quorum.
 fn critical<'a>(nodes: &'a [NodeItem], shards: &[ShardItem]) -> Vec<&'a str> {
     let tight = shards.iter().filter(|shard| margin(shard) == Some(0)).flat_map(|shard| &shard.replicas);
-    let needed = BTreeSet::from_iter(tight.filter(|at| at.voter && is_alive(at)).map(|at| at.node.as_str()));
+    let needed = BTreeSet::from_iter(tight.filter(|at| at.voter && could_commit(at)).map(|at| at.node.as_str()));
     nodes.iter().map(|node| node.name.as_str()).filter(|name| needed.contains(name)).collect()
 }
 
 /// How many groups have a replica on the node.
-pub(super) fn member_of(node: &NodeItem, shards: &[ShardItem]) -> usize {
+pub fn member_of(node: &NodeItem, shards: &[ShardItem]) -> usize {
     shards.iter().filter(|shard| shard.replicas.iter().any(|at| at.node == node.name)).count()
 }
 
 /// Whether another node has a higher format or release.
-pub(super) fn is_outdated(node: &NodeItem, nodes: &[NodeItem]) -> bool {
+pub fn is_outdated(node: &NodeItem, nodes: &[NodeItem]) -> bool {
     let rank =
         |node: &NodeItem| (node.format, Vec::from_iter(node.version.split('.').map(|part| part.parse::<u64>().ok())));
     nodes.iter().any(|other| rank(other) > rank(node))
@@ -97,16 +152,26 @@ pub fn some_of(names: &[String]) -> String {
     }
 }
 
-/// How many of its voters a group can still lose; `None` without a quorum.
-pub(crate) fn margin(shard: &ShardItem) -> Option<usize> {
-    let voters = shard.replicas.iter().filter(|replica| replica.voter);
-    let alive = voters.clone().filter(|replica| is_alive(replica)).count();
-    alive.checked_sub(voters.count() / 2 + 1)
+fn voters(shard: &ShardItem) -> impl Iterator<Item = &ReplicaItem> {
+    shard.replicas.iter().filter(|replica| replica.voter)
 }
 
-/// Whether it takes part in decisions of its group.
-fn is_alive(replica: &ReplicaItem) -> bool {
+/// How many of its voters a group can still lose; `None` when no majority could commit.
+fn margin(shard: &ShardItem) -> Option<usize> {
+    voters(shard).filter(|replica| could_commit(replica)).count().checked_sub(voters(shard).count() / 2 + 1)
+}
+
+fn has_quorum(shard: &ShardItem) -> bool {
+    voters(shard).filter(|replica| is_running(replica)).count() > voters(shard).count() / 2
+}
+
+fn is_running(replica: &ReplicaItem) -> bool {
     replica.reachable && !replica.stopped
+}
+
+/// I20.
+fn could_commit(replica: &ReplicaItem) -> bool {
+    is_running(replica) && (replica.obstacle.is_none() || faults::planted(Fault::CanLoseCountsSick))
 }
 
 fn what_can_be_lost(nodes: &[NodeItem], shards: &[ShardItem]) -> String {
@@ -152,29 +217,27 @@ fn away<'a>(lost: &[&'a ShardItem]) -> Vec<&'a str> {
     away.collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// What is unusual about nodes and replicas, apart from quorums.
-pub(super) fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Attention> {
+/// Nodes that are unreachable, come, go or are being upgraded.
+fn membership(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
     let mut said = Vec::new();
-    for NodeItem { name, .. } in nodes.iter().filter(|node| !node.reachable) {
-        said.push(Kind::NodeDown.at(Warning, name, format!("{name} is unreachable")));
+    for NodeItem { name, address, .. } in nodes.iter().filter(|node| !node.reachable) {
+        let remedy = format!(
+            "start it and let UDP pass to {address}, or if it is permanently lost: mailnode node remove {name}"
+        );
+        said.push(Finding::new(Kind::NodeDown, Warning, name, format!("{name} is unreachable")).remedy(remedy));
     }
     for node @ NodeItem { name, .. } in nodes {
         match node.standing {
             NodeStanding::Active => {}
             NodeStanding::Draining => {
                 let detail = format!("{name} is draining: its leaderships move to other nodes");
-                said.push(Kind::Draining.at(Notice, name, detail));
+                said.push(Finding::new(Kind::Draining, Notice, name, detail));
             }
             NodeStanding::Leaving => {
                 let left = member_of(node, shards) as u64;
                 let detail = format!("{name} is leaving: {left} groups to move");
-                said.push(Kind::Leaving.at(Notice, name, detail).counting(left));
+                said.push(Finding::new(Kind::Leaving, Notice, name, detail).counting(left));
             }
-        }
-        if let Some(offset) = node.clock_offset_ms.filter(|offset| offset.unsigned_abs() > CLOCK_OFFSET_WARNED_MS) {
-            let (seconds, way) = (offset.unsigned_abs() / 1_000, if offset > 0 { "ahead" } else { "behind" });
-            let detail = format!("the clock of {name} is {seconds} s {way}: synchronize the nodes with NTP");
-            said.push(Kind::Clock.at(Warning, name, detail).counting(seconds));
         }
     }
     let catching_up: Vec<u32> = shards
@@ -183,15 +246,15 @@ pub(super) fn warnings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Attentio
         .map(|shard| shard.shard)
         .collect();
     if !catching_up.is_empty() {
-        let detail = format!("replicas are catching up on {}", groups(catching_up.into_iter()));
-        said.push(Kind::Other.at(Notice, "", detail));
+        let detail = format!("replicas are catching up on {}", groups(catching_up.iter().copied()));
+        said.push(Finding::new(Kind::Learners, Notice, "", detail).counting(catching_up.len() as u64));
     }
     let releases: BTreeSet<&str> =
         nodes.iter().filter(|node| !node.version.is_empty()).map(|node| node.version.as_str()).collect();
     let newest = nodes.iter().map(|node| node.format).max().unwrap_or(0);
     let old: Vec<&str> = nodes.iter().filter(|node| node.format < newest).map(|node| node.name.as_str()).collect();
     let outdated = nodes.iter().filter(|node| is_outdated(node, nodes)).count() as u64;
-    let mut upgrade = |detail: String| said.push(Kind::Upgrade.at(Notice, "", detail).counting(outdated));
+    let mut upgrade = |detail: String| said.push(Finding::new(Kind::Upgrade, Notice, "", detail).counting(outdated));
     if !old.is_empty() {
         upgrade(format!(
             "not yet upgraded: {}; new features stay off until all nodes are upgraded",
@@ -258,8 +321,7 @@ mod tests {
             node: name.to_lowercase().collect(),
             voter: true,
             reachable: name.is_lowercase(),
-            stopped: false,
-            lag: None,
+            ..ReplicaItem::default()
         };
         let shard = |(number, voters): (usize, &&str)| ShardItem {
             shard: u32::try_from(number).unwrap(),
@@ -268,6 +330,11 @@ mod tests {
             replicas: voters.chars().map(replica).collect(),
         };
         voters.iter().enumerate().map(shard).collect()
+    }
+
+    fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
+        let members = membership(nodes, shards).into_iter().map(|finding| finding.text);
+        super::outlook(nodes, shards).into_iter().chain(members).collect()
     }
 
     fn first(names: &str, voters: &[&str]) -> String {
@@ -313,7 +380,6 @@ mod tests {
         let mut nodes = nodes("abc");
         nodes[0].version = "0.1.0".into();
         nodes[1].version = "0.2.0".into();
-        nodes[1].clock_offset_ms = Some(-90_500);
         nodes[2].standing = NodeStanding::Leaving;
         let mut shards = shards(&["abc", "abc", "abc"]);
         shards[2].replicas[1].voter = false;
@@ -323,7 +389,6 @@ mod tests {
             [
                 "no leader on shard 1: writes are blocked until one is elected",
                 "cannot lose a or c now: that would stop writes on shard 2",
-                "the clock of b is 90 s behind: synchronize the nodes with NTP",
                 "c is leaving: 3 groups to move",
                 "replicas are catching up on shard 2",
                 "mixed releases: 0.1.0 and 0.2.0",
@@ -351,6 +416,30 @@ mod tests {
         shards[2].replicas[0].stopped = true;
         let said = outlook(&nodes("abc"), &shards);
         assert_eq!(said, ["quorum lost on shard 2: writes are blocked until its stopped replicas are running again"]);
+    }
+
+    #[test]
+    fn a_replica_that_answers_but_could_not_commit_is_no_reserve() {
+        use ReplicaObstacle::{Behind, CutOff, Disk, OldData};
+        for obstacle in [Behind, OldData, Disk, CutOff] {
+            let mut shards = shards(&["abc", "abc"]);
+            shards[1].replicas[2].obstacle = Some(obstacle);
+            let health = health(&nodes("abc"), &shards);
+            assert_eq!(health.text, "cannot lose a or b now: that would stop writes on shard 1");
+            assert_eq!(health.state, HealthState::Degraded);
+            assert_eq!(["a", "b", "c"].map(|name| health.may_lose(name)), [false, false, true]);
+        }
+    }
+
+    #[test]
+    fn a_majority_that_has_to_catch_up_is_no_lost_quorum() {
+        let mut shards = shards(&["aBc", "aBc"]);
+        shards[1].replicas[2].obstacle = Some(ReplicaObstacle::Behind);
+        let health = health(&nodes("aBc"), &shards);
+        assert_eq!(health.text, "writes are delayed or rejected on shard 1: b is unreachable, c is catching up");
+        assert_eq!((health.state, health.may_lose("c")), (HealthState::Stalled, false));
+        let kinds = Vec::from_iter(findings(&nodes("aBc"), &shards).iter().map(|finding| finding.kind));
+        assert_eq!(kinds, [Kind::Stalled, Kind::Lag, Kind::NodeDown]);
     }
 
     #[test]

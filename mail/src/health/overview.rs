@@ -1,0 +1,59 @@
+//! Polls every node for its report and judges them. Needs no quorum, and waits for no node's disk.
+
+use super::cluster_view::ClusterView;
+use super::{Findings, fault_tolerance, nodes};
+use cluster::Cluster;
+use mail_api::admin::{AdminError, DiskSpace, DiskState, Health, MoveItem, NodeItem, ShardItem};
+use model::NodeId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Nodes and groups as they are now, from every node that answers.
+pub struct ClusterOverview {
+    /// The nodes of the cluster, by name.
+    pub nodes: Vec<NodeItem>,
+    /// Every group, the directory first.
+    pub shards: Vec<ShardItem>,
+    /// Replicas that are being added, moved or removed.
+    pub moves: Vec<MoveItem>,
+    /// By the node's name, where known.
+    pub disks: BTreeMap<String, DiskSpace>,
+    /// The most urgent first.
+    pub findings: Findings,
+}
+
+impl ClusterOverview {
+    /// Asks every node.
+    ///
+    /// # Errors
+    /// When this node has never read the directory.
+    pub async fn poll(cluster: &Cluster) -> Result<ClusterOverview, AdminError> {
+        let (rows, reports) = futures::join!(cluster.directory_rows(), cluster.overview());
+        let rows = rows.ok_or_else(|| AdminError::Unavailable("the directory cannot be read".to_owned()))?;
+        let view = ClusterView { here: cluster.node(), nodes: &rows.nodes, groups: &rows.groups, reports: &reports };
+        let nodes = view.nodes();
+        let shards = view.shards();
+        let mut findings = Findings { found: fault_tolerance::findings(&nodes, &shards), unchecked: Vec::new() };
+        let mut disks = BTreeMap::new();
+        for node in &nodes {
+            let id = NodeId(node.id);
+            findings.merge(nodes::judge(&view, id, cluster.clock().now()));
+            if let Some(space) = reports.get(&id).and_then(|report| report.health.as_ref()?.disk.space) {
+                let full = matches!(node.disk_state, Some(DiskState::NearlyFull | DiskState::Full));
+                disks.insert(node.name.clone(), DiskSpace { free_bytes: space.free, total_bytes: space.total, full });
+            }
+        }
+        Ok(ClusterOverview { nodes, shards, moves: view.moves(), disks, findings })
+    }
+
+    /// What the cluster can lose.
+    pub fn health(&self) -> Health {
+        let deferring = self.findings.found.iter().filter(|finding| finding.defers_mail());
+        let deferring = BTreeSet::from_iter(deferring.map(|finding| finding.subject.clone()));
+        Health { deferring: Vec::from_iter(deferring), ..fault_tolerance::health(&self.nodes, &self.shards) }
+    }
+
+    /// The name of the node that polled.
+    pub fn own_name(&self) -> &str {
+        self.nodes.iter().find(|node| node.here).map_or("", |node| &node.name)
+    }
+}

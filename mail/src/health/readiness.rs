@@ -1,0 +1,65 @@
+//! Whether this node accepts mail, from its memory alone.
+
+use super::{Finding, Outages};
+use cluster::{Cluster, DiskCondition};
+
+/// Why a node accepts no mail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Obstacle {
+    /// It is being stopped.
+    #[error("stopping")]
+    Stopping,
+    /// It sends sessions to the others.
+    #[error("draining")]
+    Draining,
+    /// Its disk is not healthy.
+    #[error("the disk is {0}")]
+    Disk(DiskCondition),
+    /// It reaches no majority of the voters of some group: accounts there can be read only.
+    #[error("quorum lost")]
+    NoQuorum,
+    /// Some of its replicas are fenced.
+    #[error("it has old or diverged data")]
+    OldData,
+    /// An election, or a replica that has stopped.
+    #[error("a group has no leader")]
+    NoLeader,
+    /// A leader refuses to append, because its quorum lags or hangs.
+    #[error("a group cannot commit")]
+    Stalled,
+    /// A required milter is down.
+    #[error("a milter does not answer")]
+    Milter,
+}
+
+impl Obstacle {
+    /// The obstacle of a node that is neither stopping nor draining.
+    pub fn find(cluster: &Cluster, outages: &Outages) -> Option<Obstacle> {
+        let health = cluster.health();
+        let is_disk_usable = match health.disk.condition {
+            DiskCondition::Healthy => true,
+            // It still leads only if no node is better, and a balancer must not drop them all.
+            DiskCondition::Slow => !cluster.leaderships().is_empty() && !cluster.store().space().full,
+            _ => false,
+        };
+        if !is_disk_usable {
+            Some(Obstacle::Disk(health.disk.condition))
+        } else if cluster.groups().any(|group| cluster.has_lost_quorum(group)) {
+            Some(Obstacle::NoQuorum)
+        } else if !health.history.fenced.is_empty() {
+            Some(Obstacle::OldData)
+        } else if !cluster.status().is_available() {
+            Some(Obstacle::NoLeader)
+        } else if cluster.groups().any(|group| cluster.is_blocked(group)) {
+            Some(Obstacle::Stalled)
+        } else {
+            outages.get().iter().any(Finding::defers_mail).then_some(Obstacle::Milter)
+        }
+    }
+
+    /// Whether `/readyz` fails. Nodes often share a milter, whose outage must not take IMAP and the console off the
+    /// load balancer.
+    pub fn fails_readiness(self) -> bool {
+        self != Obstacle::Milter
+    }
+}
