@@ -4,7 +4,7 @@
 
 use crate::error::{ProposeError, ReadError, StartError};
 use crate::limits::{REBUILD_BACKOFF_MAX, REBUILD_BACKOFF_MIN};
-use crate::raft::{Origin, Replica, ReplicaContext};
+use crate::raft::{Origin, Replica, ReplicaContext, replace};
 use crate::runtime::Instant;
 use crate::status::{GroupStatus, Role};
 use parking_lot::RwLock;
@@ -115,10 +115,11 @@ impl Group {
         }
         while let Some(replica) = self.replica() {
             let since = Instant::now();
-            let reason = tokio::select! {
+            let (reason, source) = tokio::select! {
                 biased;
                 () = stopping.cancelled() => break,
-                reason = replica.ended() => reason,
+                reason = replica.ended() => (reason, None),
+                source = self.context.history.outvoted() => ("it differs from the majority".into(), Some(source)),
             };
             if since.elapsed() > REBUILD_BACKOFF_MAX {
                 attempt = 0;
@@ -127,10 +128,16 @@ impl Group {
             let last = Box::new(replica.status(self.context.group));
             self.set(Phase::Rebuilding { last, reason, attempt });
             replica.stop().await;
+            let rebuilt = async {
+                if let Some(source) = source {
+                    Box::pin(replace(&self.context, source)).await;
+                }
+                self.rebuild(&mut attempt).await
+            };
             tokio::select! {
                 biased;
                 () = stopping.cancelled() => break,
-                rebuilt = self.rebuild(&mut attempt) => self.set(Phase::Running(rebuilt)),
+                rebuilt = rebuilt => self.set(Phase::Running(rebuilt)),
             }
         }
         if let Some(replica) = self.replica() {

@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 18;
+pub const FORMAT: u32 = 19;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +90,8 @@ pub enum Feature {
     SpamFilter,
     /// Larger limits, and what mail programs expect of folders, submissions and filters.
     Conformance,
+    /// Guards against nodes with old data, a failing disk or a wrong clock, and against a sender's retry.
+    SickNodes,
 }
 
 impl Feature {
@@ -114,6 +116,7 @@ impl Feature {
             LoginSources => 16,
             SpamFilter => 17,
             Conformance => 18,
+            SickNodes => 19,
         }
     }
 

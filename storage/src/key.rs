@@ -25,6 +25,10 @@ pub enum Meta {
     FilesSynced = b'f' as isize,
     /// Entries that an operator has this replica pass over.
     Skipped = b's' as isize,
+    /// What the replicas of the group have acknowledged, opaque.
+    History = b'h' as isize,
+    /// Which leaders wrote the log, opaque.
+    Lineage = b'l' as isize,
 }
 
 /// Kinds of rows in the `local` column.

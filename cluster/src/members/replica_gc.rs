@@ -59,7 +59,11 @@ async fn delete_released(context: &NodeContext, candidates: &Replicas) {
         context.transport.call(peer.node, Service::Configure, request.clone(), deadline)
     }));
     let answers = asked.await.into_iter().filter_map(|answer| codec::decode::<Replicas>(&answer.ok()?).ok());
-    for (group, replica) in answers.flatten().collect::<Replicas>().intersection(candidates) {
+    let released: Replicas = answers.flatten().collect();
+    if !released.is_empty() {
+        context.peer_client.consult_all().await;
+    }
+    for (group, replica) in released.intersection(candidates) {
         if let Err(error) = hand_over(context, *group).await {
             tracing::info!(%group, replica, %error, "released replica is kept for now");
         } else if let Err(error) = context.replicas.erase(*group, *replica).await {

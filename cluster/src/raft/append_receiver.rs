@@ -70,6 +70,9 @@ struct Arriving {
 impl Arriving {
     async fn next(&mut self) -> Result<Option<AppendEntriesRequest<TypeConfig>>, FetchError> {
         let Some(frame) = self.receiver.next().await? else { return Ok(None) };
+        if !self.replica.context().history.standing().may_follow(self.from) {
+            return Ok(None);
+        }
         let request = AppendRequest::decode(&frame).map_err(io::Error::from)?;
         let named: Vec<_> = request.entries.iter().flat_map(codec::staged_bodies).collect();
         let mut hold = if named.is_empty() { None } else { Some(self.bodies.hold(&named)) };

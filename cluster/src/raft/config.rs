@@ -28,6 +28,8 @@ pub fn replica() -> Result<Config, ConfigError> {
         quorum_loss_probe_interval: Some(millis(QUORUM_PROBE_INTERVAL)),
         // A restarted leader must be elected again: its state in memory is lost.
         enable_leader_restore: Some(false),
+        // A follower that has lost entries fences itself, and then needs them again.
+        allow_log_reversion: Some(true),
         max_payload_entries: PAYLOAD_ENTRIES_MAX,
         // Snapshots and purges are triggered by `Replica::compact` alone, which considers bytes as well as entries.
         snapshot_policy: SnapshotPolicy::Never,

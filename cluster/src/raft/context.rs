@@ -7,6 +7,7 @@ use crate::raft::checksums::Checksums;
 use crate::raft::compaction_trigger::{CompactionTrigger, LogBounds};
 use crate::raft::heartbeat_batch::HeartbeatBatches;
 use crate::raft::heartbeat_ticker::HeartbeatTicker;
+use crate::raft::history::History;
 use crate::raft::rpc::PeerClient;
 use crate::raft::types::Member;
 use crate::runtime::Instant;
@@ -43,6 +44,8 @@ pub struct ReplicaContext {
     pub log: GroupLog,
     /// The group's rows on this node.
     pub state: GroupState,
+    /// Whether its log and vote can be trusted.
+    pub history: Arc<History>,
     /// The bodies on this node.
     pub bodies: Arc<Bodies>,
     /// The free space of the disk.
@@ -126,12 +129,16 @@ impl ReplicaContext {
         shared: &SharedContext,
     ) -> Result<Self, StartError> {
         let broken = |error: io::Error| StartError::Group { group, reason: error.to_string() };
+        let (log, state) = store.group(group).map_err(broken)?;
+        let history = History::open(replica, log.clone(), state.clone()).map_err(broken)?;
+        shared.peer_client.histories.add(group, &history);
         Ok(ReplicaContext {
             group,
             replica,
             member: Member { node, address: String::new() },
-            log: store.log(group).map_err(broken)?,
-            state: store.state(group).map_err(broken)?,
+            log,
+            state,
+            history,
             bodies: store.bodies(),
             space: store.space_watch(),
             changes: Changes::new(),

@@ -11,6 +11,7 @@ use crate::raft::codec;
 use crate::raft::commit_delay::CommitDelay;
 use crate::raft::compaction_trigger::CompactionTrigger;
 use crate::raft::completion::{completed, completed_blocking};
+use crate::raft::history::History;
 use crate::raft::log_cache::LogCache;
 use crate::raft::types::{LogEntry, LogId, TypeConfig, Vote};
 use futures::Stream;
@@ -32,6 +33,7 @@ pub struct Log {
 struct Shared {
     log: GroupLog,
     compaction_trigger: Arc<CompactionTrigger>,
+    history: Arc<History>,
     commit_delay: CommitDelay,
     state: Mutex<State>,
 }
@@ -48,13 +50,18 @@ struct State {
 impl Log {
     /// Opens the log as it is on disk, without what a previous replica failed to write. Reports its size to
     /// `compaction_trigger` now and whenever it grows.
-    pub async fn open(log: GroupLog, compaction_trigger: Arc<CompactionTrigger>) -> io::Result<Self> {
+    pub async fn open(
+        log: GroupLog,
+        compaction_trigger: Arc<CompactionTrigger>,
+        history: Arc<History>,
+    ) -> io::Result<Self> {
         let failed = log.clone();
         completed_blocking(move |done| failed.recover(done)).await?;
         let (log, state) = crate::runtime::blocking(move || State::load(&log).map(|state| (log, state))).await??;
+        crate::runtime::blocking_with(&history, |history| history.reload()).await?;
         compaction_trigger.log_grown(log.size());
         let (commit_delay, state) = (CommitDelay::default(), Mutex::new(state));
-        Ok(Log { shared: Arc::new(Shared { log, compaction_trigger, commit_delay, state }) })
+        Ok(Log { shared: Arc::new(Shared { log, compaction_trigger, history, commit_delay, state }) })
     }
 
     /// The delays of commit indexes, which every append ends.
@@ -187,6 +194,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         completed(|done| self.shared.log.save_vote(codec::encode(vote), done)).await?;
         self.shared.state.lock().vote = Some(*vote);
+        self.shared.history.standing().vote = Some(vote.leader_id);
         Ok(())
     }
 
@@ -198,7 +206,9 @@ impl RaftLogStorage<TypeConfig> for Log {
         let mut records = Vec::new();
         {
             let mut state = self.shared.state.lock();
+            let mut standing = self.shared.history.standing();
             for entry in entries {
+                standing.lineage.append(&entry);
                 let (index, bytes) = (entry.log_id.index, codec::encode_entry(&entry));
                 records.push(LogRecord { index, bytes, bodies: codec::staged_bodies(&entry) });
                 if state.last.is_none() {
@@ -225,6 +235,7 @@ impl RaftLogStorage<TypeConfig> for Log {
                 state.last = last.max(state.purged);
             }
         }
+        self.shared.history.standing().lineage.truncate_after(index);
         let log = self.shared.log.clone();
         completed_blocking(move |done| log.truncate_after(index, done)).await
     }
@@ -237,6 +248,10 @@ impl RaftLogStorage<TypeConfig> for Log {
             state.first = state.first.max(upto.index + 1);
             state.last = state.last.max(Some(upto));
         }
+        self.shared.history.standing().cover(upto);
+        // A start continues the saved lineage from the log. Failing that it has a shorter one, which must not stop a
+        // purge on a full disk.
+        let _ = crate::runtime::blocking_with(&self.shared.history, |history| history.save()).await;
         let log = self.shared.log.clone();
         completed_blocking(move |done| log.purge(upto.index, codec::encode(&upto), done)).await
     }
@@ -289,7 +304,8 @@ mod tests {
     async fn open(store: &storage::Store) -> Log {
         let compaction_trigger =
             Arc::new(CompactionTrigger::new(Arc::new(Notify::new()), crate::raft::LogBounds::default()));
-        Log::open(store.log(GroupId(1)).unwrap(), compaction_trigger).await.unwrap()
+        let (log, state) = store.group(GroupId(1)).unwrap();
+        Log::open(log.clone(), compaction_trigger, History::open(1, log, state).unwrap()).await.unwrap()
     }
 
     /// Ten entries, of which the cache holds only the last.

@@ -7,6 +7,7 @@
 //! sending             rpc, pipeline, commit_delay, heartbeat_batch, snapshot_sender
 //! receiving           service, append_receiver, snapshot_receiver
 //! both                message
+//! old data            history, consult, fence, replace
 //! ```
 
 mod append_receiver;
@@ -17,9 +18,13 @@ mod compact;
 mod compaction_trigger;
 mod completion;
 mod config;
+mod consult;
 mod context;
+mod fence;
 mod heartbeat_batch;
+mod heartbeat_receiver;
 mod heartbeat_ticker;
+mod history;
 pub mod import;
 mod lease_guard;
 mod log;
@@ -30,6 +35,7 @@ mod network;
 mod pipeline;
 mod read_index;
 pub mod recover;
+mod replace;
 mod replica;
 mod rpc;
 mod runtime;
@@ -51,6 +57,7 @@ pub use context::{Origin, Replay, ReplicaContext, SharedContext};
 pub use log::waiting_entries;
 pub use membership::{ChangeError, Leadership, Members};
 pub use message::ReplicaAddress;
+pub use replace::replace;
 pub use replica::Replica;
 pub use rpc::PeerClient;
 pub use service::{RaftService, Replicas};

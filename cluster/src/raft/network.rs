@@ -107,6 +107,18 @@ impl Connection {
         };
         called.await.map_err(rpc_error)
     }
+
+    async fn canvass(
+        &self,
+        service: Service,
+        request: VoteRequest<TypeConfig>,
+        option: &RPCOption,
+    ) -> RpcResult<VoteResponse> {
+        if !self.peer_client.may_canvass(self.node, self.to.group).await {
+            return Err(rpc_error(CallError::Unreachable("the peer has not confirmed this replica's history".into())));
+        }
+        self.call(service, &VoteCall { to: self.to, request }, option).await
+    }
 }
 
 impl RaftNetworkV2<TypeConfig> for Connection {
@@ -168,11 +180,11 @@ impl RaftNetworkV2<TypeConfig> for Connection {
     }
 
     async fn vote(&mut self, request: VoteRequest<TypeConfig>, option: RPCOption) -> RpcResult<VoteResponse> {
-        self.call(Service::Vote, &VoteCall { to: self.to, request }, &option).await
+        self.canvass(Service::Vote, request, &option).await
     }
 
     async fn pre_vote(&mut self, request: VoteRequest<TypeConfig>, option: RPCOption) -> RpcResult<VoteResponse> {
-        self.call(Service::PreVote, &VoteCall { to: self.to, request }, &option).await
+        self.canvass(Service::PreVote, request, &option).await
     }
 
     async fn full_snapshot(

@@ -7,7 +7,7 @@
 
 use crate::limits::READ_BYTES_MAX;
 use crate::raft::codec;
-use crate::raft::types::{LogEntry, LogId, Member, Proposal, StoredMembership, TypeConfig, Vote};
+use crate::raft::types::{LeaderId, LogEntry, LogId, Member, Proposal, StoredMembership, Vote};
 use model::{Entry, NodeId, UnixMillis};
 use openraft::entry::RaftEntry;
 use openraft::vote::RaftLeaderId;
@@ -18,7 +18,6 @@ use std::io;
 use std::sync::mpsc::channel;
 use storage::{Done, GroupLog, GroupState, LogRecord};
 
-type LeaderId = openraft::alias::LeaderIdOf<TypeConfig>;
 type Config = Membership<u64, Member>;
 
 /// Entries searched from the end of a log for one that has a time.

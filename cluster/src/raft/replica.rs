@@ -6,6 +6,7 @@ use crate::limits::{ELECTION_TIMEOUT_MAX, LEADER_SILENCE_MAX, LEADER_STEADY_AFTE
 use crate::raft::config;
 use crate::raft::context::{Origin, ReplicaContext};
 use crate::raft::heartbeat_ticker::Ticked;
+use crate::raft::history::Electorate;
 use crate::raft::log::Log;
 use crate::raft::network::NetworkFactory;
 use crate::raft::state_machine::StateMachine;
@@ -37,6 +38,8 @@ struct Inner {
     context: ReplicaContext,
     log: Log,
     leader_contact: Mutex<Option<LeaderContact>>,
+    /// The last term in which it resigned. A consensus task that is stuck on the disk still shows it as leader.
+    resigned: Mutex<Option<u64>>,
 }
 
 /// When the leader's heartbeats arrived.
@@ -51,7 +54,7 @@ impl Replica {
     /// Starts the replica. The only replica of a group waits until it leads and has applied its committed entries;
     /// among others it runs at once, and a leader or an election brings it up to date.
     pub async fn start(context: &ReplicaContext, origin: Origin) -> Result<Self, StartError> {
-        let log = Log::open(context.log.clone(), context.compaction_trigger.clone())
+        let log = Log::open(context.log.clone(), context.compaction_trigger.clone(), context.history.clone())
             .await
             .map_err(|error| context.failed(error))?;
         let is_empty = log.last().is_none() && context.state.applied().is_none();
@@ -75,6 +78,7 @@ impl Replica {
                 context: context.clone(),
                 log,
                 leader_contact: Mutex::default(),
+                resigned: Mutex::default(),
             }),
         };
         if let Err(error) = replica.make_ready(is_empty && origin == Origin::Founder).await {
@@ -94,7 +98,9 @@ impl Replica {
         }
         // The consensus task responds once it has read the log; until then the metrics have no members.
         raft.with_raft_state(|_| ()).await.map_err(|error| context.failed(error))?;
-        if founds || self.is_alone() {
+        self.update_electorate();
+        let may_lead = context.history.standing().may_lead();
+        if founds || (self.is_alone() && may_lead) {
             context.log.set_patient(true);
             // No other replica can lead, so there is nothing to wait for. In a larger group the election timers decide.
             raft.trigger().elect(false).await.map_err(|error| context.failed(error))?;
@@ -138,7 +144,22 @@ impl Replica {
 
     /// Whether this replica believes that it leads.
     pub fn leads(&self) -> bool {
-        self.metrics().borrow_watched().state == ServerState::Leader
+        self.state(&self.metrics().borrow_watched()) == ServerState::Leader
+    }
+
+    fn state(&self, metrics: &Metrics) -> ServerState {
+        match metrics.state {
+            ServerState::Leader if self.has_resigned(metrics.current_term) => ServerState::Follower,
+            state => state,
+        }
+    }
+
+    pub(in crate::raft) fn mark_resigned(&self, term: u64) {
+        *self.inner.resigned.lock() = Some(term);
+    }
+
+    pub(in crate::raft) fn has_resigned(&self, term: u64) -> bool {
+        *self.inner.resigned.lock() == Some(term)
     }
 
     /// Whether this replica neither leads nor has received a heartbeat of a leader just now.
@@ -165,12 +186,13 @@ impl Replica {
             node: member.node,
             voter: voters.contains(replica),
         });
+        let leader = metrics.current_leader.filter(|_| !self.has_resigned(metrics.current_term));
         let size = self.inner.context.log.size();
         GroupStatus {
             group,
             replica: metrics.id,
-            role: role(metrics.state),
-            leader: metrics.current_leader.and_then(|leader| membership.get_node(&leader)).map(|member| member.node),
+            role: role(self.state(&metrics)),
+            leader: leader.and_then(|leader| membership.get_node(&leader)).map(|member| member.node),
             term: metrics.current_term,
             last_log: metrics.last_log_index,
             applied: metrics.last_applied.map(|log_id| log_id.index),
@@ -186,7 +208,9 @@ impl Replica {
     /// membership changes.
     pub async fn ended(&self) -> String {
         let mut server = self.raft().server_metrics();
+        self.update_electorate();
         while server.changed().await.is_ok() {
+            self.update_electorate();
             self.update_timers();
         }
         self.failure().unwrap_or_else(|| "stopped".into())
@@ -233,7 +257,16 @@ impl Replica {
     /// space, and serves reads.
     fn update_timers(&self) {
         self.inner.context.log.set_patient(self.is_alone());
-        self.raft().runtime_config().tick(self.leader_is_silent());
+        let stands = self.leader_is_silent() && self.inner.context.history.standing().may_lead();
+        self.raft().runtime_config().tick(stands);
+    }
+
+    fn update_electorate(&self) {
+        let stored = self.raft().server_metrics().borrow_watched().membership_config.clone();
+        let membership = stored.membership();
+        let place = |voter: &u64| Some((*voter, membership.get_node(voter)?.node));
+        let voters = membership.get_joint_config().iter().map(|voters| voters.iter().filter_map(place).collect());
+        self.inner.context.history.standing().electorate = Electorate { voters: voters.collect() };
     }
 
     /// A heartbeat of the leader was accepted.

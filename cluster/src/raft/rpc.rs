@@ -5,6 +5,7 @@ use crate::limits::{SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
 use crate::load::Load;
 use crate::peer_liveness::PeerLiveness;
 use crate::raft::codec;
+use crate::raft::history::Histories;
 use crate::raft::message::{Heartbeat, HeartbeatResponses};
 use crate::raft::types::TypeConfig;
 use crate::runtime::Instant;
@@ -21,6 +22,8 @@ pub struct PeerClient {
     transport: RwLock<Option<Transport>>,
     /// When each peer last responded.
     pub liveness: PeerLiveness,
+    /// What the replicas here and on the peers have acknowledged.
+    pub histories: Histories,
     /// The proposals that this node works on.
     pub load: Arc<Load>,
     /// Bodies in transfer to replicas on other nodes.
@@ -40,6 +43,7 @@ impl Default for PeerClient {
         PeerClient {
             transport: RwLock::default(),
             liveness: PeerLiveness::default(),
+            histories: Histories::default(),
             load: Arc::default(),
             pushes: Pushes::default(),
             active_fetches: ActiveFetches::default(),

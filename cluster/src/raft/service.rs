@@ -2,16 +2,17 @@
 //! bodies that they name are here (C3).
 
 use crate::body_transfer::{self, BodiesRequest, FetchError};
-use crate::limits::{BODY_STREAMS_MAX, HEARTBEAT_RESPONSE_TIMEOUT, PUSHES_RECEIVED_MAX};
+use crate::limits::{APPEND_REJECTED_DELAY, BODY_STREAMS_MAX, HEARTBEAT_RESPONSE_TIMEOUT, PUSHES_RECEIVED_MAX};
 use crate::raft::append_receiver;
 use crate::raft::codec;
 use crate::raft::message::{
     AppendResponse, Heartbeat, HeartbeatResponses, ReplicaAddress, SnapshotHeader, TransferCall, VoteCall,
 };
+use crate::raft::replace;
 use crate::raft::replica::Replica;
 use crate::raft::rpc::PeerClient;
 use crate::raft::snapshot_receiver;
-use crate::runtime::timeout;
+use crate::runtime::{sleep, timeout};
 use crate::transport::{CallError, Duplex, Service};
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
@@ -50,42 +51,57 @@ impl RaftService {
 
     /// Whether requests for `service` are handled here.
     pub fn serves(service: Service) -> bool {
-        use Service::{Append, Bodies, Heartbeats, PreVote, Snapshot, Stage, Transfer, Vote};
-        matches!(service, Vote | PreVote | Append | Heartbeats | Transfer | Snapshot | Bodies | Stage)
+        use Service::{Append, Bodies, Heartbeats, History, PreVote, Replace, Snapshot, Stage, Transfer, Vote};
+        matches!(
+            service,
+            Vote | PreVote | Append | Heartbeats | Transfer | Snapshot | Bodies | Stage | History | Replace
+        )
     }
 
     /// Handles a call; an error is the reason why it is rejected.
-    pub async fn call(&self, service: Service, request: Bytes) -> Result<Bytes, String> {
+    pub async fn call(&self, from: NodeId, service: Service, request: Bytes) -> Result<Bytes, String> {
         match service {
             Service::Vote => {
-                let VoteCall { to, request } = codec::decode(&request).map_err(text)?;
-                answer(self.find(to)?.raft().vote(request).await)
+                let call: VoteCall = codec::decode(&request).map_err(text)?;
+                answer(self.voter(from, &call).await?.raft().vote(call.request).await)
             }
             Service::PreVote => {
-                let VoteCall { to, request } = codec::decode(&request).map_err(text)?;
-                answer(self.find(to)?.raft().pre_vote(request).await)
+                let call: VoteCall = codec::decode(&request).map_err(text)?;
+                answer(self.voter(from, &call).await?.raft().pre_vote(call.request).await)
             }
             Service::Transfer => {
                 let TransferCall { to, request } = codec::decode(&request).map_err(text)?;
-                answer(self.find(to)?.raft().handle_transfer_leader(request).await)
+                let replica = self.find(to)?;
+                if replica.context().history.fence().is_some() {
+                    return Err(fenced(to));
+                }
+                answer(replica.raft().handle_transfer_leader(request).await)
+            }
+            Service::History => {
+                let inquiry = codec::decode(&request).map_err(text)?;
+                Ok(codec::encode(&self.peer_client.histories.testify(from, inquiry)))
             }
             Service::Heartbeats => {
                 let heartbeats: Vec<Heartbeat> = codec::decode(&request).map_err(text)?;
                 let responses: HeartbeatResponses =
-                    join_all(heartbeats.into_iter().map(|heartbeat| self.heartbeat(heartbeat))).await;
+                    join_all(heartbeats.into_iter().map(|heartbeat| self.heartbeat(from, heartbeat))).await;
                 Ok(codec::encode(&responses))
             }
             _ => Err(format!("{service:?} is not a Raft call")),
         }
     }
 
-    async fn heartbeat(&self, heartbeat: Heartbeat) -> Option<AppendResponse> {
+    async fn heartbeat(&self, from: NodeId, heartbeat: Heartbeat) -> Option<AppendResponse> {
         let replica = self.replicas.find(heartbeat.to)?;
-        // One slow group must not delay the responses of the others.
-        let answered = timeout(HEARTBEAT_RESPONSE_TIMEOUT, replica.raft().append_entries(heartbeat.request())).await;
-        let response = answered.ok()?.ok()?;
-        if response.is_conflict() && heartbeat.previous.is_none() {
+        if !replica.context().history.standing().may_follow(from) {
             return None;
+        }
+        // One slow group must not delay the responses of the others.
+        let answered = timeout(HEARTBEAT_RESPONSE_TIMEOUT, replica.receive_heartbeat(&heartbeat)).await;
+        let response = answered.ok()?.ok()?;
+        if response.is_conflict() {
+            heartbeat.previous?;
+            replica.lost_entries();
         }
         let response = response.into_stream_result(heartbeat.previous, heartbeat.previous);
         if !matches!(response, Err(StreamAppendError::HigherVote(_))) {
@@ -98,11 +114,32 @@ impl RaftService {
         self.replicas.find(to).ok_or_else(|| format!("{}: replica {} is not on this node", to.group, to.replica))
     }
 
+    /// The replica that a candidate on `from` asks, if it may vote for it.
+    async fn voter(&self, from: NodeId, call: &VoteCall) -> Result<Replica, String> {
+        let replica = self.find(call.to)?;
+        let history = &replica.context().history;
+        self.peer_client.meet(from, call.to.group, history).await;
+        let may_vote = history.standing().may_vote_for(from, call.request.last_log_id);
+        if may_vote { Ok(replica) } else { Err(fenced(call.to)) }
+    }
+
+    /// The replica that a leader on `from` sends to, if it may follow it.
+    async fn follower(&self, from: NodeId, to: ReplicaAddress) -> Result<Replica, String> {
+        let replica = self.replicas.find_or_create(to).await?;
+        if self.peer_client.admits(from, to.group, &replica.context().history).await {
+            return Ok(replica);
+        }
+        // The leader retries as soon as the stream has ended.
+        sleep(APPEND_REJECTED_DELAY).await;
+        Err(fenced(to))
+    }
+
     /// Serves a stream until it ends.
     pub async fn stream(&self, from: NodeId, service: Service, head: Bytes, duplex: Duplex) {
         let served = match service {
             Service::Append => self.append(from, &head, duplex).await,
-            Service::Snapshot => self.snapshot(&head, duplex).await,
+            Service::Snapshot => self.snapshot(from, &head, duplex).await,
+            Service::Replace => self.send_state(&head, duplex).await,
             Service::Bodies => self.send_bodies(&head, duplex).await,
             Service::Stage => self.receive_body(duplex).await,
             _ => Err(format!("{service:?} is not a Raft stream")),
@@ -113,15 +150,21 @@ impl RaftService {
     }
 
     async fn append(&self, from: NodeId, head: &[u8], duplex: Duplex) -> Result<(), String> {
-        let replica = self.replicas.find_or_create(codec::decode(head).map_err(text)?).await?;
+        let replica = self.follower(from, codec::decode(head).map_err(text)?).await?;
         append_receiver::run(&self.peer_client, from, &replica, duplex).await.map_err(text)
     }
 
-    async fn snapshot(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
+    async fn snapshot(&self, from: NodeId, head: &[u8], duplex: Duplex) -> Result<(), String> {
         let head: SnapshotHeader = codec::decode(head).map_err(text)?;
         let _turn = self.peer_client.receiving.acquire().await.map_err(text)?;
-        let replica = self.replicas.find_or_create(head.to).await?;
+        let replica = self.follower(from, head.to).await?;
         snapshot_receiver::receive(&replica, head, duplex).await.map_err(text)
+    }
+
+    async fn send_state(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
+        let group = codec::decode(head).map_err(text)?;
+        let replica = self.peer_client.histories.get(group).ok_or("no replica on this node")?.standing().record.replica;
+        replace::serve(self.find(ReplicaAddress { group, replica })?.context(), duplex).await.map_err(text)
     }
 
     async fn send_bodies(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
@@ -152,6 +195,10 @@ impl RaftService {
 
 fn answer<T: Serialize, E: ToString>(answered: Result<T, E>) -> Result<Bytes, String> {
     answered.map(|answer| codec::encode(&answer)).map_err(text)
+}
+
+fn fenced(to: ReplicaAddress) -> String {
+    format!("{}: the history of replica {} is not confirmed", to.group, to.replica)
 }
 
 fn text(error: impl ToString) -> String {

@@ -5,34 +5,38 @@
 use crate::body_transfer::{FetchError, IncomingBodies, connected_first, fetch};
 use crate::limits::BODIES_PER_REQUEST_MAX;
 use crate::raft::codec;
+use crate::raft::context::ReplicaContext;
 use crate::raft::message::{SnapshotFrame, SnapshotHeader, SnapshotReply};
 use crate::raft::replica::Replica;
 use crate::raft::snapshot::SnapshotData;
 use crate::transport::{CallError, Duplex, FrameReceiver, FrameSender};
 use bytes::Bytes;
-use model::{BodyHash, GroupId};
+use model::BodyHash;
 use openraft::storage::Snapshot;
 use std::io;
 use storage::Install;
 use storage::snapshot::BodyBatch;
 
 /// Receives the snapshot of `duplex` and responds with the vote after it.
-pub async fn receive(replica: &Replica, head: SnapshotHeader, duplex: Duplex) -> Result<(), FetchError> {
+pub async fn receive(replica: &Replica, head: SnapshotHeader, mut duplex: Duplex) -> Result<(), FetchError> {
     let context = replica.context();
     let _alone = context.installing.lock().await;
-    let Duplex { mut sender, mut receiver } = duplex;
-    let state = context.state.clone();
-    let install = blocking(move || state.install()).await?;
-    let (install, bodies) = take_rows(install, &mut receiver).await?;
-    let group = head.to.group;
-    tracing::info!(%group, bodies, "received snapshot rows, fetching message bodies");
-    let install = take_bodies(replica, group, install, &mut sender, &mut receiver).await?;
+    let install = take(context, &mut duplex).await?;
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Box::new(install)) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
     let vote = installed.map_err(|fatal| CallError::Unknown(fatal.to_string()))?.vote;
-    sender.send(codec::encode(&SnapshotReply::Installed(vote))).await?;
-    sender.finish()?;
+    duplex.sender.send(codec::encode(&SnapshotReply::Installed(vote))).await?;
+    duplex.sender.finish()?;
     Ok(())
+}
+
+/// Receives rows and bodies, without installing them. The caller holds [`ReplicaContext::installing`].
+pub async fn take(context: &ReplicaContext, duplex: &mut Duplex) -> Result<Install, FetchError> {
+    let state = context.state.clone();
+    let install = blocking(move || state.install()).await?;
+    let (install, bodies) = take_rows(install, &mut duplex.receiver).await?;
+    tracing::info!(group = %context.group, bodies, "received snapshot rows, fetching message bodies");
+    take_bodies(context, install, &mut duplex.sender, &mut duplex.receiver).await
 }
 
 /// Also returns the number of bodies in the manifest.
@@ -52,8 +56,7 @@ async fn take_rows(mut install: Install, receiver: &mut FrameReceiver) -> Result
 
 /// Requests the next batch while the last one is still arriving, so that the peer is never idle.
 async fn take_bodies(
-    replica: &Replica,
-    group: GroupId,
+    context: &ReplicaContext,
     install: Install,
     sender: &mut FrameSender,
     receiver: &mut FrameReceiver,
@@ -61,13 +64,12 @@ async fn take_bodies(
     let (mut install, mut requested) = request(install, None, sender).await?;
     while let Some(batch) = requested {
         (install, requested) = request(install, Some(batch.last), sender).await?;
-        let mut incoming =
-            IncomingBodies::new(replica.context().bodies.clone(), batch.missing.iter().copied().collect());
+        let mut incoming = IncomingBodies::new(context.bodies.clone(), batch.missing.iter().copied().collect());
         while incoming.waits() {
             incoming = incoming.take(next(receiver).await?).await?;
         }
         if !incoming.absent().is_empty() {
-            fetch_elsewhere(replica, group, incoming.absent().to_vec()).await?;
+            fetch_elsewhere(context, incoming.absent().to_vec()).await?;
         }
         install = blocking(move || install.place(batch).map(|()| install)).await?;
     }
@@ -88,13 +90,12 @@ async fn request(
 }
 
 /// Stages bodies of which the sender has no sound copy.
-async fn fetch_elsewhere(replica: &Replica, group: GroupId, hashes: Vec<BodyHash>) -> Result<(), FetchError> {
-    let context = replica.context();
+async fn fetch_elsewhere(context: &ReplicaContext, hashes: Vec<BodyHash>) -> Result<(), FetchError> {
     let transport = context.peer_client.transport()?;
     match fetch(&transport, connected_first(&transport), &context.bodies, hashes).await {
         // A message that is lost on every node must not keep its shard from getting a replica.
         Err(error @ FetchError::Absent(_)) => {
-            tracing::warn!(%group, %error, "installing a snapshot with lost bodies");
+            tracing::warn!(group = %context.group, %error, "installing a snapshot with lost bodies");
             Ok(())
         }
         // An unreachable node may have the last sound copy, and be released once this replica counts.

@@ -30,12 +30,18 @@ pub async fn send(
     let turn = peer_client.sending.acquire().await;
     let head = codec::encode(&SnapshotHeader { to, vote, meta: snapshot.meta });
     let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
-    let Duplex { mut sender, receiver } = transport.open(node, Service::Snapshot, head, deadline).await?;
-    let pinned = send_rows(*pinned, &peer_client.catch_up, &mut sender).await?;
-    let pinned = send_names(pinned, &mut sender).await?;
-    let vote = send_bodies(&pinned, &peer_client.catch_up, sender, receiver).await?;
+    let duplex = transport.open(node, Service::Snapshot, head, deadline).await?;
+    let vote = transfer(*pinned, &peer_client.catch_up, duplex).await?;
     drop(turn);
     Ok(vote)
+}
+
+/// Sends a state over an open stream; returns the vote in the receiver's last frame.
+pub async fn transfer(pinned: Pinned, rate: &RateLimit, duplex: Duplex) -> Result<Vote, CallError> {
+    let Duplex { mut sender, receiver } = duplex;
+    let pinned = send_rows(pinned, rate, &mut sender).await?;
+    let pinned = send_names(pinned, &mut sender).await?;
+    send_bodies(&pinned, rate, sender, receiver).await
 }
 
 async fn send_rows(pinned: Pinned, rate: &RateLimit, sender: &mut FrameSender) -> Result<Pinned, CallError> {

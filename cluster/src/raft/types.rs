@@ -24,6 +24,8 @@ pub type LogEntry = openraft::alias::EntryOf<TypeConfig>;
 pub type LogPayload = openraft::alias::PayloadOf<TypeConfig>;
 /// The position of an entry.
 pub type LogId = openraft::alias::LogIdOf<TypeConfig>;
+/// A term and the replica that stands or leads in it.
+pub type LeaderId = openraft::alias::LeaderIdOf<TypeConfig>;
 /// A vote.
 pub type Vote = openraft::alias::VoteOf<TypeConfig>;
 /// A group's members, and the entry that set them.

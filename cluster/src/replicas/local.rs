@@ -74,6 +74,8 @@ impl LocalReplicas {
 
     /// Starts replicas, a few at a time; then records that the groups founded here have data.
     pub async fn start(&self, all: Vec<(ReplicaContext, Origin)>) -> Result<(), StartError> {
+        // Before any of them votes: a peer may know that their data is old.
+        self.shared.peer_client.consult_all().await;
         let starting =
             futures::stream::iter(all.into_iter().map(|(context, origin)| Group::start_or_rebuild(context, origin)));
         let started: Vec<Group> = starting.buffer_unordered(STARTING_GROUPS_MAX).try_collect().await?;
@@ -220,6 +222,8 @@ impl LocalReplicas {
             // Fails only when the supervisor panicked, and then it has ended as well.
             let _ = supervisor.await;
             group.context().changes.close();
+            self.shared.peer_client.histories.remove(group.context().group);
+            runtime::blocking(move || group.context().history.suspend(true)).await?;
         }
         self.erase_stopped(&mut identity).await?;
         tracing::debug!(%group, replica, "replica erased");

@@ -25,7 +25,7 @@ pub enum Barrier {
         /// Whether consensus had to be asked.
         asked: bool,
     },
-    /// The local replica lags: it is new, or was offline. Another one is up to date.
+    /// The local replica lags: it is new, was offline or is fenced. Another one is up to date.
     Lagging,
 }
 
@@ -36,6 +36,9 @@ impl Router {
         let mut attempts = Attempts::new(deadline);
         loop {
             let held = self.groups.group(group).ok_or(ReadError::NotLeader { hint: None })?;
+            if held.context().history.fence().is_some() {
+                return Ok(Barrier::Lagging);
+            }
             let replica = held.reader()?;
             let passed = match self.target(group, &mut attempts).await {
                 // The replica was replaced by a new one just now.

@@ -44,7 +44,7 @@ impl Handler for TestHandler {
     fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
         Box::pin(async move {
             match RaftService::serves(service) {
-                true => self.raft_service.get().ok_or("not ready")?.call(service, request).await,
+                true => self.raft_service.get().ok_or("not ready")?.call(from, service, request).await,
                 false => self.router().ok_or("not ready")?.handle(from, service, request).await,
             }
         })

@@ -16,8 +16,8 @@ use model::{Command, Entry, Feature, GroupId, NodeId, OperationId};
 pub enum Verdict {
     /// A majority has the same, or there is no other replica.
     Agreed,
-    /// A majority agrees on other rows.
-    Outvoted,
+    /// A majority agrees on other rows, such as those of this node.
+    Outvoted(NodeId),
     /// Another replica has other rows, and no majority agrees.
     Disputed,
 }
@@ -32,6 +32,9 @@ pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, S
     if !Feature::Scrub.is_in(rows.active_format) {
         return Err("replicas are compared once all nodes are upgraded".into());
     }
+    if context.group(group).is_some_and(|held| held.context().history.fence().is_some()) {
+        return Err("the replica is recovering from old or diverged data".into());
+    }
     let now = context.clock.now();
     let operation = OperationId::new(now, random_bytes()?);
     let entry = Entry { operation, proposed_at: now, command: Command::Checksum };
@@ -42,16 +45,16 @@ pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, S
     };
     let mut asked = FuturesUnordered::new();
     for node in desired.voters.iter().filter_map(|voter| desired.places.get(voter).copied()) {
-        asked.push(await_checksum(context, node, group, operation));
+        asked.push(async move { (node, await_checksum(context, node, group, operation).await) });
     }
     let mut hashes = Vec::new();
-    while let Some(checksum) = asked.next().await {
+    while let Some((node, checksum)) = asked.next().await {
         if let Checksum::Done(at, hash) = checksum
             && at == index
         {
             hashes.push(hash);
             if is_majority(hashes.iter().filter(|other| **other == hash).count(), desired.voters.len()) {
-                return Ok(if hash == own { Verdict::Agreed } else { Verdict::Outvoted });
+                return Ok(if hash == own { Verdict::Agreed } else { Verdict::Outvoted(node) });
             }
         }
     }

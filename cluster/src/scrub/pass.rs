@@ -16,6 +16,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
+use storage::ForeignSearch;
 
 impl Cluster {
     /// From now on this node scrubs when it is asked to, and every `interval`. To be called once.
@@ -116,6 +117,7 @@ impl Pass<'_> {
             progress.groups_done += 1;
             progress.position = Some((GroupId(group.0 + 1), Vec::new()));
         }
+        self.foreign_files().await;
         // Messages that were reported as lost may have been deleted since.
         let lost = context.store.bodies().missing().into_iter().collect();
         if let Err(error) = context.body_repair.repair(&context.transport, lost).await {
@@ -177,6 +179,26 @@ impl Pass<'_> {
         Ok(())
     }
 
+    async fn foreign_files(&self) {
+        let mut search = ForeignSearch::default();
+        loop {
+            let store = self.context.store.clone();
+            let started = Instant::now();
+            let Ok((step, rest)) = blocking(move || (search.step(&store), search)).await else { return };
+            search = rest;
+            match step {
+                Ok(true) => self.pause(started.elapsed()).await,
+                Ok(false) => break,
+                Err(error) => tracing::warn!(%error, "failed to search a Maildir for foreign files"),
+            }
+        }
+        search.found.sort_unstable();
+        if let Some(first) = search.found.first() {
+            tracing::warn!(?first, "the Maildir tree has files that are in no mailbox; see: mailnode verify");
+        }
+        *self.context.scrub.foreign_files.lock() = search.found;
+    }
+
     async fn pause(&self, length: Duration) {
         if self.is_paced {
             sleep(length).await;
@@ -191,10 +213,10 @@ async fn act_on(context: &NodeContext, group: GroupId, replica: u64, verdict: Ve
             tracing::error!(%group, "the rows of the replicas differ and no majority agrees; see: mailnode status");
             Some(Finding::Disputed)
         }
-        Verdict::Outvoted => {
+        Verdict::Outvoted(source) => {
             tracing::error!(%group, replica, "the rows of this replica differ from the majority's");
-            let Err(error) = replace(context, group, replica).await else { return Some(Finding::Replaced) };
-            tracing::error!(%group, error, "replica not replaced; stop this node and run: mailnode cluster rebuild");
+            let Err(error) = replace(context, group, source).await else { return Some(Finding::Replaced) };
+            tracing::error!(%group, error, "replica not replaced; try again: mailnode verify");
             Some(Finding::Outvoted)
         }
     }

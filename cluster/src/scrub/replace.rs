@@ -1,32 +1,39 @@
-//! Gives up damaged replicas. They are only removed from the directory: as with any move, the leader then drops them,
-//! their node erases them after that, and the planner places new ones under new ids (C10).
+//! Replaces damaged replicas. An outvoted one takes a peer's state. Those of a rebuilt node are removed from the
+//! directory: as with any move, the leader then drops them, and the planner places new ones under new ids (C10).
 
+use super::compare::{Verdict, compare};
 use super::rpc::{Request, call};
 use crate::body_transfer::connected_first;
 use crate::context::NodeContext;
+use crate::group::Group;
 use crate::limits::{REPLACE_POLL, REPLACE_TIMEOUT, REPLICA_GC_INTERVAL};
 use crate::replicas::SHARD_REPLICAS;
 use crate::runtime::{blocking, sleep, timeout};
 use model::directory::members::MemberCommand;
 use model::directory::view;
-use model::{GroupId, NodeId, Reply};
+use model::{Feature, GroupId, NodeId, Reply};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Gives up this node's replica of a shard and waits a while for it to stop.
-pub async fn replace(context: &NodeContext, group: GroupId, replica: u64) -> Result<(), String> {
-    if group.is_directory() {
-        return Err("a node cannot serve without its replica of the directory".into());
+/// Has this node's replica replaced by the one on `source`, and checks the result.
+pub async fn replace(context: &NodeContext, group: GroupId, source: NodeId) -> Result<(), String> {
+    if !Feature::SickNodes.is_in(context.directory.active_format().await) {
+        return Err("replicas are replaced once all nodes are upgraded".into());
     }
-    release(context, context.node, &[(group, replica)].into()).await?;
-    let stopped = async {
-        while context.group(group).is_some_and(|held| held.context().replica == replica) {
+    let history = context.group(group).ok_or("the replica was removed")?.context().history.clone();
+    history.outvote(source);
+    let is_busy = |held: Arc<Group>| held.replica().is_none() || history.fence().is_some();
+    let recovered = async {
+        while context.group(group).is_some_and(is_busy) {
             sleep(REPLACE_POLL).await;
         }
     };
-    // A large shard takes longer, and needs nothing more from here.
-    let _ = timeout(REPLACE_TIMEOUT, stopped).await;
-    Ok(())
+    // A large shard takes longer, and the next scrub checks it.
+    timeout(REPLACE_TIMEOUT, recovered).await.map_err(|_| "the replacement has not finished yet")?;
+    match compare(context, group).await? {
+        Verdict::Agreed => Ok(()),
+        Verdict::Outvoted(_) | Verdict::Disputed => Err("its rows still differ".into()),
+    }
 }
 
 /// Removes the replicas of `node` up to the given ids from the directory. That of the directory goes last, so a node

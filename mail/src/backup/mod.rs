@@ -29,4 +29,5 @@ pub use format::{HEADER, Key, Repository, Work};
 pub use inspect::{list, verify};
 pub use restore::{Replay, RestorePoint, restore_cluster};
 pub use service::{Backup, Options};
+pub(crate) use settings::next_generation;
 pub use target::{Connector, Listed, Target};

@@ -67,6 +67,12 @@ impl Settings {
     }
 }
 
+/// The command that starts a new generation; `None` without a backup.
+pub(crate) fn next_generation(directory: &dyn Read, now: UnixMillis) -> Result<Option<DirectoryCommand>, ReadError> {
+    let next = |settings: Settings| Settings { generation: now.max(settings.generation + 1), ..settings };
+    Settings::read(directory)?.map(|settings| next(settings).command(directory)).transpose()
+}
+
 fn last_recovery(directory: &dyn Read) -> Result<UnixMillis, ReadError> {
     Ok(view::recovery(directory)?.map_or(0, |recovery| recovery.at))
 }

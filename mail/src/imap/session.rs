@@ -423,12 +423,18 @@ impl MailboxSession {
 
     async fn changes(&mut self, folder: FolderId, since: u64, after_store: bool) -> Answer {
         let (known, guest) = (self.keywords_known(folder), self.guest());
+        let uidvalidity = self.uidvalidity_known(folder);
         // What a guest has read is not in the folder's rows.
         let stored = self.selected.as_mut().and_then(|selected| selected.stored.take());
         let stored = stored.filter(|_| after_store && guest.is_none());
         let changes = match self.behind.patience() {
             Some(patience) => {
                 let look = move |from: &dyn Read, account| {
+                    // With a new UIDVALIDITY, the mailbox that the client has selected is gone.
+                    let now = model::mailbox::row::folder(from, account, folder)?.map(|row| row.uidvalidity);
+                    if uidvalidity.is_some() && now != uidvalidity {
+                        return Ok(None);
+                    }
                     let changes = views::changes(from, account, folder, since, &known)?;
                     match (guest, changes) {
                         (Some(guest), Some(changes)) => {

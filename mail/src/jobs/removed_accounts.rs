@@ -79,8 +79,10 @@ fn orphans(mailboxes: &dyn model::Read, directory: &dyn model::Read) -> Result<V
     })?;
     // The directory may be older than the mailboxes then, and they are all that is left of these accounts.
     let kept_upto = view::recovery(directory)?.map_or(0, |recovery| recovery.accounts_upto);
+    // An id that this directory never assigned is from a history that it has lost, not of a removed account.
+    let assigned = model::directory::last_account(directory)?;
     let mut orphans = Vec::new();
-    for account in accounts.into_iter().filter(|account| account.0 > kept_upto) {
+    for account in accounts.into_iter().filter(|account| account.0 > kept_upto && *account <= assigned) {
         if view::account(directory, account)?.is_none() {
             orphans.push(account);
         }

@@ -151,6 +151,7 @@ impl Index for DirectoryIndex {
             ImportAccountsWithSendAs { accounts, .. } => {
                 accounts.iter().try_for_each(|(new, _)| self.read_imported(rows, new))
             }
+            SalvageAccount { account, .. } => self.read_imported(rows, account),
             Sync(batch) => self.read_synchronised(rows, batch),
             // No wildcard: a new command must be considered here.
             SetCatchAll { .. } | SetDomainAlias { .. } | RestrictAlias { .. } | UpdateReferrer { .. } => Ok(()),

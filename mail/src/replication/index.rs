@@ -26,6 +26,7 @@ struct Built<I> {
     index: I,
     /// The last log entry that it is sure to reflect.
     applied: u64,
+    generation: u32,
     used: Instant,
 }
 
@@ -49,11 +50,13 @@ impl<I: Index> Follower<I> {
     ) -> Result<T, ReadError> {
         let mut slot = self.0.lock();
         let replica = cluster.export(group).ok_or_else(|| ReadError(format!("no local replica of {group}")))?;
+        let generation = replica.state().generation();
         let applied = replica.applied();
         let rows = replica.state().read().map_err(|error| ReadError(error.to_string()))?;
-        let followed = slot.take().and_then(|built| built.follow(&replica, applied, &rows, now));
+        let built = slot.take().filter(|built| built.generation == generation);
+        let followed = built.and_then(|built| built.follow(&replica, applied, &rows, now));
         let index = followed.map_or_else(|| I::build(&rows, now), Ok)?;
-        read(&slot.insert(Built { index, applied, used: Instant::now() }).index, rows)
+        read(&slot.insert(Built { index, applied, generation, used: Instant::now() }).index, rows)
     }
 
     /// Frees the index if it has not been read for a while.

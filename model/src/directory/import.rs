@@ -57,6 +57,20 @@ pub(super) fn import<'a>(
     Ok(Reply::Imported(results))
 }
 
+/// Makes an account under `id`, or under the next one when `id` was assigned.
+pub(super) fn salvage(
+    txn: &mut dyn Txn,
+    now: UnixMillis,
+    id: AccountId,
+    new: &NewAccount,
+    enabled: bool,
+) -> Result<Reply, ReadError> {
+    if obstacle(txn, new)?.is_none() {
+        super::members::raise(txn, super::ACCOUNT_COUNTER, id.0.saturating_sub(1))?;
+    }
+    import(txn, now, [(new, None)].into_iter(), enabled)
+}
+
 /// Why an account cannot be made with all its aliases.
 fn obstacle(txn: &dyn Txn, new: &NewAccount) -> Result<Option<Refusal>, ReadError> {
     if !is_address(&new.address) || new.shard.is_directory() || new.shard.0 > SHARDS {

@@ -32,7 +32,7 @@ use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
 use crate::limits::{ADDRESS_BYTES_MAX, DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX};
 use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
-use crate::txn::{ReadError, Txn};
+use crate::txn::{Read, ReadError, Txn};
 use access::AccessCommand;
 use import::NewAccount;
 use members::MemberCommand;
@@ -261,6 +261,15 @@ pub enum DirectoryCommand {
     Sync(sync::Batch),
     /// About the samples, senders and lists of the spam filter.
     Spam(spam::SpamCommand),
+    /// Imports an account that only a replaced replica had.
+    SalvageAccount {
+        /// It keeps this id, under which a shard may have its mail, unless that was assigned again.
+        id: AccountId,
+        /// As [`crate::salvage`] found it.
+        account: NewAccount,
+        /// Whether it may log in.
+        enabled: bool,
+    },
 }
 
 impl DirectoryCommand {
@@ -276,6 +285,7 @@ impl DirectoryCommand {
             SetEnabled { .. } | ImportDisabledAccounts { .. } => Some(Feature::DisabledAccounts),
             Access { command, .. } => Some(command.feature()),
             SendAs { .. } | ImportAccountsWithSendAs { .. } => Some(Feature::SendAs),
+            SalvageAccount { .. } => Some(Feature::SickNodes),
             SkipAccountIds => Some(Feature::Resync),
             RetireAccount { .. } | ForgetRetired { .. } => Some(Feature::Undelete),
             SwapSettings { .. } => Some(Feature::SettingSwaps),
@@ -310,6 +320,7 @@ pub fn apply(
         RemoveAccount { address } => accounts::remove(txn, address)?,
         RetireAccount { address } => undelete::retire(txn, now, address)?,
         ForgetRetired { address, account } => undelete::forget(txn, address, *account),
+        SalvageAccount { id, account, enabled } => import::salvage(txn, now, *id, account, *enabled)?,
         SkipAccountIds => recovery::skip_account_ids(txn, now)?,
         SetAlias { address, targets } => aliases::set(txn, address, targets)?,
         RemoveAlias { address } => aliases::remove(txn, address)?,
@@ -404,6 +415,11 @@ fn is_over_bounds(txn: &dyn Txn, address: &str) -> Result<bool, ReadError> {
 
 fn has_bounds(txn: &dyn Txn) -> Result<bool, ReadError> {
     view::supports(txn, Feature::AddressBounds)
+}
+
+/// The highest account id that was assigned.
+pub fn last_account(from: &dyn Read) -> Result<AccountId, ReadError> {
+    view::counter(from, ACCOUNT_COUNTER).map(AccountId)
 }
 
 /// The part behind the last `@`.

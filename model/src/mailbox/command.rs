@@ -5,6 +5,7 @@ use super::email_set::{EmailChange, EmailChanges};
 use super::kept_uids::Adoption;
 use super::object::ObjectChanges;
 use super::row::SpecialUse;
+use super::salvage::Salvaged;
 use super::submission::{Effect, SubmissionChanges};
 use super::thread::ThreadKeys;
 use super::upgrade::IndexPart;
@@ -302,6 +303,13 @@ pub enum MailboxCommand {
         /// Of [`super::journal::Kind::SIEVE_SCRIPT`].
         changes: ObjectChanges,
     },
+    /// Puts back what only a replaced replica had (format 19).
+    Salvage {
+        /// Who gets it.
+        account: AccountId,
+        /// As [`crate::salvage`] found it.
+        item: Salvaged,
+    },
 }
 
 impl MailboxCommand {
@@ -324,6 +332,7 @@ impl MailboxCommand {
             AppendPart { .. } => Some(Feature::AppendParts),
             AppendByName { .. } => Some(Feature::AppendByName),
             DeliverUnfiltered { .. } => Some(Feature::UnfilteredDelivery),
+            Salvage { .. } => Some(Feature::SickNodes),
             Resync { .. } => Some(Feature::Resync),
             Undelete { .. } | PurgeRetained { .. } | ExpireRetained { .. } => Some(Feature::Undelete),
         }
@@ -348,6 +357,7 @@ impl MailboxCommand {
     pub fn new_messages(&self) -> Vec<&BodyRef> {
         match self {
             MailboxCommand::Deliver { body, .. } | MailboxCommand::DeliverUnfiltered { body, .. } => vec![body],
+            MailboxCommand::Salvage { item, .. } => item.body().into_iter().collect(),
             MailboxCommand::File { bodies, .. } => bodies.iter().collect(),
             MailboxCommand::Append { messages, .. }
             | MailboxCommand::AppendAt { messages, .. }

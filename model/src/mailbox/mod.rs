@@ -25,6 +25,7 @@ mod resync;
 pub mod retained;
 pub mod role;
 pub mod row;
+pub mod salvage;
 pub mod seen;
 pub mod sharing;
 pub mod store;
@@ -218,6 +219,7 @@ pub fn apply(
             None => Ok(Reply::Refused(Refusal::NoFolder)),
         },
         Resync { is_first } => resync::resync(txn, place.now, *is_first),
+        Salvage { account, item } => salvage::apply(txn, place, *account, item, keys, outcome),
         Undelete { account, source, items } => {
             retained::restore::restore(txn, place, (*source, *account), items, outcome)
         }

@@ -12,6 +12,7 @@ use crate::key;
 use crate::limits::{
     KEPT_UID_MAX, MODSEQS_PER_MILLISECOND_MAX, RESYNCED_PER_ENTRY, UIDS_SKIPPED, UIDVALIDITY_LEAD_MAX,
 };
+use crate::outcome::{Change, Outcome};
 use crate::reply::Reply;
 use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
 use serde::{Deserialize, Serialize};
@@ -82,6 +83,24 @@ pub(super) fn resync(txn: &mut dyn Txn, now: UnixMillis, is_first: bool) -> Resu
     }
     txn.put(&key::epoch(), &codec::encode(&epoch));
     Ok(Reply::Done)
+}
+
+/// Resynchronises one account of a running cluster, above the `uidvalidity` of a history that it has lost.
+pub(super) fn resync_live(
+    txn: &mut dyn Txn,
+    now: UnixMillis,
+    account: AccountId,
+    uidvalidity: u32,
+    outcome: &mut Outcome,
+) -> Result<(), ReadError> {
+    let Some(mut row) = row::account(txn, account)? else { return Ok(()) };
+    row.last_uidvalidity = row.last_uidvalidity.max(uidvalidity);
+    resync_account(txn, &Epoch { at: now, previous: 0, next: account }, account, row)?;
+    for folder in view::folders(txn, account)? {
+        outcome.changes.push(Change::Folder { account, folder: folder.id, modseq: folder.row.highest_modseq });
+    }
+    outcome.changes.push(Change::FolderList(account));
+    Ok(())
 }
 
 fn resync_account(txn: &mut dyn Txn, epoch: &Epoch, account: AccountId, mut row: AccountRow) -> Result<(), ReadError> {

@@ -112,7 +112,7 @@ fn file(hash: &BodyHash, number: u32) -> String {
 }
 
 /// Writes all of `from` over the start of `into`, and returns its length.
-pub(super) fn copy_file(from: &dyn DiskFile, into: &dyn DiskFile) -> io::Result<u64> {
+pub(crate) fn copy_file(from: &dyn DiskFile, into: &dyn DiskFile) -> io::Result<u64> {
     let mut piece = vec![0; COPY_PIECE_BYTES];
     let mut offset = 0;
     loop {

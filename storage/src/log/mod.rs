@@ -3,6 +3,7 @@
 //! An appended record is readable at once through the tail in memory; `done` is called only when it and the bodies it
 //! names are durable (C1), in order within a group (C2). What the records mean is not known here.
 
+mod history;
 mod metrics;
 mod purge;
 mod read;

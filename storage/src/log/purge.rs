@@ -4,7 +4,7 @@ use super::request::Work;
 use super::{GroupLog, record};
 use crate::Done;
 use crate::key::{self, Meta};
-use crate::rows::{Batch, Column};
+use crate::rows::{Batch, Column, Sync};
 use bytes::Bytes;
 use std::io;
 
@@ -61,6 +61,19 @@ impl GroupLog {
             key::record(self.shared.group, 0)..key::record(self.shared.group, upto.saturating_add(1)),
         );
         Ok(())
+    }
+
+    /// Syncs `batch` together with the removal of all records: the log continues after `upto`, even if it was further.
+    /// Nothing may be appended meanwhile.
+    pub(crate) fn restart_with(&self, upto: u64, position: &[u8], mut batch: Batch) -> io::Result<()> {
+        let group = self.shared.group;
+        batch.put(Column::RaftMeta, self.meta(Meta::Purged), record::encode_purged(upto, 0, position));
+        batch.delete(Column::RaftMeta, self.meta(Meta::Lineage));
+        batch.delete_range(Column::RaftLog, key::record(group, 0)..key::record(group, u64::MAX));
+        self.shared.state.lock().deferred_purge = None;
+        self.shared.rows.write(batch, Sync::Yes)?;
+        self.shared.writer.bodies().forget(group, 0, u64::MAX);
+        self.reload()
     }
 
     /// The last record that may be purged now.

@@ -4,12 +4,16 @@
 use super::new_rows::NewRows;
 use super::steps::Steps;
 use super::{Piece, Position, take_piece};
+use crate::disk::Disk;
 use crate::key::{self, Generation, Local, Meta};
 use crate::rows::{Batch, Column, Sync};
-use crate::state::{LocalRows, Projection, Redo, Shared, Touches, encode_applied, io_error, manifest, when_settled};
+use crate::state::{
+    LocalRows, Projection, ReadView, Redo, Shared, Touches, encode_applied, io_error, manifest, when_settled,
+};
 use crate::{Done, limits};
 use model::Touch;
 use model::mailbox::maildir;
+use model::salvage::Comparison;
 use parking_lot::MutexGuard;
 use std::io;
 use std::sync::Arc;
@@ -19,6 +23,7 @@ pub struct Install {
     pub(super) shared: Arc<Shared>,
     pub(super) generation: Generation,
     serial: u64,
+    replaces_log: bool,
 }
 
 impl Install {
@@ -27,7 +32,7 @@ impl Install {
         *latest += 1;
         let generation = shared.generation() + 1;
         shared.meta.lock().installs += 1;
-        let install = Install { shared: shared.clone(), generation, serial: *latest };
+        let install = Install { shared: shared.clone(), generation, serial: *latest, replaces_log: false };
         manifest::restart(shared)?;
         let mut batch = Batch::default();
         for column in [Column::Index, Column::Cache] {
@@ -59,6 +64,25 @@ impl Install {
         }
         // Unsynced batches would stay in memory.
         self.shared.core.rows.write(batch, Sync::Yes)
+    }
+
+    /// For a snapshot of another history: [`Self::finish`] also drops the records after it.
+    pub fn replacing_log(mut self) -> Self {
+        self.replaces_log = true;
+        self
+    }
+
+    /// Shows the group's present rows beside those that have arrived.
+    pub(crate) fn compare<T>(
+        &self,
+        fork: Option<u64>,
+        look: impl FnOnce(&dyn Disk, &Comparison<'_>) -> io::Result<T>,
+    ) -> io::Result<T> {
+        let _latest = self.lock_as_latest()?;
+        let Shared { group, core, .. } = &*self.shared;
+        let loser = &ReadView::new(*group, core.rows.snapshot())?.uncached();
+        let winner = &NewRows::for_step(self, &Touches::new())?;
+        look(&*core.disk, &Comparison { group: *group, loser, winner, fork })
     }
 
     /// Makes the snapshot the group's state, on its apply thread. The log up to it is purged with it; its position is
@@ -137,8 +161,12 @@ impl Install {
         for kind in [Local::Incoming, Local::Manifest, Local::Redo] {
             batch.delete_range(Column::Local, key::under(key::local(group, kind)));
         }
-        self.shared.log.purge_into(position.index, &position.position, &mut batch)?;
-        self.shared.core.rows.write(batch, Sync::Yes)?;
+        if self.replaces_log {
+            self.shared.log.restart_with(position.index, &position.position, batch)?;
+        } else {
+            self.shared.log.purge_into(position.index, &position.position, &mut batch)?;
+            self.shared.core.rows.write(batch, Sync::Yes)?;
+        }
         let mut meta = self.shared.meta.lock();
         meta.generation = self.generation;
         meta.applied = Some((position.index, position.position.clone()));

@@ -230,6 +230,11 @@ impl GroupState {
         self.shared.meta.lock().applied.clone()
     }
 
+    /// Rises with each installed snapshot, after which a log index may name another entry.
+    pub fn generation(&self) -> u32 {
+        self.shared.generation()
+    }
+
     /// The last applied membership.
     pub fn membership(&self) -> Option<Bytes> {
         self.shared.meta.lock().membership.clone()

@@ -338,6 +338,9 @@ impl<'a> Projection<'a> {
                 disk::ensure_unlinked(self.disk(), &file(&home, old))?;
             }
         }
+        if let Some(replaced) = have.as_ref().filter(|have| have.hash != want.hash) {
+            self.local.add_trash(self.index, replaced.hash);
+        }
         let names = have.into_iter().map(|have| have.name).chain(stale.iter().cloned()).collect();
         self.redo.push(Redo::Message(spot.0, spot.1, spot.2, names));
         self.local.set_message(spot, Some(&want));

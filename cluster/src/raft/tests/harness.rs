@@ -86,9 +86,9 @@ impl Replicas for TestReplica {
 }
 
 impl Handler for RecordingHandler {
-    fn call(&self, _from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
+    fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
         *self.services.lock().entry(service).or_default() += 1;
-        Box::pin(async move { self.raft_service.get().ok_or("not ready")?.call(service, request).await })
+        Box::pin(async move { self.raft_service.get().ok_or("not ready")?.call(from, service, request).await })
     }
 
     fn stream(&self, from: NodeId, service: Service, head: Bytes, duplex: Duplex) -> BoxFuture<'_, ()> {

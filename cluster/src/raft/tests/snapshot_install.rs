@@ -91,7 +91,9 @@ async fn an_empty_replica_takes_over_a_snapshot_and_goes_on_from_the_log() {
 
     propose(&leader, 4, append(&from.bodies, folder, b"Subject: after the snapshot\r\n\r\n")).await;
     let last = from.log.last_index().unwrap();
-    let mut log = crate::raft::log::Log::open(from.log.clone(), from.compaction_trigger.clone()).await.unwrap();
+    let mut log = crate::raft::log::Log::open(from.log.clone(), from.compaction_trigger.clone(), from.history.clone())
+        .await
+        .unwrap();
     let entries = log.try_get_log_entries(covered.index + 1..=last).await.unwrap();
     let committed = entries.last().map(|entry| entry.log_id);
     let request =

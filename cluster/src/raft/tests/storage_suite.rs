@@ -85,7 +85,9 @@ impl StoreBuilder<TypeConfig, Log, Fed, (Store, tempfile::TempDir)> for Builder 
         let context =
             |group| ReplicaContext::open(&store, NodeId(1), GroupId(group), 1, &SharedContext::default()).unwrap();
         let (under_test, fed) = (context(1), context(2));
-        let log = Log::open(under_test.log.clone(), under_test.compaction_trigger.clone()).await.unwrap();
+        let log = Log::open(under_test.log.clone(), under_test.compaction_trigger.clone(), under_test.history.clone())
+            .await
+            .unwrap();
         let state_machine = Fed { state_machine: StateMachine::new(&fed), log: fed.log.clone(), next: None };
         Ok(((store, directory), log, state_machine))
     }

@@ -9,6 +9,8 @@ use std::sync::Arc;
 pub(super) struct Selected {
     /// As the machine knows it.
     pub shown: FolderId,
+    /// A salvage can change it while the folder is selected.
+    pub uidvalidity: u32,
     /// The keyword table that the machine knows.
     pub keywords: Arc<Vec<String>>,
     /// Its HIGHESTMODSEQ behind the session's last STORE.
@@ -46,6 +48,11 @@ impl MailboxSession {
         let shown = self.shown(folder);
         let selected = self.selected.as_ref().filter(|selected| selected.shown == shown);
         selected.map(|selected| selected.keywords.clone()).unwrap_or_default()
+    }
+
+    pub(super) fn uidvalidity_known(&self, folder: FolderId) -> Option<u32> {
+        let shown = self.shown(folder);
+        self.selected.as_ref().filter(|selected| selected.shown == shown).map(|selected| selected.uidvalidity)
     }
 
     pub(super) fn note_keywords(&mut self, folder: FolderId, keywords: Option<&Arc<Vec<String>>>) {

@@ -31,7 +31,9 @@ impl MailboxSession {
         }
         (snapshot.folder, snapshot.rights) = (self.shown(folder), rights);
         let (shown, keywords) = (snapshot.folder, snapshot.keywords.clone());
-        self.selected = Some(Selected { shown, keywords, stored: None, folder: folder_news, seen: seen_news });
+        let uidvalidity = snapshot.uidvalidity;
+        self.selected =
+            Some(Selected { shown, uidvalidity, keywords, stored: None, folder: folder_news, seen: seen_news });
         Ok(Reply::Selected(Box::new(snapshot)))
     }
 

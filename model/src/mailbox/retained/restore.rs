@@ -59,7 +59,9 @@ struct Target<'a> {
 impl Target<'_> {
     /// Whether the item is back.
     fn restore(&mut self, retained: Retained, keys: &ThreadKeys) -> Result<bool, ReadError> {
-        let folder = retained.origin.map(|origin| self.folder(&origin)).transpose()?.flatten();
+        let folder =
+            retained.origin.map(|origin| folder_for(self.txn, self.place, self.account, &origin, self.outcome));
+        let folder = folder.transpose()?.flatten();
         match retained.item {
             Item::Folder => Ok(folder.is_some()),
             Item::Message { row, flags, keywords } => match folder.or(row::folder_id(self.txn, self.account, INBOX)?) {
@@ -74,27 +76,6 @@ impl Target<'_> {
                 Ok(matches!(results[..], [ObjectResult::Done | ObjectResult::Exists]))
             }
         }
-    }
-
-    /// The folder itself, the one that has its name now, or a new one; `None` when the account has too many.
-    fn folder(&mut self, origin: &Origin) -> Result<Option<FolderId>, ReadError> {
-        let (place, account) = (self.place, self.account);
-        let is_garbage = self.txn.get(&key::garbage(account, origin.folder))?.is_some();
-        if !is_garbage && row::folder(self.txn, account, origin.folder)?.is_some() {
-            return Ok(Some(origin.folder));
-        }
-        if let Some(folder) = row::folder_id(self.txn, account, &origin.name)? {
-            return Ok(Some(folder));
-        }
-        // Another folder may have the special use by now.
-        for special_use in [origin.special_use, None] {
-            let created = folder::create(self.txn, place, account, &origin.name, special_use, self.outcome)?;
-            if let Reply::Folder { folder, .. } = created {
-                folder::subscribe(self.txn, place, account, &origin.name, true, self.outcome)?;
-                return Ok(Some(folder));
-            }
-        }
-        Ok(None)
     }
 
     fn message(
@@ -119,4 +100,29 @@ impl Target<'_> {
         self.messages += 1;
         Ok(true)
     }
+}
+
+/// The folder itself, the one that has its name now, or a new one; `None` when the account has too many.
+pub fn folder_for(
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    origin: &Origin,
+    outcome: &mut Outcome,
+) -> Result<Option<FolderId>, ReadError> {
+    let is_garbage = txn.get(&key::garbage(account, origin.folder))?.is_some();
+    if !is_garbage && row::folder(txn, account, origin.folder)?.is_some() {
+        return Ok(Some(origin.folder));
+    }
+    if let Some(folder) = row::folder_id(txn, account, &origin.name)? {
+        return Ok(Some(folder));
+    }
+    // Another folder may have the special use by now.
+    for special_use in [origin.special_use, None] {
+        if let Reply::Folder { folder, .. } = folder::create(txn, place, account, &origin.name, special_use, outcome)? {
+            folder::subscribe(txn, place, account, &origin.name, true, outcome)?;
+            return Ok(Some(folder));
+        }
+    }
+    Ok(None)
 }

@@ -1,0 +1,92 @@
+//! Asks peers for their testimonies: regularly, and before the first vote or entry passes between two replicas.
+
+use crate::history::IncidentKind;
+use crate::limits::HISTORY_TIMEOUT;
+use crate::raft::codec;
+use crate::raft::history::{History, Inquiry, Testimonies};
+use crate::raft::rpc::PeerClient;
+use crate::runtime::Instant;
+use crate::transport::{CallError, Service};
+use futures::future::join_all;
+use model::{GroupId, NodeId};
+use std::sync::Arc;
+
+impl PeerClient {
+    /// Compares all replicas with those of all peers.
+    pub async fn consult_all(&self) {
+        let peers = self.transport().map(|transport| transport.peers()).unwrap_or_default();
+        let all = self.histories.all();
+        for (_, history) in &all {
+            history.standing().peers.retain(|node, _| peers.iter().any(|peer| peer.node == *node));
+        }
+        join_all(peers.iter().map(|peer| self.consult(peer.node, &all))).await;
+    }
+
+    /// Consults `node` about one group, unless it has testified recently.
+    pub(in crate::raft) async fn meet(&self, node: NodeId, group: GroupId, history: &Arc<History>) {
+        let is_known = history.standing().peers.contains_key(&node);
+        if !is_known {
+            self.consult(node, &[(group, history.clone())]).await;
+        }
+    }
+
+    /// Whether the local replica may ask `node` for its vote.
+    pub(in crate::raft) async fn may_canvass(&self, node: NodeId, group: GroupId) -> bool {
+        let Some(history) = self.histories.get(group) else { return false };
+        self.meet(node, group, &history).await;
+        let standing = history.standing();
+        standing.peers.contains_key(&node) && standing.may_lead() && !standing.conflicts_with(node)
+    }
+
+    /// Whether the local replica may take entries or a snapshot from `node`. Consensus takes every entry below its
+    /// commit index for its own, so only this keeps another history from overwriting the local one.
+    pub(in crate::raft) async fn admits(&self, node: NodeId, group: GroupId, history: &Arc<History>) -> bool {
+        let applied = history.standing().applied;
+        self.consult(node, &[(group, history.clone())]).await;
+        let would_truncate = history.standing().forks_from(node);
+        if would_truncate {
+            self.consult(node, &self.histories.all()).await;
+        }
+        let mut standing = history.standing();
+        let admits = standing.may_follow(node) && standing.is_continued_by(node, applied);
+        if admits {
+            standing.sender = Some(node);
+        }
+        admits
+    }
+
+    async fn consult(&self, node: NodeId, histories: &[(GroupId, Arc<History>)]) {
+        let inquiry: Inquiry =
+            histories.iter().map(|(group, history)| (*group, history.standing().applied_index())).collect();
+        let mut response = self.inquire(node, &inquiry).await;
+        let mut has_diverged = false;
+        let mut is_old = false;
+        for (group, history) in histories {
+            let mut standing = history.standing();
+            match response.as_mut().map(|testimonies| testimonies.remove(group)) {
+                Ok(Some(testimony)) => {
+                    if standing.receive(node, testimony) {
+                        self.histories.notice(IncidentKind::OldData, *group);
+                        // An empty replica was created after the node's start, when the others were judged.
+                        is_old |= standing.record.fenced.is_some() && standing.applied.is_some();
+                    }
+                }
+                Err(CallError::Refused(_)) => drop(standing.peers.insert(node, None)),
+                Ok(None) | Err(_) => drop(standing.peers.remove(&node)),
+            }
+            has_diverged |= standing.conflicts_with(node);
+        }
+        for (_, history) in histories {
+            history.standing().presume_committed(node, has_diverged);
+        }
+        if is_old {
+            self.histories.fence_all();
+        }
+    }
+
+    async fn inquire(&self, node: NodeId, inquiry: &Inquiry) -> Result<Testimonies, CallError> {
+        let deadline = Instant::now() + HISTORY_TIMEOUT;
+        let response = self.transport()?.call(node, Service::History, codec::encode(inquiry), deadline).await?;
+        codec::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))
+    }
+}

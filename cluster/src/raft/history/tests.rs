@@ -1,0 +1,128 @@
+//! The rules of lineage and standing, on logs that are written down as text.
+
+use super::lineage::{Fork, Lineage};
+use super::standing::{Record, Standing};
+use super::testimony::Electorate;
+use crate::history::Fence;
+use crate::raft::types::{LeaderId, LogEntry, LogId, Proposal};
+use model::{Command, Entry, NodeId, OperationId};
+use openraft::entry::RaftEntry;
+use openraft::vote::RaftLeaderId;
+
+const A: NodeId = NodeId(1);
+const B: NodeId = NodeId(2);
+const C: NodeId = NodeId(3);
+
+/// A digit is the blank entry of that term, and a letter a proposal.
+fn lineage(log: &str) -> Lineage {
+    let mut lineage = Lineage::default();
+    let mut term = 0;
+    for (index, letter) in (0..).zip(log.chars()) {
+        term = letter.to_digit(10).map_or(term, u64::from);
+        let id = LogId::new(LeaderId::new(term, 9), index);
+        let operation = OperationId([letter as u8; 16]);
+        let proposal = Proposal::new(Entry { operation, proposed_at: 1, command: Command::Checksum });
+        let is_blank = letter.is_ascii_digit();
+        lineage.append(&if is_blank { LogEntry::new_blank(id) } else { LogEntry::new_normal(id, proposal) });
+    }
+    lineage
+}
+
+/// One of three voters. Entries after a space are not applied.
+fn replica(node: NodeId, log: &str) -> Standing {
+    let mut standing = Standing::new(Record { replica: node.0, ..Record::default() }, lineage(&log.replace(' ', "")));
+    standing.applied = lineage(log.split(' ').next().unwrap()).last();
+    standing.vote = standing.lineage.last().map(|last| last.leader_id);
+    standing.electorate = Electorate { voters: vec![[A, B, C].map(|node| (node.0, node)).into()] };
+    standing
+}
+
+fn consult(asking: &mut Standing, peer: &Standing) -> bool {
+    let testimony = peer.testify(NodeId(asking.record.replica), asking.applied_index());
+    asking.receive(NodeId(peer.record.replica), testimony)
+}
+
+#[test]
+fn a_term_that_was_won_twice_is_a_fork() {
+    let fork = |one, other| lineage(one).fork(&lineage(other));
+    assert_eq!(fork("1ab2c", "1ab"), None);
+    assert_eq!(fork("1abc", "1a2x"), Some(Fork { index: 2, is_exact: true, is_hidden: false }));
+    assert_eq!(fork("1a2bc", "1a2x3y"), Some(Fork { index: 3, is_exact: true, is_hidden: true }));
+    let upgraded = Lineage::ending_with(lineage("1abc").last().unwrap());
+    assert_eq!(upgraded.fork(&lineage("1abcd")), None);
+    assert_eq!(upgraded.fork(&lineage("1a2x")), Some(Fork { index: 3, is_exact: false, is_hidden: false }));
+}
+
+#[test]
+fn a_snapshot_brings_the_lineage_of_its_sender() {
+    let mut behind = replica(C, "1a b");
+    consult(&mut behind, &replica(A, "1a2x3yz"));
+    behind.sender = Some(A);
+    behind.cover(lineage("1a2x3y").last().unwrap());
+    assert_eq!(behind.lineage, lineage("1a2x3y"));
+}
+
+#[test]
+fn old_data_takes_no_part_until_both_other_voters_have_responded() {
+    let mut a = replica(A, "1a2b");
+    consult(&mut a, &replica(C, "1a2b"));
+    let mut c = replica(C, "1a");
+    assert!(consult(&mut c, &a));
+    assert_eq!(c.recover(Some(1)), None);
+    assert_eq!(c.fence(), Some(Fence::OldData { waits_for: [B].into() }));
+    assert!(!c.may_follow(A) && !c.may_lead() && !c.may_vote_for(A, a.lineage.last()));
+
+    consult(&mut c, &replica(B, "1a"));
+    c.vote = c.recover(Some(1));
+    assert_eq!(c.vote, a.vote);
+    assert!(c.may_follow(A) && !c.may_lead() && !c.may_vote_for(A, a.lineage.last()));
+    c.lineage = lineage("1a2b");
+    c.recover(Some(2));
+    assert!(!c.may_lead(), "the last entry is not durable");
+    c.recover(Some(3));
+    assert!(!consult(&mut c, &a) && c.may_lead());
+}
+
+#[test]
+fn of_two_voters_the_one_with_old_data_elects_only_the_complete_log() {
+    let mut a = replica(A, "1ab");
+    a.electorate.voters[0].remove(&B.0);
+    a.witness(C, C.0, a.applied);
+    let mut c = replica(C, "1a");
+    consult(&mut c, &a);
+    c.recover(Some(1));
+    assert!(c.may_vote_for(A, a.lineage.last()) && !c.may_vote_for(A, c.lineage.last()));
+}
+
+#[test]
+fn a_forgotten_vote_is_old_data_and_a_truncated_entry_is_not() {
+    let mut a = replica(A, "1a");
+    consult(&mut a, &replica(C, "1a 2b"));
+    assert!(!consult(&mut replica(C, "1a 3"), &a));
+    assert!(consult(&mut replica(C, "1a"), &a));
+}
+
+#[test]
+fn only_a_quorum_that_agrees_outvotes_a_replica() {
+    let mut a = replica(A, "1abc");
+    let mut b = replica(B, "1a2x");
+    consult(&mut a, &b);
+    assert_eq!((a.outvoted_by(), a.fence(), a.may_follow(B)), (None, Some(Fence::Diverged), false));
+    consult(&mut a, &replica(C, "1a3y"));
+    assert_eq!(a.outvoted_by(), None);
+    consult(&mut a, &replica(C, "1a2"));
+    assert_eq!(a.outvoted_by(), Some(B));
+    consult(&mut b, &a);
+    consult(&mut b, &replica(C, "1a2"));
+    assert_eq!((b.outvoted_by(), b.fence(), b.may_lead()), (None, None, true));
+}
+
+#[test]
+fn unapplied_entries_are_overwritten_only_without_evidence_of_a_lost_history() {
+    let mut a = replica(A, "1a b");
+    consult(&mut a, &replica(B, "1a2x"));
+    a.presume_committed(B, false);
+    assert!(a.may_follow(B) && a.is_continued_by(B, a.applied) && !a.may_lead());
+    a.presume_committed(B, true);
+    assert!(!a.may_follow(B));
+}

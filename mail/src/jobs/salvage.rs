@@ -1,0 +1,183 @@
+//! Puts back what this node set aside when a replica was replaced (I19). Runs on every node, leader or not.
+
+use crate::accounts::{Account, Proposer};
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
+use crate::replication::propose::propose_until;
+use cluster::history::Fence;
+use cluster::runtime::{blocking, blocking_with, timeout};
+use faults::Fault;
+use model::directory::import::NewAccount;
+use model::directory::{self, DirectoryCommand, rename, view};
+use model::mailbox::salvage::Salvaged;
+use model::mailbox::{MailboxCommand, row};
+use model::queue::QueueCommand;
+use model::salvage::{Lost, Owner};
+use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, ReadError, Refusal, Reply};
+use storage::salvage::Record;
+
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
+
+/// Never returns.
+pub(super) async fn run(proposer: Proposer) {
+    if faults::planted(Fault::SalvageSkipped) {
+        return;
+    }
+    let salvage = Salvage(proposer);
+    loop {
+        let wait = match salvage.pass().await {
+            Ok(()) => SALVAGE_INTERVAL,
+            Err(error) => {
+                tracing::info!(%error, "set-aside mail is not put back yet, will retry");
+                SALVAGE_RETRY_WAIT
+            }
+        };
+        let _ = timeout(wait, salvage.0.cluster.replica_replaced()).await;
+    }
+}
+
+struct Salvage(Proposer);
+
+impl Salvage {
+    async fn pass(&self) -> Result<()> {
+        let cluster = &self.0.cluster;
+        let records = blocking_with(cluster.store(), |store| store.salvage_records()).await?;
+        let mut left = records.iter().filter(|record| record.is_message).count() as u64;
+        cluster.record_salvage(0, left);
+        if records.is_empty() || !Feature::SickNodes.is_in(cluster.active_format().await) {
+            return Ok(());
+        }
+        let mut has_new_backup = false;
+        let mut result = Ok(());
+        for record in records {
+            match self.put_back(&record, &mut has_new_backup).await {
+                Ok(true) => {
+                    let returned = u64::from(record.is_message);
+                    blocking_with(cluster.store(), move |store| record.remove(store)).await?;
+                    left -= returned;
+                    cluster.record_salvage(returned, left);
+                }
+                Ok(false) => {}
+                Err(error) => result = Err(error),
+            }
+        }
+        result
+    }
+
+    /// Returns whether the record is done with; otherwise it waits for an operator.
+    async fn put_back(&self, record: &Record, has_new_backup: &mut bool) -> Result<bool> {
+        let reading = record.clone();
+        let lost = blocking_with(self.0.cluster.store(), move |store| reading.read(store)).await?;
+        match lost.clone() {
+            Lost::Entries if *has_new_backup => Ok(true),
+            Lost::Entries => {
+                self.restart_backup().await?;
+                *has_new_backup = true;
+                Ok(true)
+            }
+            Lost::Account { id, account, enabled } => self.account(id, account, enabled).await,
+            Lost::Mailbox(_, Salvaged::Counters { .. }) if faults::planted(Fault::DivergedUidsKept) => Ok(true),
+            Lost::Mailbox(owner, item) => {
+                let Some(account) = self.resolve(owner.clone()).await? else { return Ok(false) };
+                if account.id != owner.id && matches!(item, Salvaged::Counters { .. }) {
+                    // What this node has derived from the lost account must not pass for that of the id's holder.
+                    let command = MailboxCommand::Salvage { account: owner.id, item: item.clone() };
+                    self.propose(owner.shard, self.0.operation(), Command::Mailbox(command)).await?;
+                }
+                if !self.stage(record, &lost).await? {
+                    return Ok(false);
+                }
+                let command = MailboxCommand::Salvage { account: account.id, item };
+                self.0.carry_out(&account, self.0.operation(), command).await?;
+                Ok(true)
+            }
+            Lost::Queued { shard, mut message, by, submitter } => {
+                // It was not tried while it was missing.
+                let row = &mut message.row;
+                row.expires_at = row.expires_at.saturating_add(self.0.clock.now().saturating_sub(row.accepted_at));
+                let id = message.message;
+                let messages = vec![message];
+                let command = Command::Queue(match (by, submitter) {
+                    (Some(by), _) => QueueCommand::EnqueueBy { by, messages },
+                    (None, Some(account)) => QueueCommand::EnqueueFrom { account, small: false, messages },
+                    (None, None) => QueueCommand::Enqueue(messages),
+                });
+                Ok(self.stage(record, &lost).await? && self.propose(shard, id, command).await? == Reply::Done)
+            }
+        }
+    }
+
+    async fn stage(&self, record: &Record, lost: &Lost) -> Result<bool> {
+        let Some(hash) = lost.body().filter(|body| body.inline.is_none()).map(|body| body.hash) else {
+            return Ok(true);
+        };
+        let record = record.clone();
+        Ok(blocking_with(self.0.cluster.store(), move |store| record.stage(store, hash)).await?)
+    }
+
+    /// A generation holds one history. One restart serves all groups, so it waits for the last.
+    async fn restart_backup(&self) -> Result<()> {
+        if self.0.cluster.history().fenced.values().any(|fence| *fence == Fence::Diverged) {
+            return Err("further replicas are being replaced".into());
+        }
+        let now = self.0.clock.now();
+        match self.read(GroupId::DIRECTORY, move |rows| crate::backup::next_generation(rows, now)).await? {
+            Some(command) => self.change_directory(command).await.map(drop),
+            None => Ok(()),
+        }
+    }
+
+    async fn account(&self, id: AccountId, account: NewAccount, enabled: bool) -> Result<bool> {
+        let holder = self.read(GroupId::DIRECTORY, move |rows| view::account(rows, id)).await?;
+        if let Some(holder) = holder.filter(|holder| holder.shard == account.shard && holder.address != account.address)
+            && self.has_mailboxes(&Owner { shard: account.shard, id, address: account.address.clone() }).await?
+        {
+            let address = holder.address;
+            tracing::error!(address, other = account.address, "account disabled: it has the mailboxes of another");
+            self.change_directory(DirectoryCommand::SetEnabled { address, enabled: false }).await?;
+        }
+        let reply = self.change_directory(DirectoryCommand::SalvageAccount { id, account, enabled }).await?;
+        let Reply::Imported(results) = reply else { return Ok(false) };
+        Ok(matches!(results[..], [Imported::Made(_) | Imported::Refused(Refusal::Exists)]))
+    }
+
+    /// The account that gets the mail of `owner`. That of a removed one must not go to the next holder of its address.
+    async fn resolve(&self, owner: Owner) -> Result<Option<Account>> {
+        if self.has_mailboxes(&owner).await? {
+            return Ok(Some(Account { id: owner.id, shard: owner.shard, address: owner.address }));
+        }
+        self.read(GroupId::DIRECTORY, move |rows| {
+            if owner.id <= directory::last_account(rows)? && view::account(rows, owner.id)?.is_none() {
+                return Ok(None);
+            }
+            let id = rename::former_owner(rows, &owner.address)?.or(view::account_id(rows, &owner.address)?);
+            let Some(id) = id else { return Ok(None) };
+            Ok(view::account(rows, id)?.map(|row| Account { id, shard: row.shard, address: row.address }))
+        })
+        .await
+    }
+
+    async fn has_mailboxes(&self, owner: &Owner) -> Result<bool> {
+        let id = owner.id;
+        let row = self.read(owner.shard, move |rows| row::account(rows, id)).await?;
+        Ok(row.is_some_and(|row| !row.removed && row.address == owner.address))
+    }
+
+    async fn read<T: Send + 'static>(
+        &self,
+        group: GroupId,
+        look: impl FnOnce(&dyn Read) -> std::result::Result<T, ReadError> + Send + 'static,
+    ) -> Result<T> {
+        let rows = self.0.cluster.read(group).await?;
+        Ok(blocking(move || look(&rows)).await??)
+    }
+
+    async fn change_directory(&self, command: DirectoryCommand) -> Result<Reply> {
+        self.propose(GroupId::DIRECTORY, self.0.operation(), Command::Directory(command)).await
+    }
+
+    async fn propose(&self, group: GroupId, operation: OperationId, command: Command) -> Result<Reply> {
+        let _hold = self.0.cluster.hold(&command);
+        Ok(propose_until(&self.0.cluster, group, operation, command, ADMIN_PROPOSE_TIMEOUT).await?)
+    }
+}

@@ -1,0 +1,64 @@
+//! Puts back what only a replaced replica had (I19); [`crate::salvage`] finds it.
+
+use super::email::EmailId;
+use super::name::INBOX;
+use super::owner::Owner;
+use super::retained::{Origin, restore};
+use super::thread::ThreadKeys;
+use super::{NewMessage, Place, append, deliver, lookup, resync, row};
+use crate::{AccountId, BodyRef, MessageId, Outcome, ReadError, Refusal, Reply, Txn, codec, key};
+use serde::{Deserialize, Serialize};
+
+/// A part of an account in a history that the majority does not have.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Salvaged {
+    /// Clients may have seen its UIDs and states, so they must resynchronise (I6).
+    Counters {
+        /// The highest one that it assigned.
+        uidvalidity: u32,
+    },
+    /// A message, which gets a new UID unless its folder has it already.
+    Message(Origin, NewMessage),
+    /// A delivery that a queue must not repeat (I7).
+    Delivery(MessageId),
+}
+
+impl Salvaged {
+    /// The body, if it is a message.
+    pub fn body(&self) -> Option<&BodyRef> {
+        if let Salvaged::Message(_, message) = self { Some(&message.body) } else { None }
+    }
+}
+
+pub(super) fn apply(
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    item: &Salvaged,
+    keys: &[ThreadKeys],
+    outcome: &mut Outcome,
+) -> Result<Reply, ReadError> {
+    if Owner::open(txn, account)?.is_none() {
+        return Ok(Reply::Refused(Refusal::NoAccount));
+    }
+    match item {
+        Salvaged::Counters { uidvalidity } => resync::resync_live(txn, place.now, account, *uidvalidity, outcome)?,
+        Salvaged::Delivery(message) => {
+            if !deliver::has_delivered(txn, *message, account)? {
+                txn.put(&key::delivered(*message, account), &codec::encode(&(row::NO_FOLDER.0, 0_u32)));
+            }
+        }
+        Salvaged::Message(origin, message) => {
+            let folder = restore::folder_for(txn, place, account, origin, outcome)?;
+            let Some(folder) = folder.or(row::folder_id(txn, account, INBOX)?) else {
+                return Ok(Reply::Refused(Refusal::NoFolder));
+            };
+            let email = lookup::email(txn, account, EmailId::of(&message.body.hash))?;
+            if email.is_none_or(|email| email.locations.iter().all(|at| at.folder != folder)) {
+                let messages = std::slice::from_ref(message);
+                return append::append(txn, place, (account, folder), (messages, None), keys, outcome);
+            }
+        }
+    }
+    Ok(Reply::Done)
+}

@@ -1,0 +1,130 @@
+//! Finds what a replica has and the snapshot that replaces it lacks (I19). Not a part of apply.
+
+mod mailboxes;
+mod queue;
+
+use crate::directory::import::NewAccount;
+use crate::directory::{access, view};
+use crate::mailbox::salvage::Salvaged;
+use crate::queue::NewQueued;
+use crate::queue::deliver_by::DeliverBy;
+use crate::txn::scan_prefix;
+use crate::{AccountId, BodyRef, GroupId, Read, ReadError};
+use serde::{Deserialize, Serialize};
+use std::ops::ControlFlow;
+
+/// Something that only the replaced replica had. Stored on disk: variants are added at the end only.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Lost {
+    /// Log entries, which a backup may have saved under the indexes of others.
+    Entries,
+    /// An account of the directory.
+    Account {
+        /// The majority may have given it to another account.
+        id: AccountId,
+        /// Without its aliases.
+        account: NewAccount,
+        /// Whether its password alone let it log in.
+        enabled: bool,
+    },
+    /// A part of an account's mail.
+    Mailbox(Owner, Salvaged),
+    /// A message of the queue.
+    Queued {
+        /// The shard of that queue.
+        shard: GroupId,
+        /// With the progress of each recipient.
+        message: NewQueued,
+        /// Its deadline (RFC 2852).
+        by: Option<DeliverBy>,
+        /// The account that had logged in.
+        submitter: Option<AccountId>,
+    },
+}
+
+/// An account as the replaced replica knew it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Owner {
+    /// The shard of that replica.
+    pub shard: GroupId,
+    /// The majority may have given it to another account.
+    pub id: AccountId,
+    /// The address under which its mailboxes were created.
+    pub address: String,
+}
+
+impl Lost {
+    /// The body, if it is a message.
+    pub fn body(&self) -> Option<&BodyRef> {
+        match self {
+            Lost::Mailbox(_, item) => item.body(),
+            Lost::Queued { message, .. } => Some(&message.body),
+            Lost::Entries | Lost::Account { .. } => None,
+        }
+    }
+}
+
+/// Two states of one group.
+pub struct Comparison<'a> {
+    /// The group of both.
+    pub group: GroupId,
+    /// The rows that are replaced.
+    pub loser: &'a dyn Read,
+    /// The rows of the majority.
+    pub winner: &'a dyn Read,
+    /// The first log index at which they differ, if that is known.
+    pub fork: Option<u64>,
+}
+
+/// Receives each find, in the order in which they are to be put back.
+pub type Sink<'a> = dyn FnMut(Lost) -> Result<(), ReadError> + 'a;
+
+impl Comparison<'_> {
+    /// Finds what only the loser has, except for what the winner has deleted.
+    pub fn lost(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        if self.fork.is_some() {
+            sink(Lost::Entries)?;
+        }
+        if self.group.is_directory() {
+            return self.lost_accounts(sink);
+        }
+        let since = self.first_lost_operation()?;
+        self.lost_mail(since.is_some(), sink)?;
+        since.map_or(Ok(()), |since| self.lost_queue(since, sink))
+    }
+
+    fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        let assigned = crate::directory::last_account(self.winner)?;
+        for (id, row) in view::accounts(self.loser)? {
+            if view::account(self.winner, id)?.map_or(id > assigned, |other| other.created_at != row.created_at) {
+                let enabled = row.enabled && access::second_factor(self.loser, id)?.is_none();
+                let account = NewAccount {
+                    address: row.address,
+                    name: row.name,
+                    shard: row.shard,
+                    credentials: row.credentials,
+                    admin: false,
+                    aliases: Vec::new(),
+                };
+                sink(Lost::Account { id, account, enabled })?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Visits the rows under `prefix` that `one` has and `other` lacks or has with another value.
+fn differing(
+    one: &dyn Read,
+    other: &dyn Read,
+    prefix: &[u8],
+    mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), ReadError>,
+) -> Result<(), ReadError> {
+    let mut result = Ok(());
+    scan_prefix(one, prefix, &mut |key, value| {
+        result =
+            other.get(key).and_then(|same| if same.as_deref() == Some(value) { Ok(()) } else { visit(key, value) });
+        if result.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    })?;
+    result
+}

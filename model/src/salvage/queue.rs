@@ -1,0 +1,48 @@
+//! The queued messages that only the loser has. One that the winner has sent leaves only its operation id behind.
+
+use super::{Comparison, Lost, Sink, differing};
+use crate::limits::PROPOSAL_DELAY_MS_MAX;
+use crate::queue::row::QueueRow;
+use crate::queue::{NewQueued, deliver_by, small_body, submitter};
+use crate::txn::first_in;
+use crate::{BodyRef, OperationId, ReadError, UnixMillis, codec, key};
+
+impl Comparison<'_> {
+    /// The time of the earliest operation that only the loser has applied.
+    pub(super) fn first_lost_operation(&self) -> Result<Option<UnixMillis>, ReadError> {
+        let remembered = first_in(self.winner, b"O".as_slice()..b"P".as_slice(), 1)?.pop();
+        let mut recent = None;
+        let mut forgotten = None;
+        differing(self.loser, self.winner, b"O", |key, _| {
+            let is_recent = remembered.as_ref().is_none_or(|(oldest, _)| key >= oldest.as_slice());
+            let first = if is_recent { &mut recent } else { &mut forgotten };
+            *first = first.or(id_in(key).map(|id| id.millis()));
+            Ok(())
+        })?;
+        Ok(recent.or(self.fork.and(forgotten)))
+    }
+
+    pub(super) fn lost_queue(&self, since: UnixMillis, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        differing(self.loser, self.winner, b"Q", |key, value| {
+            let Some((id, row)) = id_in(key).zip(codec::decode::<QueueRow>(value).ok()) else { return Ok(()) };
+            // Bounces and JMAP submissions are queued under another id than their own, so their time decides.
+            let operation = key::operation(id);
+            let may_be_new = self.loser.get(&operation)?.is_some()
+                || row.accepted_at.max(id.millis()).saturating_add(PROPOSAL_DELAY_MS_MAX) >= since;
+            if !may_be_new || self.winner.get(key)?.is_some() || self.winner.get(&operation)?.is_some() {
+                return Ok(());
+            }
+            let inline = small_body::of(self.loser, id)?.map(Into::into);
+            sink(Lost::Queued {
+                shard: self.group,
+                message: NewQueued { message: id, body: BodyRef { hash: row.hash, size: row.size, inline }, row },
+                by: deliver_by::of(self.loser, id)?,
+                submitter: submitter::of(self.loser, id)?,
+            })
+        })
+    }
+}
+
+fn id_in(key: &[u8]) -> Option<OperationId> {
+    key.get(1..)?.try_into().ok().map(OperationId)
+}

@@ -1,0 +1,97 @@
+//! Two histories of one shard: what only the loser has, and putting it back.
+
+use crate::common::{ANN, Group, body, queued, to};
+use model::mailbox::{MailboxCommand, StoreMode, row};
+use model::queue::QueueCommand;
+use model::salvage::{Comparison, Lost};
+use model::{Command, Entry, Flags, OperationId, UidSet};
+
+fn deliver(shard: &mut Group, n: u8) {
+    shard.mailbox(MailboxCommand::Deliver { message: OperationId([n; 16]), body: body(n), recipients: vec![to(ANN)] });
+}
+
+fn expunge(shard: &mut Group, uid: u32) {
+    let folder = shard.folder("INBOX");
+    shard.mailbox(MailboxCommand::Store {
+        account: ANN,
+        folder,
+        uids: UidSet::range(uid, uid),
+        mode: StoreMode::Add,
+        flags: Flags::DELETED,
+        keywords: Vec::new(),
+        unchanged_since: None,
+    });
+    shard.mailbox(MailboxCommand::Expunge { account: ANN, folder, uids: None });
+}
+
+/// The other side, whose later operations have other ids, and the index of the fork.
+fn fork(shard: &Group) -> (Group, Option<u64>) {
+    let mut other = shard.clone();
+    other.index += 100;
+    (other, Some(shard.index + 1))
+}
+
+fn lost(loser: &Group, winner: &Group, fork: Option<u64>) -> Vec<Lost> {
+    let mut all = Vec::new();
+    let mut sink = |lost| {
+        all.push(lost);
+        Ok(())
+    };
+    Comparison { group: loser.group, loser: &loser.rows, winner: &winner.rows, fork }.lost(&mut sink).unwrap();
+    all
+}
+
+fn bodies(shard: &Group, name: &str) -> Vec<u8> {
+    let message = |uid| row::message(&shard.rows, ANN, shard.folder(name), uid).unwrap().unwrap();
+    shard.uids(name).into_iter().map(|uid| message(uid).hash.0[0]).collect()
+}
+
+#[test]
+fn lost_mail_returns_once_and_what_the_winner_deleted_stays_deleted() {
+    for is_fork_known in [true, false] {
+        let mut loser = Group::shard();
+        deliver(&mut loser, 1);
+        let (mut winner, at) = fork(&loser);
+        [2, 3, 4].into_iter().for_each(|n| deliver(&mut loser, n));
+        loser.mailbox(MailboxCommand::CreateFolder { account: ANN, name: "Lost".into(), special_use: None });
+        loser.append("Lost", 1, Flags::SEEN, &["kept"]);
+        [5, 3, 4].into_iter().for_each(|n| deliver(&mut winner, n));
+        expunge(&mut winner, 1);
+        expunge(&mut winner, 4);
+        let found = lost(&loser, &winner, at.filter(|_| is_fork_known));
+        for found in found.iter().chain(&found) {
+            if let Lost::Mailbox(owner, item) = found {
+                winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.clone() });
+            }
+        }
+        deliver(&mut winner, 2);
+        assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Lost")), (vec![5, 3, 2], vec![0]));
+        assert_eq!((winner.folder_row("Lost").unseen, winner.folder_row("Lost").keywords), (0, vec!["kept".into()]));
+        assert!(winner.folder_row("INBOX").uidvalidity > loser.folder_row("Lost").uidvalidity);
+    }
+}
+
+#[test]
+fn a_replica_that_is_only_behind_has_lost_nothing() {
+    let mut behind = Group::shard();
+    deliver(&mut behind, 1);
+    let (mut winner, _) = fork(&behind);
+    expunge(&mut winner, 1);
+    assert_eq!(lost(&behind, &winner, None), []);
+}
+
+#[test]
+fn queued_mail_is_lost_unless_the_winner_has_had_it() {
+    let enqueue = |shard: &mut Group, n| {
+        let entry = shard.entry(Command::Queue(QueueCommand::Enqueue(vec![queued(n, 5)])));
+        shard.apply_entry(&Entry { operation: OperationId([n; 16]), ..entry });
+    };
+    let mut loser = Group::shard();
+    enqueue(&mut loser, 2);
+    enqueue(&mut loser, 3);
+    let (mut winner, at) = fork(&loser);
+    enqueue(&mut loser, 4);
+    winner.apply(Command::Queue(QueueCommand::Remove { message: OperationId([2; 16]) }));
+    let found = Vec::from_iter(lost(&loser, &winner, at).iter().filter_map(|lost| Some(lost.body()?.hash)));
+    assert_eq!(found, [body(4).hash]);
+}

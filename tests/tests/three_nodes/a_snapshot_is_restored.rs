@@ -1,0 +1,129 @@
+//! One node goes back to an old copy of its data, with and without a peer that could notice it in time.
+
+use std::fs;
+use std::process::Command;
+use tests::cluster::{Cluster, PATIENCE, Shape};
+
+const USERS: [&str; 3] = ["ann@example.org", "bob@example.org", "cyd@example.org"];
+const A: usize = 0;
+const B: usize = 1;
+const C: usize = 2;
+
+/// A cluster with one message for each user, and a copy of its last node. Of three nodes, B stays down from before the
+/// copy, so it is no witness.
+fn start(nodes: usize) -> Cluster {
+    let mut cluster = Cluster::start_with(nodes, Shape { relays: false }, &[]);
+    USERS.iter().for_each(|user| cluster.add_account(user));
+    deliver(&cluster, A, &USERS, "first");
+    (B..nodes).for_each(|node| cluster.kill(node));
+    let data = cluster.data(nodes - 1);
+    assert!(Command::new("cp").arg("-a").arg(data).arg(data.with_extension("old")).status().unwrap().success());
+    cluster.restart(nodes - 1);
+    cluster
+}
+
+fn roll_back(cluster: &mut Cluster, node: usize) {
+    cluster.kill(node);
+    let data = cluster.data(node);
+    fs::remove_dir_all(data).unwrap();
+    fs::rename(data.with_extension("old"), data).unwrap();
+    cluster.restart(node);
+}
+
+fn stop(cluster: &mut Cluster, node: usize) {
+    cluster.node(node).signal(rustix::process::Signal::TERM);
+    cluster.ended(node);
+}
+
+fn deliver(cluster: &Cluster, node: usize, users: &[&str], subject: &str) {
+    for user in users {
+        let is_accepted = || cluster.deliver(node, user, subject).is_ok_and(|reply| reply.code == 250);
+        cluster.wait_until("the message is accepted", PATIENCE, is_accepted);
+    }
+}
+
+/// UIDVALIDITY, and the subjects in the order of their UIDs.
+fn inbox(cluster: &Cluster, node: usize, user: &str) -> Option<(String, Vec<String>)> {
+    let mut imap = cluster.imap(node, user).ok()?;
+    let selected = imap.ok("EXAMINE INBOX").ok()?.text();
+    let uidvalidity = selected.lines().find(|line| line.contains("UIDVALIDITY"))?.to_owned();
+    let fetched = imap.ok("FETCH 1:* BODY[HEADER.FIELDS (Subject)]").ok()?.text();
+    let subjects = fetched.split("Subject: ").skip(1).filter_map(|rest| rest.split_whitespace().next());
+    Some((uidvalidity, subjects.map(str::to_owned).collect()))
+}
+
+/// Waits until all nodes show these messages, and returns their UIDVALIDITY.
+fn wait_for_inbox(cluster: &Cluster, user: &str, subjects: &[&str]) -> String {
+    cluster.wait_for(&format!("{user} has {subjects:?}"), PATIENCE, || {
+        let mut seen = cluster.living().map(|node| inbox(cluster, node, user));
+        let first = seen.next()??;
+        (first.1 == subjects && seen.all(|other| other.as_ref() == Some(&first))).then_some(first.0)
+    })
+}
+
+fn wait_for_status(cluster: &Cluster, node: usize, text: &str) {
+    cluster.wait_until(text, PATIENCE, || cluster.status(node).is_some_and(|status| status.to_string().contains(text)));
+}
+
+#[test]
+#[ignore = "long"]
+fn old_data_does_not_vote_and_catches_up_by_itself() {
+    let mut cluster = start(3);
+    let before = wait_for_inbox(&cluster, USERS[0], &["first"]);
+    deliver(&cluster, A, &USERS, "second");
+    stop(&mut cluster, C);
+    stop(&mut cluster, A);
+    cluster.restart(A);
+    roll_back(&mut cluster, C);
+    wait_for_status(&cluster, A, "less data than it acknowledged");
+    cluster.kill(A);
+    cluster.restart(B);
+    assert!(!cluster.deliver(B, USERS[0], "refused").is_ok_and(|reply| reply.code == 250));
+    cluster.restart(A);
+    wait_for_status(&cluster, B, "ran on an old copy");
+    cluster.wait_whole();
+    cluster.kill(A);
+    deliver(&cluster, C, &USERS, "third");
+    let after = USERS.map(|user| wait_for_inbox(&cluster, user, &["first", "second", "third"]));
+    assert_eq!(after[0], before);
+    cluster.finish();
+}
+
+#[test]
+#[ignore = "long"]
+fn one_of_two_nodes_catches_up() {
+    let mut cluster = start(2);
+    deliver(&cluster, A, &USERS, "second");
+    roll_back(&mut cluster, B);
+    deliver(&cluster, B, &USERS, "third");
+    wait_for_status(&cluster, A, "ran on an old copy");
+    for user in USERS {
+        wait_for_inbox(&cluster, user, &["first", "second", "third"]);
+    }
+    cluster.finish();
+}
+
+#[test]
+fn mail_of_a_diverged_history_returns_to_its_mailbox() {
+    const NEW: &str = "dee@example.org";
+    let mut cluster = start(3);
+    deliver(&cluster, A, &USERS, "lost");
+    cluster.add_account(NEW);
+    deliver(&cluster, A, &[NEW], "lost");
+    let before = wait_for_inbox(&cluster, USERS[0], &["first", "lost"]);
+    cluster.kill(A);
+    roll_back(&mut cluster, C);
+    cluster.restart(B);
+    deliver(&cluster, B, &USERS, "other");
+    // It gets the account id that the lost history gave to the new user.
+    cluster.add_account("eve@example.org");
+    deliver(&cluster, B, &["eve@example.org"], "other");
+    cluster.restart(A);
+    let after = USERS.map(|user| wait_for_inbox(&cluster, user, &["first", "other", "lost"]));
+    assert_ne!(after[0], before);
+    wait_for_inbox(&cluster, NEW, &["lost"]);
+    wait_for_inbox(&cluster, "eve@example.org", &["other"]);
+    wait_for_status(&cluster, B, "back in their mailboxes or the queue: 4");
+    cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
+    cluster.finish();
+}
