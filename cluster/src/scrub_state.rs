@@ -53,6 +53,8 @@ pub struct ScrubState {
     /// Whether a requested scrub has yet to start.
     pub is_pending: Mutex<bool>,
     pub requested: Notify,
+    /// The Maildir files without a row that the last scrub of this process found.
+    pub foreign_files: Mutex<Vec<String>>,
 }
 
 impl ScrubProgress {

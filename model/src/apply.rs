@@ -6,7 +6,7 @@ use crate::mailbox::Rules;
 use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
-use crate::{audit, dedupe, directory, mailbox, queue};
+use crate::{audit, dedupe, directory, mailbox, queue, resume};
 use faults::Fault;
 
 /// Carries out one entry. `index` is its place in the group's log.
@@ -41,6 +41,7 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         Command::Queue(command) if !group.is_directory() => {
             queue::apply(txn, entry.proposed_at, command, &mut outcome)?
         }
+        Command::Resume(command) if !group.is_directory() => resume::apply(txn, entry.proposed_at, command)?,
         Command::Checksum => return Ok(Outcome { reply: Reply::Done, ..outcome }),
         _ => Reply::Refused(Refusal::WrongGroup),
     };

@@ -10,6 +10,7 @@ use crate::ids::{OperationId, UnixMillis};
 use crate::mailbox::thread::ThreadKeys;
 use crate::mailbox::{MailboxCommand, Rules};
 use crate::queue::QueueCommand;
+use crate::resume::Resume;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -43,6 +44,8 @@ pub enum Command {
     /// For any group: a command with its audit record, which is stored unless the command is refused. Without a command
     /// it records a change that is not replicated (format 15).
     Audited(Box<audit::Record>, Option<Box<Command>>),
+    /// For the shard that an earlier attempt of a message's sender was proposed to (format 19).
+    Resume(Resume),
 }
 
 impl Command {
@@ -72,13 +75,14 @@ impl Command {
             Command::Queue(command) => command.feature(),
             Command::Checksum => Some(Feature::Scrub),
             Command::Audited(..) => Some(Feature::Audit),
+            Command::Resume(_) => Some(Feature::SickNodes),
         }
     }
 
     /// The bodies this command names: each must be durable here before the entry counts as stored (I1).
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self.unaudited() {
-            Command::Directory(_) | Command::Checksum | Command::Audited(..) => Vec::new(),
+            Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) => Vec::new(),
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
                 command.bodies()
             }
@@ -93,7 +97,11 @@ impl Command {
                 use MailboxCommand::{AppendByName, Deliver, DeliverUnfiltered};
                 matches!(command, Deliver { .. } | DeliverUnfiltered { .. } | AppendByName { .. })
             }
-            Command::Directory(_) | Command::Queue(_) | Command::Checksum | Command::Audited(..) => false,
+            Command::Directory(_)
+            | Command::Queue(_)
+            | Command::Checksum
+            | Command::Audited(..)
+            | Command::Resume(_) => false,
         }
     }
 
@@ -111,6 +119,7 @@ impl fmt::Display for Entry {
             Command::Queue(_) => "queue",
             Command::Checksum => "checksum",
             Command::Audited(..) => "audit",
+            Command::Resume(_) => "resume",
         };
         write!(out, "{kind} {}", self.operation)
     }

@@ -3,6 +3,7 @@
 //! | table | key | value |
 //! |---|---|---|
 //! | `O` | operation id | [`crate::dedupe`] record |
+//! | `O` | message id, `r` | the attempt that may acknowledge it ([`crate::resume`], format 19) |
 //! | `A` | account | mailbox account row |
 //! | `N` | account, folder name | folder id; 0: no folder, the name only holds children |
 //! | `F` | account, folder | folder row |
@@ -311,6 +312,11 @@ pub fn taken_over(account: AccountId) -> Vec<u8> {
 /// `O`: a remembered operation.
 pub fn operation(operation: OperationId) -> Vec<u8> {
     Key::table(b'O').bytes(&operation.0).done()
+}
+
+/// `O`: the attempt that has resumed a message. It is forgotten with the operations of the message's age.
+pub fn resumed(message: MessageId) -> Vec<u8> {
+    Key::table(b'O').bytes(&message.0).bytes(b"r").done()
 }
 
 /// `Q`: a queue message.

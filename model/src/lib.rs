@@ -26,6 +26,8 @@ mod outcome;
 pub mod overlay;
 pub mod queue;
 pub mod reply;
+pub mod resume;
+pub mod salvage;
 pub mod txn;
 pub mod uidset;
 

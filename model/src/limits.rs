@@ -37,6 +37,10 @@ pub const MODSEQ_ELSEWHERE_MAX: u64 = 1 << 48;
 pub const VANISHED_PER_FOLDER_MAX: u64 = 100_000;
 /// How long an operation id is remembered: longer than any retry.
 pub const OPERATION_MEMORY_MS: u64 = 7 * 24 * 3600 * 1000;
+/// How long a sender's retry may reuse a message id: five days in the queue must still fit into that memory.
+pub const RESUMABLE_FOR_MS: u64 = 2 * 24 * 3600 * 1000;
+/// How much older a queued message may be than the operation that queued it.
+pub const PROPOSAL_DELAY_MS_MAX: u64 = 60_000;
 /// Old operation ids forgotten per entry, so that no entry pays for many.
 pub const OPERATIONS_FORGOTTEN_PER_ENTRY: usize = 8;
 /// Rows removed per reaping entry, so that no entry holds a group for long.

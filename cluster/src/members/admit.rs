@@ -17,6 +17,9 @@ const OUTDATED: &str = "this release is too old for the cluster; install the sam
 
 /// Handles the request of a joining node on the connection that `binding` belongs to.
 pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> Result<Bytes, String> {
+    if request.is_empty() {
+        return Err("it is a probe of `mailnode cluster recover`".into());
+    }
     let request: JoinRequest = codec::decode(request).map_err(|error| error.to_string())?;
     let name = request.facts.name.clone();
     let answer = decide(context, binding, request).await;
@@ -94,7 +97,9 @@ fn explain(refusal: Refusal, facts: &NodeFacts) -> String {
         Refusal::Invalid => format!("invalid node name {:?} or address {:?}", facts.name, facts.address),
         Refusal::Limit => format!("the cluster has reached the maximum number of nodes ({})", model::limits::NODES_MAX),
         Refusal::Outdated => OUTDATED.into(),
-        Refusal::Cannot => "this node was removed from the cluster; empty its data directory and join again".into(),
+        Refusal::Cannot => {
+            "this node was removed from the cluster; move its data directory aside and join again".into()
+        }
         other => format!("refused: {other:?}"),
     }
 }

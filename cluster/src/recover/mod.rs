@@ -12,15 +12,18 @@
 
 mod decide;
 mod marker;
+mod probe;
 mod report;
 mod resync;
 #[cfg(test)]
 mod tests;
 
+pub use probe::probe_peers;
 pub use report::{Copy, GroupReport, LostNode, Report};
 
 use crate::error::{ReadError, StartError};
-use crate::files::Files;
+use crate::exclusion::clear_rejection;
+use crate::files::{FileError, Files};
 use crate::handle::Cluster;
 use crate::identity::Identity;
 use crate::members::save_peers;
@@ -42,6 +45,14 @@ pub enum RecoverError {
     /// Without the directory it is unknown what the other groups belong to.
     #[error("this node has no replica of the cluster directory; recover another surviving node")]
     NoDirectory,
+    /// A majority of the known peers answers, or the original of this copy, at these addresses.
+    #[error(
+        "the cluster is still running at {peers}, and a recovery would split it in two; nothing was changed.\n\
+         To bring this node back, even with old data, just start it.\n\
+         To continue with this node alone, stop the others first, and keep their data directories",
+        peers = .0.join(", ")
+    )]
+    PeersAlive(Vec<String>),
     /// A file or group cannot be read or written.
     #[error(transparent)]
     Start(#[from] StartError),
@@ -117,6 +128,8 @@ impl Marker {
 }
 
 fn forget_peers(store: &Store) -> Result<(), StartError> {
+    // Saving the peers syncs the directory of the marker.
+    clear_rejection(&*store.disk()).map_err(|error| FileError::Io { path: "cluster".into(), error })?;
     Ok(save_peers(&Files::open(store.disk())?, &BTreeMap::new())?)
 }
 

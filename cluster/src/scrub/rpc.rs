@@ -22,6 +22,8 @@ pub enum Request {
     SoundGroups,
     /// Removes the caller's replicas up to these ids from the directory.
     Release(BTreeMap<GroupId, u64>),
+    /// Returns the paths of foreign Maildir files. Nodes before format 19 refuse it.
+    ForeignFiles,
 }
 
 /// The groups whose replica on a node runs, is not known to be damaged and has a settled membership, with the nodes of

@@ -4,10 +4,12 @@ use super::rpc::{DamageReport, Request, SoundGroups, call};
 use super::{compare, replace};
 use crate::context::NodeContext;
 use crate::handle::Cluster;
+use crate::limits::QUESTION_TIMEOUT;
 use crate::scrub_state::{Finding, ScrubProgress};
 use bytes::Bytes;
 use futures::future::join_all;
 use model::{GroupId, NodeId, codec};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 impl Cluster {
@@ -22,6 +24,27 @@ impl Cluster {
         reports.push((context.facts.name.clone(), Ok(report(context, start).await)));
         reports.sort_by(|one, other| one.0.cmp(&other.0));
         reports
+    }
+
+    /// By the name of each member whose scrub has finished according to `reports`, the Maildir files that no row names.
+    pub async fn foreign_files(
+        &self,
+        reports: &[(String, Result<DamageReport, String>)],
+    ) -> BTreeMap<String, Vec<String>> {
+        let context = self.context();
+        let rows = context.directory.rows().await.unwrap_or_default();
+        let mut found = BTreeMap::new();
+        for (name, report) in reports {
+            let is_finished = report.as_ref().is_ok_and(|report| report.scrub.position.is_none());
+            let node = rows.members().find(|(_, row)| row.facts.name == *name).map(|(node, _)| node);
+            let files = match node.filter(|_| is_finished) {
+                Some(node) if node == context.node => context.scrub.foreign_files.lock().clone(),
+                Some(node) => call(context, node, &Request::ForeignFiles, QUESTION_TIMEOUT).await.unwrap_or_default(),
+                None => continue,
+            };
+            found.insert(name.clone(), files);
+        }
+        found
     }
 
     /// The running or last scrub of this node.
@@ -41,6 +64,7 @@ pub async fn handle(context: &NodeContext, from: NodeId, request: &[u8]) -> Resu
         Request::Report { start } => codec::encode(&report(context, start).await),
         Request::Checksum(group, operation) => codec::encode(&compare::local_checksum(context, group, operation)),
         Request::SoundGroups => codec::encode(&sound_groups(context)),
+        Request::ForeignFiles => codec::encode(&*context.scrub.foreign_files.lock()),
         Request::Release(replicas) => codec::encode(&replace::release(context, from, &replicas).await?),
     };
     Ok(response.into())

@@ -1,6 +1,7 @@
 //! Delivery into mailboxes of this cluster: one `Deliver` per shard, each mailbox at most once per message id (I7).
 
 use super::filed::Chosen;
+use super::retries::note_stored;
 use super::{Delivery, unavailable};
 use crate::accounts::{Account, propose_for};
 use crate::ids;
@@ -8,7 +9,7 @@ use crate::limits::ACCEPT_PATIENCE;
 use crate::recipients::LocalTarget;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::{Arrival, Decision};
-use cluster::BodyHold;
+use cluster::{BodyHold, ProposeError};
 use futures::FutureExt as _;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
@@ -124,11 +125,17 @@ impl Delivery {
         let command = by_latest_rules(&self.cluster, command).await.map_err(|error| self.refusal(shard, &error))?;
         let _hold = self.cluster.hold(&command);
         let unknown = |reply: &Applied| match reply {
-            Applied::Delivered(outcome) => unknown_accounts(shard, targets, outcome),
+            Applied::Delivered(outcome) => {
+                note_stored();
+                unknown_accounts(shard, targets, outcome)
+            }
             _ => Vec::new(),
         };
         let by = (&self.cluster, &*self.clock);
         let proposed = propose_for(by, (shard, operation), command, ACCEPT_PATIENCE, unknown).await;
+        if proposed == Err(ProposeError::Unknown) {
+            note_stored();
+        }
         proposed.map_err(|error| self.refusal(shard, &error))
     }
 

@@ -9,6 +9,7 @@ mod filtering;
 mod local;
 mod own;
 mod owner_notice;
+mod retries;
 mod room;
 mod script_copies;
 mod sending;
@@ -18,6 +19,7 @@ mod verdicts;
 pub use enqueue::{address_to, bounded, overlaps};
 pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};
+pub use retries::Transmitted;
 
 use crate::directory::Directory;
 use crate::limits::queue::{INLINE_ROWS_MAX, QUEUE_SHARD_TURN_MS};
@@ -47,6 +49,7 @@ pub(crate) const QUARANTINED: &str = "quarantined:";
 pub(crate) const NOT_FORWARDED: &str = "spam is not forwarded,";
 
 /// A message that is complete and staged.
+#[derive(Clone)]
 pub struct Message {
     /// Its id from here on, in logs, trace fields, queue and deliveries.
     pub id: MessageId,
@@ -64,13 +67,22 @@ pub struct Message {
     pub quarantine: Option<String>,
 }
 
-/// What the queue needs to know of a message beyond its envelope.
+/// What delivery needs to know of a message beyond its envelope.
 #[derive(Default)]
 pub struct Handling {
     /// The account that submitted it.
     pub submitter: Option<AccountId>,
     /// The part of it that is held.
     pub withheld: Option<Withheld>,
+    /// Set when its sender retries after a temporary failure.
+    pub transmitted: Option<Transmitted>,
+}
+
+/// Where the entry with a message is proposed.
+struct Route {
+    shard: GroupId,
+    /// The recipients, if all live in that shard; `None` for its queue.
+    mailboxes: Option<Vec<LocalTarget>>,
 }
 
 /// Outside targets that get a message only when an operator releases it.
@@ -157,12 +169,12 @@ impl Delivery {
             Some(_) => Ok(None),
             None => self.direct(&message.mail, &message.recipients).await,
         };
-        let results = match direct {
-            Ok(Some((shard, targets))) => self.deliver_directly(message, shard, targets, answers).await,
-            Ok(None) => self
-                .enqueue(message, message.id, handling, |_| true)
-                .await
-                .map(|()| vec![Ok(()); message.recipients.len()]),
+        let route = direct.map(|direct| match direct {
+            Some((shard, targets)) => Route { shard, mailboxes: Some(targets) },
+            None => Route { shard: self.queue_shard(message.id), mailboxes: None },
+        });
+        let results = match route {
+            Ok(route) => self.store_once(message, route, answers, handling).await,
             Err(reply) => Err(reply),
         };
         let taken = results.as_ref().is_ok_and(|results| results.iter().any(Result::is_ok));
@@ -208,15 +220,33 @@ impl Delivery {
         Ok(shard.filter(|_| !reports_success).map(|shard| (shard, targets)))
     }
 
+    /// Delivers or queues a message under `id`, which is its own or that of an earlier attempt of its sender.
+    async fn store(
+        &self,
+        message: &Message,
+        id: MessageId,
+        route: Route,
+        answers: Answers,
+        handling: &Handling,
+    ) -> Result<Vec<Result<(), Reply>>, Reply> {
+        if let Some(targets) = route.mailboxes {
+            return self.deliver_directly(message, id, route.shard, targets, answers).await;
+        }
+        let resumed = (id != message.id).then(|| Message { id, ..message.clone() });
+        self.enqueue(resumed.as_ref().unwrap_or(message), (route.shard, id), handling, |_| true).await?;
+        Ok(vec![Ok(()); message.recipients.len()])
+    }
+
     async fn deliver_directly(
         &self,
         message: &Message,
+        id: MessageId,
         shard: GroupId,
         mut targets: Vec<LocalTarget>,
         answers: Answers,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
-        let arrival = Arrival { id: message.id, mail: message.mail.clone(), body: body.clone() };
+        let arrival = Arrival { id, mail: message.mail.clone(), body: body.clone() };
         self.prepare_copies(&arrival, &mut targets).await;
         let _hold = self.hold_bodies(&arrival, &[]);
         let outcome = self.deliver_in(shard, message.id, &arrival, &targets).await?;
@@ -241,7 +271,14 @@ impl Delivery {
         if is_queued.contains(&true) {
             // The delivery has used the message's id as its operation id.
             let operation = ids::operation(self.clock.now());
-            self.enqueue(message, operation, &Handling::default(), |place| is_queued.get(place) == Some(&true)).await?;
+            let mut rest = message.clone();
+            if id != message.id {
+                // The earlier attempt may have queued other recipients under `id`, so these keep the retry's own id.
+                // The mailboxes that have the message do not know that one.
+                rest.recipients.iter_mut().for_each(|to| to.targets.retain(|target| of_target(target).is_err()));
+            }
+            let entry = (self.queue_shard(message.id), operation);
+            self.enqueue(&rest, entry, &Handling::default(), |place| is_queued.get(place) == Some(&true)).await?;
         }
         Ok(results
             .into_iter()
@@ -281,7 +318,7 @@ impl Delivery {
     async fn enqueue(
         &self,
         message: &Message,
-        operation: OperationId,
+        (shard, operation): (GroupId, OperationId),
         handling: &Handling,
         wanted: impl Fn(usize) -> bool,
     ) -> Result<(), Reply> {
@@ -293,14 +330,18 @@ impl Delivery {
             (Some(account), Some(spam)) => spam.with_submitter(account, command).await,
             _ => command,
         });
-        let shard = self.queue_shard(message.id);
         match propose_until(&self.cluster, shard, operation, command, ACCEPT_PATIENCE).await {
             Ok(Applied::Done) => {
                 tracing::debug!(target: TRACE, id = %message.id, shard = shard.0, "queued, on a majority of the replicas");
                 Ok(())
             }
             Ok(_) => Err(unavailable()),
-            Err(error) => Err(self.refusal(shard, &error)),
+            Err(error) => {
+                if error == ProposeError::Unknown {
+                    retries::note_stored();
+                }
+                Err(self.refusal(shard, &error))
+            }
         }
     }
 
@@ -309,6 +350,10 @@ impl Delivery {
     /// # Errors
     /// The reply that refuses it.
     pub fn check_quorum(&self) -> Result<(), Reply> {
+        // A large message would wait for this node's disk until its sender gives up.
+        if self.cluster.disk().writes_hang {
+            return Err(unavailable());
+        }
         let lost = self.cluster.lost_quorums();
         let is_any_left = lost.is_empty() || GroupId::shards().any(|shard| !lost.contains_key(&shard));
         if is_any_left { Ok(()) } else { Err(no_quorum()) }
@@ -328,7 +373,10 @@ impl Delivery {
     }
 
     fn queue_shard(&self, message: MessageId) -> GroupId {
-        shard_for(self.cluster.shards(), message, |shard| self.cluster.leads(shard))
+        let is_open = |shard: &GroupId| !self.cluster.is_blocked(*shard);
+        let is_any_open = self.cluster.shards().any(|shard| is_open(&shard));
+        let shards = self.cluster.shards().filter(|shard| !is_any_open || is_open(shard));
+        shard_for(shards, message, |shard| self.cluster.leads(shard))
     }
 }
 
@@ -339,7 +387,7 @@ fn shard_for(shards: impl Iterator<Item = GroupId>, message: MessageId, leads: i
     let all: Vec<GroupId> = shards.collect();
     let led: Vec<GroupId> = all.iter().copied().filter(|shard| leads(*shard)).collect();
     let choice = if led.is_empty() { all } else { led };
-    choice.get((message.millis() / QUEUE_SHARD_TURN_MS) as usize % choice.len()).copied().unwrap_or(GroupId(1))
+    choice.get((message.millis() / QUEUE_SHARD_TURN_MS) as usize % choice.len().max(1)).copied().unwrap_or(GroupId(1))
 }
 
 /// Addresses as log events list them.

@@ -11,6 +11,7 @@
 mod authentication;
 mod content;
 mod content_filter;
+mod digest;
 mod envelope;
 mod forwarding;
 pub mod greylist;

@@ -1,13 +1,14 @@
 //! The policy side of one SMTP, submission or LMTP session: the state of its transaction, and the way of a message from
 //! DATA to delivery. The driver owns the connection and the protocol machine, and calls this for the machine's events.
 
+use super::digest::ContentDigest;
 use super::header_names::HeaderNames;
 use super::screening::Host;
 use super::spool::Spool;
 use super::tarpit::Tarpit;
 use super::{ContentFilter, Inbound, sender_policy};
 use crate::accounts::Account;
-use crate::delivery::{Answers, Handling, Message};
+use crate::delivery::{Answers, Handling, Message, Transmitted};
 use crate::ids::{self, SessionId};
 use crate::recipients::{Fanout, Resolved};
 use crate::trace::RECEIVING;
@@ -49,6 +50,7 @@ pub struct InboundSession<F> {
     pub(super) message: Option<MessageId>,
     pub(super) message_bytes: Option<u64>,
     pub(super) names: HeaderNames,
+    digest: ContentDigest,
     pub(super) is_refusal_logged: bool,
     /// Why the message under way is not taken although it is still coming.
     failure: Option<Reply>,
@@ -77,6 +79,7 @@ impl<F: ContentFilter> InboundSession<F> {
             message: None,
             message_bytes: None,
             names: HeaderNames::default(),
+            digest: ContentDigest::default(),
             is_refusal_logged: false,
             failure: None,
             accepted: 0,
@@ -116,6 +119,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let (peer, id) = ((self.peer, self.service), ids::operation(now));
         (self.message, self.message_bytes, self.is_refusal_logged) = (Some(id), None, false);
         self.names = HeaderNames::default();
+        self.digest = ContentDigest::default();
         tracing::debug!(target: RECEIVING, %id, "receiving a message");
         self.filter.begin(id.to_string()).await?;
         let begun = Spool::begin(&self.services, id, envelope, recipients, peer, !self.filter.is_empty(), now).await;
@@ -126,6 +130,7 @@ impl<F: ContentFilter> InboundSession<F> {
     /// The next bytes of the message. A failure is reported by [`Self::end_message`].
     pub async fn push(&mut self, bytes: &[u8]) {
         self.names.push(bytes);
+        self.digest.push(bytes);
         self.store(bytes).await;
         self.filter.take(bytes).await;
     }
@@ -184,7 +189,9 @@ impl<F: ContentFilter> InboundSession<F> {
                 return vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX];
             }
         };
-        let handling = Handling { submitter: self.submitter, withheld: judged.withheld };
+        let digest = std::mem::take(&mut self.digest).finish();
+        let transmitted = Some(Transmitted { digest, has_message_id: self.names.message_id.is_some() });
+        let handling = Handling { submitter: self.submitter, withheld: judged.withheld, transmitted };
         let mut results = self.services.delivery.accept_with(&message, answers, &handling).await;
         let is_taken = results.iter().any(Result::is_ok);
         if is_taken {

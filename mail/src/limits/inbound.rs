@@ -30,3 +30,11 @@ pub const GREYLIST_NEWS_MAX: usize = 4_000;
 pub const TARPIT_AFTER_MISTAKES: u32 = 10;
 /// The delay for each further one. A session ends after 120 at the latest, so a reply stays within the client's 5 minutes.
 pub const TARPIT_DELAY: Duration = Duration::from_secs(1);
+
+/// The start of a message in which signatures are left out of its digest: room for several with 4096-bit keys.
+pub const DIGEST_START_BYTES: usize = 16 * 1024;
+/// After so long without a commit, an attempt is recorded for its retry. Longer than an election, because it then
+/// needs a second entry.
+pub const STALLED_AFTER: Duration = Duration::from_secs(2);
+/// Equal messages with abandoned attempts that one message tries to resume. Each try is an entry.
+pub const RESUME_TRIES_MAX: usize = 8;

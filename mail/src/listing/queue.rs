@@ -105,6 +105,6 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             });
             named.collect()
         }
-        Command::Directory(_) | Command::Checksum | Command::Audited(..) => Vec::new(),
+        Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) => Vec::new(),
     }
 }

@@ -65,6 +65,7 @@ pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
         }
         "in the mailbox, on a majority of its replicas" => say("in the mailbox", FILED),
         "test message created" => say(event, REMARK),
+        "retry recognised" => say(event, &[(": the message is stored once, under the ID ", "earlier", "")]),
         "sender checked" => say(event, CHECKED),
         "message scored" => say(event, SCORED),
         "judged by the spam filter" => say(event, JUDGED),

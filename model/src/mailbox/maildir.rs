@@ -90,6 +90,14 @@ pub fn message_file(
     }))
 }
 
+/// The message that a file name of [`message_file`] stands for.
+pub fn message_of_file(name: &str) -> Option<(AccountId, FolderId, Uid)> {
+    let (account, rest) = name.split_once('V')?.1.split_once('F')?;
+    let (folder, rest) = rest.split_once('U')?;
+    let number = |hex| u64::from_str_radix(hex, 16).ok();
+    Some((AccountId(number(account)?), FolderId(number(folder)?), rest.split_once(',')?.0.parse().ok()?))
+}
+
 /// The letters of Maildir's `:2,` suffix, in ASCII order.
 pub fn flag_letters(flags: Flags) -> String {
     let letters =

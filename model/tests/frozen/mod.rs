@@ -19,7 +19,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-const FILES: [(u32, &str); 9] = [
+const FILES: [(u32, &str); 10] = [
     (2, include_str!("format-2.txt")),
     (11, include_str!("format-11.txt")),
     (12, include_str!("format-12.txt")),
@@ -29,6 +29,7 @@ const FILES: [(u32, &str); 9] = [
     (16, include_str!("format-16.txt")),
     (17, include_str!("format-17.txt")),
     (18, include_str!("format-18.txt")),
+    (19, include_str!("format-19.txt")),
 ];
 
 /// One variant. Neighbouring fields have different values, so that swapping two changes the bytes.

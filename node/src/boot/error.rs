@@ -32,18 +32,36 @@ pub enum BootError {
     #[error("first start: {0}")]
     FirstStart(String),
     /// The data directory was copied and the other copy runs.
-    #[error("stopping: {0}. Remove this copy; to add a node, start one with an empty data directory and --join")]
+    #[error("stopping: {0}. This copy will not start again; to add a node, use a new data directory and --join")]
     Displaced(String),
+    /// An earlier run was displaced, according to this file.
+    #[error(
+        "this data directory was copied, and the cluster rejected it in favour of the other copy. To use this one \
+         instead, stop the other for good, delete {marker} and start again",
+        marker = .0.display()
+    )]
+    Rejected(PathBuf),
     /// The database is damaged, and the other nodes have everything.
     #[error("{0}. The other nodes have sound replicas: start this node again, and it rebuilds itself from them")]
     Damaged(String),
-    /// The node was removed from the cluster.
+    /// A peer says that the node was removed, by an operator or by a recovery.
     #[error(
-        "this node was removed from the cluster and is stopping; its data directory {data} is no longer needed. To \
-         reuse this machine, empty that directory and join with a new token; on another node: mailnode token create",
+        "another node reports that this one was removed from the cluster. Keep {data}: it may hold the only copy of \
+         some mail, and it holds the cluster's private keys.\n\
+         If that node was recovered by mistake, stop it and start this one again.\n\
+         To reuse this machine, move that directory aside and join with a new token; on another node: mailnode token \
+         create",
         data = .0.display()
     )]
     Removed(PathBuf),
+    /// The node was removed after it had handed over every replica.
+    #[error(
+        "this node was removed from the cluster; it has handed over its replicas and erased the private keys in \
+         {data}. To reuse this machine, move that directory aside and join with a new token; on another node: \
+         mailnode token create",
+        data = .0.display()
+    )]
+    Retired(PathBuf),
     /// An empty data directory where there was a node.
     #[error(
         "{data} is empty, but this machine already belongs to a cluster (according to {marker}); refusing to create \

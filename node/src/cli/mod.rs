@@ -138,10 +138,11 @@ fn serve(mut config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<(
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
     runtime.spawn(runtime::return_freed_memory());
-    let result = runtime.block_on(boot::run(config, sockets, is_setup));
+    let data = config.data.clone();
+    let result = boot::exclusion::check(&data).and_then(|()| runtime.block_on(boot::run(config, sockets, is_setup)));
     // Work that was cut may still hold a thread; nothing depends on its end.
     runtime.shutdown_timeout(STRAGGLERS_TIMEOUT);
-    match result {
+    match result.map_err(|error| boot::exclusion::record(error, &data)) {
         Ok(AfterStop::Exit) => Exit::Done,
         Ok(AfterStop::Restart) => {
             drop(flushed_at_the_end);
@@ -151,7 +152,7 @@ fn serve(mut config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<(
             let error = std::process::Command::new(program).arg0(name).args(arguments).exec();
             exit::tell_in(format, &format!("cannot restart: {error}; start the node again"), Exit::NotStarted)
         }
-        Err(error @ BootError::Removed(_)) => exit::tell_in(format, &error, Exit::Removed),
+        Err(error @ (BootError::Removed(_) | BootError::Retired(_))) => exit::tell_in(format, &error, Exit::Removed),
         Err(error) => exit::tell_in(format, &error, Exit::NotStarted),
     }
 }

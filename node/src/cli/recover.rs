@@ -6,7 +6,7 @@ use super::listing::print;
 use crate::admin::some_of;
 use crate::boot::privileges;
 use chrono::{DateTime, SecondsFormat};
-use cluster::recover::{Copy, Report, examine, recover};
+use cluster::recover::{Copy, Report, examine, probe_peers, recover};
 use cluster::{Clock, SystemClock};
 use std::path::Path;
 use std::sync::Arc;
@@ -44,15 +44,38 @@ fn with_store(store: &Store, consents: bool) -> Result<Exit, Failure> {
         Ok(report) => report,
         Err(error) => return Ok(tell(&error, Exit::Refused)),
     };
+    if let Some(exit) = refuse_beside_peers(store, &report)? {
+        return Ok(exit);
+    }
     print(&words(&report))?;
-    if !consents && !is_confirmed("")? {
-        return Ok(tell(&"nothing was changed", Exit::Refused));
+    if !consents {
+        if !is_confirmed("")? {
+            return Ok(tell(&"nothing was changed", Exit::Refused));
+        }
+        // They may have come back while the question was open.
+        if let Some(exit) = refuse_beside_peers(store, &report)? {
+            return Ok(exit);
+        }
     }
     match recover(store, SystemClock.now()) {
         Ok(_) => print(
             "Recovery complete. Start the node, then add nodes with empty data directories: mailnode token create\n",
         ),
         Err(error) => Ok(tell(&error, Exit::NotStarted)),
+    }
+}
+
+/// Also guards an interrupted recovery: its node cannot start, so it cannot split the cluster yet.
+fn refuse_beside_peers(store: &Store, report: &Report) -> Result<Option<Exit>, Failure> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    match runtime.block_on(probe_peers(store, report.node)) {
+        Ok(alive) if alive.is_empty() => Ok(None),
+        Ok(alive) => print(&format!(
+            "Warning: still running: {}. Starting this node instead may restore the quorum without any loss.\n",
+            alive.join(", ")
+        ))
+        .map(|_| None),
+        Err(error) => Ok(Some(tell(&error, Exit::Refused))),
     }
 }
 
@@ -71,6 +94,7 @@ fn words(report: &Report) -> String {
             others.join(", ")
         ));
         said.push("Shut them down first, or they could form a second cluster with the same identity.".to_owned());
+        said.push("Keep their data directories: they may hold mail that this node lacks.".to_owned());
     }
     if report.nothing_is_lost() {
         said.push("No acknowledged data will be lost: every write required this node.".to_owned());

@@ -63,5 +63,9 @@ fn lines(item: &VerifyItem) -> Vec<String> {
     lines.extend(item.replaced_replicas.iter().map(replaced));
     lines.extend(item.problems.iter().map(|problem| format!("  {problem}")));
     lines.extend(item.unchecked.iter().map(|reason| format!("  not checked: {reason}")));
+    lines.extend(item.foreign_files.iter().map(|path| format!("  foreign file, in no mailbox: {path}")));
+    if item.foreign_files.len() >= storage::limits::FOREIGN_FILES_MAX {
+        lines.push("  there may be more foreign files".to_owned());
+    }
     lines
 }

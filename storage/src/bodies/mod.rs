@@ -20,7 +20,8 @@ mod staged;
 mod staging;
 
 pub use copies::Linked;
-pub(crate) use damage::SET_ASIDE;
+pub(crate) use copies::copy_file;
+pub use damage::SET_ASIDE;
 pub use head::HEAD_BYTES;
 pub use hold::BodyHold;
 pub use open::is_unusable;

@@ -2,6 +2,7 @@
 
 mod bodies;
 mod database;
+mod foreign;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,5 @@
 //! A data directory is copied and the copy started beside the original: the copy is turned away and ends, both sides say
-//! why, and mail goes on.
+//! why, and mail goes on. The copy is neither recovered nor admitted later.
 
 use std::process::Command;
 use tests::cluster::{Cluster, PATIENCE, Shape};
@@ -33,5 +33,12 @@ fn a_copy_beside_its_original_is_turned_away_and_ends() {
     }
     let counts = [0, 1, 2].map(|node| cluster.count(node, USER, "INBOX").unwrap());
     assert_eq!(counts, [3; 3]);
+    let recovery =
+        tests::node::command().args(["cluster", "recover", "--yes", "--data"]).arg(&copied).output().unwrap();
+    let refusal = String::from_utf8_lossy(&recovery.stderr);
+    assert!(recovery.status.code() == Some(1) && refusal.contains("the cluster is still running"), "{recovery:?}");
+    cluster.kill(original);
+    let (code, log) = Node::spawn(&copied, &flags).unwrap().ended(PATIENCE).expect("the copy takes over");
+    assert!(code == Some(5) && log.contains("cluster/rejected"), "{code:?}: {log}");
     cluster.finish();
 }

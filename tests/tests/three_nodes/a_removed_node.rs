@@ -10,7 +10,12 @@ const REMOVED: Option<i32> = Some(6);
 fn assert_told(cluster: &mut Cluster, node: usize) {
     let (code, log) = cluster.ended(node);
     assert!(code == REMOVED && log.contains("removed from the cluster"), "{code:?}: {log}");
-    assert!(log.contains("empty that directory") && log.contains("mailnode token create"), "no next step: {log}");
+    assert!(log.contains("move that directory aside") && log.contains("mailnode token create"), "no next step: {log}");
+}
+
+fn secrets(cluster: &Cluster, node: usize) -> [bool; 4] {
+    ["cluster/ca.key", "cluster/node.key", "tls/self-signed.key", "rows"]
+        .map(|path| cluster.data(node).join(path).exists())
 }
 
 #[test]
@@ -25,11 +30,13 @@ fn it_ends_and_its_machine_joins_as_a_new_node() {
     assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
     assert_eq!(cluster.names_of_members(0).unwrap(), ["n1", "n2"], "--wait returns when it is gone");
     assert_told(&mut cluster, 2);
+    assert_eq!(secrets(&cluster, 2), [false; 4]);
     cluster.spawn(2, &[]);
     assert_told(&mut cluster, 2);
     let (host, token) = cluster.invitation();
     cluster.spawn(2, &["--join", &host, "--token", &token]);
     assert_told(&mut cluster, 2);
+    assert_eq!(secrets(&cluster, 2), [false; 4], "a start creates no new ones");
     fs::remove_dir_all(cluster.data(2)).unwrap();
     cluster.spawn(2, &["--join", &host, "--token", &token]);
     cluster.ready(2);
@@ -62,5 +69,31 @@ fn one_that_was_down_meanwhile_learns_it_when_it_comes_back() {
     });
     cluster.spawn(2, &[]);
     assert_told(&mut cluster, 2);
+    cluster.finish();
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn nodes_that_a_recovery_expelled_keep_the_only_copy() {
+    const USER: &str = "ann@example.org";
+    let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
+    cluster.add_account(USER);
+    cluster.kill(2);
+    cluster.wait_until("two nodes take mail", PATIENCE, || {
+        cluster.deliver(0, USER, "only here").is_ok_and(|reply| reply.code == 250)
+    });
+    cluster.kill(0);
+    cluster.kill(1);
+    assert!(cluster.cli(2, &["cluster", "recover", "--yes"]).status.success());
+    cluster.restart(2);
+    cluster.spawn(0, &[]);
+    assert_told(&mut cluster, 0);
+    assert!(cluster.log(0).contains("may hold the only copy"));
+    assert_eq!(secrets(&cluster, 0), [true; 4]);
+    cluster.kill(2);
+    (0..2).for_each(|node| cluster.spawn(node, &[]));
+    (0..2).for_each(|node| cluster.ready(node));
+    cluster
+        .wait_until("the message is there", PATIENCE, || cluster.count(0, USER, "INBOX").is_ok_and(|count| count == 1));
     cluster.finish();
 }

@@ -5,6 +5,8 @@ mod a_copy_of_a_node;
 mod a_node_returns_elsewhere;
 mod a_removed_node;
 mod a_script_is_new;
+mod a_sender_retries;
+mod a_snapshot_is_restored;
 mod accounts_are_disabled;
 mod all_nodes_are_killed;
 mod all_nodes_move;

@@ -31,6 +31,8 @@ pub struct VerifyItem {
     pub problems: Vec<String>,
     /// What could not be checked, and why.
     pub unchecked: Vec<String>,
+    /// The first files in the Maildir tree that are in no mailbox, relative to the data directory.
+    pub foreign_files: Vec<String>,
 }
 
 /// A message whose body has no sound copy.

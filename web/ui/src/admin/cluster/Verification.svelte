@@ -36,6 +36,7 @@
               ...scrub.problems,
               ...scrub.damaged_messages.map(({ description }) => description),
             ]}
+            {@const foreign = scrub.foreign_files.map((path) => t("foreignFile", { path }))}
             <td>{scrub.node}</td>
             <td>
               {#if scrub.running}<Progress
@@ -46,7 +47,7 @@
               {:else if damage.length + scrub.damaged_bodies > 0}<Badge tone="bad">{t("damaged")}</Badge>
               {:else if scrub.unchecked.length > 0}<Badge tone="warning">{t("incomplete")}</Badge>
               {:else if scrub.groups_done > 0}<Badge tone="good">{t("intact")}</Badge>{:else}–{/if}
-              {#each [...damage, ...scrub.unchecked] as text, index (index)}<p class="small">
+              {#each [...damage, ...scrub.unchecked, ...foreign] as text, index (index)}<p class="small">
                   <Prose {text} />
                 </p>{/each}
             </td>

@@ -13,6 +13,7 @@ export const t = texts({
   actionsOf: ["Actions for {name}", "Aktionen für {name}"],
   active: ["Up", "Läuft"],
   down: ["Unreachable", "Nicht erreichbar"],
+  badDisk: ["Disk problem", "Plattenproblem"],
   draining: ["Draining", "Wird entlastet"],
   drained: ["Drained", "Entlastet"],
   leaving: ["Leaving", "Scheidet aus"],
@@ -20,7 +21,7 @@ export const t = texts({
   follower: ["Replica", "Replikat"],
   lagging: ["Lagging", "Im Rückstand"],
   learner: ["Non-voting", "Ohne Stimme"],
-  stopped: ["Stopped", "Angehalten"],
+  stopped: ["Cannot commit", "Kann nicht schreiben"],
   behind: ["{count} entries behind", "{count} Einträge zurück"],
   shards: ["Shards", "Shards"],
   shardsHint: [
@@ -124,6 +125,7 @@ export const t = texts({
   intact: ["Intact", "Intakt"],
   damaged: ["Damaged", "Beschädigt"],
   incomplete: ["Incomplete", "Unvollständig"],
+  foreignFile: ["Foreign file, in no mailbox: {path}", "Fremde Datei, in keinem Postfach: {path}"],
   upgrade: ["Upgrade", "Upgrade"],
   upgradeTitle: ["Rolling upgrade", "Upgrade im laufenden Betrieb"],
   upgradeHint: [
