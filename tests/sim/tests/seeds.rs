@@ -115,6 +115,15 @@ fn diverged_histories_have_one_trace_and_lose_no_mail() {
     assert!(outcome.faults.contains_key("divergence"));
 }
 
+#[test]
+fn a_seed_with_sick_nodes_has_one_trace_and_breaks_no_promise() {
+    let settings = Settings { sickness_percent: 100, ..without_sick_nodes() };
+    let outcome = run(15, settings);
+    assert_eq!(outcome.violations, Vec::<String>::new());
+    assert_eq!(outcome, run(15, settings), "two runs differ");
+    assert!(outcome.faults.contains_key("rollback"));
+}
+
 fn run_twice(seed: u64, sessions_percent: u64, disk_errors_percent: u64) {
     let settings = Settings {
         sessions_percent,

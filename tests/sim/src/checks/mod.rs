@@ -2,6 +2,7 @@
 
 pub(crate) mod accounts;
 pub mod acknowledged;
+pub(crate) mod admission;
 pub(crate) mod alerts;
 pub mod bodies;
 pub mod certificates;

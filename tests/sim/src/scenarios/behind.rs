@@ -1,7 +1,7 @@
-//! `status` does not count on a node that is still catching up (I20).
+//! `status` does not count on a node that is still catching up (I20), and a shard that waits for it appends nothing.
 
 use super::stage::{ACCOUNTS, Stage};
-use crate::checks::status;
+use crate::checks::{admission, status};
 use cluster::runtime::sleep;
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ const MESSAGE_BYTES: usize = 40_000;
 /// Catching up then takes longer than writes may take to resume.
 const CATCH_UP_BYTES_PER_SECOND: u64 = 10_000;
 
-/// The node returns, and `status` is asked soon afterwards.
+/// The node returns, and `status` is asked soon afterwards. Then a peer dies whatever it said.
 pub async fn run(stage: &mut Stage) {
     let world = stage.world.clone();
     world.happened("scenario: far behind");
@@ -26,6 +26,8 @@ pub async fn run(stage: &mut Stage) {
     world.start(stage.sick);
     sleep(Duration::from_millis(stage.random.range(100, 6_000))).await;
     status::check(&world, &mut stage.random).await;
+    world.crash(stage.peers[0]);
+    admission::check(&world).await;
     restart_peers(stage, None);
 }
 

@@ -1,5 +1,5 @@
 //! A sender gets 451 for a message that is committed later, and its retry makes no second copy. A message that is
-//! acknowledged twice stays two, and a shard that cannot commit stops appending (I7, I8).
+//! acknowledged twice stays two (I7, I8).
 
 use super::stage::Stage;
 use crate::checks::outside::leader;
@@ -9,9 +9,6 @@ use crate::world::application::accounts;
 use crate::world::shard_of;
 use cluster::runtime::sleep;
 use std::time::Duration;
-
-/// Until followers have reported their disks.
-const BLOCKED_AFTER: Duration = Duration::from_secs(8);
 
 /// `checks::letters` counts the copies at the end of the seed.
 pub async fn run(stage: &mut Stage) {
@@ -26,17 +23,7 @@ pub async fn run(stage: &mut Stage) {
     let (number, bytes) = sender.write();
     world.book.lock().letters.begin(account, number, &bytes);
     let mut replies = vec![sender.attempt(world.any_machine(), account, &bytes).await];
-
-    sleep(BLOCKED_AFTER).await;
-    let log = || {
-        let status = world.cluster(leader)?.status().groups.into_iter().find(|status| status.group == shard)?;
-        Some((status.term, status.last_log))
-    };
-    let before = log();
     replies.push(sender.attempt(leader, account, &bytes).await);
-    if before.zip(log()).is_some_and(|(before, after)| before.0 == after.0 && before.1 < after.1) {
-        world.violation(format!("I10: {shard} cannot commit, and its log grew from {before:?} to {:?}", log()));
-    }
 
     world.machines().into_iter().for_each(|machine| cure(&world, machine));
     stage.recover().await;

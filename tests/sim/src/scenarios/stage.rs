@@ -1,6 +1,7 @@
 //! What scenarios share: three machines in random roles, and a client with an account in each shard.
 
 use crate::book::Mail;
+use crate::checks::outside::leader;
 use crate::checks::{liveness, status};
 use crate::client::{Client, hash_of};
 use crate::network::Machine;
@@ -36,6 +37,8 @@ impl Stage {
     pub async fn prepare(world: &Arc<World>, mut random: Random) -> Option<Self> {
         let mut machines: [Machine; 3] = world.machines().try_into().ok()?;
         machines.sort_by_cached_key(|_| random.number());
+        // A node that leads nothing has nothing to hand over.
+        machines.sort_by_key(|machine| !groups().any(|group| leader(world, group) == Some(*machine)));
         let [sick, peers @ ..] = machines;
         let mut client = Client::new(world, CLIENT);
         for account in ACCOUNTS {
