@@ -1,9 +1,11 @@
 //! What the parts of a running node share: its identity, transport, replicas and caches, and the operations that the
 //! background tasks need. The public handle is [`crate::Cluster`].
 
+use crate::abandoned::AbandonedTable;
 use crate::authority::Authority;
 use crate::body_transfer::BodyRepair;
-use crate::clock::Clock;
+use crate::clock::NodeClock;
+use crate::disk_health::DiskReport;
 use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
 use crate::limits::{ENTRY_BYTES_MAX, PROPOSE_TIMEOUT};
@@ -40,7 +42,7 @@ pub(crate) struct NodeContext {
     /// The client that the replicas use, over the same transport.
     pub peer_client: Arc<PeerClient>,
     pub store: Store,
-    pub clock: Arc<dyn Clock>,
+    pub clock: Arc<NodeClock>,
     pub replicas: Arc<LocalReplicas>,
     pub router: Arc<Router>,
     pub directory: Directory,
@@ -54,6 +56,7 @@ pub(crate) struct NodeContext {
     pub questions: Questions,
     pub body_repair: Arc<BodyRepair>,
     pub scrub: ScrubState,
+    pub abandoned: AbandonedTable,
     /// One permit for each byte of a proposal in flight.
     pub in_flight: Semaphore,
     pub stopping: CancellationToken,
@@ -86,7 +89,7 @@ impl NodeContext {
             Err(_) => return Err(ProposeError::Unavailable),
         };
         self.counters.proposed_bytes.fetch_add(u64::from(permits), Relaxed);
-        if self.quorums.has_lost(group) {
+        if self.quorums.has_lost(group) || self.is_blocked(group) {
             return Err(ProposeError::Unavailable);
         }
         let reply = tokio::select! {
@@ -123,6 +126,17 @@ impl NodeContext {
     /// A group, when there is a local replica of it.
     pub fn group(&self, group: GroupId) -> Option<Arc<Group>> {
         self.replicas.group(group)
+    }
+
+    /// See [`crate::Cluster::is_blocked`].
+    pub fn is_blocked(&self, group: GroupId) -> bool {
+        let reporters = self.router.vitals.blocked_on(group);
+        !reporters.is_empty() && self.router.leader_of(group).is_none_or(|leader| reporters.contains(&leader))
+    }
+
+    /// See [`crate::Cluster::disk`].
+    pub fn disk(&self) -> DiskReport {
+        self.router.vitals.own_disk().with_space(self.store.space())
     }
 
     /// Whether this node leads a group now.

@@ -2,7 +2,9 @@
 
 use crate::authority::Authority;
 use crate::body_transfer::{BodyFallback, Push, QuorumState};
+use crate::clock::{Clock, ClockTrust};
 use crate::context::NodeContext;
+use crate::disk_health::DiskReport;
 use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
 use crate::group_figures::GroupFigures;
@@ -40,6 +42,16 @@ pub struct DirectoryState {
 }
 
 impl Cluster {
+    /// The node's time: the system clock, corrected while that has just jumped or disagrees with the other nodes.
+    pub fn clock(&self) -> Arc<dyn Clock> {
+        self.context.clock.clone()
+    }
+
+    /// What this node knows about its system clock.
+    pub fn clock_trust(&self) -> ClockTrust {
+        self.context.clock.trust()
+    }
+
     pub(crate) fn new(context: Arc<NodeContext>) -> Self {
         Cluster { context }
     }
@@ -273,6 +285,16 @@ impl Cluster {
         self.context.quorums.has_lost(group)
     }
 
+    /// Whether a group's leader has been unable to commit for seconds, because too many voters are behind or hung.
+    pub fn is_blocked(&self, group: GroupId) -> bool {
+        self.context.is_blocked(group)
+    }
+
+    /// The condition of this node's disk. Reads memory only.
+    pub fn disk(&self) -> DiskReport {
+        self.context.disk()
+    }
+
     /// Every group without a quorum, with its unresponsive voters.
     pub fn lost_quorums(&self) -> Arc<LostQuorums> {
         self.context.quorums.lost()
@@ -333,7 +355,7 @@ impl Cluster {
         patience: Duration,
     ) -> Vec<(String, Result<Bytes, String>)> {
         let context = &self.context;
-        let Some(rows) = context.directory.rows().await else { return Vec::new() };
+        let Some(rows) = context.directory.recent_rows().await else { return Vec::new() };
         let others = rows.members().filter(|(node, _)| *node != context.node);
         let deadline = Instant::now() + patience;
         let called = others.map(|(node, row)| {

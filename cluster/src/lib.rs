@@ -12,17 +12,24 @@
 //! The modules form layers, and so do those of `raft` and `transport`: `tests/tests/layering/modules.rs` fails on a cycle.
 #![forbid(unsafe_code)]
 
+mod abandoned;
+mod abandoned_sync;
 pub mod authority;
 mod body_transfer;
 pub mod clock;
+mod clock_monitor;
 mod compaction;
 mod context;
+mod disk_health;
 pub mod error;
+pub mod exclusion;
 mod export;
 mod files;
+mod fitness;
 mod group;
 mod group_figures;
 mod handle;
+pub mod history;
 mod identity;
 mod lifecycle;
 pub mod limits;
@@ -37,6 +44,7 @@ mod quorum;
 mod raft;
 pub mod recover;
 mod replicas;
+mod report;
 pub mod restore;
 mod routing;
 mod rpc_handler;
@@ -49,9 +57,12 @@ pub mod status;
 mod testing;
 pub mod transport;
 pub mod watch;
+mod witness;
 
+pub use abandoned::Abandoned;
 pub use body_transfer::{BodyFallback, Push};
 pub use clock::{Clock, SystemClock};
+pub use disk_health::{DiskCondition, DiskReport};
 pub use error::{ProposeError, ReadError, StartError};
 pub use export::Export;
 pub use files::FileError;
@@ -65,8 +76,9 @@ pub use questions::QuestionHandler;
 pub use quorum::LostQuorums;
 pub use raft::LogBounds;
 pub use raft::codec::decode_record;
-pub use replicas::Step;
+pub use replicas::{DirectoryRows, Step};
+pub use report::{NodeHealth, NodeReport, Obstacle, obstacle};
 pub use routing::ReadView;
-pub use status::{ClusterStatus, GroupStatus, NodeReport, ReplicaStatus, Role};
+pub use status::{ClusterStatus, GroupStatus, ReplicaStatus, Role};
 pub use storage::{Bodies, BodyHold, BodyReader, HEAD_BYTES, StagedBody};
 pub use watch::{Notice, Subscription};

@@ -1,8 +1,11 @@
 //! Starting and stopping a node. A start determines the identity and authority (its own, or those of the cluster that
 //! it joins), opens the cluster port and then every group, a few at a time, with progress.
 
+use crate::abandoned::AbandonedTable;
+use crate::abandoned_sync;
 use crate::authority::Authority;
 use crate::body_transfer::BodyRepair;
+use crate::clock_monitor;
 use crate::compaction;
 use crate::context::NodeContext;
 use crate::error::StartError;
@@ -62,6 +65,7 @@ impl Cluster {
         let peers = blocking_with(&options.store, load_peers).await?;
         let (stopping, tasks) = (CancellationToken::new(), TaskTracker::new());
         let store = options.store.clone();
+        let clock = clock_monitor::open(&store, options.clock.clone()).await;
         let replicas = LocalReplicas::new(store.clone(), identity, shared.clone(), stopping.clone(), tasks.clone());
         let router = Router::new(node, replicas.clone(), shared.peer_client.clone(), store.bodies(), stopping.clone());
         let body_repair = BodyRepair::new(store.clone());
@@ -80,7 +84,7 @@ impl Cluster {
             transport,
             peer_client: shared.peer_client.clone(),
             store,
-            clock: options.clock.clone(),
+            clock,
             directory: Directory::new(replicas.clone()),
             quorums: QuorumMonitor::default(),
             replicas,
@@ -92,6 +96,7 @@ impl Cluster {
             questions: Questions::default(),
             body_repair,
             scrub: ScrubState::default(),
+            abandoned: AbandonedTable::default(),
             in_flight: Semaphore::new(PROPOSED_BYTES_MAX),
             stopping,
             tasks,
@@ -114,12 +119,17 @@ impl Cluster {
         peers: BTreeMap<NodeId, Peer>,
     ) -> Result<(), StartError> {
         let context = self.context();
+        // First: replicas vote and lead while the rest of the start waits for the disk.
+        context.spawn(members::check_health(context.clone()));
+        clock_monitor::start(context).await;
+        abandoned_sync::start(context).await;
         start_groups(progress, &context.replicas, shared).await?;
         let (replicas, notify) = (context.replicas.clone(), shared.compaction_notify.clone());
         let compaction = compaction::run(replicas, notify, context.stopping.clone());
         runtime::spawn(context.tasks.track_future(compaction));
         members::register_founder(context).await?;
         members::start(context, peers);
+        context.spawn(crate::witness::run(context.clone()));
         if let Some(replicas) = context.replicas.given_up().await {
             context.spawn(scrub::release_lost(context.clone(), replicas));
         }
@@ -169,6 +179,7 @@ impl Cluster {
             Err(_) => tracing::warn!("some proposals did not finish in time; their outcome is unknown"),
         }
         context.in_flight.close();
+        crate::witness::save(context).await;
         members::step_down_all(context).await;
         context.stopping.cancel();
         context.replicas.settle().await;

@@ -106,16 +106,87 @@ pub const REPLICAS_SKIPPED: u64 = 1 << 20;
 /// Account ids skipped for the same reason.
 pub const ACCOUNTS_SKIPPED: u64 = 1 << 20;
 
+// Clocks.
+
+/// Clocks that differ by no more agree, and a step of no more is no jump. Far above the error of a comparison
+/// ([`STATUS_TIMEOUT`]), and far below any default retention.
+pub const CLOCK_TOLERANCE_MS: i64 = 30_000;
+/// An unconfirmed jump is doubted for this fraction of its size: a larger one erases more, and is less likely right.
+pub const CLOCK_DOUBT_DIVISOR: u64 = 24;
+/// The shortest doubt: time for NTP to undo a jump.
+pub const CLOCK_DOUBT_MIN: Duration = Duration::from_secs(5 * 60);
+/// The longest doubt: time for an operator to act on the alert.
+pub const CLOCK_DOUBT_MAX: Duration = Duration::from_secs(DAY_SECONDS);
+/// A stop of up to this length is ordinary maintenance, and raises no doubt.
+pub const CLOCK_STOP_TRUSTED_MS: i64 = 6 * 3_600_000;
+/// A longer stop of a mail server is less likely than a wrong clock, and counts as a jump.
+pub const CLOCK_STOP_PLAUSIBLE_MS: i64 = 90 * 24 * 3_600_000;
+/// 2020-01-01. An earlier time comes from a clock that was never set, and is not worth continuing.
+pub const CLOCK_SET_FROM_MS: u64 = 1_577_836_800_000;
+/// Interval at which an untrusted clock is compared with those of the peers.
+pub const CLOCK_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// The same for a trusted clock. It only has to find drift: each node notices its own jumps at once.
+pub const CLOCK_POLL_INTERVAL: Duration = Duration::from_secs(10);
+/// Interval at which the time is saved for the next start; small beside [`CLOCK_STOP_TRUSTED_MS`].
+pub const CLOCK_SAVE_INTERVAL_MS: u64 = 10 * 60_000;
+
+// Sick nodes.
+
+/// Interval at which a node samples its disk and the progress of its replicas.
+pub const HEALTH_SAMPLE_INTERVAL: Duration = Duration::from_millis(250);
+/// Interval of disk probes. With [`DISK_WINDOW`] and a transfer of leadership it stays below 20 seconds.
+pub const DISK_PROBE_INTERVAL: Duration = Duration::from_secs(3);
+/// Failed probes in a row after which a disk counts as failing: a short lack of file descriptors passes.
+pub const DISK_PROBE_FAILURES_MAX: u32 = 3;
+/// A disk operation is slow from this duration: many times a sync on a busy spinning disk.
+pub const DISK_OPERATION_SLOW: Duration = Duration::from_secs(1);
+/// The period over which the time in slow operations is added up.
+pub const DISK_WINDOW: Duration = Duration::from_secs(12);
+/// That sum for a slow disk, and one operation's duration for a hung one: as long as a delivery waits.
+pub const DISK_STALLED_MAX: Duration = Duration::from_secs(8);
+/// That sum for a disk that no election should rely on. When all disks turn slow together, each reaches it before the
+/// first counts as slow.
+pub const DISK_STALLED_SUSPECT: Duration = Duration::from_secs(3);
+/// How long a disk must show no symptom to count as healthy again; doubled by each relapse.
+pub const DISK_RECOVERY_MIN: Duration = Duration::from_secs(10);
+/// The longest such time: a node that has recovered should soon count as a reserve again.
+pub const DISK_RECOVERY_MAX: Duration = Duration::from_secs(40);
+/// A symptom this soon after the last one is a relapse.
+pub const DISK_RELAPSE_WITHIN: Duration = Duration::from_secs(300);
+/// A replica is behind when it lacks an entry of this age. A time, since an entry may name a body of any size.
+pub const REPLICA_LAG_MAX: Duration = Duration::from_secs(3);
+/// How long a leader holds proposals back before all nodes reject them at once: shorter stalls only delay mail.
+pub const BLOCKED_AFTER: Duration = Duration::from_secs(5);
+/// Interval at which a sick node, or the leader of a blocked group, sends its vitals to its peers.
+pub const VITALS_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a peer's vitals are valid: two messages may be lost.
+pub const VITALS_FRESH_FOR: Duration = Duration::from_secs(4);
+/// How long a group must be without a leader before a sick node stands: the others have had two elections by then.
+pub const SICK_ELECTION_DELAY: Duration = Duration::from_secs(3);
+/// The same while its disk stalls: the leader may only be waiting for an equally slow disk.
+pub const STALLED_ELECTION_DELAY: Duration = Duration::from_secs(8);
+/// How long a heartbeat waits for the follower's pending syncs before it is acknowledged without them.
+pub const HEARTBEAT_SYNC_WAIT: Duration = Duration::from_millis(75);
+/// How often a node compares its replicas' history with each peer and saves it: a shorter rollback may go unnoticed.
+pub const HISTORY_INTERVAL: Duration = Duration::from_secs(1);
+/// How long it waits for a peer's response. A dead peer delays a start by this.
+pub const HISTORY_TIMEOUT: Duration = Duration::from_secs(1);
+/// Spans of a lineage, two for each term: a replica that missed more elections is compared only by the scrub.
+pub const LINEAGE_SPANS_MAX: usize = 4_096;
+/// What is noticed within this time of an incident is a part of it.
+pub const INCIDENT_WINDOW: Duration = Duration::from_secs(600);
+
 // Certificates.
 
 /// How long a node's certificate is valid.
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(365 * DAY_SECONDS);
 /// A certificate that is valid for less is replaced: a node that is offline for weeks still starts with a valid one.
 pub const CERTIFICATE_LIFE_LEFT_MIN: Duration = Duration::from_secs(30 * DAY_SECONDS);
-/// How far a certificate is backdated, so that peers whose clocks are behind accept it.
-pub const CERTIFICATE_BACKDATED: Duration = Duration::from_secs(7 * DAY_SECONDS);
-/// Interval at which a running node checks whether its certificate is about to expire.
-pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(6 * 3600);
+/// A certificate that outlasts a new one by more than this was signed under a wrong clock, and is replaced.
+pub const CERTIFICATE_LIFE_EXCESS_MAX: Duration = Duration::from_secs(7 * DAY_SECONDS);
+/// Interval at which a running node checks whether its certificate is about to expire. Peers of earlier releases
+/// reject one that was signed under a clock far behind until then.
+pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 const DAY_SECONDS: u64 = 24 * 3600;
 
 // Traffic between nodes.
@@ -329,6 +400,8 @@ pub const RETRY_BACKOFF_MAX: Duration = Duration::from_millis(100);
 /// Timeout of one attempt to propose on another node before its leader is looked up again. A proposer without a replica
 /// does not notice that its leader has failed.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(2);
+/// The same when the leader is known to have a slow disk.
+pub const FORWARD_TIMEOUT_SLOW: Duration = DISK_STALLED_MAX;
 /// Timeout of a read-index request to the leader.
 pub const READ_INDEX_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long proposals and reads wait for the local replica to apply what the leader has, before they go on without it.
@@ -389,3 +462,18 @@ pub const REPLACE_POLL: Duration = Duration::from_millis(200);
 pub const DAMAGE_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The free space that an automatic rebuild needs, relative to the data: small files take whole blocks, and mail grows.
 pub const REBUILD_SPACE_PERCENT: u64 = 150;
+
+/// Abandoned attempts that a node remembers. An outage leaves one for each message that was in flight at its start.
+pub const ABANDONED_MAX: usize = 8_192;
+/// The size of their file: a record has 65 bytes.
+pub const ABANDONED_FILE_BYTES_MAX: usize = 66 * ABANDONED_MAX;
+/// Records in one call, which shares the control lane with heartbeats.
+pub const ABANDONED_PER_CALL_MAX: usize = 1_024;
+/// How long a temporary failure waits until all nodes have its record. The sender must hear of it in seconds (I10).
+pub const ABANDONED_TIMEOUT: Duration = Duration::from_millis(500);
+/// Pause between calls to a peer that lacks records: one that returns should have them before an election ends.
+pub const ABANDONED_SYNC_INTERVAL: Duration = Duration::from_millis(100);
+/// Interval of attempts to save them on a failing disk, and of checks for new peers.
+pub const ABANDONED_RETRY_INTERVAL: Duration = Duration::from_secs(2);
+/// How long `cluster recover` waits for a peer at most: two dials of each of its addresses.
+pub const RECOVERY_PROBE_TIMEOUT: Duration = Duration::from_secs(16);

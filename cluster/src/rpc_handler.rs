@@ -48,7 +48,7 @@ impl Handler for RpcHandler {
     fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
         Box::pin(async move {
             if RaftService::serves(service) {
-                return self.raft_service.call(service, request).await;
+                return self.raft_service.call(from, service, request).await;
             }
             if Router::serves(service) {
                 return self.router.handle(from, service, request).await;
@@ -57,6 +57,8 @@ impl Handler for RpcHandler {
             match service {
                 Service::Status => Ok(codec::encode(&members::local_status(&context)).into()),
                 Service::DeferredNames => Ok(codec::encode(&members::deferred_names(&context)).into()),
+                Service::Clock => Ok(codec::encode(&context.clock.reading()).into()),
+                Service::Health => members::answer_health(&context, from, &request),
                 Service::Configure => members::released_replicas(&context, &request).await,
                 Service::Handover => members::take_over_bodies(&context, &request).await,
                 Service::Members => members::known_members(&context).await,
@@ -65,6 +67,7 @@ impl Handler for RpcHandler {
                     Ok(Bytes::new())
                 }
                 Service::Scrub => crate::scrub::handle(&context, from, &request).await,
+                Service::Abandoned => crate::abandoned_sync::handle(&context, &request).await,
                 Service::Question => context.questions.answer(request).await,
                 _ => Err(format!("node {} requested unsupported service {service:?}", from.0)),
             }

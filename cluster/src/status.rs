@@ -2,7 +2,6 @@
 
 use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// The cluster as this node sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,17 +76,6 @@ pub struct ReplicaStatus {
     pub node: NodeId,
     /// Whether it votes.
     pub voter: bool,
-}
-
-/// What a node reports about itself.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NodeReport {
-    /// Its view of the cluster.
-    pub status: ClusterStatus,
-    /// Its clock minus ours, in milliseconds; accurate to half the round trip.
-    pub clock_offset_ms: i64,
-    /// Message files that it could not create or delete, by group; groups without any are omitted.
-    pub deferred_names: BTreeMap<GroupId, u64>,
 }
 
 impl ClusterStatus {

@@ -9,10 +9,12 @@ pub mod disk;
 mod executor;
 mod free_space;
 mod histogram;
+mod io_watch;
 pub mod key;
 pub mod limits;
 pub mod log;
 pub mod rows;
+pub mod salvage;
 pub mod sim;
 pub mod snapshot;
 pub mod state;
@@ -21,11 +23,14 @@ pub mod store;
 pub use bodies::{Bodies, BodyHold, BodyReader, HEAD_BYTES, Lender, StagedBody};
 pub use free_space::{SpaceStatus, SpaceWatch};
 pub use histogram::{BUCKETS, Histogram, HistogramView};
+pub use io_watch::{Access, IoGuard, IoWatch};
 pub use log::{Bounds, GroupLog, LogRecord, LogSize, Metrics, SyncClock};
 pub use rows::RowsFigures;
 pub use snapshot::{Install, Snapshot};
 pub use state::{ApplyItem, DeferredNames, GroupState, ReadView};
-pub use store::{BodyName, ClosedStore, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store};
+pub use store::{
+    BodyName, ClosedStore, ForeignSearch, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store,
+};
 
 /// Reads the entry in a log record; `None` when it holds none (a membership, say). Asked only after a crash.
 pub type Decode = std::sync::Arc<dyn Fn(&[u8]) -> std::io::Result<Option<model::Entry>> + Send + Sync>;

@@ -34,6 +34,10 @@ pub const EXHAUSTED_BYTES: u64 = 48 * 1024 * 1024;
 pub const EXHAUSTED_PERCENT: u64 = 2;
 /// Space kept by the ballast file, in bytes. It is removed when the disk is exhausted: room to remove mail and to start the node.
 pub const BALLAST_BYTES: u64 = 64 * 1024 * 1024;
+/// Counters of disk operations in flight: enough that busy threads rarely share one.
+pub const IO_WATCH_STRIPES: usize = 32;
+/// Bytes that a probe of the disk writes and reads: one page, since the kernel evicts only whole ones.
+pub const PROBE_BYTES: usize = 4096;
 /// How often free space is measured, in milliseconds.
 pub const SPACE_EVERY_MS: u64 = 1000;
 /// Rows written and not synced that are kept in memory, in bytes; more are synced at once.
@@ -146,3 +150,5 @@ pub const SCRUB_STEP_BYTES: u64 = 8 * 1024 * 1024;
 pub const SCRUBBED_BODIES_REMEMBERED: usize = 100_000;
 /// Messages that are reported for one damaged body. Mail to a list can have thousands.
 pub const SHOWN_NAMES_PER_BODY_MAX: usize = 100;
+/// Foreign Maildir files that a scrub names. Each stops apply for a moment, and a few show where the rest are.
+pub const FOREIGN_FILES_MAX: usize = 100;

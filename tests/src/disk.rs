@@ -1,4 +1,4 @@
-//! A disk of a node's own: an image in a file, mounted, which can be filled and slowed down. Needs root.
+//! A disk of a node's own: an image in a file, mounted, which can be filled, frozen and slowed down. Needs root.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -47,6 +47,15 @@ impl Disk {
         path
     }
 
+    /// Makes every write to it block, until what is returned is dropped.
+    ///
+    /// # Panics
+    /// Without `fsfreeze`.
+    pub fn freeze(&self) -> Frozen<'_> {
+        assert!(Command::new("fsfreeze").arg("--freeze").arg(&self.at).status().expect("fsfreeze").success());
+        Frozen(self)
+    }
+
     /// Lets a process write to it so many times a second, until what is returned is dropped.
     ///
     /// # Errors
@@ -67,6 +76,15 @@ impl Drop for Disk {
     fn drop(&mut self) {
         // Lazily: the node that used it may still be going.
         let _ = Command::new("umount").arg("--lazy").arg(&self.at).status();
+    }
+}
+
+/// A disk whose writes block. Drop it before the node: a process that waits for it cannot be killed.
+pub struct Frozen<'a>(&'a Disk);
+
+impl Drop for Frozen<'_> {
+    fn drop(&mut self) {
+        let _ = Command::new("fsfreeze").arg("--unfreeze").arg(&self.0.at).status();
     }
 }
 

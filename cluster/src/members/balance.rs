@@ -1,6 +1,7 @@
 //! Balancing leadership: the leader of a group that another node should lead transfers it, a few groups at a time.
 
 use crate::context::NodeContext;
+use crate::fitness::Fitness;
 use crate::limits::{
     BALANCE_INTERVAL, BALANCE_REST, BALANCE_STABLE_AFTER, CATCH_UP_LAG_MAX, CHANGE_TIMEOUT, STEP_DOWN_TIMEOUT,
     TRANSFERS_PER_ROUND,
@@ -24,7 +25,11 @@ pub async fn run(context: Arc<NodeContext>) {
     loop {
         sleep(BALANCE_INTERVAL).await;
         let Some(rows) = context.directory.rows().await else { continue };
-        let connected = connected(&context);
+        if context.router.vitals.fitness(context.node) >= Fitness::Slow {
+            // An election may need this node's vote, so `sick_leader` decides.
+            continue;
+        }
+        let connected = fittest(&context, &rows);
         if connected != seen.0 {
             seen = (connected.clone(), Instant::now());
         }
@@ -34,6 +39,11 @@ pub async fn run(context: Arc<NodeContext>) {
         // A node that is drained transfers everything at once, to any connected node.
         if rows.state(context.node).is_some_and(|state| state != NodeState::Active) {
             transfer_leaderships(&context, &rows, &connected, usize::MAX, &mut BTreeMap::new()).await;
+            // Some groups may have no voter among the fittest nodes.
+            let working = working(&context);
+            if working != connected {
+                transfer_leaderships(&context, &rows, &working, usize::MAX, &mut BTreeMap::new()).await;
+            }
         } else if stable == connected {
             transfer_leaderships(&context, &rows, &connected, TRANSFERS_PER_ROUND, &mut transferred).await;
         }
@@ -43,6 +53,21 @@ pub async fn run(context: Arc<NodeContext>) {
 fn connected(context: &NodeContext) -> BTreeSet<NodeId> {
     let peers = context.transport.peers().into_iter();
     peers.filter(|peer| peer.connected).map(|peer| peer.node).chain([context.node]).collect()
+}
+
+/// The connected nodes whose disks work.
+fn working(context: &NodeContext) -> BTreeSet<NodeId> {
+    connected(context).into_iter().filter(|node| context.router.vitals.fitness(*node) < Fitness::Slow).collect()
+}
+
+/// The same, without those that are less fit to lead than an active one (I19).
+fn fittest(context: &NodeContext, rows: &DirectoryRows) -> BTreeSet<NodeId> {
+    let fitness = |node: &NodeId| context.router.vitals.fitness(*node);
+    let mut nodes = working(context);
+    let active = nodes.iter().filter(|node| rows.state(**node) == Some(NodeState::Active));
+    let best = active.map(fitness).min().unwrap_or_default();
+    nodes.retain(|node| fitness(node) <= best);
+    nodes
 }
 
 /// Transfers at most `room` groups. When a group that was transferred a moment ago is led here again, a node with
@@ -61,7 +86,7 @@ async fn transfer_leaderships(
         let id = group.context().group;
         let Some(node) = preferred.get(&id).filter(|node| **node != context.node) else { continue };
         let Some(replica) = group.replica().filter(|replica| replica.leadership().here) else { continue };
-        let Some(target) = transfer_target(&replica, *node).filter(|_| !transferred.contains_key(&id)) else {
+        let Some(target) = transfer_target(context, &replica, *node).filter(|_| !transferred.contains_key(&id)) else {
             continue;
         };
         match replica.transfer_leadership(target, Instant::now() + CHANGE_TIMEOUT).await {
@@ -80,11 +105,14 @@ async fn transfer_leaderships(
 
 /// Transfers all leaderships of this node before it stops, so that no group has to wait for an election.
 pub async fn step_down_all(context: &NodeContext) {
-    let connected = connected(context);
+    let mut connected = Vec::from_iter(connected(context));
+    connected.sort_by_key(|node| context.router.vitals.fitness(*node));
     let led = context.replicas.groups().into_iter().filter_map(|group| {
         let replica = group.replica().filter(|replica| replica.leadership().here)?;
-        let target =
-            connected.iter().filter(|node| **node != context.node).find_map(|node| transfer_target(&replica, *node))?;
+        let target = connected
+            .iter()
+            .filter(|node| **node != context.node)
+            .find_map(|node| transfer_target(context, &replica, *node))?;
         Some((replica, target))
     });
     let deadline = Instant::now() + STEP_DOWN_TIMEOUT;
@@ -97,9 +125,11 @@ pub async fn step_down_all(context: &NodeContext) {
 }
 
 /// The voter on a node, when it has caught up and no membership change is in progress.
-fn transfer_target(replica: &Replica, node: NodeId) -> Option<u64> {
+fn transfer_target(context: &NodeContext, replica: &Replica, node: NodeId) -> Option<u64> {
     let members = replica.members();
     let (target, _) = members.nodes.iter().find(|(id, at)| **at == node && members.voters.contains(id))?;
     let matched = replica.matched()?.get(target).copied().flatten()?;
-    (members.settled && matched + CATCH_UP_LAG_MAX >= replica.last_log().unwrap_or(0)).then_some(*target)
+    let is_near = matched + CATCH_UP_LAG_MAX >= replica.last_log().unwrap_or(0);
+    let keeps_up = Some(matched) >= context.router.vitals.earlier(replica.context().group).applied;
+    (members.settled && is_near && keeps_up).then_some(*target)
 }

@@ -4,13 +4,14 @@
 //! ```text
 //! join (new node)  →  admit (any node)  →  directory
 //! directory  →  placement_controller (on its leader: plans)  →  directory  →  reconcile (on each group's leader)
-//! on every node: registration, peer_sync, peer_discovery, replica_gc, balance (leadership), quorum_check
+//! on every node: registration, peer_sync, peer_discovery, replica_gc, balance (leadership), quorum_check, health_check
 //! ```
 
 mod admit;
 mod balance;
 mod body_handover;
 mod format_version;
+mod health_check;
 mod join;
 mod leaders;
 mod operations;
@@ -22,6 +23,7 @@ mod quorum_check;
 mod reconcile;
 mod registration;
 mod replica_gc;
+mod sick_leader;
 mod status_poll;
 mod token;
 
@@ -29,13 +31,14 @@ pub use admit::admit;
 pub use balance::step_down_all;
 pub use body_handover::take_over_bodies;
 pub use format_version::check_supported;
+pub use health_check::run as check_health;
 pub use join::{Join, check_belongs, join};
 pub use operations::TokenError;
 pub use peer_discovery::known_members;
 pub use peers::{load as load_peers, save as save_peers};
 pub use registration::register_founder;
 pub use replica_gc::released_replicas;
-pub use status_poll::{deferred_names, local_status};
+pub use status_poll::{StatusResponse, answer_health, deferred_names, local_status};
 
 use crate::context::NodeContext;
 use crate::transport::Peer;

@@ -6,9 +6,9 @@ use crate::handle::Cluster;
 use crate::limits::{DIAL_BACKOFF_MIN, FIND_NODE_TIMEOUT};
 use crate::members::token::Token;
 use crate::members::{placement_controller, status_poll};
-use crate::replicas::Step;
+use crate::replicas::{DirectoryRows, Step};
+use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::{Instant, random_bytes, sleep};
-use crate::status::NodeReport;
 use crate::transport::{CallError, Service, resolve};
 use bytes::Bytes;
 use model::directory::members::MemberCommand;
@@ -16,6 +16,7 @@ use model::directory::row::{NodeRow, TokenId, TokenRow};
 use model::directory::view;
 use model::{Feature, GroupId, NodeId, Refusal, Reply};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Why a token was not created.
@@ -95,6 +96,16 @@ impl Cluster {
     /// The status of every node that responds, this one included.
     pub async fn overview(&self) -> BTreeMap<NodeId, NodeReport> {
         status_poll::overview(self.context()).await
+    }
+
+    /// The health of this node. Reads memory only.
+    pub fn health(&self) -> NodeHealth {
+        status_poll::local_health(self.context())
+    }
+
+    /// Nodes and placement in the local copy of the directory; as last read while the disk does not respond.
+    pub async fn directory_rows(&self) -> Option<Arc<DirectoryRows>> {
+        self.context().directory.recent_rows().await
     }
 
     /// The format that is active in the local copy of the directory. Features of a later one must not be proposed.

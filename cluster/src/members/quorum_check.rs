@@ -42,7 +42,7 @@ async fn lost(context: &NodeContext, unresponsive: &BTreeSet<NodeId>) -> LostQuo
             lost.insert(group.context().group, away);
         }
     }
-    let rows = context.directory.rows().await.unwrap_or_default();
+    let rows = context.directory.recent_rows().await.unwrap_or_default();
     let elsewhere = rows.groups.keys().filter(|group| held.iter().all(|held| held.context().group != **group));
     for group in elsewhere {
         let Some(desired) = rows.desired(*group) else { continue };

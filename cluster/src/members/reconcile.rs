@@ -3,6 +3,7 @@
 //! change.
 
 use crate::context::NodeContext;
+use crate::fitness::{Fitness, VitalsTable};
 use crate::limits::{
     CATCH_UP_LAG_MAX, CHANGE_TIMEOUT, RECONCILE_INTERVAL, RECONCILE_INTERVAL_IDLE, RECONCILED_GROUPS_MAX,
 };
@@ -34,7 +35,7 @@ async fn round(context: &NodeContext, rows: &DirectoryRows) -> bool {
     });
     let steps = futures::stream::iter(led.map(|(replica, desired)| async move {
         let group = replica.context().group;
-        match step(&replica, &desired).await {
+        match step(&replica, &desired, &context.router.vitals).await {
             Ok(()) => {}
             Err(ChangeError::NotLeader) => tracing::debug!(%group, "another replica leads now"),
             Err(error) => tracing::info!(%group, %error, "group does not match the directory yet, will retry"),
@@ -47,7 +48,7 @@ fn matches(observed: &Members, desired: &DesiredGroup) -> bool {
     observed.settled && observed.nodes == desired.places && observed.voters == desired.voters
 }
 
-async fn step(replica: &Replica, desired: &DesiredGroup) -> Result<(), ChangeError> {
+async fn step(replica: &Replica, desired: &DesiredGroup, vitals: &VitalsTable) -> Result<(), ChangeError> {
     let (observed, deadline) = (replica.members(), Instant::now() + CHANGE_TIMEOUT);
     if !observed.settled {
         // A previous leader may have left a joint configuration; repeating a finished change does nothing.
@@ -67,7 +68,7 @@ async fn step(replica: &Replica, desired: &DesiredGroup) -> Result<(), ChangeErr
     if observed.voters == desired.voters {
         return Ok(());
     }
-    change_voters(replica, &observed, desired, deadline).await
+    change_voters(replica, &observed, desired, vitals, deadline).await
 }
 
 /// The learners that the directory does not list. A voter becomes one only after those in its place have caught up.
@@ -80,6 +81,7 @@ async fn change_voters(
     replica: &Replica,
     observed: &Members,
     desired: &DesiredGroup,
+    vitals: &VitalsTable,
     deadline: Instant,
 ) -> Result<(), ChangeError> {
     let own = replica.context().replica;
@@ -93,7 +95,9 @@ async fn change_voters(
         return replica.set_voters(target, deadline).await;
     }
     // A leader that is to lose its vote first transfers leadership to a voter that stays.
-    match target.iter().find(|id| observed.voters.contains(id) && caught_up.contains(id)) {
+    let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.fitness(*node)).unwrap_or_default();
+    let staying = target.iter().filter(|id| observed.voters.contains(id) && caught_up.contains(id));
+    match staying.filter(|id| fitness(id) < Fitness::Slow).min_by_key(fitness) {
         Some(target) => replica.transfer_leadership(*target, deadline).await,
         None => {
             let both: BTreeSet<u64> = target.into_iter().chain([own]).collect();

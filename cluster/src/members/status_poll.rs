@@ -1,14 +1,17 @@
 //! Polling the status of all nodes.
 
 use crate::context::NodeContext;
+use crate::fitness::Vitals;
 use crate::limits::STATUS_TIMEOUT;
 use crate::replicas::DesiredGroup;
+use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::Instant;
-use crate::status::{ClusterStatus, NodeReport};
+use crate::status::ClusterStatus;
 use crate::transport::Service;
 use bytes::Bytes;
-use futures::future::join_all;
-use model::{GroupId, NodeId, UnixMillis, codec};
+use futures::future::{join_all, join3};
+use model::{Feature, GroupId, NodeId, UnixMillis, codec};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,6 +24,15 @@ pub struct StatusResponse {
     pub led: BTreeMap<GroupId, ObservedGroup>,
     /// Its clock.
     pub clock: UnixMillis,
+}
+
+/// A request of [`Service::Health`].
+#[derive(Debug, Serialize, Deserialize)]
+pub enum HealthRequest {
+    /// Returns the node's [`NodeHealth`].
+    Report,
+    /// The caller's vitals; returns those of the node, if it has sampled them.
+    Exchange(Vitals),
 }
 
 /// The replicas of a group, as its leader sees them.
@@ -59,13 +71,13 @@ pub fn local_status(context: &NodeContext) -> StatusResponse {
             led.insert(group.context().group, ObservedGroup { places, voters, settled, term: leadership.term });
         }
     }
-    StatusResponse { status: context.status(), led, clock: context.clock.now() }
+    StatusResponse { status: context.status(), led, clock: context.clock.system_now() }
 }
 
 /// The status of every member that responds in time, with the difference of its clock to ours in milliseconds.
 pub async fn poll_nodes(context: &NodeContext) -> BTreeMap<NodeId, (StatusResponse, i64)> {
     let here = context.node;
-    let rows = context.directory.rows().await.unwrap_or_default();
+    let rows = context.directory.recent_rows().await.unwrap_or_default();
     let others = rows.members().map(|(node, _)| node).filter(|node| *node != here);
     let asked = join_all(others.map(|node| async move { Some((node, request_status(context, node).await?)) })).await;
     let mut all: BTreeMap<_, _> = asked.into_iter().flatten().collect();
@@ -74,22 +86,77 @@ pub async fn poll_nodes(context: &NodeContext) -> BTreeMap<NodeId, (StatusRespon
 }
 
 async fn request_status(context: &NodeContext, node: NodeId) -> Option<(StatusResponse, i64)> {
-    let asked_at = context.clock.now();
+    let asked_at = context.clock.system_now();
     let called = context.transport.call(node, Service::Status, Bytes::new(), Instant::now() + STATUS_TIMEOUT).await;
     let report: StatusResponse = codec::decode(&called.ok()?).ok()?;
     // Our time at half of the round trip.
-    let ours = asked_at.midpoint(context.clock.now());
+    let ours = asked_at.midpoint(context.clock.system_now());
     let offset = i64::try_from(report.clock).ok()?.checked_sub(i64::try_from(ours).ok()?)?;
     Some((report, offset))
 }
 
 /// See [`crate::Cluster::overview`].
 pub async fn overview(context: &NodeContext) -> BTreeMap<NodeId, NodeReport> {
-    let reports = poll_nodes(context).await.into_iter().map(|(node, (report, clock_offset_ms))| async move {
-        let deferred_names = request_deferred_names(context, node).await.unwrap_or_default();
-        (node, NodeReport { status: report.status, clock_offset_ms, deferred_names })
-    });
-    join_all(reports).await.into_iter().collect()
+    let rows = context.directory.recent_rows().await.unwrap_or_default();
+    let own = NodeReport {
+        status: context.status(),
+        clock_offset_ms: 0,
+        deferred_names: deferred_names(context),
+        health: Some(local_health(context)),
+    };
+    let others = rows.members().map(|(node, _)| node).filter(|node| *node != context.node);
+    let reports =
+        join_all(others.map(|node| request_report(context, node, rows.lacks(node, Feature::SickNodes)))).await;
+    reports.into_iter().flatten().chain([own]).map(|report| (report.status.node, report)).collect()
+}
+
+/// A node that should report its health and does not counts as unreachable, never as healthy (I20).
+async fn request_report(context: &NodeContext, node: NodeId, is_earlier_release: bool) -> Option<NodeReport> {
+    let health = async {
+        match is_earlier_release {
+            true => Some(None),
+            false => request_health(context, node, &HealthRequest::Report).await.map(Some),
+        }
+    };
+    let (status, names, health) =
+        join3(request_status(context, node), request_deferred_names(context, node), health).await;
+    let (StatusResponse { status, .. }, clock_offset_ms) = status?;
+    Some(NodeReport { status, clock_offset_ms, deferred_names: names.unwrap_or_default(), health: health? })
+}
+
+/// Calls [`Service::Health`] on another node.
+pub async fn request_health<T: DeserializeOwned>(
+    context: &NodeContext,
+    node: NodeId,
+    request: &HealthRequest,
+) -> Option<T> {
+    let deadline = Instant::now() + STATUS_TIMEOUT;
+    let called = context.transport.call(node, Service::Health, codec::encode(request).into(), deadline).await;
+    codec::decode(&called.ok()?).ok()
+}
+
+/// Handles a [`HealthRequest`]. Reads memory only.
+pub fn answer_health(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
+    match codec::decode(request).map_err(|error| error.to_string())? {
+        HealthRequest::Report => Ok(codec::encode(&local_health(context)).into()),
+        HealthRequest::Exchange(vitals) => {
+            context.router.vitals.record(from, vitals);
+            Ok(codec::encode(&context.router.vitals.of(context.node)).into())
+        }
+    }
+}
+
+/// See [`crate::Cluster::health`].
+pub fn local_health(context: &NodeContext) -> NodeHealth {
+    let vitals = &context.router.vitals;
+    let disconnected = context.transport.peers().into_iter().filter(|peer| !peer.connected).map(|peer| peer.node);
+    NodeHealth {
+        disk: context.disk(),
+        clock: context.clock.trust(),
+        history: context.peer_client.histories.report(),
+        applied_earlier: vitals.applied_earlier(),
+        unreachable: disconnected.filter(|node| vitals.is_unresponsive(*node)).collect(),
+    }
 }
 
 /// Message files that this node could not create or delete, by group.
@@ -99,11 +166,8 @@ pub fn deferred_names(context: &NodeContext) -> BTreeMap<GroupId, u64> {
     counts.filter(|(_, count)| *count > 0).collect()
 }
 
-/// The same of any node. An earlier release does not respond.
+/// The same of another node. An earlier release does not respond.
 async fn request_deferred_names(context: &NodeContext, node: NodeId) -> Option<BTreeMap<GroupId, u64>> {
-    if node == context.node {
-        return Some(deferred_names(context));
-    }
     let deadline = Instant::now() + STATUS_TIMEOUT;
     let called = context.transport.call(node, Service::DeferredNames, Bytes::new(), deadline).await;
     codec::decode(&called.ok()?).ok()

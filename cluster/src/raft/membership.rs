@@ -4,7 +4,7 @@
 use crate::quorum::is_majority;
 use crate::raft::replica::Replica;
 use crate::raft::types::{LogId, Member, TypeConfig};
-use crate::runtime::{Instant, timeout_at};
+use crate::runtime::{Instant, spawn, timeout_at};
 use model::NodeId;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{ClientWriteError, RaftError};
@@ -84,14 +84,14 @@ impl Replica {
 
     /// The current leader.
     pub fn leadership(&self) -> Leadership {
-        leadership(&self.raft().server_metrics().borrow_watched())
+        leadership(self, &self.raft().server_metrics().borrow_watched())
     }
 
     /// Waits until the leadership differs from `seen`; `None` when the replica has stopped.
     pub async fn leadership_after(&self, seen: Leadership) -> Option<Leadership> {
         let mut server = self.raft().server_metrics();
         loop {
-            let now = leadership(&server.borrow_and_update());
+            let now = leadership(self, &server.borrow_and_update());
             if now != seen {
                 return Some(now);
             }
@@ -105,6 +105,36 @@ impl Replica {
         let replication = metrics.replication.as_ref()?;
         let index = |log_id: &Option<LogId>| log_id.map(|log_id| log_id.index);
         Some(replication.iter().map(|(replica, matched)| (*replica, index(matched))).collect())
+    }
+
+    /// Whether the voters that `counts` accepts are a quorum. It gets each one's node and, on a leader, the last entry
+    /// that is durable there. It must not use this replica.
+    pub fn is_quorum(&self, counts: impl Fn(NodeId, Option<u64>) -> bool) -> bool {
+        let metrics = self.metrics().borrow_watched();
+        let membership = metrics.membership_config.membership();
+        let matched = |voter: &u64| metrics.replication.as_ref()?.get(voter)?.map(|log_id| log_id.index);
+        let accepts = |voter: &&u64| membership.get_node(voter).is_some_and(|at| counts(at.node, matched(voter)));
+        membership
+            .get_joint_config()
+            .iter()
+            .all(|voters| is_majority(voters.iter().filter(accepts).count(), voters.len()))
+    }
+
+    /// Whether this replica starts an election when its leader is silent. It votes either way.
+    pub fn set_standing(&self, stands: bool) {
+        self.raft().runtime_config().elect(stands);
+    }
+
+    /// Gives up the leadership in favour of voter `to`, without waiting for the consensus task. If that task is stuck
+    /// on the disk, it sends no heartbeats either, and the others elect a leader by themselves.
+    pub fn resign(&self, to: u64) {
+        let Leadership { here, term, .. } = self.leadership();
+        if here {
+            self.mark_resigned(term);
+            let raft = self.raft().clone();
+            // Fails only when the replica has stopped.
+            spawn(async move { drop(raft.trigger().transfer_leader(to).await) });
+        }
     }
 
     /// The index of the last entry in the local log.
@@ -150,14 +180,14 @@ impl Replica {
     }
 }
 
-fn leadership(metrics: &RaftServerMetrics<TypeConfig>) -> Leadership {
+fn leadership(replica: &Replica, metrics: &RaftServerMetrics<TypeConfig>) -> Leadership {
+    let term = metrics.vote.leader_id.term;
+    if metrics.state == ServerState::Leader && replica.has_resigned(term) {
+        return Leadership { leader: None, here: false, term };
+    }
     let membership = metrics.membership_config.membership();
     let node = |leader: u64| membership.get_node(&leader).map(|member| (leader, member.node));
-    Leadership {
-        leader: metrics.current_leader.and_then(node),
-        here: metrics.state == ServerState::Leader,
-        term: metrics.vote.leader_id.term,
-    }
+    Leadership { leader: metrics.current_leader.and_then(node), here: metrics.state == ServerState::Leader, term }
 }
 
 fn seen_through(written: Result<Written, crate::runtime::Elapsed>) -> Result<(), ChangeError> {

@@ -1,13 +1,14 @@
 //! The local copy of the directory's nodes and placement. It may lag: every decision based on it is verified by a read
 //! or a proposal that detects old rows.
 
+use crate::limits::DISK_OPERATION_SLOW;
 use crate::replicas::local::LocalReplicas;
 use crate::replicas::planner::voters;
 use crate::runtime::{sleep, timeout};
 use crate::watch::Subscription;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::directory::view;
-use model::{GroupId, NodeId, ReadError};
+use model::{Feature, GroupId, NodeId, ReadError};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -64,6 +65,11 @@ impl DirectoryRows {
         self.nodes.iter().filter(|(_, row)| row.is_member()).map(|(node, row)| (*node, row))
     }
 
+    /// Whether a node is known to run a release without a feature.
+    pub fn lacks(&self, node: NodeId, feature: Feature) -> bool {
+        self.nodes.get(&node).is_some_and(|row| !feature.is_in(row.facts.format))
+    }
+
     /// The state of a node in the directory.
     pub fn state(&self, node: NodeId) -> Option<NodeState> {
         self.nodes.get(&node).map(|row| row.state)
@@ -111,9 +117,17 @@ impl Directory {
     /// The active format; 1 while no rows have been read. It is never lowered, so what was read last holds while the replica here is
     /// rebuilt.
     pub async fn active_format(&self) -> u32 {
-        let now = self.rows().await;
-        let last = || self.last.lock().as_ref().map(|(_, _, rows)| rows.clone());
-        now.or_else(last).map_or(1, |rows| rows.active_format)
+        self.rows().await.or_else(|| self.last_rows()).map_or(1, |rows| rows.active_format)
+    }
+
+    /// The rows that were read last. Reads memory only.
+    pub fn last_rows(&self) -> Option<Arc<DirectoryRows>> {
+        self.last.lock().as_ref().map(|(_, _, rows)| rows.clone())
+    }
+
+    /// The current rows, or the last ones if they cannot be read in time.
+    pub async fn recent_rows(&self) -> Option<Arc<DirectoryRows>> {
+        timeout(DISK_OPERATION_SLOW, self.rows()).await.ok().flatten().or_else(|| self.last_rows())
     }
 
     /// Subscribes to changes from now on.

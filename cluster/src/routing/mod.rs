@@ -10,6 +10,7 @@
 //! watch    replica here → its changes | none here → Service::Watch
 //! ```
 
+mod admission;
 mod fetch_locks;
 mod leader_cache;
 mod message;
@@ -26,6 +27,7 @@ mod tests;
 
 pub use read_view::ReadView;
 
+use crate::fitness::VitalsTable;
 use crate::group::Group;
 use crate::raft::PeerClient;
 use fetch_locks::FetchLocks;
@@ -49,6 +51,8 @@ pub struct Router {
     groups: Arc<dyn Groups>,
     peer_client: Arc<PeerClient>,
     bodies: Arc<Bodies>,
+    /// Which nodes are sick, and how far replicas should be.
+    pub vitals: VitalsTable,
     leaders: LeaderCache,
     read_index_batches: ReadIndexBatches,
     views: ViewLimit,
@@ -70,6 +74,7 @@ impl Router {
             groups,
             peer_client,
             bodies,
+            vitals: VitalsTable::default(),
             leaders: LeaderCache::default(),
             read_index_batches: ReadIndexBatches::default(),
             views: ViewLimit::default(),

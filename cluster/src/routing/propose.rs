@@ -2,7 +2,8 @@
 //! lost (I8), until the deadline.
 
 use crate::error::ProposeError;
-use crate::limits::{CATCH_UP_WAIT_MAX, FORWARD_TIMEOUT, PROPOSE_TIMEOUT};
+use crate::fitness::Fitness;
+use crate::limits::{CATCH_UP_WAIT_MAX, FORWARD_TIMEOUT, FORWARD_TIMEOUT_SLOW};
 use crate::raft::{Proposal, Replica};
 use crate::routing::Router;
 use crate::routing::leader_cache::{Attempts, Target, exists};
@@ -59,6 +60,7 @@ impl Router {
         deadline: Instant,
     ) -> Result<Reply, ProposeError> {
         let named = proposal.entry().command.staged_bodies();
+        self.admit(replica, &named)?;
         let _hold = self.bodies.hold(&named);
         if !self.missing(named).await?.is_empty() {
             tracing::warn!("proposal rejected: a referenced body is missing on this node");
@@ -100,7 +102,9 @@ impl Router {
         deadline: Instant,
     ) -> Result<(Reply, u64), ProposeError> {
         let transport = self.peer_client.transport().map_err(|error| not_proposed(&error))?;
-        let deadline = deadline.min(Instant::now() + FORWARD_TIMEOUT);
+        // A slow leader would append each retry and answer none in time.
+        let timeout = if self.vitals.fitness(node) == Fitness::Slow { FORWARD_TIMEOUT_SLOW } else { FORWARD_TIMEOUT };
+        let deadline = deadline.min(Instant::now() + timeout);
         let patience = deadline.saturating_duration_since(Instant::now());
         let request = encode(&ProposeRequest { group, patience_ms: millis(patience), entry });
         let answered = transport.call(node, Service::Propose, request, deadline).await;
@@ -145,7 +149,7 @@ impl Router {
         request: ProposeRequest,
     ) -> Result<(Reply, u64), ProposeError> {
         let ProposeRequest { group, patience_ms, entry } = request;
-        let patience = Duration::from_millis(patience_ms.into()).min(PROPOSE_TIMEOUT);
+        let patience = Duration::from_millis(patience_ms.into()).min(FORWARD_TIMEOUT_SLOW);
         let deadline = Instant::now() + patience;
         let proposal = Proposal::decode(entry).map_err(|_| ProposeError::Unavailable)?;
         let Some(replica) = self.replica(group) else { return Err(ProposeError::NotLeader { hint: None }) };
@@ -154,6 +158,7 @@ impl Router {
             return Err(ProposeError::NotLeader { hint: leadership.leader.map(|(_, node)| node) });
         }
         let named = proposal.entry().command.staged_bodies();
+        self.admit(&replica, &named)?;
         let _hold = self.bodies.hold(&named);
         self.fetch_bodies(from, named).await?;
         if Instant::now() >= deadline {

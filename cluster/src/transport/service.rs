@@ -44,6 +44,16 @@ pub enum Service {
     Scrub = 20,
     /// A call: verify bodies whose copies the caller is about to erase. Nodes before format 13 refuse it.
     Handover = 21,
+    /// A call: the health of the node. Nodes before format 19 refuse it.
+    Health = 22,
+    /// A call: the node's time. Nodes before format 19 refuse it.
+    Clock = 23,
+    /// A call: what the node knows about the history of the caller's replicas. Nodes before format 19 refuse it.
+    History = 24,
+    /// A call: attempts of senders whose outcome is unknown. Nodes before format 19 refuse it.
+    Abandoned = 25,
+    /// A bulk stream: the whole state of a group, for a replica that is replaced by it.
+    Replace = 26,
 }
 
 /// A connection of its own per peer, with its own congestion control.
@@ -56,7 +66,7 @@ pub enum Lane {
 }
 
 impl Service {
-    const ALL: [Service; 20] = [
+    const ALL: [Service; 25] = [
         Service::Vote,
         Service::PreVote,
         Service::Append,
@@ -77,6 +87,11 @@ impl Service {
         Service::Question,
         Service::Scrub,
         Service::Handover,
+        Service::Health,
+        Service::Clock,
+        Service::History,
+        Service::Abandoned,
+        Service::Replace,
     ];
 
     /// The service of a number on the wire.
@@ -87,21 +102,21 @@ impl Service {
     /// The connection that it uses.
     pub fn lane(self) -> Lane {
         match self {
-            Service::Snapshot | Service::Bodies | Service::Stage => Lane::Bulk,
+            Service::Snapshot | Service::Bodies | Service::Stage | Service::Replace => Lane::Bulk,
             _ => Lane::Control,
         }
     }
 
     /// Whether it is a long-lived stream; otherwise it is a call.
     pub fn is_stream(self) -> bool {
-        use Service::{Append, Bodies, Snapshot, Stage, View, Watch};
-        matches!(self, Append | Snapshot | Bodies | View | Watch | Stage)
+        use Service::{Append, Bodies, Replace, Snapshot, Stage, View, Watch};
+        matches!(self, Append | Snapshot | Bodies | View | Watch | Stage | Replace)
     }
 
     /// A higher priority is sent first on a connection: elections and heartbeats before everything else.
     pub(super) fn priority(self) -> i32 {
-        use Service::{Heartbeats, PreVote, Transfer, Vote};
-        i32::from(matches!(self, Vote | PreVote | Heartbeats | Transfer))
+        use Service::{Heartbeats, History, PreVote, Transfer, Vote};
+        i32::from(matches!(self, Vote | PreVote | Heartbeats | Transfer | History))
     }
 }
 
@@ -112,7 +127,7 @@ mod tests {
     #[test]
     fn numbers_name_one_service_each_and_others_none() {
         let known: Vec<u8> = (0..=u8::MAX).filter(|number| Service::of_number(*number).is_some()).collect();
-        assert_eq!(known, (1..=21).filter(|number| *number != 14).collect::<Vec<u8>>());
+        assert_eq!(known, (1..=26).filter(|number| *number != 14).collect::<Vec<u8>>());
         assert!(known.iter().all(|number| Service::of_number(*number).map(|service| service as u8) == Some(*number)));
     }
 

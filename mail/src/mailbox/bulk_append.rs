@@ -68,6 +68,9 @@ impl Filling {
     /// # Errors
     /// `DiskFull` when the node takes no new mail.
     pub fn start(&mut self, flags: FlagNames, internal_date: Option<i64>, uid: Option<Uid>) -> Result<(), StoreError> {
+        if self.mailboxes.proposer.cluster.disk().writes_hang {
+            return Err(StoreError::Unavailable);
+        }
         if self.mailboxes.proposer.cluster.store().space().full {
             return Err(StoreError::DiskFull);
         }

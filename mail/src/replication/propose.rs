@@ -34,7 +34,9 @@ pub async fn propose_until(
             Err(error) => error,
         };
         perhaps_applied |= error == ProposeError::Unknown;
-        let again = may_succeed(&error) && !cluster.has_lost_quorum(group);
+        // An entry that may be in a blocked group's log is still worth waiting for.
+        let is_rejected = !perhaps_applied && cluster.is_blocked(group);
+        let again = may_succeed(&error) && !is_rejected && !cluster.has_lost_quorum(group);
         if cluster.is_fetched(&command) && began.elapsed() < BODY_PATIENCE_MAX {
             deadline = Instant::now() + patience;
         }

@@ -5,11 +5,14 @@
 mod flawed;
 mod real;
 mod sim;
+mod watched;
 
 pub use flawed::{Errno, Failure, FlawedDisk};
 pub use real::RealDisk;
 pub use sim::SimDisk;
+pub(crate) use watched::WatchedDisk;
 
+use serde::{Deserialize, Serialize};
 use std::io;
 
 /// What is known of a name without opening it.
@@ -26,7 +29,7 @@ pub struct Stat {
 }
 
 /// Room on the filesystem the data directory lies on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Space {
     /// All bytes.
     pub total: u64,
@@ -52,6 +55,8 @@ pub trait DiskFile: Send + Sync {
     fn modified(&self) -> Option<std::time::SystemTime> {
         None
     }
+    /// Drops its synced bytes from the page cache if possible, so that the next read reaches the device.
+    fn evict(&self) {}
 }
 
 /// A tree of files and directories. Nothing is durable before a sync says so.

@@ -149,6 +149,11 @@ impl DiskFile for RealFile {
         self.0.metadata().ok()?.modified().ok()
     }
 
+    fn evict(&self) {
+        // Only advice.
+        let _ = fs::fadvise(&self.0, 0, None, fs::Advice::DontNeed);
+    }
+
     fn size(&self) -> io::Result<u64> {
         Ok(self.0.metadata()?.len())
     }

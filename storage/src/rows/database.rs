@@ -7,6 +7,7 @@
 use super::unsynced::Unsynced;
 use super::watermark::Watermark;
 use super::{Batch, Change, Column, DAMAGED, Sync, WalKind, tuning};
+use crate::io_watch::{Access, IoWatch};
 use crate::limits;
 use parking_lot::{Condvar, Mutex, RwLock};
 use rocksdb::{
@@ -34,6 +35,7 @@ pub struct Database {
     disk: Mutex<DiskState>,
     changed: Condvar,
     pub damage: Damage,
+    pub io_watch: Arc<IoWatch>,
 }
 
 /// The first error that showed a file of the database to be damaged. Clones share it.
@@ -88,6 +90,7 @@ impl Database {
             disk: Mutex::default(),
             changed: Condvar::new(),
             damage: Damage::default(),
+            io_watch: Arc::default(),
         })
     }
 
@@ -136,6 +139,7 @@ impl Database {
         }
         // Held to the end: the database is not opened again before what happens here is noted.
         let db = self.get()?;
+        let _in_flight = self.io_watch.begin(Access::Write);
         let mut unsynced_bytes = 0;
         if let Some(changes) = batch.as_ref() {
             // Not a synced write: that would hold up every other writer while the disk works. Syncing behind the write

@@ -2,6 +2,7 @@
 
 use super::database::{Damage, Database, Moment, broken, column_of};
 use super::{Batch, Column, Rows, RowsFigures, RowsRead, Sync, Visit};
+use crate::io_watch::{Access, IoWatch};
 use rocksdb::{DB, DBRawIterator, FlushOptions, ReadOptions, properties, statistics::Ticker};
 use std::io;
 use std::ops::Range;
@@ -31,6 +32,11 @@ impl RocksRows {
         Ok(RocksRows { database: Arc::new(Database::open(path, wal, cache_bytes)?), cache_bytes })
     }
 
+    /// Counts the reads and writes in flight. A flush or compaction that hangs shows when it stalls a write.
+    pub(crate) fn io_watch(&self) -> &Arc<IoWatch> {
+        &self.database.io_watch
+    }
+
     pub(super) fn database(&self) -> io::Result<Arc<DB>> {
         self.database.get()
     }
@@ -49,19 +55,26 @@ impl RocksRows {
 
 impl RowsRead for RocksRows {
     fn get(&self, column: Column, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
-        self.with(|db| db.get_cf(column_of(db, column)?, key).map_err(|error| broken(&error)))
+        self.with(|db| {
+            let _in_flight = self.io_watch().begin(Access::Read);
+            db.get_cf(column_of(db, column)?, key).map_err(|error| broken(&error))
+        })
     }
 
     fn scan(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
-        self.with(|db| walk(db.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)), range.start, visit))
+        self.with(|db| {
+            walk(self.io_watch(), db.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)), range.start, visit)
+        })
     }
 
     fn scan_uncached(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
-        self.with(|db| walk(db.raw_iterator_cf_opt(column_of(db, column)?, uncached(&range)), range.start, visit))
+        self.with(|db| {
+            walk(self.io_watch(), db.raw_iterator_cf_opt(column_of(db, column)?, uncached(&range)), range.start, visit)
+        })
     }
 
     fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
-        self.with(|db| last_of(db.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range))))
+        self.with(|db| last_of(self.io_watch(), db.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range))))
     }
 }
 
@@ -125,7 +138,11 @@ impl Rows for RocksRows {
     }
 
     fn snapshot(&self) -> Box<dyn RowsRead> {
-        Box::new(RocksView(self.database.snapshot(), self.database.damage.clone()))
+        Box::new(RocksView {
+            moment: self.database.snapshot(),
+            damage: self.database.damage.clone(),
+            io_watch: self.io_watch().clone(),
+        })
     }
 
     fn size(&self, column: Column, range: Range<&[u8]>) -> u64 {
@@ -136,14 +153,18 @@ impl Rows for RocksRows {
     }
 }
 
-struct RocksView(Arc<Moment>, Damage);
+struct RocksView {
+    moment: Arc<Moment>,
+    damage: Damage,
+    io_watch: Arc<IoWatch>,
+}
 
 impl RocksView {
     fn with<T>(&self, read: impl FnOnce(&DB, &rocksdb::Snapshot<'_>) -> io::Result<T>) -> io::Result<T> {
         // Recursive: what visits a row may read others of the same moment.
-        match &*self.0.read_recursive() {
+        match &*self.moment.read_recursive() {
             Some(snapshot) => {
-                read(snapshot.borrow_owner(), snapshot.borrow_dependent()).inspect_err(|error| self.1.note(error))
+                read(snapshot.borrow_owner(), snapshot.borrow_dependent()).inspect_err(|error| self.damage.note(error))
             }
             None => Err(io::Error::other("the database was reopened after the disk was full; retry the read")),
         }
@@ -152,23 +173,36 @@ impl RocksView {
 
 impl RowsRead for RocksView {
     fn get(&self, column: Column, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
+        let _in_flight = self.io_watch.begin(Access::Read);
         self.with(|db, snapshot| snapshot.get_cf(column_of(db, column)?, key).map_err(|error| broken(&error)))
     }
 
     fn scan(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
         self.with(|db, snapshot| {
-            walk(snapshot.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)), range.start, visit)
+            walk(
+                &self.io_watch,
+                snapshot.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)),
+                range.start,
+                visit,
+            )
         })
     }
 
     fn scan_uncached(&self, column: Column, range: Range<&[u8]>, visit: &mut Visit<'_>) -> io::Result<()> {
         self.with(|db, snapshot| {
-            walk(snapshot.raw_iterator_cf_opt(column_of(db, column)?, uncached(&range)), range.start, visit)
+            walk(
+                &self.io_watch,
+                snapshot.raw_iterator_cf_opt(column_of(db, column)?, uncached(&range)),
+                range.start,
+                visit,
+            )
         })
     }
 
     fn last(&self, column: Column, range: Range<&[u8]>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
-        self.with(|db, snapshot| last_of(snapshot.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range))))
+        self.with(|db, snapshot| {
+            last_of(&self.io_watch, snapshot.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)))
+        })
     }
 }
 
@@ -185,19 +219,20 @@ fn uncached(range: &Range<&[u8]>) -> ReadOptions {
     options
 }
 
-fn walk(mut iterator: DBRawIterator<'_>, start: &[u8], visit: &mut Visit<'_>) -> io::Result<()> {
-    iterator.seek(start);
+/// Each step is an operation of its own: a long scan, or a visitor that waits, is no slow disk.
+fn walk(watch: &IoWatch, mut iterator: DBRawIterator<'_>, start: &[u8], visit: &mut Visit<'_>) -> io::Result<()> {
+    watch.during(Access::Read, || iterator.seek(start));
     while let Some((key, value)) = iterator.item() {
         if visit(key, value).is_break() {
             return Ok(());
         }
-        iterator.next();
+        watch.during(Access::Read, || iterator.next());
     }
     iterator.status().map_err(|error| broken(&error))
 }
 
-fn last_of(mut iterator: DBRawIterator<'_>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
-    iterator.seek_to_last();
+fn last_of(watch: &IoWatch, mut iterator: DBRawIterator<'_>) -> io::Result<Option<(Vec<u8>, Vec<u8>)>> {
+    watch.during(Access::Read, || iterator.seek_to_last());
     if let Some((key, value)) = iterator.item() {
         return Ok(Some((key.to_vec(), value.to_vec())));
     }

@@ -2,21 +2,25 @@
 
 mod directory;
 mod erase;
+mod foreign;
 mod memory;
+mod probe;
 mod rewrite;
 mod scrub;
 mod set_aside;
 
 pub use directory::{IDENTITY_FILE, OpenError};
+pub use foreign::ForeignSearch;
 pub use rewrite::RewriteStatus;
 pub use scrub::{BodyName, ScrubStep};
 pub use set_aside::ClosedStore;
 
 use crate::Decode;
 use crate::bodies::Bodies;
-use crate::disk::{Disk, RealDisk};
+use crate::disk::{Disk, RealDisk, WatchedDisk};
 use crate::executor::Executor;
 use crate::free_space::{SpaceStatus, SpaceWatch};
+use crate::io_watch::IoWatch;
 use crate::key;
 use crate::limits;
 use crate::log::{Batches, GroupLog, Inline, LogWriter, Metrics, MetricsView, Simulated, SyncClock};
@@ -26,6 +30,7 @@ use bytes::Bytes;
 use directory::Lock;
 use model::GroupId;
 use parking_lot::{Mutex, RwLock};
+use probe::{Prober, WatchedClock};
 use rewrite::Rewrite;
 use std::collections::{BTreeMap, HashSet};
 use std::io;
@@ -62,6 +67,8 @@ struct Inner {
     groups: Mutex<BTreeMap<GroupId, (GroupLog, GroupState)>>,
     threads: Mutex<Vec<JoinHandle<()>>>,
     space: SpaceWatch,
+    io_watch: Arc<IoWatch>,
+    prober: Prober,
     rewrite: Option<Arc<Rewrite>>,
     data: PathBuf,
     _lock: Option<Lock>,
@@ -88,8 +95,11 @@ impl Store {
                 _ => OpenError::Rows(error),
             })?;
         let rewrite = Some(Arc::new(Rewrite::find(&*disk, rows.clone()).map_err(OpenError::Io)?));
+        let io_watch = rows.io_watch().clone();
+        let disk = Arc::new(WatchedDisk { inner: disk, watch: io_watch.clone() });
         let (rows, way) = (Arc::new(rows), Way::Threads);
-        let parts = Parts { disk, rows, rewrite, decode: options.decode, data: options.data, lock: Some(lock), way };
+        let parts =
+            Parts { disk, rows, io_watch, rewrite, decode: options.decode, data: options.data, lock: Some(lock), way };
         Store::assemble(parts, &options.progress).map_err(OpenError::Io)
     }
 
@@ -109,7 +119,16 @@ impl Store {
     }
 
     fn open_inline(disk: Arc<dyn Disk>, rows: Arc<dyn Rows>, decode: Decode, way: Way) -> io::Result<Store> {
-        let parts = Parts { disk, rows, rewrite: None, decode, data: PathBuf::new(), lock: None, way };
+        let parts = Parts {
+            disk,
+            rows,
+            io_watch: Arc::default(),
+            rewrite: None,
+            decode,
+            data: PathBuf::new(),
+            lock: None,
+            way,
+        };
         Store::assemble(parts, &(Box::new(|_, _| ()) as Progress))
     }
 
@@ -123,14 +142,20 @@ impl Store {
         let mut threads = Vec::new();
         let has_threads = matches!(parts.way, Way::Threads);
         let batches = Batches::new(parts.rows.clone(), bodies.clone(), metrics.clone());
-        let writer = match parts.way {
+        let (writer, prober) = match parts.way {
             Way::Threads => {
                 let (writer, thread) = LogWriter::start(batches)?;
                 threads.push(thread);
-                writer
+                let (executor, thread) = Executor::start("probe")?;
+                threads.push(thread);
+                (writer, Prober::File(executor))
             }
-            Way::Inline => LogWriter::new(Box::new(Inline(batches.clone())), batches),
-            Way::Simulated(clock) => LogWriter::new(Box::new(Simulated::new(batches.clone(), clock)), batches),
+            Way::Inline => (LogWriter::new(Box::new(Inline(batches.clone())), batches), Prober::File(Executor::Inline)),
+            Way::Simulated(clock) => {
+                let clock = Arc::new(WatchedClock { inner: clock, watch: parts.io_watch.clone() });
+                let queue = Box::new(Simulated::new(batches.clone(), clock.clone()));
+                (LogWriter::new(queue, batches), Prober::Simulated(clock))
+            }
         };
         let mut executors = Vec::new();
         for at in 0..limits::APPLY_THREADS {
@@ -159,6 +184,8 @@ impl Store {
             groups: Mutex::default(),
             threads: Mutex::new(threads),
             space,
+            io_watch: parts.io_watch,
+            prober,
             rewrite: parts.rewrite,
             data: parts.data,
             _lock: parts.lock,
@@ -308,6 +335,21 @@ impl Store {
         self.inner.space.clone()
     }
 
+    /// Measures free space now, for a simulated store, which has no thread for that.
+    pub fn measure_space(&self) {
+        self.inner.space.look(&*self.inner.core.rows);
+    }
+
+    /// The disk operations in flight, those of the database included.
+    pub fn io_watch(&self) -> Arc<IoWatch> {
+        self.inner.io_watch.clone()
+    }
+
+    /// Starts a small write, sync and read, which [`Self::io_watch`] counts. Does not block.
+    pub fn probe(&self, done: crate::Done<()>) {
+        self.inner.prober.start(self.disk(), self.space(), done);
+    }
+
     /// Ends every wait for space on a full disk with an error: the process is ending.
     pub fn give_up_waiting(&self) {
         self.inner.core.rows.give_up();
@@ -361,6 +403,7 @@ impl Store {
             rewrite.stop();
         }
         self.inner.writer.close();
+        self.inner.prober.close();
         for executor in self.inner.executors.lock().drain(..) {
             executor.close();
         }
@@ -377,6 +420,7 @@ impl Store {
 struct Parts {
     disk: Arc<dyn Disk>,
     rows: Arc<dyn Rows>,
+    io_watch: Arc<IoWatch>,
     rewrite: Option<Arc<Rewrite>>,
     decode: Decode,
     data: PathBuf,

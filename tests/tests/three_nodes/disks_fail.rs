@@ -1,9 +1,11 @@
-//! One node's disk is full, or slow: the others go on, and it comes back.
+//! One node's disk is full, hung or slow: the others go on, and it comes back.
 
 use super::loaded::Loaded;
 use std::fs;
-use tests::cluster::{Cluster, Shape};
+use tests::cluster::{Cluster, PATIENCE, Shape};
 use tests::disk::Disk;
+
+const USER: &str = "ann@example.org";
 
 /// Room for a node, and little more.
 const DISK_MEGABYTES: u64 = 600;
@@ -24,6 +26,54 @@ fn with_third_on(disk: &Disk) -> (Loaded, usize) {
     (Loaded::on(cluster), third)
 }
 
+/// Waits until a node leads some groups, or none.
+fn wait_leading(cluster: &Cluster, node: usize, leads: bool) {
+    let what = if leads { "the healthy node leads" } else { "the sick node leads nothing" };
+    cluster.wait_until(what, PATIENCE, || cluster.led_by(0, node).is_some_and(|led| (led > 0) == leads));
+}
+
+#[test]
+fn an_idle_node_with_a_hung_disk_gives_up_leadership_and_returns() {
+    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let (loaded, third) = with_third_on(&disk);
+    let cluster = &loaded.cluster;
+    cluster.add_account(USER);
+    wait_leading(cluster, third, true);
+    let frozen = disk.freeze();
+    wait_leading(cluster, third, false);
+    cluster.wait_until("status counts it as no reserve", PATIENCE, || {
+        let status = String::from_utf8(cluster.cli(0, &["status"]).stdout).unwrap();
+        status.contains("cannot lose") && !status.contains("unreachable")
+    });
+    assert_eq!(cluster.deliver(0, USER, "while it hangs").unwrap().code, 250);
+    drop(frozen);
+    wait_leading(cluster, third, true);
+    assert_eq!(cluster.count(third, USER, "INBOX").unwrap(), 1);
+}
+
+#[test]
+#[ignore = "long: waits for a hang, a blocked shard and a recovery"]
+fn a_shard_whose_quorum_hangs_stores_nothing_that_it_rejects() {
+    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let (mut loaded, third) = with_third_on(&disk);
+    let cluster = &mut loaded.cluster;
+    cluster.add_account(USER);
+    wait_leading(cluster, third, true);
+    let frozen = disk.freeze();
+    cluster.wait_until("the hang is noticed", PATIENCE, || cluster.log(third).contains("the disk is hung"));
+    wait_leading(cluster, third, false);
+    let leader = cluster.leader_of(USER);
+    cluster.kill(1 - leader);
+    cluster.wait_until("the leader notices", PATIENCE, || cluster.log(leader).contains("rejecting writes"));
+    for subject in ["one", "two", "three"] {
+        assert!(!cluster.deliver(leader, USER, subject).is_ok_and(|reply| reply.code == 250));
+    }
+    drop(frozen);
+    cluster.restart(1 - leader);
+    cluster.wait_whole();
+    assert_eq!(cluster.count(leader, USER, "INBOX").unwrap(), 0);
+}
+
 #[test]
 fn a_full_disk_on_one_node_stops_nobody_else() {
     let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
@@ -31,6 +81,7 @@ fn a_full_disk_on_one_node_stops_nobody_else() {
     let load = loaded.work();
     loaded.progress("before the disk is full", 30);
     let ballast = disk.fill();
+    wait_leading(&loaded.cluster, third, false);
     loaded.progress("with a full disk on one node", 100);
     fs::remove_file(ballast).expect("the ballast is there");
     loaded.progress("after there is space again", 30);

@@ -38,6 +38,9 @@ impl MailboxSession {
         if size_bytes > self.mailboxes.message_bytes_max() {
             return Err(StoreError::TooBig);
         }
+        if self.mailboxes.proposer.cluster.disk().writes_hang {
+            return Err(StoreError::Unavailable);
+        }
         if self.mailboxes.proposer.cluster.store().space().full {
             return Err(StoreError::DiskFull);
         }
