@@ -4,7 +4,7 @@
 //! its node key, which the directory pins, so a certificate alone grants nothing.
 
 use crate::files::{FileError, Files, path};
-use crate::limits::{CERTIFICATE_BACKDATED, CERTIFICATE_LIFE, CERTIFICATE_LIFE_LEFT_MIN};
+use crate::limits::{CERTIFICATE_LIFE, CERTIFICATE_LIFE_EXCESS_MAX, CERTIFICATE_LIFE_LEFT_MIN};
 use model::NodeId;
 use parking_lot::RwLock;
 use rcgen::{
@@ -183,9 +183,9 @@ fn node_params(node: NodeId, now: SystemTime) -> Result<CertificateParams, rcgen
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     params.use_authority_key_identifier_extension = true;
-    let now = rcgen::date_time_ymd(1970, 1, 1) + since_epoch(now);
-    params.not_before = now - CERTIFICATE_BACKDATED;
-    params.not_after = now + CERTIFICATE_LIFE;
+    // Valid for peers of earlier releases, however far this clock is ahead of theirs.
+    params.not_before = rcgen::date_time_ymd(1970, 1, 1);
+    params.not_after = params.not_before + since_epoch(now) + CERTIFICATE_LIFE;
     Ok(params)
 }
 
@@ -244,7 +244,7 @@ fn is_due(certificate: &CertificateDer<'_>, ca: &CertificateDer<'static>, node: 
         let at = UnixTime::since_unix_epoch(since_epoch(now) + ahead);
         verifier.verify_server_cert(certificate, &[], &name, &[], at).is_ok()
     };
-    !holds_in(CERTIFICATE_LIFE_LEFT_MIN) || holds_in(CERTIFICATE_LIFE + CERTIFICATE_BACKDATED)
+    !holds_in(CERTIFICATE_LIFE_LEFT_MIN) || holds_in(CERTIFICATE_LIFE + CERTIFICATE_LIFE_EXCESS_MAX)
 }
 
 fn certified(

@@ -1,4 +1,17 @@
-//! The proposer's clock: the only place where time enters an entry (I3). Tests and the simulation inject their own.
+//! Wall clocks. Tests and the simulation inject their own system clock. A node reads it only through
+//! [`crate::Cluster::clock`], which corrects it (I19) and is the only place where time enters an entry (I3).
+
+mod estimate;
+mod leap;
+mod node_clock;
+#[cfg(test)]
+mod tests;
+mod trust;
+
+pub(crate) use estimate::Reading;
+pub use leap::Leap;
+pub(crate) use node_clock::NodeClock;
+pub use trust::ClockTrust;
 
 use model::UnixMillis;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -7,6 +20,16 @@ use std::time::{SystemTime, UNIX_EPOCH};
 pub trait Clock: Send + Sync + 'static {
     /// Milliseconds since 1970-01-01T00:00:00 UTC.
     fn now(&self) -> UnixMillis;
+
+    /// The time by which to erase, expire, prune or bounce; `None` while the clock is not trusted (I19).
+    fn trusted_now(&self) -> Option<UnixMillis> {
+        Some(self.now())
+    }
+
+    /// The last step forward, which does not count towards the age of mail.
+    fn leap(&self) -> Leap {
+        Leap::default()
+    }
 }
 
 /// The system clock.

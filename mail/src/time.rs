@@ -1,7 +1,13 @@
 //! Formats times for operators and users.
 
+use crate::limits::jobs::CLOCK_SLACK_MS;
 use chrono::{DateTime, SecondsFormat};
 use model::UnixMillis;
+
+/// Whether `time` is further ahead of `now` than the difference between two trusted clocks explains.
+pub(crate) fn is_far_ahead(time: UnixMillis, now: UnixMillis) -> bool {
+    time.saturating_sub(now) > CLOCK_SLACK_MS
+}
 
 /// RFC 3339 in UTC.
 pub fn rfc3339(at: UnixMillis) -> String {

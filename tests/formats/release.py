@@ -619,6 +619,8 @@ def make(binary: str, format: int, work: Path) -> None:
         node.deliver(ANN, message("after a restart"))
         expected = {"secrets": secrets, "seen": observe(node, format)}
     (work / "expected.json").write_text(json.dumps(expected, indent=1))
+    # Opened months later, the node would doubt its clock.
+    (work / "data/cluster/clock").unlink(missing_ok=True)
     with tarfile.open(archive_of(format), "w:xz") as archive:
         for name in "data", "expected.json":
             archive.add(work / name, name)

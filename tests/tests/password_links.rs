@@ -65,9 +65,7 @@ fn a_link_works_once_on_any_node_until_it_expires() {
     assert!((0..2).all(|node| !cluster.log(node).contains(token)));
 
     let token = new_token(cluster.node(0));
-    cluster.kill(1);
-    cluster.set_clock(1, 2);
-    cluster.restart(1);
+    cluster.restart_later(2);
     cluster.wait_until("the link has expired", PATIENCE, || redeem(nodes[1], &token, "short") == "invalid");
     cluster.finish();
 }

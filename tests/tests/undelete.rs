@@ -183,10 +183,16 @@ fn deleted_mail_makes_room_on_a_low_disk() {
     append_and_delete(&mut imap, &message("newer"));
     let filler = File::create(disk.data().with_file_name("filler")).unwrap();
     let space = rustix::fs::fstatvfs(&filler).unwrap();
-    let bytes = (space.f_bavail - space.f_blocks * 6 / 100) * space.f_frsize;
+    // New mail is refused, so the node does not wait for an operator.
+    let bytes = (space.f_bavail - space.f_blocks * 45 / 1000) * space.f_frsize;
     rustix::fs::fallocate(&filler, rustix::fs::FallocateFlags::empty(), 0, bytes).unwrap();
     wait_until("the body is gone", PATIENCE, || !has_body(&node, &large));
     assert!(subjects(&node, &[]) == ["newer"] && has_body(&node, &message("kept")));
+
+    let more = space.f_blocks * space.f_frsize * 35 / 1000;
+    rustix::fs::fallocate(&filler, rustix::fs::FallocateFlags::empty(), bytes, more).unwrap();
+    wait_until("erasing the rest is found useless", PATIENCE, || node.log().contains("deleted mail is kept"));
+    assert_eq!(subjects(&node, &[]), ["newer"]);
 }
 
 #[test]

@@ -4,6 +4,7 @@
 use crate::authority::certificate_key_hash;
 use crate::limits::{DIAL_TIMEOUT, HANDSHAKE_TIMEOUT, JOIN_BYTES_MAX};
 use crate::runtime::{Instant, timeout, timeout_at};
+use crate::transport::any_time;
 use crate::transport::dial::resolve;
 use crate::transport::error::{CallError, Code, JoinError, TransportError, describe};
 use crate::transport::frame::{ANSWERED, Duplex, FrameReceiver, FrameSender, REFUSED};
@@ -167,7 +168,9 @@ impl ServerCertVerifier for Pinned {
         roots.add(ca.clone().into_owned())?;
         let algorithms = settings::provider().signature_verification_algorithms;
         let certificate = ParsedCertificate::try_from(end_entity)?;
-        rustls::client::verify_server_cert_signed_by_trust_anchor(&certificate, &roots, &[], now, algorithms.all)?;
+        any_time::verify(now, |at| {
+            rustls::client::verify_server_cert_signed_by_trust_anchor(&certificate, &roots, &[], at, algorithms.all)
+        })?;
         Ok(ServerCertVerified::assertion())
     }
 

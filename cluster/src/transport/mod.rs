@@ -14,6 +14,7 @@
 //! ```
 
 mod accept;
+mod any_time;
 mod backend;
 mod congestion;
 mod dial;

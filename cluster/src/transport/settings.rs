@@ -6,6 +6,7 @@ use crate::limits::{
     FIRST_PACKETS_BYTES_MAX, FIRST_PACKETS_MAX, IDLE_TIMEOUT, INITIAL_ROUND_TRIP, KEEP_ALIVE_INTERVAL, PROBE_BYTES_MAX,
     STREAMS_MAX,
 };
+use crate::transport::any_time::AnyTime;
 use crate::transport::congestion::{BulkCongestion, ControlCongestion};
 use crate::transport::error::TransportError;
 use crate::transport::protocol::{JOIN_PROTOCOL, MEMBER_PROTOCOL};
@@ -35,7 +36,7 @@ pub fn server(authority: &Arc<Authority>) -> Result<ServerConfig, TransportError
     let config = rustls::ServerConfig::builder_with_provider(provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(tls)?;
     let resolver = Arc::new(Current(authority.clone()));
-    let mut config = config.with_client_cert_verifier(clients).with_cert_resolver(resolver);
+    let mut config = config.with_client_cert_verifier(Arc::new(AnyTime(clients))).with_cert_resolver(resolver);
     config.alpn_protocols = vec![MEMBER_PROTOCOL.into(), JOIN_PROTOCOL.into()];
     // Connections are few and long-lived; each one authenticates anew.
     config.send_tls13_tickets = 0;
@@ -52,7 +53,8 @@ pub fn client(authority: &Arc<Authority>) -> Result<ClientConfig, TransportError
     let config = rustls::ClientConfig::builder_with_provider(provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(tls)?;
     let resolver = Arc::new(Current(authority.clone()));
-    let mut config = config.with_webpki_verifier(servers).with_client_cert_resolver(resolver);
+    let config = config.dangerous().with_custom_certificate_verifier(Arc::new(AnyTime(servers)));
+    let mut config = config.with_client_cert_resolver(resolver);
     config.alpn_protocols = vec![MEMBER_PROTOCOL.into()];
     finish_client(config)
 }

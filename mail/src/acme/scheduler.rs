@@ -53,6 +53,9 @@ impl Acme {
                 self.register().await?;
             }
             for (name, role) in schedule.due(&snapshot, self.clock.now()) {
+                if role == Role::Removed && self.clock.trusted_now().is_none() {
+                    continue;
+                }
                 let (acme, hosts, done, own) = (self.clone(), snapshot.hosts(), done.clone(), name.clone());
                 let attempt = run_task(async move {
                     if let Err(error) = acme.attempt(&own, role, hosts).await {

@@ -48,7 +48,7 @@ impl Common {
     }
 
     pub fn may_call_ca(&self, now: UnixMillis) -> bool {
-        self.configuration.enabled && self.outage().is_none_or(|outage| now >= outage.until)
+        self.configuration.enabled && self.outage().is_none_or(|outage| outage.has_elapsed(now))
     }
 
     pub fn outage(&self) -> Option<&Backoff> {

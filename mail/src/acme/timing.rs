@@ -4,6 +4,7 @@ use super::rows::{Backoff, Issued, Progress};
 use super::snapshot::Role;
 use super::{CaError, Configuration, RenewalWindow, Validity};
 use crate::limits::acme::*;
+use crate::time::is_far_ahead;
 use model::UnixMillis;
 use std::net::IpAddr;
 
@@ -46,6 +47,15 @@ impl Issued {
         }
     }
 
+    /// A clock that was ahead when the certificate arrived may have put its renewal after its end.
+    fn due_at(&self, now: UnixMillis) -> UnixMillis {
+        if is_far_ahead(self.received_at, now) {
+            self.renew_at.min(self.validity.ends_soon_at())
+        } else {
+            self.renew_at
+        }
+    }
+
     fn schedule(&mut self, wanted: UnixMillis) {
         let earliest = self.received_at + self.validity.lifetime_ms() / KEPT_DIVISOR;
         self.renew_at = wanted.min(self.validity.ends_soon_at()).max(earliest);
@@ -54,7 +64,7 @@ impl Issued {
 
 impl Progress {
     pub fn is_due(&self, configuration: &Configuration, now: UnixMillis) -> bool {
-        let is_current = |issued: &Issued| issued.directory == configuration.directory() && now < issued.renew_at;
+        let is_current = |issued: &Issued| issued.directory == configuration.directory() && now < issued.due_at(now);
         self.forced || self.order.is_some() || !self.issued.as_ref().is_some_and(is_current)
     }
 
@@ -66,10 +76,13 @@ impl Progress {
         if role == Role::Removed {
             (self.order.is_some() || !self.has_certificate(now)).then_some(Work::Retire)
         } else if self.is_due(configuration, now) {
-            let may_end = |backoff: &Backoff| now >= backoff.until || backoff.ends_by_moving(now);
+            let may_end = |backoff: &Backoff| backoff.has_elapsed(now) || backoff.ends_by_moving(now);
             self.backoff.under(configuration).is_none_or(may_end).then_some(Work::Order)
         } else {
-            let is_due = |issued: &Issued| issued.validity.id.is_some() && now >= issued.ari_at;
+            let is_due = |issued: &Issued| {
+                issued.validity.id.is_some()
+                    && (now >= issued.ari_at || is_far_ahead(issued.ari_at, now + ARI_INTERVAL_MAX_MS))
+            };
             self.issued.as_ref().is_some_and(is_due).then_some(Work::FetchRenewalWindow)
         }
     }
@@ -81,9 +94,14 @@ impl Backoff {
         (self.failures > 0 && self.revision == configuration.revision).then_some(self)
     }
 
+    /// A failure that a wrong clock has dated in the future delays nothing.
+    pub fn has_elapsed(&self, now: UnixMillis) -> bool {
+        now >= self.until || is_far_ahead(self.failed_at, now)
+    }
+
     /// Whether a name with these addresses may be ordered.
     pub fn is_over(&self, addresses: &[IpAddr], now: UnixMillis) -> bool {
-        now >= self.until || self.ends_by_moving(now) && !addresses.is_empty() && addresses != self.addresses
+        self.has_elapsed(now) || self.ends_by_moving(now) && !addresses.is_empty() && addresses != self.addresses
     }
 
     fn ends_by_moving(&self, now: UnixMillis) -> bool {
@@ -125,6 +143,15 @@ mod tests {
 
     const HOUR: u64 = 3_600_000;
     const DAY: u64 = 24 * HOUR;
+
+    #[test]
+    fn times_of_a_clock_that_was_ahead_delay_no_renewal() {
+        let day = 86_400_000;
+        let issued = Issued::new(Validity { not_after: 90 * day, ..Validity::default() }, "", 365 * day);
+        assert!(issued.due_at(day) < 90 * day);
+        let backoff = Backoff { failed_at: 365 * day, until: 366 * day, ..Backoff::default() };
+        assert!(backoff.has_elapsed(day) && !backoff.has_elapsed(365 * day));
+    }
 
     #[test]
     fn renewal_follows_the_window_within_bounds_and_is_otherwise_at_two_thirds() {

@@ -80,7 +80,13 @@ impl Backup {
             }
             BackupCommand::Prune { keep_seconds, dry_run } => {
                 let keep_s = keep_seconds.unwrap_or(self.active_settings().await?.keep_s);
-                let horizon = self.clock.now().saturating_sub(keep_s.saturating_mul(1000));
+                let now = self.clock.trusted_now().ok_or_else(|| {
+                    BackupError::Refused(format!(
+                        "nothing was pruned: this node's clock {}",
+                        self.cluster.clock_trust()
+                    ))
+                })?;
+                let horizon = now.saturating_sub(keep_s.saturating_mul(1000));
                 let prune = move |repository: &Repository| prune::prune(repository, horizon, dry_run);
                 let pruned = self.with(None, work, prune).await?;
                 self.progress.send_modify(|progress| drop(progress.outcomes.remove(&Job::Prune)));

@@ -2,6 +2,7 @@
 //! feeds `status`, checkpoints, and how much log the replicas keep.
 
 use super::format::SavedGroup;
+use crate::time::is_far_ahead;
 use model::{GroupId, UnixMillis};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -77,6 +78,14 @@ impl Progress {
             self.verified = self.verified.max(other.verified);
             self.groups.extend(other.groups);
             self.outcomes.extend(other.outcomes);
+        }
+    }
+
+    /// Forgets the times of a clock that was ahead, which would win every merge.
+    pub fn forget_future(&mut self, now: UnixMillis) {
+        self.checkpoint.take_if(|at| is_far_ahead(*at, now));
+        if is_far_ahead(self.verified.0, now) {
+            self.verified.0 = 0;
         }
     }
 

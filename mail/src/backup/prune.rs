@@ -44,7 +44,7 @@ impl Pruner {
 
     fn delete_generation(&mut self, generation: &Generation) -> Result<()> {
         if !self.dry_run {
-            generation.delete_checkpoints_before(UnixMillis::MAX)?;
+            generation.delete_checkpoints(|_| true)?;
         }
         generation.groups().try_for_each(|objects| self.delete(&objects, |_, _| true))?;
         if !self.dry_run {

@@ -155,6 +155,12 @@ impl Backup {
     /// Changes the progress, unless it is of another generation. A new request wakes the jobs.
     pub(super) fn update(&self, generation: UnixMillis, change: impl FnOnce(&mut Progress)) {
         let before = self.progress.borrow().request;
+        let change = |progress: &mut Progress| {
+            change(progress);
+            if let Some(now) = self.clock.trusted_now() {
+                progress.forget_future(now);
+            }
+        };
         self.progress
             .send_if_modified(|progress| (progress.generation == generation).then(|| change(progress)).is_some());
         if self.progress.borrow().request > before {

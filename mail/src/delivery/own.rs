@@ -2,8 +2,10 @@
 
 use super::{Delivery, address_to, shard_for};
 use crate::limits::ACCEPT_PATIENCE;
+use crate::live::Live;
 use crate::recipients::Policy;
 use crate::replication::propose::propose_until;
+use crate::retry::Retry;
 use cluster::runtime::blocking;
 use model::directory::view::Target;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
@@ -27,6 +29,11 @@ pub struct OwnMail {
 }
 
 impl Delivery {
+    /// The waits of the queue.
+    pub(crate) fn retry_schedule(&self) -> Live<Retry> {
+        self.retry.clone()
+    }
+
     /// Queues it.
     ///
     /// # Errors

@@ -116,8 +116,9 @@ impl Reporter {
         let mut sent_until = 0;
         loop {
             cluster::runtime::sleep(interval).await;
+            let Some(now) = self.clock.trusted_now() else { continue };
             let leads = self.cluster.leads(GroupId::DIRECTORY);
-            sent_until = if leads { self.send_due(self.clock.now(), sent_until).await } else { 0 };
+            sent_until = if leads { self.send_due(now, sent_until).await } else { 0 };
         }
     }
 
@@ -125,7 +126,9 @@ impl Reporter {
     pub async fn send_due(&self, now: UnixMillis, sent_until: UnixMillis) -> UnixMillis {
         let Some(day) = schedule::day(now).checked_sub(1) else { return 0 };
         let noted = self.directory.setting(SENT_SETTING).ok().flatten().and_then(|text| text.parse().ok());
-        let mut sent_until = sent_until.max(noted.unwrap_or_default());
+        // A mark beyond tomorrow was set by a wrong clock.
+        let marks = [sent_until, noted.unwrap_or_default()].into_iter();
+        let mut sent_until = marks.filter(|mark| schedule::day(*mark) <= schedule::day(now) + 1).max().unwrap_or(0);
         let is_late = now >= schedule::due(day, 0) + REPORTS_PATIENCE.as_millis() as UnixMillis;
         for slice in 0..REPORTS_SLICES {
             let due = schedule::due(day, slice);

@@ -25,8 +25,10 @@ impl Rotation {
     pub(super) async fn run(self, interval: Duration) {
         loop {
             cluster::runtime::sleep(interval).await;
-            if self.keys.cluster.leads(GroupId::DIRECTORY) {
-                self.round(self.keys.clock.now()).await;
+            if self.keys.cluster.leads(GroupId::DIRECTORY)
+                && let Some(now) = self.keys.clock.trusted_now()
+            {
+                self.round(now).await;
             }
         }
     }

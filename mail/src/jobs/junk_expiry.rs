@@ -72,8 +72,9 @@ fn retention(filter: &SpamFilter) -> Option<Duration> {
 
 /// `None` while nothing can have expired.
 fn horizon(filter: &SpamFilter) -> Option<Horizon> {
-    let now = filter.clock.now();
+    let now = filter.clock.trusted_now()?;
     let before = now.checked_sub(retention(filter)?.as_millis().try_into().ok()?)?;
+    let before = filter.clock.leap().horizon(before);
     (timestamp::read(filter, SINCE).ok()?? <= before)
         .then(|| Horizon { before: row::seconds(before), now: row::seconds(now) })
 }

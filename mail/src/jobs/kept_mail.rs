@@ -25,7 +25,7 @@ pub(super) async fn run(filter: SpamFilter) {
             continue;
         }
         for shard in super::led_shards(&filter.cluster) {
-            let now = filter.clock.now();
+            let Some(now) = filter.clock.trusted_now() else { break };
             if due_at.get(&shard).is_none_or(|due| *due <= now) {
                 let next = search(&filter, shard, now).await;
                 due_at.insert(shard, next.unwrap_or(now + JOB_RETRY_WAIT.as_millis() as u64));

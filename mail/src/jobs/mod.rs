@@ -5,18 +5,21 @@ mod daily_reports;
 mod dkim_rotation;
 mod junk_expiry;
 mod kept_mail;
+mod low_disk;
 mod missing_dkim_keys;
+mod queue_times;
 mod reaper;
 mod removed_accounts;
 mod retention;
+mod salvage;
 pub mod snooze;
 mod timestamp;
 mod withheld_expiry;
 
 pub use daily_reports::{ReportPoster, Reporter};
 pub use dkim_rotation::Rotation;
+pub use low_disk::shortage;
 pub(crate) use removed_accounts::remove_mailboxes;
-pub use retention::shortage;
 
 use crate::accounts::Proposer;
 use crate::dkim::KeyManager;
@@ -74,6 +77,8 @@ impl Jobs {
         let Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals } = self;
         let Proposer { cluster, clock } = mailboxes.proposer().clone();
         start(&mailboxes);
+        let rescheduling = queue_times::run(mailboxes.proposer().clone(), reporter.delivery.retry_schedule());
+        spawn(stop.clone().run_until_cancelled_owned(rescheduling));
         let forgetting = retention::forget_accounts(mailboxes.proposer().clone(), intervals.orphan_scan);
         spawn(stop.clone().run_until_cancelled_owned(forgetting));
         spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock, intervals.orphan_scan)));
@@ -90,6 +95,7 @@ pub fn start(mailboxes: &Mailboxes) {
     mailboxes.spawn(account_upgrade::run(proposer.clone()));
     mailboxes.spawn(snooze::run(proposer.clone()));
     mailboxes.spawn(reaper::resume(proposer.clone()));
+    mailboxes.spawn(salvage::run(proposer.clone()));
     mailboxes.spawn(retention::run(proposer.clone()));
 }
 

@@ -47,7 +47,7 @@ pub async fn undo_abandoned(proposer: Proposer) {
 
 async fn undo_in(proposer: &Proposer, shard: GroupId) {
     let Ok(view) = proposer.cluster.read(shard).await else { return };
-    let now = proposer.clock.now();
+    let Some(now) = proposer.clock.trusted_now() else { return };
     let look = move || Ok::<_, ReadError>((parts::abandoned(&view, now)?, upload::any_over(&view, now)?));
     match cluster::runtime::blocking(look).await {
         Ok(Ok((copies, are_uploads_over))) => {

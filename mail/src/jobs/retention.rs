@@ -1,8 +1,9 @@
 //! Ends the retention of deleted mail. A shard's leader erases what has expired, any replica erases early when its own
 //! disk is low, and every replica purges its log after an urgent erasure so that the files go (C7).
 
+use super::low_disk::LowDisk;
 use crate::accounts::Proposer;
-use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_MESSAGES_MAX, LOW_DISK_PERCENT};
+use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_MESSAGES_MAX};
 use crate::mailbox::throttle::Pace;
 use cluster::runtime::{Instant, blocking, sleep};
 use cluster::{Cluster, ReadView};
@@ -25,16 +26,18 @@ struct Shard {
 pub async fn run(proposer: Proposer) {
     let cluster = &proposer.cluster;
     let mut shards: Vec<Shard> = Vec::new();
+    let mut low_disk = LowDisk::default();
     loop {
         sleep(EXPIRY_INTERVAL).await;
         // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
         let is_purged = purge_logs(cluster, &shards).await;
         shards = read_shards(cluster).await;
-        if shards.iter().all(|shard| shard.oldest.is_none()) {
+        if shards.iter().all(|shard| shard.oldest.is_none()) || proposer.clock.trusted_now().is_none() {
+            low_disk = LowDisk::default();
             continue;
         }
         // While the backup holds a log, the space of the last round is still to come.
-        if let Some(shortage) = shortage(cluster).filter(|_| is_purged) {
+        if is_purged && let Some(shortage) = low_disk.due(cluster).await {
             let local = cluster.clone();
             let Ok(Some((before, messages))) = blocking(move || early_horizon(&local, shortage)).await else {
                 continue;
@@ -71,13 +74,6 @@ async fn read_shards(cluster: &Cluster) -> Vec<Shard> {
     blocking(move || groups.into_iter().filter_map(read).collect()).await.unwrap_or_default()
 }
 
-/// The bytes and inodes that the disk lacks; `None` unless it is low.
-pub fn shortage(cluster: &Cluster) -> Option<(u64, u64)> {
-    let lacking = |free: u64, total: u64| (total / 100 * LOW_DISK_PERCENT).saturating_sub(free);
-    let space = cluster.store().space().space?;
-    Some((lacking(space.free, space.total), lacking(space.files_free, space.files))).filter(|both| *both != (0, 0))
-}
-
 /// The time before which enough was deleted to make up a shortage, and the number of those messages. Blocks.
 fn early_horizon(cluster: &Cluster, (bytes, files): (u64, u64)) -> Option<(UnixMillis, u64)> {
     let views: Vec<ReadView> = cluster.shards().filter_map(|shard| cluster.read_stale(shard).ok()).collect();
@@ -100,7 +96,8 @@ fn early_horizon(cluster: &Cluster, (bytes, files): (u64, u64)) -> Option<(UnixM
 /// What was deleted before this time has expired.
 fn horizon(proposer: &Proposer, directory: Option<ReadView>) -> Option<UnixMillis> {
     let seconds = undelete::retention_seconds(&directory?).ok()?;
-    Some(proposer.clock.now().saturating_sub(seconds.saturating_mul(1000)))
+    let before = proposer.clock.trusted_now()?.saturating_sub(seconds.saturating_mul(1000));
+    Some(proposer.clock.leap().horizon(before))
 }
 
 async fn expire_led(proposer: &Proposer, shards: &[Shard]) {

@@ -20,3 +20,13 @@ pub const DKIM_OVERLAP_MS: u64 = 2 * 24 * 3600 * 1000;
 pub const DKIM_WRITE_ID_PERIOD_MS: u64 = 24 * 3600 * 1000;
 /// How often a domain can be removed and added again in that period before its first keys are written unconditionally.
 pub const DKIM_WRITE_IDS_MAX: u8 = 8;
+/// A stored time that is further ahead than this was written by a wrong clock: two trusted clocks differ by less.
+pub const CLOCK_SLACK_MS: u64 = 2 * cluster::limits::CLOCK_TOLERANCE_MS.unsigned_abs();
+/// Between checks whether a shard's queue must be searched for such times. A check reads no row.
+pub const QUEUE_TIMES_INTERVAL: Duration = Duration::from_secs(5);
+/// Queued messages that one step of that search reads, and reschedules at once.
+pub const QUEUE_TIMES_BATCH: usize = 256;
+/// How often set-aside mail is tried again while it has no account.
+pub const SALVAGE_INTERVAL: Duration = Duration::from_secs(60);
+/// The same after a temporary failure.
+pub const SALVAGE_RETRY_WAIT: Duration = Duration::from_secs(2);

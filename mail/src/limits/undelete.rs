@@ -17,3 +17,15 @@ pub const EXPIRY_INTERVAL: Duration = Duration::from_secs(3);
 pub const LOW_DISK_PERCENT: u64 = 7;
 /// Messages that one round on a low disk weighs: more than a node accepts meanwhile.
 pub const LOW_DISK_MESSAGES_MAX: usize = 10_000;
+/// How long a low disk erases nothing while it still accepts mail: time for the alert, and for an operator.
+pub const LOW_DISK_GRACE: Duration = Duration::from_secs(3600);
+/// The same for a node of a cluster that refuses mail: twice the default `alert-delay`.
+pub const FULL_DISK_GRACE: Duration = Duration::from_secs(600);
+/// Deleted mail that takes a smaller share of the disk is not erased early: that would gain next to nothing.
+pub const LOW_DISK_GAIN_PERCENT: u64 = 1;
+/// Nor is it when the disk would stay below this share, and still refuse mail.
+pub const LOW_DISK_USABLE_PERCENT: u64 = 5;
+/// Deleted messages of one shard that are counted to decide that; their ids and hashes are in memory.
+pub const LOW_DISK_COUNTED_MAX: usize = 100_000;
+/// The pause after a count that found too little, and so has read them all.
+pub const LOW_DISK_RECOUNT_WAIT: Duration = Duration::from_secs(60);

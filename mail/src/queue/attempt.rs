@@ -141,7 +141,12 @@ impl Worker {
     pub async fn attempt(&self, mut job: Job, cut: &Cut) {
         let turn = job.turn.take();
         if job.by.and_then(|by| by.returned_at()).is_none() {
-            job.row.expires_at = self.expires_at(&job);
+            job.row.expires_at = self.expires_at(&job).saturating_add(self.clock.leap().error_ms(job.row.accepted_at));
+        }
+        if self.clock.trusted_now().is_none() {
+            // For this attempt only: it neither gives up nor reports a delay (I19).
+            job.row.expires_at = u64::MAX;
+            job.row.delay_told = true;
         }
         let job = &job;
         if job.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {

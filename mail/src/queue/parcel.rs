@@ -27,6 +27,8 @@ pub struct Parcel {
     pub survey: Arc<Surveys>,
     /// What is put above them.
     pub signatures: Arc<Signatures>,
+    /// For the time that is left until its deadline (RFC 2852).
+    pub clock: Arc<dyn cluster::Clock>,
 }
 
 /// What a body needs on its way, found once for all hosts.
@@ -58,6 +60,7 @@ impl Parcel {
     pub fn to_some(&self, indexes: &[usize]) -> Parcel {
         let recipients = indexes.iter().filter_map(|index| self.recipients.get(*index).cloned()).collect();
         Parcel {
+            clock: self.clock.clone(),
             message: self.message,
             mail: self.mail.clone(),
             recipients,

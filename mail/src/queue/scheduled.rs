@@ -15,9 +15,10 @@ use std::time::Duration;
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
 impl Job {
-    /// Whether this is the first attempt at a message that was queued for a later time.
+    /// Whether this is the first attempt at a message that was queued for a later time. If a clock that was ahead
+    /// accepted it, the attempt may have been moved before that.
     pub(super) fn was_held(&self) -> bool {
-        self.row.attempts == 0 && self.row.next_attempt_at > self.row.accepted_at
+        self.row.attempts == 0 && self.row.next_attempt_at != self.row.accepted_at
     }
 }
 

@@ -164,6 +164,7 @@ impl Worker {
             body: errand.body,
             survey: errand.survey,
             signatures: errand.signatures,
+            clock: self.clock.clone(),
         };
         // Such messages are accepted with RET=HDRS: the header of others need not be read here.
         if errand.row.dsn.return_full == Some(false) {

@@ -34,8 +34,11 @@ impl DirectoryTarget {
 
     /// Removes what killed nodes were writing, as far as possible.
     fn remove_abandoned(&self) {
-        for entry in fs::read_dir(self.root.join(INCOMING)).into_iter().flatten().flatten() {
-            let age = entry.metadata().and_then(|file| file.modified()).ok().and_then(|at| at.elapsed().ok());
+        let incoming = self.root.join(INCOMING);
+        // The time of the latest upload, by the clock that has dated the files. This node's may differ.
+        let Ok(now) = fs::metadata(&incoming).and_then(|directory| directory.modified()) else { return };
+        for entry in fs::read_dir(incoming).into_iter().flatten().flatten() {
+            let age = entry.metadata().and_then(|file| file.modified()).ok().and_then(|at| now.duration_since(at).ok());
             let is_ours = entry.file_name().to_str().and_then(model::hex::decode::<16>).is_some();
             if is_ours && age > Some(ABANDONED_UPLOAD_AGE) {
                 let _ = fs::remove_file(entry.path());

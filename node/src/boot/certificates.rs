@@ -5,7 +5,7 @@ use super::protocols::{not_started, resolver};
 use crate::acme::{Client, Names};
 use crate::config::Config;
 use crate::dns::Authoritative;
-use cluster::{Cluster, SystemClock};
+use cluster::Cluster;
 use mail::acme::Acme;
 use mail::directory::Directory;
 use mail::settings::Settings;
@@ -21,7 +21,7 @@ pub fn service(
     Ok(Acme {
         cluster: cluster.clone(),
         directory: directory.clone(),
-        clock: Arc::new(SystemClock),
+        clock: cluster.clock(),
         authority: Arc::new(Client::new(dns.clone())),
         dns: Arc::new(Names(Authoritative::new(dns).map_err(not_started)?)),
         public_hostname: settings.live(|values| values.public_hostname.clone()),

@@ -5,6 +5,7 @@ mod banner;
 mod certificates;
 mod damage;
 mod error;
+pub mod exclusion;
 mod first_start;
 mod founding;
 mod health;
@@ -272,7 +273,8 @@ async fn start_services(
     mut tls: Tls,
     authorities: Arc<RootCertStore>,
 ) -> Result<Services, BootError> {
-    let clock: Arc<dyn Clock> = Arc::new(SystemClock);
+    let clock: Arc<dyn Clock> = cluster.clock();
+    crate::observe::clock::set(clock.clone());
     let directory = Directory::new(LocalDirectory(cluster.clone()));
     let fake_salt_key =
         first_start::fake_salt_key(&cluster, &*clock, &directory).await.map_err(BootError::FirstStart)?;
@@ -318,6 +320,7 @@ async fn start_services(
         config: Arc::clone(config),
         clock,
         metrics,
+        outages: mail::health::Outages::default(),
         gate: Gate::new(stop.clone()),
         stop,
         tasks: TaskTracker::new(),
@@ -421,6 +424,8 @@ async fn serve(
             tokio::spawn(web::serve(incoming, endpoints, health.clone(), challenges, last.clone().cancelled_owned()));
         }
     }
+    let relays = crate::probes::watch_relays(services.clone(), protocols::resolver(&services.config)?);
+    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(relays));
     services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
     start_background(services, files);
     Ok(Running { network, queue, admin: commands, restart, listeners, unavailable: sockets.unavailable, last })
@@ -463,6 +468,7 @@ fn start_background(services: &Services, files: &CertificateFiles) {
     }
     in_background(node_state::watch(services.clone()).boxed());
     in_background(node_state::watch_quorums(services.clone()).boxed());
+    in_background(crate::probes::watch_milters(services.clone()).boxed());
     in_background(replication_progress::tell(services.clone()).boxed());
     services.tasks.spawn(abuse_sync::run(services.clone()));
 }

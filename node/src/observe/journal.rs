@@ -1,11 +1,13 @@
 //! Segments of JSON lines on disk, in the order of their names: the milliseconds at which each was begun. The oldest go when there are too many
 //! bytes or when they are too old.
 
+use super::clock;
+use model::UnixMillis;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 /// How much is kept.
 #[derive(Clone, Copy, Debug)]
@@ -60,8 +62,10 @@ impl Journal {
 
     fn begin(&self) -> io::Result<BufWriter<File>> {
         fs::create_dir_all(&self.folder)?;
-        prune(&self.folder, self.bounds.bytes - self.bounds.segment_bytes, self.bounds.lifetime)?;
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
+        let lifetime_ms = self.bounds.lifetime.as_millis() as u64;
+        let expired_before = clock::trusted_now().map_or(0, |now| now.saturating_sub(lifetime_ms));
+        prune(&self.folder, self.bounds.bytes - self.bounds.segment_bytes, expired_before)?;
+        let now = clock::now();
         let path = self.folder.join(format!("{now:013}.jsonl"));
         Ok(BufWriter::new(File::options().create(true).append(true).open(path)?))
     }
@@ -112,12 +116,15 @@ pub fn lines(folder: &Path, mut visit: impl FnMut(String) -> bool) -> io::Result
 }
 
 /// Deletes the oldest segments until the rest has no more than `bytes` and is young enough.
-fn prune(folder: &Path, bytes: u64, lifetime: Duration) -> io::Result<()> {
+fn prune(folder: &Path, bytes: u64, expired_before: UnixMillis) -> io::Result<()> {
     let mut kept = 0;
     for path in segments(folder)?.iter().rev() {
         let file = fs::metadata(path)?;
         kept += file.len();
-        let is_old = file.modified()?.elapsed().is_ok_and(|age| age > lifetime);
+        // The file's time is that of the system clock, which may have been behind.
+        let modified = file.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64;
+        let begun: UnixMillis = path.file_stem().and_then(|name| name.to_str()?.parse().ok()).unwrap_or(0);
+        let is_old = modified.max(begun) < expired_before;
         if kept > bytes || is_old {
             fs::remove_file(path)?;
         }
@@ -138,7 +145,7 @@ mod tests {
             fs::write(folder.path().join(format!("{name}.jsonl")), "12345").unwrap();
         }
         fs::write(folder.path().join("other"), "12345").unwrap();
-        prune(folder.path(), 10, BOUNDS.lifetime).unwrap();
+        prune(folder.path(), 10, 0).unwrap();
         let left: Vec<_> =
             segments(folder.path()).unwrap().iter().map(|path| path.file_stem().unwrap().to_owned()).collect();
         assert_eq!(left, ["2", "3"]);

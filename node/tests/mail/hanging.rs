@@ -166,6 +166,7 @@ fn parcel(real: &Runtime, recipients: usize, size: usize) -> (World, Parcel) {
         body,
         survey: Arc::default(),
         signatures: Arc::default(),
+        clock: world.cluster.clock(),
     };
     (world, parcel)
 }

@@ -203,9 +203,25 @@ impl Cluster {
         (member.advertised, member.elsewhere) = (address, Some(address));
     }
 
-    /// From its next start on a node's clock is so many hours ahead; what it measures with it is not touched.
+    /// From its next start on a node's clock is so many hours ahead; at once, if it was started ahead.
     pub fn set_clock(&mut self, node: usize, hours_ahead: u32) {
         self.members[node].hours_ahead = hours_ahead;
+        clock::set(&self.clock_file(node), i64::from(hours_ahead) * 3600).expect("a file");
+    }
+
+    fn clock_file(&self, node: usize) -> PathBuf {
+        self.directory.path().join(format!("{}.clock", self.members[node].name))
+    }
+
+    /// Restarts all nodes so many hours later. A clock that moved alone would be outvoted.
+    pub fn restart_later(&mut self, hours: u32) {
+        let nodes = 0..self.size();
+        nodes.clone().for_each(|node| self.kill(node));
+        for node in nodes.clone() {
+            self.set_clock(node, hours);
+            self.spawn(node, &[]);
+        }
+        nodes.for_each(|node| self.ready(node));
     }
 
     /// Starts a node's process and does not wait.
@@ -228,9 +244,7 @@ impl Cluster {
         flags.extend(["--config", file.to_str().expect("a plain path")]);
         flags.extend(self.flags.iter().map(String::as_str));
         flags.extend(more);
-        let file = self.directory.path().join(format!("{}.clock", member.name));
-        clock::set(&file, i64::from(member.hours_ahead) * 3600).expect("a file");
-        let moved = clock::environment(&file);
+        let moved = clock::environment(&self.clock_file(node));
         let environment = moved.each_ref().map(|(name, value)| (*name, value.as_str()));
         let environment = if member.hours_ahead > 0 { &environment[..] } else { &[] };
         let started = Node::spawn_in(&member.data, &flags, environment).expect("the binary runs");

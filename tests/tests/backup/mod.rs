@@ -1,6 +1,7 @@
 //! Backup and restore, as an operator runs them.
 
 mod account;
+mod clocks;
 mod disaster;
 mod errors;
 mod history;

@@ -53,9 +53,7 @@ fn the_founder_s_link_works_once_until_it_expires() {
     assert!([audit, cluster.log(0), cluster.log(1)].iter().all(|text| !text.contains(token)));
 
     let token = new_token(founder);
-    cluster.kill(1);
-    cluster.set_clock(1, 2);
-    cluster.restart(1);
+    cluster.restart_later(2);
     wait_until("it has expired two hours later", PATIENCE, || check(nodes[1], OWNER, &token) == "invalid");
 }
 

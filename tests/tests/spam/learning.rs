@@ -47,6 +47,9 @@ fn count(imap: &mut Imap, folder: &str) -> u64 {
 /// Restarts the node with its clock so many days ahead.
 fn on_day(site: &mut Site, day: i64) {
     site.node.kill();
+    // Otherwise it would doubt the new time, and expire nothing.
+    let saved = site.data.path().join("cluster/clock");
+    assert!(std::fs::remove_file(&saved).is_ok() || !saved.exists());
     let offset = site.data.path().join("clock");
     clock::set(&offset, day * 86_400).unwrap();
     let environment = clock::environment(&offset);

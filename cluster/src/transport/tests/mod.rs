@@ -399,19 +399,18 @@ async fn a_stranger_asks_one_thing_of_the_right_cluster() {
 }
 
 #[tokio::test]
-async fn a_renewed_certificate_is_shown_by_the_next_connection() {
-    let [one, two] = nodes().await;
-    assert!(one.call(&two, Service::Vote, b"").await.is_ok());
-    let almost = SystemTime::now() + crate::limits::CERTIFICATE_LIFE - Duration::from_secs(24 * 3600);
-    let before = two.authority.node_certificate();
-    assert!(two.authority.renew_if_due(almost).unwrap());
-    one.knows(&[]);
-    one.knows(&[&two]);
-    // The new certificate is not valid yet at the time of this test, so it is rejected; that proves that it was
-    // presented.
-    assert_ne!(two.authority.node_certificate(), before);
-    let refused = one.call(&two, Service::Vote, b"").await;
-    assert!(matches!(&refused, Err(CallError::Unreachable(_))), "{refused:?}");
+async fn a_renewed_certificate_is_shown_and_accepted_whatever_its_dates() {
+    let years = 2 * crate::limits::CERTIFICATE_LIFE;
+    for signed_at in [SystemTime::now() + years, SystemTime::now() - years] {
+        let [one, two] = nodes().await;
+        assert!(one.call(&two, Service::Vote, b"").await.is_ok());
+        assert!(one.authority.renew_if_due(signed_at).unwrap() && two.authority.renew_if_due(signed_at).unwrap());
+        one.knows(&[]);
+        one.knows(&[&two]);
+        assert!(one.call(&two, Service::Vote, b"").await.is_ok());
+        let connection = one.transport.quic().connection(two.transport.node, Lane::Control, later()).await.unwrap();
+        assert_eq!(dial::peer_certificate(&connection), Some(two.authority.node_certificate()));
+    }
 }
 
 /// First packets of connections (RFC 9000 section 17.2.2), each of another one, made by a client that dials a socket

@@ -65,9 +65,9 @@ impl Generation {
         self.repository.put(&self.checkpoint_path(checkpoint.at), &codec::encode(checkpoint))
     }
 
-    pub fn delete_checkpoints_before(&self, time: UnixMillis) -> Result<()> {
-        let older = self.repository.numbers(&self.checkpoints())?.into_iter().filter(|at| *at < time);
-        self.repository.delete(&older.map(|at| self.checkpoint_path(at)).collect::<Vec<_>>())
+    pub fn delete_checkpoints(&self, is_obsolete: impl Fn(UnixMillis) -> bool) -> Result<()> {
+        let obsolete = self.repository.numbers(&self.checkpoints())?.into_iter().filter(|at| is_obsolete(*at));
+        self.repository.delete(&obsolete.map(|at| self.checkpoint_path(at)).collect::<Vec<_>>())
     }
 
     /// Removes the directories after all objects were deleted.

@@ -92,6 +92,11 @@ impl RestorePoint {
                     history.check_end(&objects, &chain, saved.log).map(|()| history.after(&chain).is_some())
                 }
             });
+            if replay.has_misdated {
+                self.findings
+                    .notes
+                    .add(format!("{group} includes changes that a wrong clock has dated; some may be later"));
+            }
             let stale = format!("{group} is restored as of {}", rfc3339_millis(replay.at));
             match self.findings.survive(ends_at_gap)? {
                 Some(false) => {}

@@ -2,6 +2,8 @@
 
 use crate::backup::error::Result;
 use crate::backup::format::{Catalog, Chain, GroupObjects, Kind, Location, Manifest, Name, Repository, Rows, Segment};
+use crate::limits::backup::SEGMENTS_PER_SNAPSHOT_MAX;
+use crate::time::is_far_ahead;
 use model::backup::{PROJECTED_TABLES, body_of, touch_of};
 use model::mailbox::row;
 use model::queue::QueueCommand;
@@ -52,12 +54,20 @@ pub struct Replay {
     pub index: u64,
     /// The time of the last upload that was applied.
     pub(super) at: UnixMillis,
+    /// Entries were applied whose true time is unknown, and may be after the cutoff.
+    pub(super) has_misdated: bool,
     pub(in crate::backup) locations: Locations,
 }
 
 impl Replay {
     pub(super) fn empty(repository: &Repository) -> Replay {
-        Replay { rows: repository.scratch(), index: 0, at: 0, locations: Locations::new(repository) }
+        Replay {
+            rows: repository.scratch(),
+            index: 0,
+            at: 0,
+            has_misdated: false,
+            locations: Locations::new(repository),
+        }
     }
 
     pub(super) fn load(objects: &GroupObjects, snapshot: Name) -> Result<Replay> {
@@ -90,12 +100,21 @@ impl Replay {
         cutoff: Cutoff,
         observe: &mut Observer<'_>,
     ) -> Result<ControlFlow<()>> {
-        for (name, segment) in chain.segments.iter().zip(objects.get_all(Kind::Log, &chain.segments)) {
-            let Segment { at, entries, bodies } = segment?;
+        let mut misdated_until = 0;
+        for (place, (name, segment)) in
+            chain.segments.iter().zip(objects.get_all(Kind::Log, &chain.segments)).enumerate()
+        {
+            let Segment { mut at, entries, bodies } = segment?;
+            if place >= misdated_until && at > cutoff.at && is_far_ahead(at, self.at) {
+                misdated_until = place + count_misdated(objects, &chain.segments[place..], self.at, at);
+            }
+            if place < misdated_until {
+                at = self.at;
+                self.has_misdated = true;
+            }
             self.locations.add(bodies);
-            for entry in entries.into_iter().skip((self.index - name.upload.index) as usize) {
-                // The time of the upload corrects a proposer whose clock is ahead.
-                let proposed_at = entry.as_ref().map_or(0, |entry| entry.proposed_at.min(at));
+            let times = entry_times(entries.iter().map(|entry| entry.as_ref().map(|entry| entry.proposed_at)), at);
+            for (entry, proposed_at) in entries.into_iter().zip(times).skip((self.index - name.upload.index) as usize) {
                 if proposed_at > cutoff.at {
                     return Ok(ControlFlow::Break(()));
                 }
@@ -111,6 +130,30 @@ impl Replay {
         }
         Ok(ControlFlow::Continue(()))
     }
+}
+
+/// How many of `segments` a clock that was ahead has dated. The time has leapt from `before` to `first`, which was a
+/// jump if a later upload lies in between, and otherwise a quiet period.
+fn count_misdated(objects: &GroupObjects, segments: &[Name], before: UnixMillis, first: UnixMillis) -> usize {
+    let searched = &segments[..segments.len().min(SEGMENTS_PER_SNAPSHOT_MAX)];
+    let mut uploads = objects.get_all::<Segment>(Kind::Log, searched).map_while(Result::ok);
+    uploads.position(|later| later.at >= before && is_far_ahead(first, later.at)).unwrap_or(0)
+}
+
+/// When the entries of a segment were proposed; 0 for those without a time. The upload and the next entry correct a
+/// proposer whose clock is ahead.
+fn entry_times(
+    stamps: impl DoubleEndedIterator<Item = Option<UnixMillis>>,
+    uploaded_at: UnixMillis,
+) -> Vec<UnixMillis> {
+    let mut next = uploaded_at;
+    let mut times = Vec::new();
+    for stamp in stamps.rev() {
+        next = stamp.filter(|at| !is_far_ahead(*at, uploaded_at)).map_or(next, |at| at.min(uploaded_at));
+        times.push(if stamp.is_some() { next } else { 0 });
+    }
+    times.reverse();
+    times
 }
 
 fn is_delivery_result(command: &Command) -> bool {
@@ -146,4 +189,15 @@ pub fn describe(rows: &dyn Read, touch: &Touch) -> Result<String> {
         Touch::Queue(id) => format!("the queued, uploaded or deleted message {id}"),
         _ => "a message".into(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_from_the_future_is_no_later_than_the_next() {
+        let future = Some(1_000_000);
+        assert_eq!(entry_times([Some(1), future, None, Some(5), Some(11), future].into_iter(), 9), [1, 5, 0, 5, 9, 9]);
+    }
 }

@@ -6,6 +6,7 @@ use crate::backup::format::Checkpoint;
 use crate::backup::progress::{Job, Progress};
 use crate::backup::prune::prune;
 use crate::limits::backup::{FIRST_PRUNE_DELAY, IDLE_CHECKPOINT_MS, PRUNE_INTERVAL};
+use crate::time::is_far_ahead;
 use cluster::runtime::{blocking_with, sleep};
 use std::time::Duration;
 
@@ -21,8 +22,13 @@ async fn write_checkpoints(context: &Context) {
         let format = backup.cluster.active_format().await;
         let Some((request, checkpoint)) = due(context, &changes.borrow_and_update(), format) else { continue };
         let at = checkpoint.at;
+        // The time has gone back, and no group has reported since.
+        if backup.clock.trusted_now().is_some_and(|now| is_far_ahead(at, now)) {
+            continue;
+        }
         // Groups report one by one, and each report moves the time a little.
-        if request <= attempted.0 && at < attempted.1 + backup.options.interval.as_millis() as u64 / 2 {
+        let is_early = at < attempted.1 + backup.options.interval.as_millis() as u64 / 2;
+        if request <= attempted.0 && is_early && !is_far_ahead(attempted.1, backup.clock.now()) {
             continue;
         }
         attempted = (request, at);
@@ -55,8 +61,11 @@ fn write(context: &Context, checkpoint: &Checkpoint) -> Result<()> {
     context.check_target()?;
     let generation = context.repository.generation(context.settings.generation);
     generation.put_checkpoint(checkpoint)?;
+    // One that a wrong clock has dated in the future would hide its successors.
+    let now = context.backup.clock.trusted_now();
+    let is_misdated = |at| at > checkpoint.at && now.is_some_and(|now| is_far_ahead(at, now));
     // A target that forbids deletion fails the prune, not the backup.
-    if let Err(error) = generation.delete_checkpoints_before(checkpoint.at) {
+    if let Err(error) = generation.delete_checkpoints(|at| at < checkpoint.at || is_misdated(at)) {
         tracing::debug!(%error, "failed to delete old checkpoints");
     }
     Ok(())
@@ -67,8 +76,13 @@ async fn prune_regularly(context: &Context) {
     let interval = PRUNE_INTERVAL.min(Duration::from_secs(settings.keep_s));
     sleep(FIRST_PRUNE_DELAY.min(interval)).await;
     loop {
+        let Some(now) = backup.clock.trusted_now() else {
+            sleep(FIRST_PRUNE_DELAY.min(interval)).await;
+            continue;
+        };
         // One interval late, so that a restore of the oldest promised moment has time to finish.
-        let horizon = backup.clock.now().saturating_sub((settings.keep_s + interval.as_secs()) * 1000);
+        let horizon = now.saturating_sub((settings.keep_s + interval.as_secs()) * 1000);
+        let horizon = backup.clock.leap().horizon(horizon);
         let pruned = blocking_with(context, move |context| {
             context.check_target()?;
             prune(&context.repository, horizon, false).map(drop)

@@ -6,6 +6,7 @@ use crate::backup::error::{BackupError, Result, unless_damaged};
 use crate::backup::format::{GroupObjects, History, Kind, Manifest, Name, SavedGroup, Upload};
 use crate::backup::progress::{Job, Saved};
 use crate::limits::backup::{SEGMENTS_PER_SNAPSHOT_MAX, SNAPSHOT_RETRY_MS, UNREADABLE_RETRY_MS};
+use crate::time::is_far_ahead;
 use cluster::Export;
 use cluster::runtime::blocking_with;
 use model::{GroupId, UnixMillis};
@@ -63,7 +64,8 @@ impl Saver {
                 (progress.request, wanted > served, has_failed)
             };
             let now = backup.clock.now();
-            let is_due = if has_failed { now >= attempted_at + SNAPSHOT_RETRY_MS } else { self.is_due(&head, now) };
+            let is_due =
+                if has_failed { now.abs_diff(attempted_at) >= SNAPSHOT_RETRY_MS } else { self.is_due(&head, now) };
             if is_requested || is_due {
                 attempted_at = now;
                 let result = self.snapshot().await;
@@ -92,7 +94,10 @@ impl Saver {
 
     fn is_due(&self, Head { saved, segments, .. }: &Head, now: UnixMillis) -> bool {
         let age = now.saturating_sub(saved.snapshot_at);
+        // Restores of later moments then start after what a wrong clock has dated.
+        let is_misdated = is_far_ahead(saved.snapshot_at.max(saved.changed_at), now);
         (saved.indexes.log > saved.indexes.snapshot && age / 1000 >= self.context.settings.every_s)
+            || is_misdated
             || *segments >= SEGMENTS_PER_SNAPSHOT_MAX
             || (saved.unreadable > 0 && age >= UNREADABLE_RETRY_MS)
     }
@@ -170,7 +175,8 @@ impl Saver {
         let mut locked = self.head.lock().await;
         let before = locked.unwrap_or_default().saved;
         let (indexes, at) = (SavedGroup { snapshot: index, log: before.indexes.log.max(index) }, name.number);
-        let saved = Saved { indexes, snapshot_at: at, changed_at: before.changed_at.max(at), unreadable, ..before };
+        let changed_at = before.changed_at.min(backup.clock.now()).max(at);
+        let saved = Saved { indexes, snapshot_at: at, changed_at, unreadable, ..before };
         *locked = Some(Head { saved, segments: 0, is_continued: true });
         drop(locked);
         self.upload_log().await.map(drop)

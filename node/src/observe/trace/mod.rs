@@ -15,7 +15,6 @@ use mail::peer_messages::Query;
 use model::codec;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The folder in the data directory. It may be deleted at any time.
 const FOLDER: &str = "trace";
@@ -46,5 +45,5 @@ fn folder(data: &Path) -> PathBuf {
 }
 
 fn now_ms() -> u64 {
-    u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or_default()
+    super::clock::now()
 }

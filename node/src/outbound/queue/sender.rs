@@ -84,13 +84,19 @@ impl Errand<'_> {
         }
         let text =
             format!("neither DNSSEC nor an MTA-STS policy confirms {} as an MX host of {}", host.name, self.domain);
-        Err(Obstacle::refused(7, 30, format!("REQUIRETLS: {text}")))
+        let obstacle = if self.has_trusted_clock() { Obstacle::refused } else { Obstacle::later };
+        Err(obstacle(7, 30, format!("REQUIRETLS: {text}")))
+    }
+
+    /// Under a wrong clock no certificate is valid, which must not bounce mail (I19).
+    fn has_trusted_clock(&self) -> bool {
+        self.parcel.clock.trusted_now().is_some()
     }
 
     /// RFC 8689 section 4.2.1: a message that requires TLS does not wait until a host has it.
     fn unprotected(&self, obstacle: Obstacle) -> Obstacle {
         let is_of_tls = matches!(obstacle.reply.enhanced(), Some(EnhancedCode { class: 4, subject: 7, detail: 4 | 5 }));
-        if self.parcel.mail.requires_tls && obstacle.host.is_none() && is_of_tls {
+        if self.parcel.mail.requires_tls && obstacle.host.is_none() && is_of_tls && self.has_trusted_clock() {
             return Obstacle::refused(7, 10, obstacle.reply.text());
         }
         obstacle

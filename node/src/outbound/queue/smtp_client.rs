@@ -7,7 +7,6 @@ use super::tls_fault::TlsFault;
 use super::tls_policy::Demand;
 use crate::config::relay::Relay;
 use crate::limits::{SESSION_AGE_MAX, TRANSACTIONS_PER_SESSION_MAX};
-use cluster::{Clock as _, SystemClock};
 use futures::FutureExt as _;
 use mail::queue::parcel::{Content, Parcel};
 use protocols::limits::smtp::CLIENT_QUIT_TIMEOUT;
@@ -329,7 +328,7 @@ impl<'a> Talk<'a> {
         prepared.mail.requires_tls &= !self.link.demand.takes_any_certificate();
         self.content = Some(prepared.content);
         let recipients = self.asked.iter().filter_map(|place| self.parcel.recipients.get(*place).cloned()).collect();
-        let message = Message { mail: prepared.mail, recipients, bytes: prepared.bytes, now: SystemClock.now() };
+        let message = Message { mail: prepared.mail, recipients, bytes: prepared.bytes, now: self.parcel.clock.now() };
         self.history.transactions += 1;
         self.client.send(message).map_err(io::Error::other)
     }

@@ -24,20 +24,23 @@ fn the_grace_ends_with_its_time_a_rejection_or_a_new_stamp() {
     let Some(mut slapd) = Slapd::start(&users) else { return };
     let directory = tempfile::tempdir().unwrap();
     let offset = directory.path().join("clock");
-    clock::set(&offset, 0).unwrap();
+    // A clock in 2001 counts as never set, so the node follows its jumps at once.
+    let past = 1_000_000_000 - chrono::Utc::now().timestamp();
+    clock::set(&offset, past).unwrap();
     let environment = clock::environment(&offset);
     let environment = environment.each_ref().map(|(name, value)| (*name, value.as_str()));
     let flags = ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mail.example.org"];
     let mut node = Node::spawn_in(&directory.path().join("data"), &flags, &environment).unwrap();
     node.ready().unwrap();
     let site = Site(&node);
-    site.add_source(&format!("--outage-grace 10m --attribute password-stamp=description {}", slapd.flags()));
+    let url = format!("--url ldap://{} --plaintext", slapd.plain);
+    site.add_source(&format!("--outage-grace 10m --attribute password-stamp=description {url}"));
     assert_eq!(users.map(|user| site.login(user, PASSWORD)), [Accepted; 3]);
 
     slapd.set("rejected", "userPassword", "another");
     slapd.set("stamped", "description", "changed");
     site.sync();
-    clock::set(&offset, 120).unwrap();
+    clock::set(&offset, past + 120).unwrap();
     wait_until("the cache expires", PATIENCE, || site.login("rejected", PASSWORD) == Wrong);
     slapd.stop();
     assert_eq!(site.login("rejected", PASSWORD), Temporary);
@@ -46,7 +49,7 @@ fn the_grace_ends_with_its_time_a_rejection_or_a_new_stamp() {
     assert_eq!([GUESSES, IN_GRACE].map(|sample| metric(&node, sample)), [2.0, 6.0]);
     assert_eq!(site.login("stamped", PASSWORD), Temporary);
 
-    clock::set(&offset, 700).unwrap();
+    clock::set(&offset, past + 700).unwrap();
     wait_until("the grace expires", PATIENCE, || site.login("ann", PASSWORD) == Temporary);
 }
 

@@ -1,0 +1,116 @@
+//! Gives the node's clock what it is judged by: the clocks of the peers, and the last confirmed time of the previous
+//! run, which `cluster/clock` keeps as decimal milliseconds. The last leap has a file of its own, since operators
+//! delete that one to confirm a jump.
+
+use crate::clock::{Clock, ClockTrust, Leap, NodeClock, Reading};
+use crate::context::NodeContext;
+use crate::files::{FileError, Files};
+use crate::limits::{
+    CLOCK_CHECK_INTERVAL, CLOCK_POLL_INTERVAL, CLOCK_SAVE_INTERVAL_MS, CLOCK_SET_FROM_MS, STATUS_TIMEOUT,
+};
+use crate::members::StatusResponse;
+use crate::runtime::{Instant, blocking, sleep};
+use crate::transport::{CallError, Service};
+use bytes::Bytes;
+use faults::Fault;
+use futures::future::join_all;
+use model::{NodeId, UnixMillis, codec};
+use std::mem::discriminant;
+use std::sync::Arc;
+use storage::Store;
+
+const TIME_FILE: &str = "clock";
+const LEAP_FILE: &str = "clock-leap";
+
+/// Without a readable file the node starts as if for the first time.
+pub async fn open(store: &Store, system: Arc<dyn Clock>) -> Arc<NodeClock> {
+    let saved = read(store, TIME_FILE).await.map(|[time]| time).filter(|time| *time >= CLOCK_SET_FROM_MS);
+    let leap = read(store, LEAP_FILE).await.map(|[to, by_ms]| Leap { to, by_ms });
+    Arc::new(NodeClock::new(system, saved, leap.unwrap_or_default()))
+}
+
+async fn read<const N: usize>(store: &Store, name: &'static str) -> Option<[u64; N]> {
+    let disk = store.disk();
+    let bytes = blocking(move || Files::open(disk).ok()?.read(name).ok()?).await.ok()??;
+    let numbers: Option<Vec<u64>> =
+        String::from_utf8(bytes).ok()?.split_whitespace().map(|word| word.parse().ok()).collect();
+    numbers?.try_into().ok()
+}
+
+/// Waits for the first comparison only if the clock is suspect, or if there is no peer to wait for.
+pub async fn start(context: &Arc<NodeContext>) {
+    if context.clock.trust() != ClockTrust::Unconfirmed || context.transport.peers().is_empty() {
+        compare(context).await;
+    }
+    context.spawn(watch(context.clone()));
+    // A task of its own, because the disk may hang.
+    context.spawn(save_regularly(context.clone()));
+}
+
+async fn watch(context: Arc<NodeContext>) {
+    let mut logged = ClockTrust::Trusted;
+    let mut compared_at = Instant::now();
+    loop {
+        if !context.clock.trust().is_trusted() || compared_at.elapsed() >= CLOCK_POLL_INTERVAL {
+            compare(&context).await;
+            compared_at = Instant::now();
+        }
+        let trust = context.clock.trust();
+        if trust != ClockTrust::Unconfirmed && discriminant(&trust) != discriminant(&logged) {
+            logged = trust;
+            match trust {
+                ClockTrust::Trusted => tracing::info!("the system clock {trust}; expiry resumes"),
+                ClockTrust::Resumed { .. } => tracing::info!("the system clock {trust}; expiry is suspended"),
+                _ => tracing::warn!("the system clock {trust}; expiry is suspended on this node, check NTP"),
+            }
+        }
+        sleep(CLOCK_CHECK_INTERVAL).await;
+    }
+}
+
+async fn compare(context: &NodeContext) {
+    let peers = if faults::planted(Fault::ClockMajorityIgnored) { Vec::new() } else { context.transport.peers() };
+    let requests: Vec<_> = peers.iter().map(|peer| request_reading(context, peer.node)).collect();
+    let readings = join_all(requests).await;
+    context.clock.compare(peers.len() + 1, readings.into_iter().flatten());
+}
+
+async fn request_reading(context: &NodeContext, node: NodeId) -> Option<(Reading, Instant)> {
+    let deadline = Instant::now() + STATUS_TIMEOUT;
+    let reading = match context.transport.call(node, Service::Clock, Bytes::new(), deadline).await {
+        Ok(response) => codec::decode(&response).ok()?,
+        Err(CallError::Unreachable(_)) => return None,
+        // An earlier release, which does not judge its clock.
+        Err(_) => {
+            let response = context.transport.call(node, Service::Status, Bytes::new(), deadline).await.ok()?;
+            let StatusResponse { clock, .. } = codec::decode(&response).ok()?;
+            Reading { system: clock, time: clock, is_steady: true, trust: ClockTrust::Unconfirmed }
+        }
+    };
+    // After a pause of this process, a response may be of any age.
+    let received_at = Instant::now();
+    (received_at <= deadline).then_some((reading, received_at))
+}
+
+async fn save_regularly(context: Arc<NodeContext>) {
+    let mut saved_time: UnixMillis = 0;
+    let mut saved_leap_ms = 0;
+    loop {
+        if let Some((time, leap)) = context.clock.to_save()
+            && (time.abs_diff(saved_time) >= CLOCK_SAVE_INTERVAL_MS || leap.by_ms != saved_leap_ms)
+        {
+            saved_time = time;
+            saved_leap_ms = leap.by_ms;
+            let disk = context.store.disk();
+            let write = move || -> Result<(), FileError> {
+                let files = Files::open(disk)?;
+                files.write(TIME_FILE, format!("{time}\n").as_bytes())?;
+                files.write(LEAP_FILE, format!("{} {}\n", leap.to, leap.by_ms).as_bytes())
+            };
+            if let Ok(Err(error)) = blocking(write).await {
+                tracing::debug!(%error, "failed to save the time, will retry");
+            }
+        }
+        sleep(CLOCK_CHECK_INTERVAL).await;
+    }
+}

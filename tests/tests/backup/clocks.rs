@@ -1,0 +1,126 @@
+//! Wrong clocks erase no deleted mail, and hold up neither the queue nor a restore.
+
+use super::*;
+use chrono::{TimeDelta, Utc};
+use clients::clock;
+use clients::smtp::Smtp;
+use tests::cluster::{Cluster, Shape, wait_until};
+
+const DAY_SECONDS: i64 = 86_400;
+const SUSPENDED: &str = "expiry is suspended";
+const RESUMED: &str = "expiry resumes";
+
+/// A node whose relay is a closed port, with a backup, a deleted message and a deferred one.
+struct Site {
+    node: Node,
+    shell: Shell,
+}
+
+impl Site {
+    fn new() -> Site {
+        let shell = Shell::new(None);
+        let site = Site { node: start(&shell, 0), shell };
+        site.node.add_account(ANN, PASSWORD);
+        site.shell.run("live", &format!("alias add both@example.org {ANN} far@example.net")).ok();
+        site.shell.run("live", "backup set target --key-file key").ok();
+        site.deliver("before");
+        expunge(&mut login(&site.node, ANN), "INBOX", "1");
+        site.shell.save();
+        site
+    }
+
+    fn deliver(&self, subject: &str) {
+        let mut smtp = Smtp::connect_patiently(self.node.address("smtp"), PATIENCE).unwrap();
+        smtp.command("EHLO example.net").unwrap();
+        smtp.deliver("bob@example.net", &["both@example.org"], &letter(subject, 0)).unwrap().expect(250).unwrap();
+        wait_until("all mail is deferred", PATIENCE, || self.queue().iter().all(|item| item["attempts"] != 0));
+    }
+
+    fn queue(&self) -> Vec<Value> {
+        self.shell.json("live", "queue list").as_array().unwrap().clone()
+    }
+
+    fn set_clock(&self, days: i64, logged: &str) {
+        clock::set(&self.shell.path("clock"), days * DAY_SECONDS).unwrap();
+        wait_until(logged, PATIENCE, || self.node.log().contains(logged));
+    }
+
+    /// Works under the wrong clock, corrects it, and looks for harm.
+    fn assert_unharmed(&self) {
+        self.deliver("during");
+        self.shell.save();
+        self.shell.fails("live", "backup prune", 1, "clock");
+        self.set_clock(0, RESUMED);
+        self.deliver("after");
+        let moment = Utc::now().to_rfc3339();
+        let tomorrow = (Utc::now() + TimeDelta::days(1)).to_rfc3339();
+        let is_near = |time: &Value| time.as_str().unwrap() < tomorrow.as_str();
+        wait_until("ordinary retries", PATIENCE, || self.queue().iter().all(|item| is_near(&item["next_attempt"])));
+        let senders: Vec<Value> = self.queue().iter().map(|item| item["sender"].clone()).collect();
+        assert_eq!(senders, ["bob@example.net"; 3], "nothing has bounced");
+        assert_eq!(self.shell.json("live", &format!("undelete {ANN} --list")).as_array().unwrap().len(), 1);
+        append(&mut login(&self.node, ANN), "INBOX", "", &letter("too-late", 0));
+        assert!(self.shell.save() < tomorrow);
+        assert!(is_near(&self.shell.json("live", "status")["backup"]["saved_until"]));
+        let restore = format!("restore target --key-file key --at {moment}");
+        assert_eq!(self.shell.json("restored", &restore)["messages"], 2);
+    }
+}
+
+fn start(shell: &Shell, days_ahead: i64) -> Node {
+    clock::set(&shell.path("clock"), days_ahead * DAY_SECONDS).unwrap();
+    let environment = clock::environment(&shell.path("clock"));
+    let environment = environment.each_ref().map(|(name, value)| (*name, value.as_str()));
+    let flags = ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mail.example.org"];
+    let mut node = Node::spawn_in(&shell.path("live"), &flags, &environment).unwrap();
+    node.ready().unwrap();
+    node
+}
+
+/// It cannot be told from a long stop, so the node writes wrong times.
+#[test]
+fn a_single_node_starts_two_months_ahead() {
+    let mut site = Site::new();
+    site.node.kill();
+    site.node = start(&site.shell, 60);
+    site.assert_unharmed();
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn the_clock_of_a_single_node_jumps_a_year() {
+    for days in [365, -365] {
+        let site = Site::new();
+        site.set_clock(days, SUSPENDED);
+        site.assert_unharmed();
+    }
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn one_of_three_nodes_starts_years_ahead_and_works_by_the_time_of_the_others() {
+    let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
+    cluster.add_account(ANN);
+    assert_eq!(cluster.deliver(0, ANN, "before").unwrap().code, 250);
+    expunge(&mut cluster.imap(0, ANN).unwrap(), "INBOX", "1");
+    let wrong = cluster.leader_of(ANN);
+    cluster.kill(wrong);
+    cluster.set_clock(wrong, 2 * 365 * 24);
+    cluster.restart(wrong);
+    cluster.wait_whole();
+    cluster.wait_until("it is outvoted", PATIENCE, || cluster.log(wrong).contains("ahead of the cluster's time"));
+    assert_eq!(cluster.deliver(wrong, ANN, "during").unwrap().code, 250);
+    let mut imap = cluster.imap(wrong, ANN).unwrap();
+    imap.ok("EXAMINE INBOX").unwrap();
+    let search = format!("SEARCH BEFORE {}", (Utc::now() + TimeDelta::days(2)).format("%d-%b-%Y"));
+    assert_eq!(imap.ok(&search).unwrap().number_after("SEARCH"), Some(1));
+    cluster.set_clock(wrong, 0);
+    cluster.wait_until("it leads again", PATIENCE, || {
+        cluster.log(wrong).contains(RESUMED) && cluster.led_by(0, wrong) > Some(0)
+    });
+    cluster.set_clock(wrong, 365 * 24);
+    cluster.wait_until("it leads nothing after a jump", PATIENCE, || cluster.led_by(0, wrong) == Some(0));
+    let deleted = cluster.cli(0, &["undelete", ANN, "--list", "--json"]).stdout;
+    assert_eq!(serde_json::from_slice::<Vec<Value>>(&deleted).unwrap().len(), 1);
+    cluster.finish();
+}
