@@ -3,10 +3,12 @@
 use crate::context::Services;
 use crate::dns::{Dns, DnsError};
 use crate::{doctor, http_client, state_file};
+use cluster::Cluster;
 use futures::future::BoxFuture;
 use mail::admin::Admin;
 use mail::alerts::{Alerts, BlockListSensor, HealthSensor, Host, Options, RecordSensor};
 use mail::delivery::Delivery;
+use mail::health::is_disk_hung;
 use mail::settings::{AlertTo, Settings};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -16,6 +18,7 @@ use tokio::task::spawn_blocking;
 const FILE: &str = "alerts.json";
 
 struct Machine {
+    cluster: Cluster,
     settings: Settings,
     dns: Dns,
     file: PathBuf,
@@ -28,7 +31,12 @@ pub fn new(services: &Services, delivery: Delivery, dns: Dns) -> Alerts {
         directory: services.directory.clone(),
         delivery,
         clock: Arc::clone(&services.clock),
-        host: Arc::new(Machine { settings: services.settings.clone(), dns, file: services.config.data.join(FILE) }),
+        host: Arc::new(Machine {
+            cluster: services.cluster.clone(),
+            settings: services.settings.clone(),
+            dns,
+            file: services.config.data.join(FILE),
+        }),
         hostname: services.config.hostname.clone(),
     }
 }
@@ -45,7 +53,7 @@ pub fn start(alerts: Alerts, services: &Services, admin: Arc<Admin>) -> Result<(
 
 impl Host for Machine {
     fn options(&self) -> Options {
-        let values = self.settings.current();
+        let values = if is_disk_hung(&self.cluster) { self.settings.last() } else { self.settings.current() };
         let has_relay = values.routes.iter().any(|route| route.domains == "*");
         Options {
             to: match &values.alert_to {

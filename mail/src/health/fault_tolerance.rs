@@ -82,8 +82,8 @@ fn quorum_loss(shards: &[ShardItem]) -> Option<Finding> {
 fn stall(shards: &[ShardItem]) -> Option<Finding> {
     let stalled = Vec::from_iter(shards.iter().filter(|shard| has_quorum(shard) && margin(shard).is_none()));
     let place = groups(stalled.iter().map(|shard| shard.shard));
-    let text = format!("writes are delayed or rejected on {place}: {}", causes(stalled.iter().copied()).join(", "));
-    let finding = Finding::new(Kind::Stalled, Critical, "", text).counting(stalled.len() as u64);
+    let text = format!("writes may be delayed or rejected on {place}: {}", causes(stalled.iter().copied()).join(", "));
+    let finding = Finding::new(Kind::Stalled, Warning, "", text).counting(stalled.len() as u64);
     (!stalled.is_empty()).then(|| finding.remedy("see: mailnode status"))
 }
 
@@ -436,7 +436,7 @@ mod tests {
         let mut shards = shards(&["aBc", "aBc"]);
         shards[1].replicas[2].obstacle = Some(ReplicaObstacle::Behind);
         let health = health(&nodes("aBc"), &shards);
-        assert_eq!(health.text, "writes are delayed or rejected on shard 1: b is unreachable, c is catching up");
+        assert_eq!(health.text, "writes may be delayed or rejected on shard 1: b is unreachable, c is catching up");
         assert_eq!((health.state, health.may_lose("c")), (HealthState::Stalled, false));
         let kinds = Vec::from_iter(findings(&nodes("aBc"), &shards).iter().map(|finding| finding.kind));
         assert_eq!(kinds, [Kind::Stalled, Kind::Lag, Kind::NodeDown]);

@@ -77,7 +77,7 @@ impl Findings {
     /// Adds the results of other checks, and keeps the most urgent first.
     pub fn merge(&mut self, other: Findings) {
         self.found.extend(other.found);
-        self.found.sort_by_key(|finding| finding.level);
+        self.found.sort_by(|one, other| (one.level, &one.subject).cmp(&(other.level, &other.subject)));
         self.unchecked.extend(other.unchecked);
     }
 

@@ -39,7 +39,7 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
         findings.found.extend(incidents(name, &health.history, now));
         findings.found.extend(set_aside(name, health.history.set_aside));
     } else {
-        findings.skip(&[Kind::Disk, Kind::DiskFault, Kind::OldData, Kind::SetAside], Some(name));
+        findings.skip(&[Kind::DiskFault, Kind::OldData, Kind::SetAside], Some(name));
         findings.skip(&[Kind::Rollback, Kind::Divergence], None);
     }
     findings
@@ -75,12 +75,21 @@ fn disk_fault(name: &str, disk: &DiskReport) -> Option<Finding> {
     Some(finding.remedy("check it with dmesg and iostat; the node resumes by itself once the disk works"))
 }
 
+/// Whether new mail is rejected. A worse condition, such as a slow disk, hides that.
+pub(super) fn lacks_space(disk: &DiskReport) -> bool {
+    match disk.condition {
+        DiskCondition::Healthy => false,
+        DiskCondition::NearlyFull | DiskCondition::Full => true,
+        _ => disk.space.is_some_and(|space| free_space(space).severity == Severity::Problem),
+    }
+}
+
 fn disk_space(name: &str, disk: &DiskReport) -> Option<Finding> {
     let space = disk.space?;
     let free = free_space(space);
     let (level, state) = match disk.condition {
         DiskCondition::Full => (Critical, "full, and all writes are rejected there"),
-        DiskCondition::NearlyFull => (Critical, "nearly full, and new mail is rejected there"),
+        _ if lacks_space(disk) => (Critical, "nearly full, and new mail is rejected there"),
         _ if free.severity == Severity::Ok => return None,
         _ => (Warning, "filling up"),
     };

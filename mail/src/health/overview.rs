@@ -1,9 +1,9 @@
 //! Polls every node for its report and judges them. Needs no quorum, and waits for no node's disk.
 
 use super::cluster_view::ClusterView;
-use super::{Findings, fault_tolerance, nodes};
+use super::{Findings, Kind, Level, fault_tolerance, nodes};
 use cluster::Cluster;
-use mail_api::admin::{AdminError, DiskSpace, DiskState, Health, MoveItem, NodeItem, ShardItem};
+use mail_api::admin::{AdminError, DiskSpace, Health, MoveItem, NodeItem, ShardItem};
 use model::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,12 +33,19 @@ impl ClusterOverview {
         let nodes = view.nodes();
         let shards = view.shards();
         let mut findings = Findings { found: fault_tolerance::findings(&nodes, &shards), unchecked: Vec::new() };
+        // Lagging or slow replicas often still commit; it is certain only once a leader refuses.
+        if cluster.groups().any(|group| cluster.is_blocked(group)) {
+            let stalls = findings.found.iter_mut().filter(|finding| finding.kind == Kind::Stalled);
+            stalls.for_each(|stall| stall.level = Level::Critical);
+        }
         let mut disks = BTreeMap::new();
         for node in &nodes {
             let id = NodeId(node.id);
             findings.merge(nodes::judge(&view, id, cluster.clock().now()));
-            if let Some(space) = reports.get(&id).and_then(|report| report.health.as_ref()?.disk.space) {
-                let full = matches!(node.disk_state, Some(DiskState::NearlyFull | DiskState::Full));
+            if let Some(health) = reports.get(&id).and_then(|report| report.health.as_ref())
+                && let Some(space) = health.disk.space
+            {
+                let full = nodes::lacks_space(&health.disk);
                 disks.insert(node.name.clone(), DiskSpace { free_bytes: space.free, total_bytes: space.total, full });
             }
         }

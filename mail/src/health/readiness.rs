@@ -57,9 +57,9 @@ impl Obstacle {
         }
     }
 
-    /// Whether `/readyz` fails. Nodes often share a milter, whose outage must not take IMAP and the console off the
-    /// load balancer.
+    /// Whether `/readyz` fails. A shared milter or one stalled shard affects all nodes at once, and must not take IMAP
+    /// and the console off the load balancer.
     pub fn fails_readiness(self) -> bool {
-        self != Obstacle::Milter
+        !matches!(self, Obstacle::Stalled | Obstacle::Milter)
     }
 }

@@ -81,6 +81,11 @@ impl Settings {
         Arc::clone(&cached.values)
     }
 
+    /// The values that were last read, for code that must run on a hung disk.
+    pub fn last(&self) -> Arc<Values> {
+        Arc::clone(&self.0.cached.read().values)
+    }
+
     /// One of the values, for code that needs no other.
     pub fn live<T: 'static>(&self, pick: fn(&Values) -> T) -> Live<T> {
         let settings = self.clone();

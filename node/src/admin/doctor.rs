@@ -17,7 +17,7 @@ use std::sync::Arc;
 pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorRequest) -> Result<AdminReply, AdminError> {
     let services = &node.services;
     let here = services.config.name.as_str();
-    let values = services.settings.current();
+    let values = if is_disk_hung(&services.cluster) { services.settings.last() } else { services.settings.current() };
     let (mut findings, survey, records, traps) = tokio::join!(
         crate::doctor::check(&services.config, &values, request),
         admin.survey(Depth::Full),

@@ -92,7 +92,7 @@ impl LocalNode for NodeAdmin {
     }
 
     fn damage(&self) -> BoxFuture<'_, Vec<VerifyItem>> {
-        verify::verify(self, false, STATUS_TIMEOUT).boxed()
+        verify::damage(self, STATUS_TIMEOUT).boxed()
     }
 
     fn open_alerts(&self) -> Vec<Finding> {

@@ -11,11 +11,19 @@ use std::time::Duration;
 pub(super) async fn verify(admin: &NodeAdmin, start: bool, timeout: Duration) -> Vec<VerifyItem> {
     let reports = admin.services.cluster.damage_reports(start, timeout).await;
     let mut foreign = admin.services.cluster.foreign_files(&reports).await;
+    let mut items = items(admin, reports);
+    items.iter_mut().for_each(|item| item.foreign_files = foreign.remove(&item.node).unwrap_or_default());
+    items
+}
+
+/// As [`verify`], without the foreign files, which take another request to each node.
+pub(super) async fn damage(admin: &NodeAdmin, timeout: Duration) -> Vec<VerifyItem> {
+    items(admin, admin.services.cluster.damage_reports(false, timeout).await)
+}
+
+fn items(admin: &NodeAdmin, reports: Vec<(String, Result<DamageReport, String>)>) -> Vec<VerifyItem> {
     let items = reports.into_iter().map(|(node, report)| match report {
-        Ok(report) => {
-            let foreign_files = foreign.remove(&node).unwrap_or_default();
-            VerifyItem { foreign_files, ..item(node, report, remedy(admin)) }
-        }
+        Ok(report) => item(node, report, remedy(admin)),
         Err(error) => {
             let unchecked = vec![format!("the node is unreachable or not upgraded ({error})")];
             VerifyItem { node, unchecked, ..VerifyItem::default() }

@@ -28,7 +28,7 @@ pub(super) struct Drain {
     leads: u64,
     /// Why the others could not commit without it.
     pub needed: Option<String>,
-    /// With fewer than three nodes, each is always needed.
+    /// With fewer than three voters in a group, each is always needed.
     can_be_spared: bool,
 }
 
@@ -45,7 +45,8 @@ impl Drain {
                 if causes.is_empty() { health.text } else { causes.join(", ") }
             )
         });
-        Ok(Drain { leads: node.map_or(0, |node| node.leads), needed, can_be_spared: nodes.len() > 2 })
+        let can_be_spared = shards.iter().all(|shard| shard.replicas.iter().filter(|at| at.voter).count() > 2);
+        Ok(Drain { leads: node.map_or(0, |node| node.leads), needed, can_be_spared })
     }
 }
 

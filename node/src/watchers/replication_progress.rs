@@ -17,7 +17,10 @@ pub async fn tell(services: Services) {
     let mut told = None;
     loop {
         let rows = services.directory.with_rows(view::groups).unwrap_or_default();
-        let (here, of) = count(&rows, services.cluster.node(), &services.cluster.status());
+        let fenced = services.cluster.history().fenced;
+        let mut status = services.cluster.status();
+        status.groups.retain(|status| !fenced.contains_key(&status.group));
+        let (here, of) = count(&rows, services.cluster.node(), &status);
         if here < of && told != Some(here) {
             tracing::info!("replicating: {} {here} of {of} groups", bar(here, of));
             told = Some(here);

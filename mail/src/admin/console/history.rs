@@ -15,7 +15,7 @@ impl Admin {
 }
 
 pub async fn of_cluster(admin: &Admin, span: HistorySpan) -> Result<History, AdminError> {
-    let answers = Peers::all(admin)?.ask_all::<Ring>(Question::History(span)).await;
+    let answers = Peers::all(admin).await?.ask_all::<Ring>(Question::History(span)).await;
     let missing = answers.iter().filter(|(_, ring)| ring.is_none()).map(|(name, _)| name.clone()).collect();
     let own = admin.console.history.lock().ring(span).clone();
     let rings = Vec::from_iter(answers.into_values().flatten().chain([own]));

@@ -73,7 +73,7 @@ pub async fn on_its_node<Job: DeserializeOwned>(
     question: Question,
     local: Option<Job>,
 ) -> Result<Job, AdminError> {
-    let peers = Peers::all(admin)?;
+    let peers = Peers::all(admin).await?;
     let node = id.split_once('-').and_then(|(node, _)| node.parse().ok()).map(NodeId);
     let job = match node.and_then(|node| peers.nodes.get_key_value(&node)) {
         Some((node, row)) => {

@@ -31,7 +31,7 @@ pub fn disk_space(admin: &Admin) -> Option<DiskSpace> {
 
 /// The counts of the queue, without a scan.
 pub async fn indexed_queue(admin: &Admin) -> Result<QueueSummary, AdminError> {
-    let queue = queue_search::gather(&Peers::all(admin)?, None).await?;
+    let queue = queue_search::gather(&Peers::all(admin).await?, None).await?;
     Ok(QueueSummary {
         count: queue.total(),
         quarantined: queue.counts().quarantined,

@@ -1,7 +1,7 @@
 //! Asks other nodes for their part of a reply, and answers them. Questions and answers are JSON.
 
 use super::{overview, queue_search};
-use crate::admin::{Admin, unreadable};
+use crate::admin::Admin;
 use crate::limits::console::ANSWER_TIMEOUT;
 use crate::peer_messages::Query;
 use bytes::Bytes;
@@ -35,8 +35,8 @@ pub struct Peers<'a> {
 }
 
 impl<'a> Peers<'a> {
-    pub fn all(admin: &'a Admin) -> Result<Peers<'a>, AdminError> {
-        let mut nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    pub async fn all(admin: &'a Admin) -> Result<Peers<'a>, AdminError> {
+        let mut nodes = admin.read_directory(view::nodes).await?;
         nodes.remove(&admin.services.cluster.node());
         nodes.retain(|_, row| row.is_member());
         Ok(Peers { admin, nodes })

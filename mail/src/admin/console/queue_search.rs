@@ -3,7 +3,7 @@
 use super::peers::{Peers, Question};
 use super::{page, queued};
 use crate::admin::queue::{blocking, id};
-use crate::admin::{Admin, fitting, unreadable};
+use crate::admin::{Admin, fitting};
 use crate::limits::console::ANSWER_TIMEOUT;
 use crate::listing::Pattern;
 use crate::listing::queue::{self, QueueIndex, WAITING_FOR_RELAY};
@@ -45,7 +45,7 @@ struct Matches {
 }
 
 pub async fn search(admin: &Admin, search: QueueSearch) -> Result<QueuePage, AdminError> {
-    let mut all = gather(&Peers::all(admin)?, Some(&search)).await?;
+    let mut all = gather(&Peers::all(admin).await?, Some(&search)).await?;
     let missing = admin.services.cluster.shards().filter(|shard| !all.shards.contains(shard));
     let (missing_shards, counts) = (missing.map(|shard| shard.0).collect(), all.counts());
     all.items.retain(|entry| all.next.as_ref().is_none_or(|next| entry.item.id <= *next));
@@ -59,7 +59,7 @@ pub async fn search(admin: &Admin, search: QueueSearch) -> Result<QueuePage, Adm
 pub async fn gather(peers: &Peers<'_>, search: Option<&QueueSearch>) -> Result<Part, AdminError> {
     let (admin, cluster) = (peers.admin, &peers.admin.services.cluster);
     let mut all = local(admin, cluster.shards().collect(), search).await?;
-    let placement = admin.services.directory.with_rows(groups).map_err(unreadable)?;
+    let placement = admin.read_directory(groups).await?;
     let connected = BTreeSet::from_iter(cluster.peers().iter().filter(|peer| peer.connected).map(|peer| peer.node));
     let mut candidates = BTreeSet::from_iter(peers.nodes.keys().copied());
     let mut tried = BTreeSet::new();

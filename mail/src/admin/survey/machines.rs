@@ -66,7 +66,7 @@ async fn ask(cluster: &Cluster, NodeItem { id, name, reachable, .. }: &NodeItem)
             findings.found.extend(disk.map(|text| warning(Kind::Disk, format!("on {name}, {text}"))));
             findings.found.extend(certificates.into_iter().map(|text| warning(Kind::Certificate, text)));
         }
-        None => findings.skip(&[Kind::Certificate, Kind::Milter, Kind::RelayDown], Some(name)),
+        None => findings.skip(&[Kind::Disk, Kind::Certificate, Kind::Milter, Kind::RelayDown], Some(name)),
     }
     findings
 }

@@ -11,9 +11,13 @@ const drained = { standing: "draining", leads: 0 } as const;
 const upgraded = { version: "1.1" };
 
 test("a replica that could not commit is no reserve", () => {
-  const replicas = ["a", "b", "c"].map((node) => ({ node, voter: true, reachable: true }));
-  expect(margin({ shard: 1, replicas })).toBe(1);
-  const shard = { shard: 1, replicas: [...replicas.slice(1), { ...replicas[0], obstacle: "disk" as const }] };
+  const replicas = ["a", "b", "c"].map((node) => ({ node, voter: true, reachable: true, stopped: false }));
+  expect(margin({ shard: 1, term: 1, replicas })).toBe(1);
+  const shard = {
+    shard: 1,
+    term: 1,
+    replicas: [...replicas.slice(1), { ...replicas[0], obstacle: "disk" as const }],
+  };
   expect([margin(shard), replicaState(shard, "a")]).toEqual([0, "stopped"]);
 });
 

@@ -25,7 +25,10 @@ export const t = texts({
     "Losing {names} now would block writes.",
     "Ein Ausfall von {names} würde jetzt das Schreiben blockieren.",
   ],
-  stalled: ["Writes are delayed or rejected.", "Schreibzugriffe werden verzögert oder abgelehnt."],
+  stalled: [
+    "Writes may be delayed or rejected.",
+    "Schreibzugriffe werden womöglich verzögert oder abgelehnt.",
+  ],
   deferring: ["New mail is deferred on {names}.", "Neue E-Mails werden auf {names} zurückgestellt."],
   electing: ["Some shards are electing a leader.", "Einige Shards wählen einen Leader."],
   electingHint: [
