@@ -1,6 +1,6 @@
 //! Two histories of one shard: what only the loser has, and putting it back.
 
-use crate::common::{ANN, Group, body, queued, to};
+use crate::common::{ANN, Group, body, queued, retaining, to};
 use model::mailbox::{MailboxCommand, StoreMode, row};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost};
@@ -21,7 +21,7 @@ fn expunge(shard: &mut Group, uid: u32) {
         keywords: Vec::new(),
         unchanged_since: None,
     });
-    shard.mailbox(MailboxCommand::Expunge { account: ANN, folder, uids: None });
+    shard.apply(retaining(MailboxCommand::Expunge { account: ANN, folder, uids: None }));
 }
 
 /// The other side, whose later operations have other ids, and the index of the fork.
@@ -52,20 +52,20 @@ fn lost_mail_returns_once_and_what_the_winner_deleted_stays_deleted() {
         let mut loser = Group::shard();
         deliver(&mut loser, 1);
         let (mut winner, at) = fork(&loser);
-        [2, 3, 4].into_iter().for_each(|n| deliver(&mut loser, n));
+        [2, 3].into_iter().for_each(|n| deliver(&mut loser, n));
         loser.mailbox(MailboxCommand::CreateFolder { account: ANN, name: "Lost".into(), special_use: None });
         loser.append("Lost", 1, Flags::SEEN, &["kept"]);
-        [5, 3, 4].into_iter().for_each(|n| deliver(&mut winner, n));
+        loser.append("Lost", 1, Flags::SEEN, &["kept"]);
+        [5, 3].into_iter().for_each(|n| deliver(&mut winner, n));
         expunge(&mut winner, 1);
-        expunge(&mut winner, 4);
         let found = lost(&loser, &winner, at.filter(|_| is_fork_known));
         for found in found.iter().chain(&found) {
             if let Lost::Mailbox(owner, item) = found {
-                winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.clone() });
+                winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.clone().into() });
             }
         }
         deliver(&mut winner, 2);
-        assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Lost")), (vec![5, 3, 2], vec![0]));
+        assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Lost")), (vec![5, 3, 2], vec![0, 0]));
         assert_eq!((winner.folder_row("Lost").unseen, winner.folder_row("Lost").keywords), (0, vec!["kept".into()]));
         assert!(winner.folder_row("INBOX").uidvalidity > loser.folder_row("Lost").uidvalidity);
     }
@@ -94,4 +94,38 @@ fn queued_mail_is_lost_unless_the_winner_has_had_it() {
     winner.apply(Command::Queue(QueueCommand::Remove { message: OperationId([2; 16]) }));
     let found = Vec::from_iter(lost(&loser, &winner, at).iter().filter_map(|lost| Some(lost.body()?.hash)));
     assert_eq!(found, [body(4).hash]);
+}
+
+#[test]
+fn a_moved_message_outlives_its_original_and_a_deleted_one_stays_retained() {
+    let mut loser = Group::shard();
+    deliver(&mut loser, 1);
+    let (mut winner, at) = fork(&loser);
+    let [source, destination] = ["INBOX", "Archive"].map(|name| loser.folder(name));
+    loser.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids: UidSet::range(1, 1), remove: true });
+    deliver(&mut loser, 2);
+    expunge(&mut loser, 2);
+    expunge(&mut winner, 1);
+    for found in lost(&loser, &winner, at) {
+        if let Lost::Mailbox(owner, item) = found {
+            winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.into() });
+        }
+    }
+    assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Archive")), (vec![], vec![1]));
+    assert!(winner.retained(ANN).iter().any(|(_, item)| item.message().unwrap().hash == body(2).hash));
+}
+
+#[test]
+fn an_account_keeps_its_id_while_its_domain_is_missing() {
+    use model::directory::{DirectoryCommand, import, view};
+    let mut directory = Group::new(model::GroupId::DIRECTORY);
+    let mut samples = crate::frozen::directory_commands().into_iter().map(|sample| sample.value);
+    let salvage = samples.find(|command| matches!(command, DirectoryCommand::SalvageAccount { .. })).unwrap();
+    let id = model::AccountId(30);
+    directory.apply(Command::Directory(salvage.clone()));
+    assert_eq!(model::directory::last_account(&directory.rows).unwrap(), id);
+    assert!(!import::was_removed(&directory.rows, id).unwrap());
+    directory.apply(Command::Directory(DirectoryCommand::AddDomain { name: "x".into() }));
+    directory.apply(Command::Directory(salvage));
+    assert_eq!(view::account_id(&directory.rows, "lost@x").unwrap(), Some(id));
 }

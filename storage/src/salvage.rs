@@ -4,8 +4,8 @@
 //! `NUMBER.eml`: a copy, since a link would count as a reference to the body.
 
 use crate::bodies::{SET_ASIDE, copy_file, place};
-use crate::disk::{Disk, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
-use crate::state::io_error;
+use crate::disk::{ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
+use crate::state::{Core, io_error};
 use crate::store::Store;
 use model::salvage::{Comparison, Lost};
 use model::{BodyHash, ReadError, codec};
@@ -19,7 +19,8 @@ fn root() -> String {
 }
 
 /// Durably writes all that only the loser has, or nothing. Returns whether there was anything.
-fn set_aside(disk: &dyn Disk, comparison: &Comparison<'_>) -> io::Result<bool> {
+fn set_aside(core: &Core, comparison: &Comparison<'_>) -> io::Result<bool> {
+    let disk = &*core.disk;
     let prefix = format!("{}/{:02}", root(), comparison.group.0);
     let unfinished = format!("{prefix}{UNFINISHED}");
     ensure_tree_removed(disk, &unfinished)?;
@@ -27,11 +28,11 @@ fn set_aside(disk: &dyn Disk, comparison: &Comparison<'_>) -> io::Result<bool> {
     let mut count = 0_u64;
     let written = comparison.lost(&mut |lost| {
         count += 1;
-        write(disk, &format!("{unfinished}/{count:010}"), &lost).map_err(|error| ReadError(error.to_string()))
+        write(core, &format!("{unfinished}/{count:010}"), &lost).map_err(|error| ReadError(error.to_string()))
     });
-    written.map_err(io_error)?;
-    if count == 0 {
-        return disk.rmdir(&unfinished).map(|()| false);
+    if written.is_err() || count == 0 {
+        ensure_tree_removed(disk, &unfinished)?;
+        return written.map(|()| false).map_err(io_error);
     }
     let mut number = 1_u64;
     while disk.stat(&format!("{prefix}-{number}"))?.is_some() {
@@ -42,19 +43,22 @@ fn set_aside(disk: &dyn Disk, comparison: &Comparison<'_>) -> io::Result<bool> {
     disk.sync_all().map(|()| true)
 }
 
-fn write(disk: &dyn Disk, path: &str, lost: &Lost) -> io::Result<()> {
+fn write(core: &Core, path: &str, lost: &Lost) -> io::Result<()> {
     if let Some(body) = lost.body() {
-        let copy = || disk.create(&format!("{path}{MESSAGE}"));
+        let copy = core.disk.create(&format!("{path}{MESSAGE}"))?;
+        let copy_body = || copy_file(&*core.disk.open(&place(&body.hash))?, &*copy);
         match &body.inline {
-            Some(bytes) => copy()?.write_at(0, bytes)?,
-            None if disk.stat(&place(&body.hash))?.is_none() => {
-                tracing::error!(body = %body.hash.to_hex(), "a message that only this replica names has no file");
-                return Ok(());
+            Some(bytes) => copy.write_at(0, bytes)?,
+            None if core.bodies.scrub(&body.hash).is_some() => drop(copy_body()?),
+            // The repair has given up. What can be read of it stays set aside, and is reported.
+            None if core.bodies.missing().contains(&body.hash) => drop(copy_body()),
+            None => {
+                core.bodies.suspect(body.hash);
+                return Err(io::Error::other("a damaged message is repaired first"));
             }
-            None => drop(copy_file(&*disk.open(&place(&body.hash))?, &*copy()?)?),
         }
     }
-    disk.create(path)?.write_at(0, &codec::encode(lost))
+    core.disk.create(path)?.write_at(0, &codec::encode(lost))
 }
 
 /// The record of a [`Lost`] item.

@@ -13,8 +13,8 @@ use std::io;
 
 /// Succeeds when another replica has checked all bodies that are sound here, and none that responds lacks one.
 pub async fn hand_over(context: &NodeContext, group: GroupId) -> io::Result<()> {
-    if context.group(group).is_some_and(|held| held.context().history.has_diverged()) {
-        return Err(io::Error::other("it has entries that its group lacks"));
+    if context.group(group).is_some_and(|held| !held.context().history.is_redundant()) {
+        return Err(io::Error::other("it may have entries that its group lacks"));
     }
     if !Feature::Scrub.is_in(context.directory.active_format().await) {
         return Ok(());

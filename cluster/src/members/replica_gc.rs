@@ -44,7 +44,7 @@ async fn candidates(context: &NodeContext) -> Replicas {
         leaves || rows.has_dropped(*group, *replica) || context.replicas.leader_is_silent(*group)
     };
     let mut candidates: Replicas = held.iter().copied().filter(dropped).collect();
-    if held.iter().any(|(group, _)| !group.is_directory()) {
+    if candidates.iter().any(|(group, _)| !group.is_directory()) {
         // The directory is released last: through it this node learns about the others.
         candidates.retain(|(group, _)| !group.is_directory());
     }

@@ -4,12 +4,14 @@
 //! of a running node too.
 
 use crate::body_transfer::FetchError;
-use crate::limits::STREAM_OPEN_TIMEOUT;
+use crate::history::IncidentKind;
+use crate::limits::{READ_TIMEOUT, STREAM_OPEN_TIMEOUT};
 use crate::raft::completion::completed;
 use crate::raft::context::ReplicaContext;
 use crate::raft::history::Lineage;
 use crate::raft::log::Log;
 use crate::raft::message::SnapshotReply;
+use crate::raft::replica::Replica;
 use crate::raft::snapshot::{SnapshotData, Snapshots};
 use crate::raft::state_machine::StateMachine;
 use crate::raft::types::{SnapshotMeta, Vote};
@@ -17,7 +19,7 @@ use crate::raft::{codec, snapshot_receiver, snapshot_sender};
 use crate::runtime::{Instant, blocking, blocking_with};
 use crate::transport::{CallError, Duplex, Service};
 use futures::TryStreamExt;
-use model::NodeId;
+use model::{GroupId, NodeId};
 use openraft::storage::{RaftLogReader, RaftStateMachine};
 use std::io;
 use storage::Install;
@@ -25,9 +27,17 @@ use storage::Install;
 /// The first frame of the source; the frames of a snapshot follow.
 type Offer = (SnapshotMeta, Lineage);
 
+/// The head of the stream: a group, and an entry that its state must include.
+pub(in crate::raft) type Request = (GroupId, Option<u64>);
+
 /// Sends the state of the local replica.
-pub(in crate::raft) async fn serve(context: &ReplicaContext, mut duplex: Duplex) -> Result<(), FetchError> {
-    let _turn = context.peer_client.sending.acquire().await;
+pub(in crate::raft) async fn serve(
+    replica: &Replica,
+    index: Option<u64>,
+    mut duplex: Duplex,
+) -> Result<(), FetchError> {
+    let context = replica.context();
+    replica.wait_applied(index.unwrap_or(0), Instant::now() + READ_TIMEOUT).await.map_err(io::Error::other)?;
     let snapshot = Snapshots::new(context.state.clone(), context.bodies.clone()).build().await?;
     let SnapshotData::Pinned(pinned) = snapshot.snapshot else { return Err(io::Error::other("no state").into()) };
     let mut lineage = context.history.standing().lineage.clone();
@@ -51,24 +61,22 @@ pub async fn replace(context: &ReplicaContext, source: NodeId) {
 }
 
 async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchError> {
-    let _turn = context.peer_client.receiving.acquire().await;
+    let _turn = context.peer_client.replacing.acquire().await;
     let _alone = context.installing.lock().await;
-    let transport = context.peer_client.transport()?;
-    let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
-    let mut duplex = transport.open(source, Service::Replace, codec::encode(&context.group), deadline).await?;
-    let offer = duplex.receiver.next().await?.ok_or_else(|| CallError::Unknown("no snapshot was offered".into()))?;
-    let (meta, lineage): Offer = codec::decode(&offer).map_err(io::Error::from)?;
-    let (fork, has_diverged) = {
-        let standing = context.history.standing();
-        (standing.lineage.fork(&lineage), standing.has_conflict())
-    };
     let mut machine = StateMachine::new(context);
     let applied = machine.applied_state().await?.0.map(|applied| applied.index);
+    // Within one history, what a lagging source lacks would look lost.
+    let has_diverged = context.history.standing().conflicts_with(source);
+    let request: Request = (context.group, applied.filter(|_| !has_diverged));
+    let transport = context.peer_client.transport()?;
+    let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
+    let mut duplex = transport.open(source, Service::Replace, codec::encode(&request), deadline).await?;
+    let offer = duplex.receiver.next().await?.ok_or_else(|| CallError::Unknown("no snapshot was offered".into()))?;
+    let (meta, lineage): Offer = codec::decode(&offer).map_err(io::Error::from)?;
+    let fork = context.history.standing().lineage.fork(&lineage);
     let fork = fork.filter(|fork| has_diverged || Some(fork.index) <= applied);
     if fork.is_some() {
         apply_rest(context, &mut machine, applied).await?;
-    } else if applied >= Some(lineage.end) {
-        return Err(io::Error::other("the other replica lags").into());
     }
     let install = snapshot_receiver::take(context, &mut duplex).await?;
     // The source only waits for the end, and needs no vote.

@@ -36,6 +36,8 @@ pub struct PeerClient {
     pub sending: Semaphore,
     /// One permit for each snapshot that this node receives.
     pub receiving: Arc<Semaphore>,
+    /// One permit for each that it fetches itself. Sharing the others would take them in the opposite order.
+    pub replacing: Semaphore,
 }
 
 impl Default for PeerClient {
@@ -49,6 +51,7 @@ impl Default for PeerClient {
             active_fetches: ActiveFetches::default(),
             catch_up: RateLimit::default(),
             sending: Semaphore::new(SNAPSHOTS_SENT_MAX),
+            replacing: Semaphore::new(SNAPSHOTS_RECEIVED_MAX),
             receiving: Arc::new(Semaphore::new(SNAPSHOTS_RECEIVED_MAX)),
         }
     }

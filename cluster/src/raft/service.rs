@@ -162,9 +162,9 @@ impl RaftService {
     }
 
     async fn send_state(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {
-        let group = codec::decode(head).map_err(text)?;
+        let (group, index): replace::Request = codec::decode(head).map_err(text)?;
         let replica = self.peer_client.histories.get(group).ok_or("no replica on this node")?.standing().record.replica;
-        replace::serve(self.find(ReplicaAddress { group, replica })?.context(), duplex).await.map_err(text)
+        replace::serve(&self.find(ReplicaAddress { group, replica })?, index, duplex).await.map_err(text)
     }
 
     async fn send_bodies(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {

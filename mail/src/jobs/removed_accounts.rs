@@ -10,6 +10,7 @@ use crate::replication::rules::by_latest_rules;
 use cluster::runtime::{Instant, timeout_at};
 use cluster::{Clock, Cluster, ProposeError};
 use faults::Fault;
+use model::directory::import::was_removed;
 use model::directory::view;
 use model::mailbox::MailboxCommand;
 use model::txn::scan_prefix;
@@ -79,11 +80,9 @@ fn orphans(mailboxes: &dyn model::Read, directory: &dyn model::Read) -> Result<V
     })?;
     // The directory may be older than the mailboxes then, and they are all that is left of these accounts.
     let kept_upto = view::recovery(directory)?.map_or(0, |recovery| recovery.accounts_upto);
-    // An id that this directory never assigned is from a history that it has lost, not of a removed account.
-    let assigned = model::directory::last_account(directory)?;
     let mut orphans = Vec::new();
-    for account in accounts.into_iter().filter(|account| account.0 > kept_upto && *account <= assigned) {
-        if view::account(directory, account)?.is_none() {
+    for account in accounts.into_iter().filter(|account| account.0 > kept_upto) {
+        if was_removed(directory, account)? {
             orphans.push(account);
         }
     }

@@ -7,8 +7,8 @@ use crate::replication::propose::propose_until;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use faults::Fault;
-use model::directory::import::NewAccount;
-use model::directory::{self, DirectoryCommand, rename, view};
+use model::directory::import::{NewAccount, was_removed};
+use model::directory::{DirectoryCommand, rename, view};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, row};
 use model::queue::QueueCommand;
@@ -50,7 +50,11 @@ impl Salvage {
         let mut has_new_backup = false;
         let mut result = Ok(());
         for record in records {
-            match self.put_back(&record, &mut has_new_backup).await {
+            let reading = record.clone();
+            let lost = blocking_with(cluster.store(), move |store| reading.read(store)).await?;
+            // Accounts keep their ids only in this order.
+            let is_ordered = matches!(lost, Lost::Account { .. });
+            match self.put_back(&record, lost, &mut has_new_backup).await {
                 Ok(true) => {
                     let returned = u64::from(record.is_message);
                     blocking_with(cluster.store(), move |store| record.remove(store)).await?;
@@ -58,6 +62,7 @@ impl Salvage {
                     cluster.record_salvage(returned, left);
                 }
                 Ok(false) => {}
+                Err(error) if is_ordered => return Err(error),
                 Err(error) => result = Err(error),
             }
         }
@@ -65,9 +70,7 @@ impl Salvage {
     }
 
     /// Returns whether the record is done with; otherwise it waits for an operator.
-    async fn put_back(&self, record: &Record, has_new_backup: &mut bool) -> Result<bool> {
-        let reading = record.clone();
-        let lost = blocking_with(self.0.cluster.store(), move |store| reading.read(store)).await?;
+    async fn put_back(&self, record: &Record, lost: Lost, has_new_backup: &mut bool) -> Result<bool> {
         match lost.clone() {
             Lost::Entries if *has_new_backup => Ok(true),
             Lost::Entries => {
@@ -81,13 +84,13 @@ impl Salvage {
                 let Some(account) = self.resolve(owner.clone()).await? else { return Ok(false) };
                 if account.id != owner.id && matches!(item, Salvaged::Counters { .. }) {
                     // What this node has derived from the lost account must not pass for that of the id's holder.
-                    let command = MailboxCommand::Salvage { account: owner.id, item: item.clone() };
+                    let command = MailboxCommand::Salvage { account: owner.id, item: item.clone().into() };
                     self.propose(owner.shard, self.0.operation(), Command::Mailbox(command)).await?;
                 }
                 if !self.stage(record, &lost).await? {
                     return Ok(false);
                 }
-                let command = MailboxCommand::Salvage { account: account.id, item };
+                let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
                 self.0.carry_out(&account, self.0.operation(), command).await?;
                 Ok(true)
             }
@@ -147,7 +150,7 @@ impl Salvage {
             return Ok(Some(Account { id: owner.id, shard: owner.shard, address: owner.address }));
         }
         self.read(GroupId::DIRECTORY, move |rows| {
-            if owner.id <= directory::last_account(rows)? && view::account(rows, owner.id)?.is_none() {
+            if was_removed(rows, owner.id)? {
                 return Ok(None);
             }
             let id = rename::former_owner(rows, &owner.address)?.or(view::account_id(rows, &owner.address)?);

@@ -2,6 +2,7 @@
 //!
 //! Each account of an entry stands alone: it is made with all its aliases, or nothing of it is.
 
+use super::members::raise;
 use super::row::{self, AccountRow, AliasRow, Credentials};
 use super::{domain_of, is_address, is_over_bounds, next_account, put, refused, send_as, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
@@ -10,7 +11,7 @@ use crate::limits::{
     SCRAM_SALT_BYTES_MAX, SHARDS,
 };
 use crate::reply::{Imported, Refusal, Reply};
-use crate::txn::{ReadError, Txn};
+use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -46,7 +47,8 @@ pub(super) fn import<'a>(
         results.push(match obstacle(txn, new)?.or_else(|| send_as::validate(grants?)) {
             Some(refusal) => Imported::Refused(refusal),
             None => {
-                let account = make(txn, now, new, enabled)?;
+                let account = next_account(txn)?;
+                make(txn, now, account, new, enabled);
                 if let Some(grants) = grants {
                     send_as::store(txn, account, grants);
                 }
@@ -65,10 +67,28 @@ pub(super) fn salvage(
     new: &NewAccount,
     enabled: bool,
 ) -> Result<Reply, ReadError> {
-    if obstacle(txn, new)?.is_none() {
-        super::members::raise(txn, super::ACCOUNT_COUNTER, id.0.saturating_sub(1))?;
+    if id > super::last_account(txn)? {
+        raise(txn, super::ACCOUNT_COUNTER, id.0)?;
+        raise(txn, &reservation(id), 1)?;
     }
-    import(txn, now, [(new, None)].into_iter(), enabled)
+    if view::counter(txn, &reservation(id))? == 0 || obstacle(txn, new)?.is_some() {
+        return import(txn, now, [(new, None)].into_iter(), enabled);
+    }
+    txn.delete(&row::key::counter(&reservation(id)));
+    make(txn, now, id, new, enabled);
+    Ok(Reply::Imported(vec![Imported::Made(id)]))
+}
+
+/// The counter that keeps an id for a salvaged account that cannot be made yet.
+fn reservation(id: AccountId) -> String {
+    format!("reserved account {}", id.0)
+}
+
+/// Whether the directory had this account. An id from a history that it has lost is not that of a removed one.
+pub fn was_removed(from: &dyn Read, id: AccountId) -> Result<bool, ReadError> {
+    Ok(view::account(from, id)?.is_none()
+        && id <= super::last_account(from)?
+        && view::counter(from, &reservation(id))? == 0)
 }
 
 /// Why an account cannot be made with all its aliases.
@@ -117,8 +137,7 @@ fn alias_obstacle(txn: &dyn Txn, alias: &str, target: &str) -> Result<Option<Ref
     Ok(other.then_some(Refusal::Exists))
 }
 
-fn make(txn: &mut dyn Txn, now: UnixMillis, new: &NewAccount, enabled: bool) -> Result<AccountId, ReadError> {
-    let account = next_account(txn)?;
+fn make(txn: &mut dyn Txn, now: UnixMillis, account: AccountId, new: &NewAccount, enabled: bool) {
     let row = AccountRow {
         address: new.address.clone(),
         shard: new.shard,
@@ -133,7 +152,6 @@ fn make(txn: &mut dyn Txn, now: UnixMillis, new: &NewAccount, enabled: bool) -> 
     for alias in &new.aliases {
         put(txn, &row::key::alias(alias), &AliasRow { targets: vec![new.address.clone()] });
     }
-    Ok(account)
 }
 
 /// Replaces a hash, unless it is no longer the one that the proposer has verified a password with.

@@ -308,7 +308,7 @@ pub enum MailboxCommand {
         /// Who gets it.
         account: AccountId,
         /// As [`crate::salvage`] found it.
-        item: Salvaged,
+        item: Box<Salvaged>,
     },
 }
 

@@ -3,10 +3,10 @@
 use super::email::EmailId;
 use super::name::INBOX;
 use super::owner::Owner;
-use super::retained::{Origin, restore};
+use super::retained::{self, Origin, Retained, restore};
 use super::thread::ThreadKeys;
 use super::{NewMessage, Place, append, deliver, lookup, resync, row};
-use crate::{AccountId, BodyRef, MessageId, Outcome, ReadError, Refusal, Reply, Txn, codec, key};
+use crate::{AccountId, BodyRef, MessageId, Outcome, ReadError, Refusal, Reply, Touch, Txn, codec, key};
 use serde::{Deserialize, Serialize};
 
 /// A part of an account in a history that the majority does not have.
@@ -18,15 +18,28 @@ pub enum Salvaged {
         uidvalidity: u32,
     },
     /// A message, which gets a new UID unless its folder has it already.
-    Message(Origin, NewMessage),
+    Message {
+        /// Its folder.
+        origin: Origin,
+        /// With its flags and date.
+        message: NewMessage,
+        /// The number of equal messages before it in that folder.
+        earlier: u64,
+    },
     /// A delivery that a queue must not repeat (I7).
     Delivery(MessageId),
+    /// A message that stays [`retained`] under its id.
+    Deleted(MessageId, Box<Retained>, BodyRef),
 }
 
 impl Salvaged {
     /// The body, if it is a message.
     pub fn body(&self) -> Option<&BodyRef> {
-        if let Salvaged::Message(_, message) = self { Some(&message.body) } else { None }
+        match self {
+            Salvaged::Message { message, .. } => Some(&message.body),
+            Salvaged::Deleted(_, _, body) => Some(body),
+            Salvaged::Counters { .. } | Salvaged::Delivery(_) => None,
+        }
     }
 }
 
@@ -48,13 +61,18 @@ pub(super) fn apply(
                 txn.put(&key::delivered(*message, account), &codec::encode(&(row::NO_FOLDER.0, 0_u32)));
             }
         }
-        Salvaged::Message(origin, message) => {
+        Salvaged::Deleted(id, item, _) => {
+            retained::put(txn, account, *id, item);
+            outcome.touched.push(Touch::Queue(*id));
+        }
+        Salvaged::Message { origin, message, earlier } => {
             let folder = restore::folder_for(txn, place, account, origin, outcome)?;
             let Some(folder) = folder.or(row::folder_id(txn, account, INBOX)?) else {
                 return Ok(Reply::Refused(Refusal::NoFolder));
             };
             let email = lookup::email(txn, account, EmailId::of(&message.body.hash))?;
-            if email.is_none_or(|email| email.locations.iter().all(|at| at.folder != folder)) {
+            let copies = email.iter().flat_map(|email| &email.locations).filter(|at| at.folder == folder);
+            if copies.count() as u64 <= *earlier {
                 let messages = std::slice::from_ref(message);
                 return append::append(txn, place, (account, folder), (messages, None), keys, outcome);
             }

@@ -1,12 +1,12 @@
 //! The messages that only the loser has, and the accounts whose clients may know its history.
 
 use super::{Comparison, Lost, Owner, Sink, differing};
-use crate::mailbox::NewMessage;
 use crate::mailbox::email::{EmailId, Vanished};
-use crate::mailbox::retained::Origin;
+use crate::mailbox::retained::{Origin, Retained};
 use crate::mailbox::row::{self, AccountRow, MessageRow};
 use crate::mailbox::salvage::Salvaged;
 use crate::mailbox::view::{self, FolderView};
+use crate::mailbox::{NewMessage, lookup};
 use crate::txn::first_in;
 use crate::{AccountId, BodyRef, Flags, OperationId, ReadError, Uid, codec, key};
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,7 +46,8 @@ impl Comparison<'_> {
             resync.take().map_or(Ok(()), &mut *sink)?;
         }
         let is_same = row::account(self.winner, owner.id)?.is_some_and(|other| other.address == owner.address);
-        let expunged = self.expunged_by_winner(owner.id)?;
+        // Without the fork, only these tell a deleted message from a new one.
+        let expunged = if self.fork.is_some() { BTreeSet::new() } else { self.expunged_by_winner(owner.id)? };
         for folder in view::folders(self.loser, owner.id)? {
             differing(self.loser, self.winner, &key::in_folder(b'M', owner.id, folder.id), |key, value| {
                 let Some((uid, row)) = key::trailing_uid(key).zip(codec::decode::<MessageRow>(value).ok()) else {
@@ -61,7 +62,21 @@ impl Comparison<'_> {
                 sink(Lost::Mailbox(owner.clone(), self.message(owner.id, &folder, uid, &row)?))
             })?;
         }
+        self.lost_deleted(owner, sink)?;
         Ok(resync.is_none())
+    }
+
+    /// Messages that arrived and were deleted after the fork, and can still be undeleted.
+    fn lost_deleted(&self, owner: &Owner, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        let Some(fork) = self.fork else { return Ok(()) };
+        differing(self.loser, self.winner, &key::of_account(b'u', owner.id), |key, value| {
+            let Some((id, item)) = key.last_chunk().zip(codec::decode::<Retained>(value).ok()) else { return Ok(()) };
+            let Some(row) = item.message().filter(|row| row.file_index >= fork) else { return Ok(()) };
+            let body = BodyRef { hash: row.hash, size: row.size, inline: None };
+            let origin = item.origin.map(|origin| Origin { folder: row::NO_FOLDER, ..origin });
+            let item = Box::new(Retained { origin, ..item });
+            sink(Lost::Mailbox(owner.clone(), Salvaged::Deleted(OperationId(*id), item, body)))
+        })
     }
 
     /// Whether either side has changed the account. The rows do not show which one did.
@@ -109,6 +124,8 @@ impl Comparison<'_> {
             internal_date: Some(row.internal_date),
             internal_zone: row.internal_zone,
         };
-        Ok(Salvaged::Message(origin, message))
+        let copies = lookup::email(self.loser, account, EmailId::of(&row.hash))?.map(|email| email.locations);
+        let earlier = copies.iter().flatten().filter(|at| at.folder == folder.id && at.uid < uid).count() as u64;
+        Ok(Salvaged::Message { origin, message, earlier })
     }
 }

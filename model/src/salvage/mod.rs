@@ -95,7 +95,10 @@ impl Comparison<'_> {
 
     fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
         let assigned = crate::directory::last_account(self.winner)?;
-        for (id, row) in view::accounts(self.loser)? {
+        let mut accounts = view::accounts(self.loser)?;
+        // Those that can keep their ids first, before the others draw new ones.
+        accounts.sort_by_key(|(id, _)| (*id <= assigned, *id));
+        for (id, row) in accounts {
             if view::account(self.winner, id)?.map_or(id > assigned, |other| other.created_at != row.created_at) {
                 let enabled = row.enabled && access::second_factor(self.loser, id)?.is_none();
                 let account = NewAccount {

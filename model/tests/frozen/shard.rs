@@ -9,7 +9,7 @@ use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::mailbox::retained::Origin;
+use model::mailbox::retained::{Cause, Item, Origin, Retained};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
@@ -51,8 +51,12 @@ pub(super) fn encode(encoded: &mut Encoded) {
         5 Destroy,
     ));
     encoded.add(samples!(Effect: 6 Nothing, 6 Send(queued(1)), 6 Cancel(vec![id(2)]), 17 SendFrom(queued(3))));
+    let deleted = Retained { cause: Cause::FolderDeleted, origin: None, item: Item::Folder };
     let origin = Origin { folder: model::FolderId(2), name: "Sent".into(), special_use: Some(SpecialUse::Sent) };
-    encoded.add(samples!(Salvaged: 19 Counters { uidvalidity: 1 }, 19 Message(origin, message(3)), 19 Delivery(id(4))));
+    encoded.add(
+        samples!(Salvaged: 19 Counters { uidvalidity: 1 }, 19 Message { origin, message: message(3), earlier: 5 },
+        19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7))),
+    );
     encoded.add(samples!(ByMode: 8 Notify, 8 Return));
 }
 
@@ -144,7 +148,7 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         18 ConfigureFolder {
             account, name: "Sent".into(), special_use: Some(Some(SpecialUse::Junk)), sort_order: Some(23),
         },
-        19 Salvage { account, item: Salvaged::Counters { uidvalidity: 42 } },
+        19 Salvage { account, item: Salvaged::Counters { uidvalidity: 42 }.into() },
         13 Resync { is_first: true },
         18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
         18 LargeScripts {

@@ -29,7 +29,7 @@ impl Bodies {
     }
 
     /// Returns whether it was added.
-    pub(super) fn suspect(&self, hash: BodyHash) -> bool {
+    pub(crate) fn suspect(&self, hash: BodyHash) -> bool {
         let mut suspects = self.suspects.lock();
         suspects.len() < SUSPECT_BODIES_MAX && suspects.insert(hash)
     }

@@ -4,11 +4,10 @@
 use super::new_rows::NewRows;
 use super::steps::Steps;
 use super::{Piece, Position, take_piece};
-use crate::disk::Disk;
 use crate::key::{self, Generation, Local, Meta};
 use crate::rows::{Batch, Column, Sync};
 use crate::state::{
-    LocalRows, Projection, ReadView, Redo, Shared, Touches, encode_applied, io_error, manifest, when_settled,
+    Core, LocalRows, Projection, ReadView, Redo, Shared, Touches, encode_applied, io_error, manifest, when_settled,
 };
 use crate::{Done, limits};
 use model::Touch;
@@ -76,13 +75,13 @@ impl Install {
     pub(crate) fn compare<T>(
         &self,
         fork: Option<u64>,
-        look: impl FnOnce(&dyn Disk, &Comparison<'_>) -> io::Result<T>,
+        look: impl FnOnce(&Core, &Comparison<'_>) -> io::Result<T>,
     ) -> io::Result<T> {
         let _latest = self.lock_as_latest()?;
         let Shared { group, core, .. } = &*self.shared;
         let loser = &ReadView::new(*group, core.rows.snapshot())?.uncached();
         let winner = &NewRows::for_step(self, &Touches::new())?;
-        look(&*core.disk, &Comparison { group: *group, loser, winner, fork })
+        look(core, &Comparison { group: *group, loser, winner, fork })
     }
 
     /// Makes the snapshot the group's state, on its apply thread. The log up to it is purged with it; its position is

@@ -125,5 +125,4 @@ fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     wait_for_inbox(&cluster, "eve@example.org", &["other"]);
     wait_for_status(&cluster, B, "back in their mailboxes or the queue: 4");
     cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
-    cluster.finish();
 }

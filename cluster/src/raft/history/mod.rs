@@ -139,9 +139,9 @@ impl History {
         if self.is_outvoted() { Some(Fence::Diverged) } else { self.standing().fence() }
     }
 
-    /// Whether the replica may have committed entries that its group lacks.
-    pub fn has_diverged(&self) -> bool {
-        self.is_outvoted() || self.standing().has_conflict()
+    /// Whether its peers have confirmed that they have all its committed entries.
+    pub fn is_redundant(&self) -> bool {
+        !self.is_outvoted() && self.standing().is_redundant()
     }
 
     fn is_outvoted(&self) -> bool {

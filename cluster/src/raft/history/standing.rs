@@ -146,6 +146,13 @@ impl Standing {
         self.testimonies().any(|(_, peer)| self.conflicts(peer))
     }
 
+    /// Whether a peer has all that is applied here, and none contradicts it.
+    pub fn is_redundant(&self) -> bool {
+        let has_copy =
+            self.applied.is_none() || self.peers.keys().any(|node| self.is_continued_by(*node, self.applied));
+        has_copy && !self.has_conflict()
+    }
+
     /// Whether the log of `node` differs from this one, committed or not.
     pub fn forks_from(&self, node: NodeId) -> bool {
         self.testimony(node).is_some_and(|peer| self.lineage.fork(&peer.lineage).is_some())
@@ -254,7 +261,12 @@ impl Standing {
     /// A fenced replica votes only where the sound ones are no quorum, as in a group of two, and only for the most
     /// complete log.
     pub fn may_vote_for(&self, node: NodeId, last: Option<LogId>) -> bool {
-        let is_needed = || !self.latest_electorate().is_quorum(|replica, node| self.is_sound(replica, node));
+        let rejects = |voter: NodeId| {
+            self.testimony(voter).zip(self.testimony(node)).is_some_and(|(voter, candidate)| {
+                voter.lineage.differs_up_to(&candidate.lineage, voter.applied().min(candidate.applied()))
+            })
+        };
+        let is_needed = || !self.latest_electorate().is_quorum(|id, voter| self.is_sound(id, voter) && !rejects(voter));
         self.peers.contains_key(&node)
             && self.may_follow(node)
             && self.floor.is_none_or(|floor| last >= floor.log && is_needed())

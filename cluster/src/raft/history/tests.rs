@@ -126,3 +126,15 @@ fn unapplied_entries_are_overwritten_only_without_evidence_of_a_lost_history() {
     a.presume_committed(B, true);
     assert!(!a.may_follow(B));
 }
+
+#[test]
+fn old_data_from_before_a_fork_decides_between_its_sides() {
+    let mut a = replica(A, "1abc");
+    a.witness(C, C.0, a.applied);
+    let b = replica(B, "1a2x");
+    let mut c = replica(C, "1a");
+    consult(&mut c, &a);
+    consult(&mut c, &b);
+    c.vote = c.recover(Some(1));
+    assert!(c.may_vote_for(B, b.lineage.last()) && !c.may_vote_for(A, a.lineage.last()));
+}

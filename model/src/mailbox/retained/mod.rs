@@ -143,7 +143,7 @@ fn id_in(key: &[u8]) -> Option<MessageId> {
     key.last_chunk().copied().map(OperationId)
 }
 
-fn put(txn: &mut dyn Txn, account: AccountId, id: MessageId, retained: &Retained) {
+pub(super) fn put(txn: &mut dyn Txn, account: AccountId, id: MessageId, retained: &Retained) {
     txn.put(&key::retained(account, id), &codec::encode(retained));
     txn.put(&key::retained_owner(id), &account.0.to_be_bytes());
 }
