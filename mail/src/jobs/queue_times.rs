@@ -1,8 +1,8 @@
 //! Brings forward the attempts and claims that a clock far ahead has written into the queue. A leader with a trusted
-//! clock checks each shard once in a term, and again after the time went back.
+//! clock checks each shard in each new term, after the time went back, and periodically.
 
 use crate::accounts::Proposer;
-use crate::limits::jobs::{CLOCK_SLACK_MS, QUEUE_TIMES_BATCH, QUEUE_TIMES_INTERVAL};
+use crate::limits::jobs::{CLOCK_SLACK_MS, QUEUE_TIMES_BATCH, QUEUE_TIMES_INTERVAL, QUEUE_TIMES_PERIOD_MS};
 use crate::limits::queue::LEASE_MS;
 use crate::live::Live;
 use crate::retry::Retry;
@@ -18,11 +18,11 @@ use std::collections::BTreeMap;
 /// Never ends.
 pub(super) async fn run(proposer: Proposer, retry: Live<Retry>) {
     let mut checked_terms = BTreeMap::new();
-    let mut previous = 0;
+    let mut previous: UnixMillis = 0;
     loop {
         sleep(QUEUE_TIMES_INTERVAL).await;
         let now = proposer.clock.trusted_now();
-        if now.is_none_or(|now| now < previous) {
+        if now.is_none_or(|now| now < previous || now / QUEUE_TIMES_PERIOD_MS != previous / QUEUE_TIMES_PERIOD_MS) {
             checked_terms.clear();
         }
         let Some(now) = now else { continue };

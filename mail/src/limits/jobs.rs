@@ -24,6 +24,8 @@ pub const DKIM_WRITE_IDS_MAX: u8 = 8;
 pub const CLOCK_SLACK_MS: u64 = 2 * cluster::limits::CLOCK_TOLERANCE_MS.unsigned_abs();
 /// Between checks whether a shard's queue must be searched for such times. A check reads no row.
 pub const QUEUE_TIMES_INTERVAL: Duration = Duration::from_secs(5);
+/// Between searches without a cause: another node may have queued mail just before it learned the time.
+pub const QUEUE_TIMES_PERIOD_MS: u64 = 5 * 60_000;
 /// Queued messages that one step of that search reads, and reschedules at once.
 pub const QUEUE_TIMES_BATCH: usize = 256;
 /// How often set-aside mail is tried again while it has no account.
