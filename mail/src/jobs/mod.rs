@@ -25,7 +25,9 @@ use crate::accounts::Proposer;
 use crate::dkim::KeyManager;
 use crate::limits::jobs::{DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL};
 use crate::limits::reports::REPORTS_LOOK_INTERVAL;
+use crate::live::Live;
 use crate::mailbox::Mailboxes;
+use crate::retry::Retry;
 use crate::spam::SpamFilter;
 use cluster::Cluster;
 use cluster::runtime::spawn;
@@ -76,9 +78,7 @@ impl Jobs {
     pub fn start(self, stop: &CancellationToken) {
         let Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals } = self;
         let Proposer { cluster, clock } = mailboxes.proposer().clone();
-        start(&mailboxes);
-        let rescheduling = queue_times::run(mailboxes.proposer().clone(), reporter.delivery.retry_schedule());
-        spawn(stop.clone().run_until_cancelled_owned(rescheduling));
+        start(&mailboxes, reporter.delivery.retry_schedule());
         let forgetting = retention::forget_accounts(mailboxes.proposer().clone(), intervals.orphan_scan);
         spawn(stop.clone().run_until_cancelled_owned(forgetting));
         spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock, intervals.orphan_scan)));
@@ -89,12 +89,13 @@ impl Jobs {
 }
 
 /// Starts the jobs that need no accounts in the directory. They end when the last handle of `mailboxes` is dropped.
-pub fn start(mailboxes: &Mailboxes) {
+pub fn start(mailboxes: &Mailboxes, retry: Live<Retry>) {
     let proposer = mailboxes.proposer();
     mailboxes.spawn(reaper::undo_abandoned(proposer.clone()));
     mailboxes.spawn(account_upgrade::run(proposer.clone()));
     mailboxes.spawn(snooze::run(proposer.clone()));
     mailboxes.spawn(reaper::resume(proposer.clone()));
+    mailboxes.spawn(queue_times::run(proposer.clone(), retry));
     mailboxes.spawn(salvage::run(proposer.clone()));
     mailboxes.spawn(retention::run(proposer.clone()));
 }

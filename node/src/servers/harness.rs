@@ -110,7 +110,7 @@ impl Node {
         let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };
         let actors = MailboxActors::start(proposer.clone(), None).await.unwrap();
         let mailboxes = Mailboxes::start(proposer, Arc::new(actors.clone()), Pieces::default(), 2);
-        mail::jobs::start(&mailboxes);
+        mail::jobs::start(&mailboxes, Default::default());
         let files = CertificateFiles { certificate: data.path().join("c.pem"), private_key: data.path().join("k.pem") };
         crate::tls::write_self_signed(&files, &["localhost".into()]).unwrap();
         let (directory, owner, other_user) = directory();

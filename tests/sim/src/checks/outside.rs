@@ -5,7 +5,7 @@ use crate::network::Machine;
 use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
 use cluster::{Cluster, Role};
-use mail::limits::queue::QUEUE_SLEEP_MAX;
+use mail::limits::queue::{LEASE_MS, QUEUE_SLEEP_MAX};
 use model::GroupId;
 use model::queue::view;
 use std::sync::Arc;
@@ -18,8 +18,8 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub async fn drain(world: &Arc<World>) -> bool {
     let mut patience = PATIENCE;
     if world.book.lock().faults.contains_key("clock jump") {
-        // Queues that sleep by the clock as it was look again after their longest sleep.
-        patience += QUEUE_SLEEP_MAX;
+        // A claim of a clock that was ahead is cut to one lease, and the queue looks again after its longest sleep.
+        patience += Duration::from_millis(LEASE_MS) + QUEUE_SLEEP_MAX;
     }
     let is_drained = world.until(patience, || shards().all(|shard| is_empty(world, shard))).await;
     if !is_drained {

@@ -173,7 +173,7 @@ impl World {
                         *life.admin.lock() =
                             Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone(), backup)))
                     }
-                    None => mail::jobs::start(&mailboxes),
+                    None => mail::jobs::start(&mailboxes, queue::RETRY.into()),
                 }
                 *life.mailboxes.lock() = Some(mailboxes);
             };
