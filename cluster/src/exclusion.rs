@@ -2,14 +2,14 @@
 //!
 //! A marker in `cluster/` stops later starts. Everything here blocks, and erases nothing that may be a last copy (I19).
 
-use crate::files::{Files, path};
+use crate::files::{FILE_BYTES_MAX, Files, path};
 use crate::identity::Identity;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use storage::ClosedStore;
+use storage::IDENTITY_FILE;
 use storage::bodies::SET_ASIDE;
-use storage::disk::{Disk, RealDisk, ensure_tree_removed, ensure_unlinked};
+use storage::disk::{Disk, RealDisk, ensure_tree_removed, ensure_unlinked, read_small};
 
 const REJECTED: &str = "rejected";
 const REMOVED: &str = "removed";
@@ -41,10 +41,10 @@ pub fn is_removed(data: &Path) -> bool {
 /// Returns `false` and changes nothing unless the node has handed over every replica. One that was offline, or that a
 /// recovery expelled, has not.
 pub fn erase_secrets(data: &Path, more: &[&str]) -> io::Result<bool> {
-    let store = ClosedStore::lock(data).map_err(io::Error::other)?;
-    let disk = store.disk();
+    // Takes no lock: the process that ran the node still holds it, and the marker stops any other.
+    let disk: Arc<dyn Disk> = Arc::new(RealDisk::open(data)?);
     if !is_removed(data) {
-        if holds_replicas(&store)? {
+        if holds_replicas(&*disk)? {
             return Ok(false);
         }
         mark(disk.clone(), REMOVED, "this node was removed from its cluster")?;
@@ -55,9 +55,8 @@ pub fn erase_secrets(data: &Path, more: &[&str]) -> io::Result<bool> {
 }
 
 /// The replicas from before a rebuild count: the node may not have received new ones. So does salvaged mail.
-fn holds_replicas(store: &ClosedStore) -> io::Result<bool> {
-    let disk = store.disk();
-    let identity = store.identity()?.unwrap_or_default();
+fn holds_replicas(disk: &dyn Disk) -> io::Result<bool> {
+    let identity = read_small(disk, IDENTITY_FILE, FILE_BYTES_MAX)?.unwrap_or_default();
     let has_rows = |name: &String| matches!(disk.stat(&format!("{SET_ASIDE}/{name}/rows")), Ok(Some(_)));
     Ok(identity != Identity::without_replicas(&identity).map_err(io::Error::other)?
         || disk.list(SET_ASIDE).unwrap_or_default().iter().any(has_rows)

@@ -7,7 +7,7 @@ use storage::disk::{Disk, ensure_directory, ensure_unlinked, read_small};
 
 const DIRECTORY: &str = "cluster";
 /// Far above the size of any of these files.
-const FILE_BYTES_MAX: usize = 64 * 1024;
+pub const FILE_BYTES_MAX: usize = 64 * 1024;
 
 /// Why a file of the data directory cannot be used.
 #[derive(Debug, thiserror::Error)]
