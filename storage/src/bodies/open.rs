@@ -50,7 +50,7 @@ impl Bodies {
             let _whole = self.lock(hash);
             self.disk.open(&if self.is_placed(hash)? { place(hash) } else { staged_path(hash) })?
         };
-        self.verify(file, hash).inspect_err(|error| {
+        self.verify(file, hash).map_err(unreadable_is_damaged).inspect_err(|error| {
             if is_unusable(error) {
                 self.report_damage(hash, error);
             }
@@ -84,6 +84,12 @@ impl Bodies {
     }
 }
 
+/// A bad sector is repaired like a wrong byte.
+fn unreadable_is_damaged(error: io::Error) -> io::Error {
+    let is_unreadable = error.raw_os_error() == Some(crate::disk::Errno::IO.raw_os_error());
+    if is_unreadable { io::Error::new(io::ErrorKind::InvalidData, error) } else { error }
+}
+
 /// Whether an error of opening a body means that this node has no sound copy.
 pub fn is_unusable(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::InvalidData)
@@ -92,9 +98,25 @@ pub fn is_unusable(error: &io::Error) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::{Disk, FlawedDisk, RealDisk, ensure_directory};
+    use crate::disk::{Disk, Errno, Failure, FlawedDisk, RealDisk, ensure_directory};
     use crate::limits::BODY_BLOCK_BYTES;
     use std::sync::Arc;
+
+    #[test]
+    fn a_file_that_cannot_be_read_is_reported_for_repair() {
+        let directory = tempfile::tempdir().unwrap();
+        let disk = Arc::new(FlawedDisk::new(Arc::new(RealDisk::open(directory.path()).unwrap())));
+        Bodies::directories().for_each(|made| ensure_directory(&*disk, &made).unwrap());
+        let bodies = Bodies::new(disk.clone());
+        let hash = BodyHash(blake3::hash(b"text").into());
+        bodies.place(&hash, Some(b"text"), false).unwrap();
+        let before = disk.operations();
+        bodies.open_here(&hash).unwrap();
+        let last_read = 2 * disk.operations() - before - 1;
+        disk.fail(Failure { errno: Errno::IO, first: last_read, count: 1, under: String::new(), changes_only: false });
+        assert!(!bodies.contains_sound(&hash).unwrap());
+        assert_eq!(bodies.take_suspects(), [hash].into());
+    }
 
     #[test]
     fn every_range_is_verified_and_costs_only_its_blocks() {
