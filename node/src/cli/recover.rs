@@ -190,6 +190,7 @@ mod tests {
         let expected = "\
 n1 will continue alone and permanently reject these nodes: n2.
 Shut them down first, or they could form a second cluster with the same identity.
+Keep their data directories: they may hold mail that this node lacks.
 No acknowledged data will be lost: every write required this node.
 3 log entries may never have been acknowledged; they will be kept and applied.
 Mail clients will download their mail again.
