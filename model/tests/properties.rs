@@ -5,6 +5,7 @@ use crate::common::{ANN, Group, at_format, retaining};
 use crate::frozen;
 use model::Flags;
 use model::mailbox::row::{self, MessageState};
+use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, view};
 use model::{FORMAT, FolderId, OperationId, Reply, codec, key};
 use proptest::prelude::*;
@@ -101,7 +102,8 @@ proptest! {
             if let MailboxCommand::AppendAt { folder, .. } = command {
                 with_gaps.insert(folder);
             }
-            let is_resync = matches!(command, MailboxCommand::Resync { .. });
+            let is_resync = matches!(command, MailboxCommand::Resync { .. })
+                || matches!(&command, MailboxCommand::Salvage { item, .. } if matches!(**item, Salvaged::Counters { .. }));
             let command = with_retained_ids(&one, command);
             let entry = one.entry(if format == FORMAT { retaining(command) } else { at_format(format, command) });
             let bytes = codec::encode(&entry);

@@ -180,7 +180,7 @@ fn incidents(name: &str, history: &HistoryReport, now: UnixMillis) -> impl Itera
                 let text = format!(
                     "at {time}, {name} had diverged on {place}, and took over the majority's data; messages that only \
                      it had and that are back in their mailboxes or the queue: {returned}; other changes that only it \
-                     had (flags, moves, passwords, settings) are undone, and mail programs resynchronise"
+                     had (flags, moves, removals, passwords, settings) are undone, and mail programs resynchronise"
                 );
                 Finding::new(Kind::Divergence, Warning, name, text).counting(*returned)
             }
@@ -191,7 +191,7 @@ fn incidents(name: &str, history: &HistoryReport, now: UnixMillis) -> impl Itera
 
 fn set_aside(name: &str, count: u64) -> Option<Finding> {
     let text = format!("messages in set-aside/salvage/ on {name} that have not returned to a mailbox: {count}");
-    let remedy = format!("keep these only copies, which return once their account exists; {SNAPSHOT_GUIDE}");
+    let remedy = format!("keep these only copies, whose domain or account is missing; {SNAPSHOT_GUIDE}");
     (count > 0).then(|| Finding::new(Kind::SetAside, Warning, name, text).counting(count).remedy(remedy))
 }
 

@@ -7,8 +7,8 @@ use crate::replication::propose::propose_until;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use faults::Fault;
-use model::directory::import::{NewAccount, was_removed};
-use model::directory::{DirectoryCommand, rename, view};
+use model::directory::import::{NewAccount, successor};
+use model::directory::{DirectoryCommand, domain_of, rename, view};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, row};
 use model::queue::QueueCommand;
@@ -41,11 +41,17 @@ struct Salvage(Proposer);
 impl Salvage {
     async fn pass(&self) -> Result<()> {
         let cluster = &self.0.cluster;
+        let is_directory_replaced = || cluster.history().fenced.get(&GroupId::DIRECTORY) != Some(&Fence::Diverged);
+        let was_directory_replaced = is_directory_replaced();
         let records = blocking_with(cluster.store(), |store| store.salvage_records()).await?;
         let mut left = records.iter().filter(|record| record.is_message).count() as u64;
         cluster.record_salvage(0, left);
         if records.is_empty() || !Feature::SickNodes.is_in(cluster.active_format().await) {
             return Ok(());
+        }
+        // Its records come first, and say whose mail the others are.
+        if !was_directory_replaced || !is_directory_replaced() {
+            return Err("the directory is being replaced".into());
         }
         let mut has_new_backup = false;
         let mut result = Ok(());
@@ -130,32 +136,67 @@ impl Salvage {
         }
     }
 
+    /// An account whose address is taken returns disabled, under another: the two may be different people.
     async fn account(&self, id: AccountId, account: NewAccount, enabled: bool) -> Result<bool> {
-        let holder = self.read(GroupId::DIRECTORY, move |rows| view::account(rows, id)).await?;
-        if let Some(holder) = holder.filter(|holder| holder.shard == account.shard && holder.address != account.address)
-            && self.has_mailboxes(&Owner { shard: account.shard, id, address: account.address.clone() }).await?
-        {
-            let address = holder.address;
-            tracing::error!(address, other = account.address, "account disabled: it has the mailboxes of another");
-            self.change_directory(DirectoryCommand::SetEnabled { address, enabled: false }).await?;
+        let owner = Owner { shard: account.shard, id, address: account.address.clone() };
+        let address = &owner.address;
+        let salvage = |account, enabled| {
+            self.change_directory(DirectoryCommand::SalvageAccount { id, address: address.clone(), account, enabled })
+        };
+        let mut reply = salvage(account.clone(), enabled).await?;
+        let successor = self.successor(&owner).await?.ok_or("the salvaged account has no id")?;
+        if reply == Reply::Imported(vec![Imported::Refused(Refusal::Exists)]) {
+            let instead = format!("salvaged-{}@{}", successor.0, domain_of(address));
+            tracing::warn!(address, instead, "the address of a salvaged account is taken");
+            reply = salvage(NewAccount { address: instead, name: address.clone(), ..account }, false).await?;
         }
-        let reply = self.change_directory(DirectoryCommand::SalvageAccount { id, account, enabled }).await?;
-        let Reply::Imported(results) = reply else { return Ok(false) };
-        Ok(matches!(results[..], [Imported::Made(_) | Imported::Refused(Refusal::Exists)]))
+        if successor != id {
+            self.guard_mailboxes(&owner).await?;
+        }
+        Ok(reply == Reply::Imported(vec![Imported::Made(successor)]))
     }
 
-    /// The account that gets the mail of `owner`. That of a removed one must not go to the next holder of its address.
+    /// A shard that has not diverged still has the mailboxes of `owner`, under an id that is now another account's.
+    async fn guard_mailboxes(&self, owner: &Owner) -> Result<()> {
+        let Owner { shard, id, ref address } = *owner;
+        if !self.has_mailboxes(owner).await? {
+            return Ok(());
+        }
+        let holder = self.read(GroupId::DIRECTORY, move |rows| view::account(rows, id)).await?;
+        let holder = holder.filter(|holder| holder.shard == shard);
+        let folders = self.read(shard, move |rows| model::mailbox::view::folders(rows, id)).await?;
+        // UIDVALIDITY starts at the time of creation.
+        let created = folders.iter().map(|folder| u64::from(folder.row.uidvalidity)).min();
+        if holder.as_ref().is_some_and(|holder| holder.address == *address && created >= Some(holder.created_at / 1000))
+        {
+            return Ok(());
+        }
+        tracing::error!(address, %shard, "the mail of a salvaged account is only in its Maildir; import it from there");
+        if let Some(holder) = holder {
+            tracing::error!(address = holder.address, "account disabled: it has the mailboxes of another");
+            self.change_directory(DirectoryCommand::SetEnabled { address: holder.address, enabled: false }).await?;
+        }
+        Ok(())
+    }
+
+    async fn successor(&self, owner: &Owner) -> Result<Option<AccountId>> {
+        let owner = owner.clone();
+        self.read(GroupId::DIRECTORY, move |rows| successor(rows, owner.id, &owner.address)).await
+    }
+
+    /// The account that gets the mail of `owner`. Its address alone never decides: another person may have it now.
     async fn resolve(&self, owner: Owner) -> Result<Option<Account>> {
-        if self.has_mailboxes(&owner).await? {
+        let successor = self.successor(&owner).await?;
+        if successor.is_none() && self.has_mailboxes(&owner).await? {
             return Ok(Some(Account { id: owner.id, shard: owner.shard, address: owner.address }));
         }
         self.read(GroupId::DIRECTORY, move |rows| {
-            if was_removed(rows, owner.id)? {
-                return Ok(None);
-            }
-            let id = rename::former_owner(rows, &owner.address)?.or(view::account_id(rows, &owner.address)?);
-            let Some(id) = id else { return Ok(None) };
-            Ok(view::account(rows, id)?.map(|row| Account { id, shard: row.shard, address: row.address }))
+            let id = successor.unwrap_or(owner.id);
+            let Some(row) = view::account(rows, id)? else { return Ok(None) };
+            let is_same = successor.is_some()
+                || row.address == owner.address
+                || rename::former_owner(rows, &owner.address)? == Some(id);
+            Ok(is_same.then_some(Account { id, shard: row.shard, address: row.address }))
         })
         .await
     }

@@ -59,24 +59,42 @@ pub(super) fn import<'a>(
     Ok(Reply::Imported(results))
 }
 
-/// Makes an account under `id`, or under the next one when `id` was assigned.
+/// Makes `new` the [`successor`] of an account that a lost history had under `id` and `address`. It keeps that id
+/// unless it was assigned again. Again is no error.
 pub(super) fn salvage(
     txn: &mut dyn Txn,
     now: UnixMillis,
-    id: AccountId,
+    (id, address): (AccountId, &str),
     new: &NewAccount,
     enabled: bool,
 ) -> Result<Reply, ReadError> {
-    if id > super::last_account(txn)? {
-        raise(txn, super::ACCOUNT_COUNTER, id.0)?;
-        raise(txn, &reservation(id), 1)?;
+    let account = match successor(txn, id, address)? {
+        Some(account) => account,
+        None => {
+            raise(txn, super::ACCOUNT_COUNTER, id.0.saturating_sub(1))?;
+            let account = next_account(txn)?;
+            raise(txn, &succession(id, address), account.0)?;
+            raise(txn, &reservation(account), 1)?;
+            account
+        }
+    };
+    if view::counter(txn, &reservation(account))? > 0 {
+        if let Some(refusal) = obstacle(txn, new)? {
+            return Ok(Reply::Imported(vec![Imported::Refused(refusal)]));
+        }
+        txn.delete(&row::key::counter(&reservation(account)));
+        make(txn, now, account, new, enabled);
     }
-    if view::counter(txn, &reservation(id))? == 0 || obstacle(txn, new)?.is_some() {
-        return import(txn, now, [(new, None)].into_iter(), enabled);
-    }
-    txn.delete(&row::key::counter(&reservation(id)));
-    make(txn, now, id, new, enabled);
-    Ok(Reply::Imported(vec![Imported::Made(id)]))
+    Ok(Reply::Imported(vec![Imported::Made(account)]))
+}
+
+/// The account that continues one of a lost history. It may not exist yet, or no longer.
+pub fn successor(from: &dyn Read, id: AccountId, address: &str) -> Result<Option<AccountId>, ReadError> {
+    Ok(Some(view::counter(from, &succession(id, address))?).filter(|id| *id > 0).map(AccountId))
+}
+
+fn succession(id: AccountId, address: &str) -> String {
+    format!("successor of {} {address}", id.0)
 }
 
 /// The counter that keeps an id for a salvaged account that cannot be made yet.

@@ -265,7 +265,9 @@ pub enum DirectoryCommand {
     SalvageAccount {
         /// It keeps this id, under which a shard may have its mail, unless that was assigned again.
         id: AccountId,
-        /// As [`crate::salvage`] found it.
+        /// The address that it had.
+        address: String,
+        /// With another address if that one is taken.
         account: NewAccount,
         /// Whether it may log in.
         enabled: bool,
@@ -320,7 +322,9 @@ pub fn apply(
         RemoveAccount { address } => accounts::remove(txn, address)?,
         RetireAccount { address } => undelete::retire(txn, now, address)?,
         ForgetRetired { address, account } => undelete::forget(txn, address, *account),
-        SalvageAccount { id, account, enabled } => import::salvage(txn, now, *id, account, *enabled)?,
+        SalvageAccount { id, address, account, enabled } => {
+            import::salvage(txn, now, (*id, address), account, *enabled)?
+        }
         SkipAccountIds => recovery::skip_account_ids(txn, now)?,
         SetAlias { address, targets } => aliases::set(txn, address, targets)?,
         RemoveAlias { address } => aliases::remove(txn, address)?,

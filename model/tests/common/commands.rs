@@ -8,7 +8,9 @@ use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
+use model::mailbox::retained::Origin;
 use model::mailbox::row::SpecialUse;
+use model::mailbox::salvage::Salvaged;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
 use model::mailbox::upload::Quota;
@@ -190,6 +192,16 @@ pub fn commands(count: std::ops::Range<usize>) -> impl Strategy<Value = Vec<Mail
 /// The first message that random commands send.
 const FIRST_SENT: u8 = 20;
 
+fn salvaged() -> impl Strategy<Value = Salvaged> {
+    prop_oneof![
+        any::<u16>().prop_map(|uidvalidity| Salvaged::Counters { uidvalidity: uidvalidity.into() }),
+        (0u8..20).prop_map(|id| Salvaged::Delivery(OperationId([id; 16]))),
+        (folder(), name(), message(), 0u64..2).prop_map(|(folder, name, message, earlier)| {
+            Salvaged::Message { origin: Origin { folder, name, special_use: None }, message, earlier }
+        }),
+    ]
+}
+
 fn any_command() -> impl Strategy<Value = MailboxCommand> {
     let account = ANN;
     let upload = (any::<bool>(), 0u8..9).prop_map(|(is_over, n)| {
@@ -230,6 +242,7 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
         1 => Just(MailboxCommand::PurgeRetained { account, ids: Vec::new() }),
         1 => (LOG_START_MS..LOG_START_MS + 400, any::<bool>())
             .prop_map(|(before, is_urgent)| MailboxCommand::ExpireRetained { before, is_urgent }),
+        2 => salvaged().prop_map(move |item| MailboxCommand::Salvage { account, item: item.into() }),
         1 => Just(MailboxCommand::Resync { is_first: true }),
         2 => changes.prop_map(move |changes| {
             MailboxCommand::Submissions { account, changes: SubmissionChanges { if_in_state: None, changes } }

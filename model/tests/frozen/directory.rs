@@ -90,7 +90,7 @@ pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
         14 SetDomainAlias { domain: "y".into(), target: Some("x".into()) },
         15 SetRole { account: AccountId(1), role: Some(Role::DomainAdmin(vec!["x".into()])) },
         16 Sync(sync(UserChange::Adopt { account: AccountId(2), is_explicit: true })),
-        19 SalvageAccount { id: AccountId(30), account: account("lost"), enabled: true },
+        19 SalvageAccount { id: AccountId(30), address: "a@x".into(), account: account("lost"), enabled: true },
         17 Spam(SpamCommand::SetListing {
             scope: Scope::Account(AccountId(2)),
             sender: "z".into(),

@@ -106,10 +106,12 @@ fn one_of_two_nodes_catches_up() {
 #[test]
 fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     const NEW: &str = "dee@example.org";
+    const TWICE: &str = "fay@example.org";
     let mut cluster = start(3);
     deliver(&cluster, A, &USERS, "lost");
     cluster.add_account(NEW);
-    deliver(&cluster, A, &[NEW], "lost");
+    cluster.add_account(TWICE);
+    deliver(&cluster, A, &[NEW, TWICE], "lost");
     let before = wait_for_inbox(&cluster, USERS[0], &["first", "lost"]);
     cluster.kill(A);
     roll_back(&mut cluster, C);
@@ -117,12 +119,15 @@ fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     deliver(&cluster, B, &USERS, "other");
     // It gets the account id that the lost history gave to the new user.
     cluster.add_account("eve@example.org");
-    deliver(&cluster, B, &["eve@example.org"], "other");
+    cluster.add_account(TWICE);
+    deliver(&cluster, B, &["eve@example.org", TWICE], "other");
     cluster.restart(A);
     let after = USERS.map(|user| wait_for_inbox(&cluster, user, &["first", "other", "lost"]));
     assert_ne!(after[0], before);
     wait_for_inbox(&cluster, NEW, &["lost"]);
     wait_for_inbox(&cluster, "eve@example.org", &["other"]);
-    wait_for_status(&cluster, B, "back in their mailboxes or the queue: 4");
+    wait_for_status(&cluster, B, "back in their mailboxes or the queue: 5");
+    wait_for_inbox(&cluster, TWICE, &["other"]);
+    assert!(String::from_utf8_lossy(&cluster.cli(B, &["account", "list"]).stdout).contains("salvaged-"));
     cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
 }
