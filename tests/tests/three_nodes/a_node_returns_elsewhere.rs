@@ -53,6 +53,11 @@ fn of_two_nodes_each_may_return_elsewhere() {
         come_back_elsewhere(&mut cluster, node);
         takes_mail(&cluster, 0);
         takes_mail(&cluster, 1);
+        // Two nodes that both move before either has saved the other's address cannot find each other.
+        let address = cluster.advertised(node).to_string();
+        let peers = cluster.data(1 - node).join("cluster/peers");
+        let is_saved = || String::from_utf8_lossy(&std::fs::read(&peers).unwrap()).contains(&address);
+        cluster.wait_until("the new address is saved", PATIENCE, is_saved);
     }
     let counts = [0, 1].map(|node| cluster.count(node, USER, "INBOX").unwrap());
     assert!(counts[0] >= 4 && counts[0] == counts[1], "{counts:?}");
