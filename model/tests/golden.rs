@@ -11,6 +11,8 @@ use model::directory::row::Credentials;
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
+use model::mailbox::retained::Origin;
+use model::mailbox::salvage::Salvaged;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
 use model::mailbox::upload::Quota;
@@ -169,6 +171,22 @@ fn log_of_format_6() -> Vec<MailboxCommand> {
             ],
         ),
     ]
+}
+
+#[test]
+fn so_has_the_salvage_of_format_19() {
+    let origin = Origin { folder: FolderId(20), name: "Lost".into(), special_use: None };
+    let message =
+        NewMessage { body: body(6), flags: Flags::SEEN, keywords: vec![], internal_date: Some(5), internal_zone: 0 };
+    let items = [
+        Salvaged::Counters { uidvalidity: 42 },
+        Salvaged::Message { origin, message, earlier: 0 },
+        Salvaged::Delivery(OperationId::new(LOG_START_MS, [4; 10])),
+    ];
+    let log = items.map(|item| retaining(MailboxCommand::Salvage { account: ANN, item: item.into() }));
+    let states =
+        every_state(&mut Group::shard(), log) + &every_state(&mut Group::new(GroupId::DIRECTORY), directory_log(19));
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "ca73b56e5ab27bc0");
 }
 
 /// Every change of accesses, for the first account of a directory.
