@@ -2,7 +2,7 @@
 <script lang="ts">
   import { Progress } from "../kit";
   import Moves from "./Moves.svelte";
-  import { nodeState, type Cluster } from "./states";
+  import type { Cluster } from "./states";
   import { t } from "./text";
 
   let { cluster }: { cluster: Cluster } = $props();
@@ -19,7 +19,7 @@
 
 {#each cluster.nodes as node (node.name)}
   {#if node.standing === "leaving"}{@render bar("leaving", node.name, node.member_of)}
-  {:else if nodeState(node) === "draining"}{@render bar("draining", node.name, node.leads)}{/if}
+  {:else if node.reachable && node.standing === "draining" && node.leads > 0}{@render bar("draining", node.name, node.leads)}{/if}
 {/each}
 {#if cluster.moves.length > 0}
   <details>
