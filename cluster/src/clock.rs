@@ -14,6 +14,7 @@ pub(crate) use node_clock::NodeClock;
 pub use trust::ClockTrust;
 
 use model::UnixMillis;
+use std::ops::Range;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The source of the time that is stamped into entries.
@@ -24,6 +25,12 @@ pub trait Clock: Send + Sync + 'static {
     /// The time by which to erase, expire, prune or bounce; `None` while the clock is not trusted (I19).
     fn trusted_now(&self) -> Option<UnixMillis> {
         Some(self.now())
+    }
+
+    /// A long stop before this start, until NTP has had time to show that it was a jump. What is scheduled within it is
+    /// not due yet.
+    fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {
+        None
     }
 
     /// The last step forward, which does not count towards the age of mail.

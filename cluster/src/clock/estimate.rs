@@ -10,6 +10,7 @@ use crate::limits::{
 use crate::runtime::Instant;
 use model::UnixMillis;
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 use std::time::Duration;
 
 /// What a node reports of its clock.
@@ -74,6 +75,13 @@ impl Estimate {
             self.leap = leap;
         }
         self
+    }
+
+    /// See [`super::Clock::doubtful_stop`].
+    pub fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {
+        let ClockTrust::Resumed { stopped_ms } = self.trust else { return None };
+        let is_recent = self.read_at < self.started_at + CLOCK_DOUBT_MIN;
+        self.saved.filter(|_| is_recent).map(|saved| saved..saved + stopped_ms)
     }
 
     /// None if the time has gone back behind it.

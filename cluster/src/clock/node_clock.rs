@@ -8,6 +8,7 @@ use crate::runtime::Instant;
 use faults::Fault;
 use model::UnixMillis;
 use parking_lot::{Mutex, MutexGuard};
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The system clock, corrected while it is known or suspected to be wrong.
@@ -78,6 +79,10 @@ impl Clock for NodeClock {
 
     fn leap(&self) -> Leap {
         self.observed().leap()
+    }
+
+    fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {
+        self.observed().doubtful_stop()
     }
 
     fn trusted_now(&self) -> Option<UnixMillis> {

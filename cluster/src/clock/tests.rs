@@ -177,3 +177,13 @@ fn a_clock_that_stood_still_during_a_long_stop_of_all_is_not_followed() {
     clocks.pass(DAY);
     assert_eq!(clocks.seen()[1..], [(Trusted, 0), (Disagrees { offset_ms: -10 * DAY }, 0)]);
 }
+
+#[test]
+fn scheduled_mail_waits_only_briefly_after_a_long_stop() {
+    let mut clocks = Clocks::new(&[0]);
+    let stopped_at = clocks.true_time as u64;
+    clocks.restart(0, 10 * DAY);
+    assert_eq!(clocks.nodes[0].doubtful_stop(), Some(stopped_at..stopped_at + 10 * DAY as u64));
+    clocks.pass(HOUR);
+    assert_eq!((clocks.nodes[0].doubtful_stop(), clocks.seen()[0].0.is_trusted()), (None, false));
+}

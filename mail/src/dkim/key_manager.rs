@@ -80,6 +80,18 @@ impl KeyManager {
         }
     }
 
+    /// Lets keys sign that a clock far ahead has made.
+    pub async fn correct_times(&self) {
+        let Some(now) = self.clock.trusted_now() else { return };
+        for (domain, known) in self.domains(move |keys| dkim::corrected(keys, now).is_some()).await {
+            let Some(keys) = dkim::corrected(&known, now) else { continue };
+            match self.replace(&domain, &known, &keys).await {
+                Ok(()) => tracing::warn!(domain, "DKIM keys from a wrong clock sign from now on"),
+                Err(error) => tracing::warn!(domain, error, "failed to correct the times of DKIM keys, will retry"),
+            }
+        }
+    }
+
     /// The local domains whose keys are `wanted`, with these keys.
     pub(crate) async fn domains(
         &self,

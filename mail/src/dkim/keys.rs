@@ -2,6 +2,7 @@
 
 use crate::directory::Directory;
 use crate::limits::{DKIM_KEYS_KEPT_MAX, DKIM_RECORD_KEPT_MS};
+use crate::time::is_far_ahead;
 use model::directory::DirectoryCommand;
 use model::{ReadError, UnixMillis};
 use serde::{Deserialize, Serialize};
@@ -69,6 +70,16 @@ pub fn kept(keys: &[DomainKey], now: UnixMillis) -> Vec<DomainKey> {
     kept
 }
 
+/// If even the first keys of a domain sign only far after `now`: all keys, earlier by that much.
+pub fn corrected(keys: &[DomainKey], now: UnixMillis) -> Option<Vec<DomainKey>> {
+    let first = keys.iter().map(|key| key.signs_from).min()?;
+    let correct = |key: &DomainKey| match key.signs_from {
+        UNPUBLISHED => key.clone(),
+        from => DomainKey { signs_from: now + (from - first), ..key.clone() },
+    };
+    (first != UNPUBLISHED && is_far_ahead(first, now)).then(|| keys.iter().map(correct).collect())
+}
+
 /// The keys of a domain, whose name is normalised; none before they are made.
 ///
 /// # Errors
@@ -115,6 +126,15 @@ mod tests {
         assert_eq!(kept(&keys, 20), [keys[0].clone(), keys[1].clone()]);
         let many: Vec<_> = (0..100).map(|at| key(&at.to_string(), "rsa", at)).collect();
         assert_eq!(kept(&many, 100), many[100 - DKIM_KEYS_KEPT_MAX..]);
+    }
+
+    #[test]
+    fn keys_of_a_clock_that_was_ahead_sign_at_once_and_keep_their_overlap() {
+        const DAY: u64 = 86_400_000;
+        let keys = |first| [key("a", "rsa", first), key("b", "rsa", first + DAY), key("c", "rsa", UNPUBLISHED)];
+        assert_eq!(corrected(&keys(60 * DAY), DAY).unwrap(), keys(DAY));
+        assert_eq!(corrected(&keys(DAY), DAY), None);
+        assert_eq!(corrected(&keys(DAY)[2..], DAY), None);
     }
 
     #[test]

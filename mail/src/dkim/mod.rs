@@ -13,7 +13,7 @@ mod signing;
 pub(crate) use form::{Form, Source};
 pub use generate::{KeyGenerator, generate};
 pub use key_manager::KeyManager;
-pub use keys::{DomainKey, KeyState, UNPUBLISHED, kept, read, states, store};
+pub use keys::{DomainKey, KeyState, UNPUBLISHED, corrected, kept, read, states, store};
 pub use own_domain::{fallback_domain, local_domain_above};
 pub use record::{Record, public_key};
 pub use signatures::Signatures;

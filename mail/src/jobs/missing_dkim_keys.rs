@@ -1,4 +1,5 @@
-//! Creates DKIM keys for local domains that have none: those added by an earlier release.
+//! Creates DKIM keys for local domains that have none: those added by an earlier release. Also corrects keys
+//! that a wrong clock keeps from signing.
 
 use crate::dkim::KeyManager;
 use model::GroupId;
@@ -9,6 +10,7 @@ pub(super) async fn run(keys: KeyManager, interval: Duration) {
     loop {
         if keys.cluster.leads(GroupId::DIRECTORY) {
             keys.fill().await;
+            keys.correct_times().await;
         }
         cluster::runtime::sleep(interval).await;
     }

@@ -3,16 +3,20 @@
 //!
 //! Messages for a destination that many wait for already are left where they are, so that no destination holds up the others.
 
+use super::scheduled::was_held;
 use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, ORPHANS_MAX, QUEUE_SLEEP_MIN};
 use model::queue::row::QueueRow;
 use model::queue::view;
 use model::{MessageId, NodeId, OperationId, Read, ReadError, UnixMillis};
 use std::collections::HashSet;
+use std::ops::Range;
 
 /// What a look is for.
 pub struct Asked<'a> {
     /// The time.
     pub now: UnixMillis,
+    /// Mail that its sender has scheduled within this time waits; see [`cluster::Clock::doubtful_stop`].
+    pub doubtful_stop: Option<Range<UnixMillis>>,
     /// This node.
     pub holder: NodeId,
     /// Messages to look at beside those that are due, whatever their destination.
@@ -48,14 +52,16 @@ pub fn due(
     asked: Asked<'_>,
     destination_of: impl Fn(&QueueRow) -> String,
 ) -> Result<Found, ReadError> {
-    let Asked { now, holder, candidates, is_running, is_parked, since, next, is_crowded } = asked;
+    let Asked { now, doubtful_stop, holder, candidates, is_running, is_parked, since, next, is_crowded } = asked;
+    let is_doubtful =
+        |row: &QueueRow| was_held(row) && doubtful_stop.as_ref().is_some_and(|stop| stop.contains(&row.due_at()));
     let (mut found, mut seen) = (Found::default(), HashSet::new());
     let mut look_at = |message: MessageId, may_wait: bool, found: &mut Found| -> Result<(), ReadError> {
         if is_running(message) || is_parked(message) || !seen.insert(message) {
             return Ok(());
         }
         let ours = |row: &QueueRow| row.lease.as_ref().is_some_and(|lease| lease.holder == holder);
-        let row = view::message(rows, message)?.filter(|row| row.due_at() <= now || ours(row));
+        let row = view::message(rows, message)?.filter(|row| (row.due_at() <= now && !is_doubtful(row)) || ours(row));
         let Some(destination) = row.map(|row| destination_of(&row)) else { return Ok(()) };
         if may_wait && is_crowded(&destination) {
             found.left.insert(destination);
@@ -120,7 +126,7 @@ mod tests {
     use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient};
     use model::{BodyHash, codec, key};
     use std::collections::BTreeMap;
-    use std::ops::{ControlFlow, Range};
+    use std::ops::ControlFlow;
 
     struct Rows(BTreeMap<Vec<u8>, Vec<u8>>);
 
@@ -174,6 +180,7 @@ mod tests {
     /// A first look: no attempt runs, and the next due time is unknown.
     const FIRST: Asked<'static> = Asked {
         now: NOW,
+        doubtful_stop: None,
         holder: NodeId(1),
         candidates: Vec::new(),
         is_running: &|_| false,

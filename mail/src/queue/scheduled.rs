@@ -8,18 +8,17 @@ use crate::replication::rules::by_latest_rules;
 use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
+use model::queue::row::QueueRow;
 use model::{Command, Reply};
 use protocols::jmap::scheduled::{Due, due};
 use std::time::Duration;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-impl Job {
-    /// Whether this is the first attempt at a message that was queued for a later time. If a clock that was ahead
-    /// accepted it, the attempt may have been moved before that.
-    pub(super) fn was_held(&self) -> bool {
-        self.row.attempts == 0 && self.row.next_attempt_at != self.row.accepted_at
-    }
+/// Whether a message was queued for a later time and has had no attempt. If a clock that was ahead accepted it, the
+/// attempt may have been moved before that.
+pub(super) fn was_held(row: &QueueRow) -> bool {
+    row.attempts == 0 && row.next_attempt_at != row.accepted_at
 }
 
 impl Worker {

@@ -248,6 +248,7 @@ impl ShardQueue {
             worker.destinations.refresh_limits();
             let asked = Asked {
                 now: worker.clock.now(),
+                doubtful_stop: worker.clock.doubtful_stop(),
                 holder: worker.cluster.node(),
                 candidates,
                 is_running: &|message| running.lock().contains(&message),

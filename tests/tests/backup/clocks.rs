@@ -4,7 +4,9 @@ use super::*;
 use chrono::{TimeDelta, Utc};
 use clients::clock;
 use clients::smtp::Smtp;
+use serde_json::json;
 use tests::cluster::{Cluster, Shape, wait_until};
+use tests::programs::installed;
 
 const DAY_SECONDS: i64 = 86_400;
 const SUSPENDED: &str = "expiry is suspended";
@@ -38,6 +40,20 @@ impl Site {
 
     fn queue(&self) -> Vec<Value> {
         self.shell.json("live", "queue list").as_array().unwrap().clone()
+    }
+
+    /// The response to one call of Ann's.
+    fn jmap(&self, method: &str, mut arguments: Value) -> Value {
+        let curl = |path: &str, more: &[&str]| {
+            let url = format!("https://{}{path}", self.node.address("https"));
+            let curl =
+                Program::new("curl", self.shell.home.path()).args(["-sSk", "-u", &format!("{ANN}:{PASSWORD}"), &url]);
+            serde_json::from_str::<Value>(&curl.args(more).run().ok()).unwrap()
+        };
+        let using = ["core", "mail", "submission"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+        arguments["accountId"] = curl("/jmap/session", &[])["primaryAccounts"][&using[1]].take();
+        let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
+        curl("/jmap/api", &["--json", &request.to_string()])["methodResponses"][0][1].take()
     }
 
     fn set_clock(&self, days: i64, logged: &str) {
@@ -84,6 +100,43 @@ fn a_single_node_starts_two_months_ahead() {
     site.node.kill();
     site.node = start(&site.shell, 60);
     site.assert_unharmed();
+}
+
+#[test]
+fn scheduled_and_snoozed_mail_waits_until_a_long_stop_is_confirmed() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let shell = Shell::new(None);
+    let mut site = Site { node: start(&shell, 0), shell };
+    site.node.add_account(ANN, PASSWORD);
+    append(&mut login(&site.node, ANN), "INBOX", "", format!("From: {ANN}\r\nSubject: later\r\n\r\nx\r\n").as_bytes());
+    let email = site.jmap("Email/query", json!({}))["ids"][0].as_str().unwrap().to_owned();
+    let submit = |site: &Site, to: &str, seconds: i64| {
+        let from = json!({ "email": ANN, "parameters": { "HOLDFOR": seconds.to_string() } });
+        let envelope = json!({ "mailFrom": from, "rcptTo": [{ "email": to }] });
+        let create = json!({ "s": { "emailId": email, "identityId": "own", "envelope": envelope } });
+        let created = site.jmap("EmailSubmission/set", json!({ "create": create }));
+        assert!(created["created"]["s"].is_object(), "{created}");
+    };
+    let attempted = |site: &Site| site.queue().iter().filter(|item| item["attempts"] != 0).count();
+    let inbox = |site: &Site| login(&site.node, ANN).ok("EXAMINE INBOX").unwrap().exists();
+    submit(&site, "later@example.net", 10 * DAY_SECONDS);
+    let folder = site.jmap("Mailbox/set", json!({ "create": { "s": { "name": "Snoozed" } } }))["created"]["s"].take();
+    let until = (Utc::now() + TimeDelta::days(10)).format("%Y-%m-%dT%H:%M:%SZ").to_string();
+    let snooze = json!({ "mailboxIds": { folder["id"].as_str().unwrap(): true }, "snoozed": { "until": until } });
+    site.jmap("Email/set", json!({ "update": { &email: snooze } }));
+
+    site.node.kill();
+    site.node = start(&site.shell, 60);
+    submit(&site, "soon@example.net", 2);
+    wait_until("new mail leaves", PATIENCE, || attempted(&site) > 0);
+    assert_eq!((attempted(&site), inbox(&site)), (1, Some(0)));
+
+    site.node.kill();
+    fs::remove_file(site.shell.path("live/cluster/clock")).unwrap();
+    site.node = start(&site.shell, 60);
+    wait_until("both are due", PATIENCE, || (attempted(&site), inbox(&site)) == (2, Some(1)));
 }
 
 #[test]

@@ -49,9 +49,16 @@ struct Shard {
 }
 
 impl Shard {
+    /// The time, without a stop that may have been a jump of the clock.
+    fn now(&self) -> UnixMillis {
+        let clock = &self.proposer.clock;
+        let stopped_ms = clock.doubtful_stop().map_or(0, |stop| stop.end - stop.start);
+        clock.now().saturating_sub(stopped_ms)
+    }
+
     /// How long nothing is due.
     fn rest(&self) -> Duration {
-        let now = self.proposer.clock.now();
+        let now = self.now();
         let next = self.times.next().map(|at| Duration::from_millis(at.saturating_sub(now)));
         next.unwrap_or(SNOOZE_LOOK_AGAIN_WAIT).min(SNOOZE_LOOK_AGAIN_WAIT)
     }
@@ -73,7 +80,7 @@ impl Shard {
 
     /// Carries out the plans of the accounts that are due.
     async fn look(&mut self) {
-        let now = self.proposer.clock.now();
+        let now = self.now();
         for account in self.times.due(now) {
             let next = match self.look_at(account, now).await {
                 Ok(next) => next,
