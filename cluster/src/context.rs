@@ -104,11 +104,16 @@ impl NodeContext {
 
     /// Proposes a change of the cluster itself. Not counted among the proposals of clients.
     pub async fn change_members(&self, command: MemberCommand) -> Result<Reply, ProposeError> {
+        let command = Command::Directory(DirectoryCommand::Members(command));
+        self.propose_own(command, Instant::now() + PROPOSE_TIMEOUT).await
+    }
+
+    /// Proposes to the directory under a new operation id.
+    pub async fn propose_own(&self, command: Command, deadline: Instant) -> Result<Reply, ProposeError> {
         let now = self.clock.now();
         let random = random_bytes().map_err(|_| ProposeError::Unavailable)?;
-        let command = Command::Directory(DirectoryCommand::Members(command));
         let entry = Entry { operation: OperationId::new(now, random), proposed_at: now, command };
-        self.propose_entry(GroupId::DIRECTORY, entry, Instant::now() + PROPOSE_TIMEOUT).await
+        self.propose_entry(GroupId::DIRECTORY, entry, deadline).await
     }
 
     /// See [`crate::Cluster::read`].

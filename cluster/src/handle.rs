@@ -81,8 +81,17 @@ impl Cluster {
         patience: Duration,
     ) -> Result<Reply, ProposeError> {
         let started = Instant::now();
+        let deadline = started + patience;
         let entry = Entry { operation, proposed_at: self.context.clock.now(), command };
-        let result = self.context.propose_entry(group, entry, started + patience).await;
+        // Boxed, or every proposal's future would hold a second one.
+        let skipped = match entry.command.creates_accounts() {
+            true => Box::pin(crate::absence::skip_account_ids(&self.context, deadline)).await,
+            false => Ok(()),
+        };
+        let result = match skipped {
+            Ok(()) => self.context.propose_entry(group, entry, deadline).await,
+            Err(error) => Err(error),
+        };
         let counters = &self.context.counters;
         match &result {
             Ok(_) => counters.proposal.observe(started.elapsed()),

@@ -14,6 +14,7 @@
 
 mod abandoned;
 mod abandoned_sync;
+mod absence;
 pub mod authority;
 mod body_transfer;
 pub mod clock;

@@ -171,7 +171,9 @@ pub const HEARTBEAT_SYNC_WAIT: Duration = Duration::from_millis(75);
 pub const HISTORY_INTERVAL: Duration = Duration::from_secs(1);
 /// How long it waits for a peer's response. A dead peer delays a start by this.
 pub const HISTORY_TIMEOUT: Duration = Duration::from_secs(1);
-/// Spans of a lineage, two for each term: a replica that missed more elections is compared only by the scrub.
+/// Interval of the directory's no-op entries while a node is absent. A rollback by less may look like a power cut.
+pub const ABSENCE_NOOP_INTERVAL: Duration = Duration::from_secs(2);
+/// Spans of a lineage, two for each term: a replica that missed more elections is compared by its operations.
 pub const LINEAGE_SPANS_MAX: usize = 4_096;
 /// What is noticed within this time of an incident is a part of it.
 pub const INCIDENT_WINDOW: Duration = Duration::from_secs(600);

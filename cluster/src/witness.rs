@@ -1,6 +1,7 @@
 //! The background work on the history of a node's replicas: consulting the peers, acting on what they have witnessed,
 //! and keeping it on disk (I19).
 
+use crate::absence;
 use crate::context::NodeContext;
 use crate::files::Files;
 use crate::handle::Cluster;
@@ -8,7 +9,7 @@ use crate::history::{HistoryReport, Incident};
 use crate::limits::HISTORY_INTERVAL;
 use crate::raft::Replica;
 use crate::runtime::{blocking, blocking_with, ticks, timeout};
-use futures::future::{join, join_all};
+use futures::future::{join_all, join3};
 use model::codec;
 use std::io;
 use std::sync::Arc;
@@ -39,7 +40,7 @@ pub async fn run(context: Arc<NodeContext>) {
     let read = blocking(move || codec::decode(&Files::open(disk).ok()?.read(INCIDENTS).ok()??).ok());
     let saved: Vec<Incident> = read.await.ok().flatten().unwrap_or_default();
     context.peer_client.histories.restore_incidents(saved);
-    join(consult(&context), keep_saving(&context)).await;
+    join3(consult(&context), keep_saving(&context), absence::write_noops(&context)).await;
 }
 
 /// Before the node gives up its leaderships and stops. A disk that hangs does not hold up the shutdown.

@@ -115,10 +115,16 @@ pub enum Fault {
     BlockedShardAppends = 51,
     /// A replica that is far behind counts as able to commit (I20).
     LagIgnored = 52,
+    /// The directory's log stands still while a node is absent (I19).
+    NoopsSkipped = 53,
+    /// An account that is created while a node is absent gets the next id (I19).
+    AccountIdsReused = 54,
+    /// A snapshot is installed without a comparison with the operations that the replica has applied (I19).
+    SnapshotUnchecked = 55,
 }
 
 /// All of them.
-pub const ALL: [Fault; 52] = [
+pub const ALL: [Fault; 55] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -171,6 +177,9 @@ pub const ALL: [Fault; 52] = [
     Fault::SickLeaderStays,
     Fault::BlockedShardAppends,
     Fault::LagIgnored,
+    Fault::NoopsSkipped,
+    Fault::AccountIdsReused,
+    Fault::SnapshotUnchecked,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -248,6 +257,9 @@ impl Fault {
             Fault::SickLeaderStays => "sick-leader-stays",
             Fault::BlockedShardAppends => "blocked-shard-appends",
             Fault::LagIgnored => "lag-ignored",
+            Fault::NoopsSkipped => "noops-skipped",
+            Fault::AccountIdsReused => "account-ids-reused",
+            Fault::SnapshotUnchecked => "snapshot-unchecked",
         }
     }
 

@@ -42,7 +42,7 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
             queue::apply(txn, entry.proposed_at, command, &mut outcome)?
         }
         Command::Resume(command) if !group.is_directory() => resume::apply(txn, entry.proposed_at, command)?,
-        Command::Checksum => return Ok(Outcome { reply: Reply::Done, ..outcome }),
+        Command::Checksum | Command::Noop => return Ok(Outcome { reply: Reply::Done, ..outcome }),
         _ => Reply::Refused(Refusal::WrongGroup),
     };
     if let Some(record) = record.filter(|_| !matches!(outcome.reply, Reply::Refused(_))) {

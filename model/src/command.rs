@@ -46,6 +46,8 @@ pub enum Command {
     Audited(Box<audit::Record>, Option<Box<Command>>),
     /// For the shard that an earlier attempt of a message's sender was proposed to (format 19).
     Resume(Resume),
+    /// For any group. Changes no row (format 19).
+    Noop,
 }
 
 impl Command {
@@ -75,14 +77,16 @@ impl Command {
             Command::Queue(command) => command.feature(),
             Command::Checksum => Some(Feature::Scrub),
             Command::Audited(..) => Some(Feature::Audit),
-            Command::Resume(_) => Some(Feature::SickNodes),
+            Command::Resume(_) | Command::Noop => Some(Feature::SickNodes),
         }
     }
 
     /// The bodies this command names: each must be durable here before the entry counts as stored (I1).
     pub fn bodies(&self) -> Vec<&BodyRef> {
         match self.unaudited() {
-            Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) => Vec::new(),
+            Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) | Command::Noop => {
+                Vec::new()
+            }
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
                 command.bodies()
             }
@@ -101,8 +105,14 @@ impl Command {
             | Command::Queue(_)
             | Command::Checksum
             | Command::Audited(..)
-            | Command::Resume(_) => false,
+            | Command::Resume(_)
+            | Command::Noop => false,
         }
+    }
+
+    /// See [`DirectoryCommand::creates_accounts`].
+    pub fn creates_accounts(&self) -> bool {
+        matches!(self.unaudited(), Command::Directory(command) if command.creates_accounts())
     }
 
     /// Those of its bodies that are not inside it.
@@ -120,6 +130,7 @@ impl fmt::Display for Entry {
             Command::Checksum => "checksum",
             Command::Audited(..) => "audit",
             Command::Resume(_) => "resume",
+            Command::Noop => "no-op",
         };
         write!(out, "{kind} {}", self.operation)
     }

@@ -184,8 +184,11 @@ fn so_has_the_salvage_of_format_19() {
         Salvaged::Delivery(OperationId::new(LOG_START_MS, [4; 10])),
     ];
     let log = items.map(|item| retaining(MailboxCommand::Salvage { account: ANN, item: item.into() }));
-    let states =
+    let mut states =
         every_state(&mut Group::shard(), log) + &every_state(&mut Group::new(GroupId::DIRECTORY), directory_log(19));
+    let mut directory = Group::new(GroupId::DIRECTORY);
+    directory.rows.put(&model::directory::row::key::counter("format"), &19_u64.to_be_bytes());
+    states += &every_state(&mut directory, [Command::Directory(DirectoryCommand::SkipAccountIds), Command::Noop]);
     assert_eq!(format!("{:016x}", hash(states.bytes())), "ca73b56e5ab27bc0");
 }
 

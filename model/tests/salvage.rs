@@ -1,10 +1,11 @@
 //! Two histories of one shard: what only the loser has, and putting it back.
 
 use crate::common::{ANN, Group, body, queued, retaining, to};
+use model::directory::{DirectoryCommand, account_ids, import, view};
 use model::mailbox::{MailboxCommand, StoreMode, row};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost};
-use model::{Command, Entry, Flags, OperationId, UidSet};
+use model::{AccountId, Command, Entry, Flags, GroupId, OperationId, Txn, UidSet};
 
 fn deliver(shard: &mut Group, n: u8) {
     shard.mailbox(MailboxCommand::Deliver { message: OperationId([n; 16]), body: body(n), recipients: vec![to(ANN)] });
@@ -117,15 +118,67 @@ fn a_moved_message_outlives_its_original_and_a_deleted_one_stays_retained() {
 
 #[test]
 fn an_account_keeps_its_id_while_its_domain_is_missing() {
-    use model::directory::{DirectoryCommand, import, view};
-    let mut directory = Group::new(model::GroupId::DIRECTORY);
+    let mut directory = Group::new(GroupId::DIRECTORY);
     let mut samples = crate::frozen::directory_commands().into_iter().map(|sample| sample.value);
     let salvage = samples.find(|command| matches!(command, DirectoryCommand::SalvageAccount { .. })).unwrap();
-    let id = model::AccountId(30);
+    let id = AccountId(30);
     directory.apply(Command::Directory(salvage.clone()));
-    assert_eq!(model::directory::last_account(&directory.rows).unwrap(), id);
+    assert_eq!(account_ids::last(&directory.rows).unwrap(), id);
     assert!(!import::was_removed(&directory.rows, id).unwrap());
     directory.apply(Command::Directory(DirectoryCommand::AddDomain { name: "x".into() }));
     directory.apply(Command::Directory(salvage));
     assert_eq!(view::account_id(&directory.rows, "lost@x").unwrap(), Some(id));
+}
+
+#[test]
+fn an_operation_is_lost_only_while_the_winner_would_remember_it() {
+    let has_lost = |loser: &Group, winner: &Group| {
+        let comparison = Comparison { group: loser.group, loser: &loser.rows, winner: &winner.rows, fork: None };
+        comparison.has_lost_operation().unwrap()
+    };
+    let mut loser = Group::shard();
+    deliver(&mut loser, 1);
+    let (mut winner, _) = fork(&loser);
+    deliver(&mut winner, 2);
+    assert!(!has_lost(&loser, &winner));
+    deliver(&mut loser, 3);
+    assert!(has_lost(&loser, &winner));
+    let later = winner.entry(Command::Directory(DirectoryCommand::SkipAccountIds));
+    let operation = OperationId::new(later.proposed_at + model::limits::OPERATION_MEMORY_MS, [1; 10]);
+    winner.apply_entry(&Entry { operation, ..later });
+    assert!(!has_lost(&loser, &winner));
+}
+
+fn add_account(directory: &mut Group, address: &str, at_seconds: u64) -> AccountId {
+    let skip = directory.entry(Command::Directory(DirectoryCommand::SkipAccountIds));
+    directory.apply_entry(&Entry { proposed_at: at_seconds * 1000, ..skip });
+    let credentials = model::directory::row::Credentials::foreign(String::new());
+    let add = DirectoryCommand::AddAccount { address: address.into(), shard: GroupId(1), credentials, admin: false };
+    directory.apply(Command::Directory(add));
+    view::account_id(&directory.rows, address).unwrap().unwrap()
+}
+
+#[test]
+fn an_account_in_a_skipped_range_is_not_a_removed_one_and_keeps_its_id() {
+    let mut loser = Group::new(GroupId::DIRECTORY);
+    loser.rows.put(&model::directory::row::key::counter("format"), &19_u64.to_be_bytes());
+    loser.apply(Command::Directory(DirectoryCommand::AddDomain { name: "x".into() }));
+    let removed = add_account(&mut loser, "removed@x", 100);
+    let (mut winner, at) = fork(&loser);
+    let ids = [("one@x", 110), ("two@x", 115), ("late@x", 900)].map(|(name, at)| add_account(&mut loser, name, at));
+    let other = add_account(&mut winner, "other@x", 120);
+    winner.apply(Command::Directory(DirectoryCommand::RemoveAccount { address: "removed@x".into() }));
+    assert!(!ids.contains(&other) && import::was_removed(&winner.rows, removed).unwrap());
+    assert!(ids.iter().all(|id| !import::was_removed(&winner.rows, *id).unwrap()));
+    for found in lost(&loser, &winner, at) {
+        if let Lost::Account { id, account, enabled } = found {
+            let address = account.address.clone();
+            winner.apply(Command::Directory(DirectoryCommand::SalvageAccount { id, address, account, enabled }));
+        }
+    }
+    let id_of = |address| view::account_id(&winner.rows, address).unwrap();
+    assert_eq!((["one@x", "two@x", "late@x"].map(id_of), id_of("removed@x")), (ids.map(Some), None));
+    let assigned = (1..1_000).map(AccountId).filter(|id| account_ids::was_assigned(&winner.rows, *id).unwrap());
+    assert_eq!(Vec::from_iter(assigned), [removed, ids[0], ids[1], other, ids[2]]);
+    assert!(add_account(&mut winner, "next@x", 910).0 < 920, "no second is skipped twice");
 }

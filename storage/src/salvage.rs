@@ -70,6 +70,11 @@ pub struct Record {
 }
 
 impl crate::Install {
+    /// See [`Comparison::has_lost_operation`].
+    pub fn has_lost_operation(&self) -> io::Result<bool> {
+        self.compare(None, |_, comparison| comparison.has_lost_operation().map_err(io_error))
+    }
+
     /// Sets aside what the group has now and this snapshot lacks. Returns whether there was anything.
     pub fn set_aside_lost(&self, fork: Option<u64>) -> io::Result<bool> {
         self.compare(fork, set_aside)

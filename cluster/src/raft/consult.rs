@@ -22,6 +22,14 @@ impl PeerClient {
         join_all(peers.iter().map(|peer| self.consult(peer.node, &all))).await;
     }
 
+    /// Whether a peer has not confirmed this node's history of the directory, which every node replicates.
+    pub fn lacks_witness(&self) -> bool {
+        let peers = self.transport().map(|transport| transport.peers()).unwrap_or_default();
+        let Some(history) = self.histories.get(GroupId::DIRECTORY) else { return false };
+        let standing = history.standing();
+        standing.has_conflict() || peers.iter().any(|peer| !standing.peers.contains_key(&peer.node))
+    }
+
     /// Consults `node` about one group, unless it has testified recently.
     pub(in crate::raft) async fn meet(&self, node: NodeId, group: GroupId, history: &Arc<History>) {
         let is_known = history.standing().peers.contains_key(&node);

@@ -75,13 +75,14 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
     let (meta, lineage): Offer = codec::decode(&offer).map_err(io::Error::from)?;
     let fork = context.history.standing().lineage.fork(&lineage);
     let fork = fork.filter(|fork| has_diverged || Some(fork.index) <= applied);
-    if fork.is_some() {
-        apply_rest(context, &mut machine, applied).await?;
-    }
     let install = snapshot_receiver::take(context, &mut duplex).await?;
     // The source only waits for the end, and needs no vote.
     duplex.sender.send(codec::encode(&SnapshotReply::Installed(Vote::new(0, 0)))).await?;
     duplex.sender.finish()?;
+    let (install, has_lost_operation) = snapshot_receiver::has_lost_operation(install).await?;
+    if fork.is_some() || has_lost_operation {
+        apply_rest(context, &mut machine, applied).await?;
+    }
     let fork = fork.filter(|fork| fork.is_exact).map(|fork| fork.index);
     let set_aside = blocking(move || install.set_aside_lost(fork).map(|has_lost| (install, has_lost)));
     let (install, has_lost) = set_aside.await.map_err(io::Error::from)??;

@@ -158,7 +158,7 @@ impl RaftService {
         let head: SnapshotHeader = codec::decode(head).map_err(text)?;
         let _turn = self.peer_client.receiving.acquire().await.map_err(text)?;
         let replica = self.follower(from, head.to).await?;
-        snapshot_receiver::receive(&replica, head, duplex).await.map_err(text)
+        snapshot_receiver::receive(&replica, from, head, duplex).await.map_err(text)
     }
 
     async fn send_state(&self, head: &[u8], duplex: Duplex) -> Result<(), String> {

@@ -11,23 +11,60 @@ use crate::raft::replica::Replica;
 use crate::raft::snapshot::SnapshotData;
 use crate::transport::{CallError, Duplex, FrameReceiver, FrameSender};
 use bytes::Bytes;
-use model::BodyHash;
+use faults::Fault;
+use model::{BodyHash, NodeId};
 use openraft::storage::Snapshot;
 use std::io;
 use storage::Install;
 use storage::snapshot::BodyBatch;
 
 /// Receives the snapshot of `duplex` and responds with the vote after it.
-pub async fn receive(replica: &Replica, head: SnapshotHeader, mut duplex: Duplex) -> Result<(), FetchError> {
+pub async fn receive(
+    replica: &Replica,
+    from: NodeId,
+    head: SnapshotHeader,
+    mut duplex: Duplex,
+) -> Result<(), FetchError> {
     let context = replica.context();
     let _alone = context.installing.lock().await;
     let install = take(context, &mut duplex).await?;
+    let install = check_continuity(context, from, &head, install).await?;
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Box::new(install)) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
     let vote = installed.map_err(|fatal| CallError::Unknown(fatal.to_string()))?.vote;
     duplex.sender.send(codec::encode(&SnapshotReply::Installed(vote))).await?;
     duplex.sender.finish()?;
     Ok(())
+}
+
+/// Finds a fork that the lineages do not show, and has the replica replaced, which sets aside what only it has (I19).
+async fn check_continuity(
+    context: &ReplicaContext,
+    from: NodeId,
+    head: &SnapshotHeader,
+    install: Install,
+) -> io::Result<Install> {
+    // An earlier release cannot serve a replacement.
+    if context.history.standing().testimony(from).is_none() || faults::planted(Fault::SnapshotUnchecked) {
+        return Ok(install);
+    }
+    let (install, has_lost) = has_lost_operation(install).await?;
+    // Consensus ignores the others. Read after the comparison, since the replica may have moved on meanwhile.
+    let is_installable = {
+        let standing = context.history.standing();
+        standing.vote <= Some(head.vote.leader_id)
+            && standing.applied_index() <= head.meta.last_log_id.map(|last| last.index)
+    };
+    if has_lost && is_installable {
+        context.history.outvote(from);
+        return Err(io::Error::other("the snapshot lacks operations that this replica has applied"));
+    }
+    Ok(install)
+}
+
+/// See [`Install::has_lost_operation`].
+pub async fn has_lost_operation(install: Install) -> io::Result<(Install, bool)> {
+    blocking(move || install.has_lost_operation().map(|has_lost| (install, has_lost))).await
 }
 
 /// Receives rows and bodies, without installing them. The caller holds [`ReplicaContext::installing`].

@@ -105,6 +105,8 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             });
             named.collect()
         }
-        Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) => Vec::new(),
+        Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) | Command::Noop => {
+            Vec::new()
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::links::{self, LinkKind};
 use super::row::{AccountRow, Credentials, key};
-use super::{access, domain_of, is_address, is_over_bounds, next_account, refused, spam, view};
+use super::{access, account_ids, domain_of, is_address, is_over_bounds, refused, spam, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -28,7 +28,7 @@ pub(super) fn add(
     if view::account_id(txn, address)?.is_some() || view::alias(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
-    let account = next_account(txn)?;
+    let account = account_ids::assign_next(txn)?;
     let row = AccountRow {
         address: address.to_owned(),
         shard,

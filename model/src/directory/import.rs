@@ -4,7 +4,7 @@
 
 use super::members::raise;
 use super::row::{self, AccountRow, AliasRow, Credentials};
-use super::{domain_of, is_address, is_over_bounds, next_account, put, refused, send_as, view};
+use super::{account_ids, domain_of, is_address, is_over_bounds, put, refused, send_as, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::{
     ACCOUNT_NAME_BYTES_MAX, ALIASES_PER_IMPORTED_MAX, IMPORTED_PER_ENTRY_MAX, PASSWORD_HASH_BYTES_MAX,
@@ -47,7 +47,7 @@ pub(super) fn import<'a>(
         results.push(match obstacle(txn, new)?.or_else(|| send_as::validate(grants?)) {
             Some(refusal) => Imported::Refused(refusal),
             None => {
-                let account = next_account(txn)?;
+                let account = account_ids::assign_next(txn)?;
                 make(txn, now, account, new, enabled);
                 if let Some(grants) = grants {
                     send_as::store(txn, account, grants);
@@ -71,8 +71,7 @@ pub(super) fn salvage(
     let account = match successor(txn, id, address)? {
         Some(account) => account,
         None => {
-            raise(txn, super::ACCOUNT_COUNTER, id.0.saturating_sub(1))?;
-            let account = next_account(txn)?;
+            let account = account_ids::assign(txn, now, id)?;
             raise(txn, &succession(id, address), account.0)?;
             raise(txn, &reservation(account), 1)?;
             account
@@ -105,7 +104,7 @@ fn reservation(id: AccountId) -> String {
 /// Whether the directory had this account. An id from a history that it has lost is not that of a removed one.
 pub fn was_removed(from: &dyn Read, id: AccountId) -> Result<bool, ReadError> {
     Ok(view::account(from, id)?.is_none()
-        && id <= super::last_account(from)?
+        && account_ids::was_assigned(from, id)?
         && view::counter(from, &reservation(id))? == 0)
 }
 

@@ -1,6 +1,7 @@
 //! The directory group: domains, accounts, credentials, aliases, nodes and settings. Every node holds all of it.
 
 pub mod access;
+pub mod account_ids;
 mod accounts;
 pub mod aliases;
 pub mod domain_aliases;
@@ -32,15 +33,13 @@ use crate::ids::{AccountId, GroupId, NodeId, UnixMillis};
 use crate::limits::{ADDRESS_BYTES_MAX, DOMAIN_BYTES_MAX, LOCAL_PART_BYTES_MAX};
 use crate::outcome::{Change, Outcome};
 use crate::reply::{Refusal, Reply};
-use crate::txn::{Read, ReadError, Txn};
+use crate::txn::{ReadError, Txn};
 use access::AccessCommand;
 use import::NewAccount;
 use members::MemberCommand;
 use row::{Credentials, NodeNames, SettingValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-
-const ACCOUNT_COUNTER: &str = "account";
 
 /// A decision about the cluster's own state. Names are normalised by the proposer: domains lower-case in Unicode form,
 /// addresses as `local@domain` with a lower-case local part.
@@ -164,7 +163,8 @@ pub enum DirectoryCommand {
         /// Whether they may log in.
         enabled: bool,
     },
-    /// Passes over the account ids that a lost history may have assigned. Only a recovery writes it.
+    /// Passes over the account ids that a lost history may have assigned: after a recovery, and before an
+    /// account is created while a node is absent.
     SkipAccountIds,
     /// As [`DirectoryCommand::RemoveAccount`], and records the account for [`undelete`].
     RetireAccount {
@@ -301,6 +301,17 @@ impl DirectoryCommand {
             Spam(_) => Some(Feature::SpamFilter),
         }
     }
+
+    /// Whether it gives new ids to accounts. A salvaged account brings its own.
+    pub fn creates_accounts(&self) -> bool {
+        use DirectoryCommand::*;
+        match self {
+            AddAccount { .. } | ImportAccounts { .. } | ImportDisabledAccounts { .. } => true,
+            ImportAccountsWithSendAs { .. } => true,
+            Sync(batch) => batch.changes.iter().any(|(_, change)| matches!(change, sync::UserChange::Create { .. })),
+            _ => false,
+        }
+    }
 }
 
 /// Carries out one directory command.
@@ -325,7 +336,7 @@ pub fn apply(
         SalvageAccount { id, address, account, enabled } => {
             import::salvage(txn, now, (*id, address), account, *enabled)?
         }
-        SkipAccountIds => recovery::skip_account_ids(txn, now)?,
+        SkipAccountIds => account_ids::skip(txn, now)?,
         SetAlias { address, targets } => aliases::set(txn, address, targets)?,
         RemoveAlias { address } => aliases::remove(txn, address)?,
         SetNode { node, row } => set_node(txn, *node, row)?,
@@ -380,10 +391,6 @@ fn refused(refusal: Refusal) -> Result<Reply, ReadError> {
     Ok(Reply::Refused(refusal))
 }
 
-fn next_account(txn: &mut dyn Txn) -> Result<AccountId, ReadError> {
-    next(txn, ACCOUNT_COUNTER).map(AccountId)
-}
-
 /// Draws a number that was never drawn before.
 fn next(txn: &mut dyn Txn, counter: &str) -> Result<u64, ReadError> {
     let drawn = view::counter(txn, counter)?.saturating_add(1);
@@ -419,11 +426,6 @@ fn is_over_bounds(txn: &dyn Txn, address: &str) -> Result<bool, ReadError> {
 
 fn has_bounds(txn: &dyn Txn) -> Result<bool, ReadError> {
     view::supports(txn, Feature::AddressBounds)
-}
-
-/// The highest account id that was assigned.
-pub fn last_account(from: &dyn Read) -> Result<AccountId, ReadError> {
-    view::counter(from, ACCOUNT_COUNTER).map(AccountId)
 }
 
 /// The part behind the last `@`.

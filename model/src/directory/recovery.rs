@@ -1,8 +1,9 @@
 //! What is decided for a whole cluster at once: that one node goes on without all others, and which format all speak.
 
+use super::account_ids::ACCOUNT_COUNTER;
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
-use super::{ACCOUNT_COUNTER, put, refused, send_as, view};
+use super::{put, refused, send_as, view};
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -11,8 +12,6 @@ use serde::{Deserialize, Serialize};
 
 /// The counter that holds the active format.
 pub const FORMAT_COUNTER: &str = "format";
-/// The counter of the account ids that [`skip_account_ids`] has skipped.
-const SKIPPED_COUNTER: &str = "accounts-skipped";
 
 /// A cluster that lost its quorum for good goes on with one of its nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,16 +58,6 @@ pub fn recover(txn: &mut dyn Txn, now: UnixMillis, recovery: &Recovery) -> Resul
     row.lost.extend(recovery.lost.iter().map(|group| (*group, now)));
     row.lost.sort_unstable();
     Ok(put(txn, &key::recovery(), &row))
-}
-
-/// Skips one id per second since the recovery before, or since 1970, so that two recoveries of the same copy assign
-/// different ones. It cannot be more: the ids of shared mailboxes have 32 bits for the account.
-pub(super) fn skip_account_ids(txn: &mut dyn Txn, now: UnixMillis) -> Result<Reply, ReadError> {
-    let elapsed = (now / 1000).saturating_sub(view::counter(txn, SKIPPED_COUNTER)?);
-    let accounts = view::counter(txn, ACCOUNT_COUNTER)?.saturating_add(elapsed);
-    raise(txn, ACCOUNT_COUNTER, accounts)?;
-    raise(txn, SKIPPED_COUNTER, now / 1000)?;
-    Ok(Reply::Done)
 }
 
 /// From now on what `format` brought may be proposed. Never taken back: a node that does not speak it cannot read the log.

@@ -4,12 +4,13 @@ mod mailboxes;
 mod queue;
 
 use crate::directory::import::NewAccount;
-use crate::directory::{access, view};
+use crate::directory::{access, account_ids, view};
+use crate::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
 use crate::mailbox::salvage::Salvaged;
 use crate::queue::NewQueued;
 use crate::queue::deliver_by::DeliverBy;
-use crate::txn::scan_prefix;
-use crate::{AccountId, BodyRef, GroupId, Read, ReadError};
+use crate::txn::{first_in, scan_prefix};
+use crate::{AccountId, BodyRef, GroupId, OperationId, Read, ReadError, key};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -82,7 +83,7 @@ pub type Sink<'a> = dyn FnMut(Lost) -> Result<(), ReadError> + 'a;
 impl Comparison<'_> {
     /// Finds what only the loser has, except for what the winner has deleted.
     pub fn lost(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
-        if self.fork.is_some() {
+        if self.fork.is_some() || self.has_lost_operation()? {
             sink(Lost::Entries)?;
         }
         if self.group.is_directory() {
@@ -93,13 +94,33 @@ impl Comparison<'_> {
         since.map_or(Ok(()), |since| self.lost_queue(since, sink))
     }
 
+    /// Whether the winner lacks an operation of the loser that it cannot have forgotten yet. Then it is behind, or of
+    /// another history.
+    pub fn has_lost_operation(&self) -> Result<bool, ReadError> {
+        let mut latest = None;
+        differing(self.loser, self.winner, b"O", |key, _| {
+            // Another reply is that of a retry after the operation was forgotten.
+            if self.winner.get(key)?.is_none() {
+                latest = queue::id_in(key);
+            }
+            Ok(())
+        })?;
+        let Some(latest) = latest else { return Ok(false) };
+        // The operation that made the winner forget may have had the older id of a sender's first attempt.
+        let forgettable_at = latest.millis().saturating_add(OPERATION_MEMORY_MS - RESUMABLE_FOR_MS);
+        let later = key::operation(OperationId::new(forgettable_at, [0; 10]));
+        Ok(first_in(self.winner, later.as_slice()..b"P".as_slice(), 1)?.is_empty())
+    }
+
     fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
-        let assigned = crate::directory::last_account(self.winner)?;
-        let mut accounts = view::accounts(self.loser)?;
+        let mut accounts = Vec::new();
+        for (id, row) in view::accounts(self.loser)? {
+            accounts.push((account_ids::was_assigned(self.winner, id)?, id, row));
+        }
         // Those that can keep their ids first, before the others draw new ones.
-        accounts.sort_by_key(|(id, _)| (*id <= assigned, *id));
-        for (id, row) in accounts {
-            if view::account(self.winner, id)?.map_or(id > assigned, |other| other.created_at != row.created_at) {
+        accounts.sort_by_key(|(is_taken, id, _)| (*is_taken, *id));
+        for (is_taken, id, row) in accounts {
+            if view::account(self.winner, id)?.map_or(!is_taken, |other| other.created_at != row.created_at) {
                 let enabled = row.enabled && access::second_factor(self.loser, id)?.is_none();
                 let account = NewAccount {
                     address: row.address,

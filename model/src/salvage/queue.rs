@@ -43,6 +43,6 @@ impl Comparison<'_> {
     }
 }
 
-fn id_in(key: &[u8]) -> Option<OperationId> {
+pub(super) fn id_in(key: &[u8]) -> Option<OperationId> {
     key.get(1..)?.try_into().ok().map(OperationId)
 }

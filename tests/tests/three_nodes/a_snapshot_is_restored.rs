@@ -117,7 +117,6 @@ fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     roll_back(&mut cluster, C);
     cluster.restart(B);
     deliver(&cluster, B, &USERS, "other");
-    // It gets the account id that the lost history gave to the new user.
     cluster.add_account("eve@example.org");
     cluster.add_account(TWICE);
     deliver(&cluster, B, &["eve@example.org", TWICE], "other");

@@ -17,6 +17,9 @@ pub struct Record {
     /// Why the replica may lack something that it acknowledged.
     pub fenced: Option<IncidentKind>,
     pub witnessed: BTreeMap<NodeId, Mark>,
+    /// Unapplied entries up to this one count as committed, since a lost history may have acknowledged them. The
+    /// evidence for that is in another group, whose replica may be replaced first.
+    pub presumed: Option<u64>,
 }
 
 /// At least what a fenced replica can have acknowledged.
@@ -39,8 +42,6 @@ pub struct Standing {
     pub peers: BTreeMap<NodeId, Option<Testimony>>,
     /// The peer whose entries or snapshot were last admitted.
     pub sender: Option<NodeId>,
-    /// Unapplied entries up to this one count as committed, since a lost history may have acknowledged them.
-    presumed: Option<u64>,
     floor: Option<Floor>,
 }
 
@@ -68,7 +69,7 @@ impl Standing {
 
     /// For `node`, which has applied up to `applied`.
     pub fn testify(&self, node: NodeId, applied: Option<u64>) -> Testimony {
-        let Record { replica, incarnation, fenced, ref witnessed } = self.record;
+        let Record { replica, incarnation, fenced, ref witnessed, .. } = self.record;
         Testimony {
             own: Mark { replica, incarnation, vote: self.vote, committed: self.applied },
             lineage: self.lineage.since(applied.min(self.applied_index())),
@@ -119,7 +120,7 @@ impl Standing {
     /// The replica has the state of another history now.
     pub fn restart(&mut self, lineage: Lineage) {
         self.lineage = lineage;
-        self.presumed = None;
+        self.record.presumed = None;
         self.record.witnessed.clear();
         self.raise_fence(IncidentKind::Diverged);
     }
@@ -128,13 +129,13 @@ impl Standing {
         self.peers.iter().filter_map(|(node, testimony)| Some((*node, testimony.as_ref()?)))
     }
 
-    fn testimony(&self, node: NodeId) -> Option<&Testimony> {
+    pub fn testimony(&self, node: NodeId) -> Option<&Testimony> {
         self.peers.get(&node)?.as_ref()
     }
 
     /// Whether a peer has committed another entry than one that is committed here.
     fn conflicts(&self, peer: &Testimony) -> bool {
-        let committed = self.applied_index().max(self.presumed).min(peer.applied());
+        let committed = self.applied_index().max(self.record.presumed).min(peer.applied());
         self.lineage.differs_up_to(&peer.lineage, committed) && !faults::planted(Fault::DivergenceIgnored)
     }
 
@@ -164,7 +165,7 @@ impl Standing {
         let Some(peer) = self.testimony(node) else { return };
         let fork = self.lineage.fork(&peer.lineage).filter(|fork| Some(fork.index) <= peer.applied());
         let fork = fork.filter(|fork| has_diverged || fork.is_hidden);
-        self.presumed = self.presumed.max(fork.map(|fork| fork.index));
+        self.record.presumed = self.record.presumed.max(fork.map(|fork| fork.index));
     }
 
     /// A peer whose history contradicts this one and is that of a quorum.

@@ -7,56 +7,151 @@ use crate::checks::uids::Seen;
 use crate::checks::{acknowledged, bodies, incidents, liveness, outside, replicas};
 use crate::client::look;
 use crate::nemesis;
+use crate::network::Machine;
 use crate::random::Random;
-use crate::world::{World, shard_of};
+use crate::world::{World, groups, shard_of};
 use cluster::runtime::{sleep, timeout};
-use model::{AccountId, BodyHash, Uid};
+use model::directory::row::Credentials;
+use model::directory::{DirectoryCommand, view};
+use model::{AccountId, BodyHash, Command, GroupId, Reply, Uid};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
+use storage::GroupLog;
 
 /// Until replicas are rebuilt and their mail has returned.
 const SALVAGE_TIMEOUT: Duration = Duration::from_secs(120);
 /// A salvage that is wrongly repeated has happened by then.
 const QUIET: Duration = Duration::from_secs(15);
+/// Followers have applied and saved all entries by then, and the directory has written no-ops.
+const IDLE: Duration = Duration::from_secs(6);
+/// More than most logs of the simulation hold.
+const PURGING_MESSAGES: u64 = 80;
+const DOMAIN: &str = "diverged.example";
 
 /// What a client of one history could have cached, by account, UIDVALIDITY and UID.
 type Cache = BTreeMap<(AccountId, u32, Uid), BodyHash>;
+
+/// What one side has acknowledged.
+struct History {
+    cache: Cache,
+    account: Option<(String, AccountId)>,
+}
+
+/// What shows the fork when the sides meet.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Evidence {
+    Any,
+    /// The lost history has a single message.
+    Noops,
+    /// The lineages do not reach the fork.
+    Operations,
+}
 
 /// A whole seed, from a cluster that has just formed. In half of them the nemesis strikes for `length` as they meet.
 pub async fn run(world: &Arc<World>, random: Random, length: Duration) {
     let scenario = async {
         let Some(mut stage) = Stage::prepare(world, random).await else { return };
-        let Some(caches) = diverge(&mut stage).await else { return };
+        let Some(histories) = diverge(&mut stage).await else { return };
         if stage.random.chance(50) {
             nemesis::run(world.clone(), stage.random.fork(), length).await;
             sleep(Duration::from_secs(5)).await;
             nemesis::calm(world);
         }
         stage.deliver(2).await;
-        check(&mut stage, &caches).await;
+        check(&mut stage, &histories).await;
     };
     if timeout(SCENARIO_TIMEOUT, scenario).await.is_err() {
         world.violation(format!("liveness: the divergence does not end; {}", liveness::replicas(world)));
     }
 }
 
-async fn diverge(stage: &mut Stage) -> Option<[Cache; 2]> {
+async fn diverge(stage: &mut Stage) -> Option<[History; 2]> {
     let world = stage.world.clone();
     let [holder, absent] = stage.peers;
+    let evidence = *stage.random.pick(&[Evidence::Any, Evidence::Any, Evidence::Noops, Evidence::Operations])?;
     world.elsewhere.lock().is_down = true;
-    take_mail(stage).await;
+    propose(stage, DirectoryCommand::AddDomain { name: DOMAIN.into() }).await;
+    if evidence != Evidence::Noops {
+        take_mail(stage).await;
+    }
     world.crash(absent);
+    if evidence == Evidence::Noops {
+        stage.deliver(1).await;
+        sleep(IDLE).await;
+    }
     let image = world.with_host(stage.sick, |host| host.image())?;
-    let first = take_mail(stage).await;
+    let first = if evidence == Evidence::Noops { take_one_message(stage).await } else { live(stage, "first").await };
+    if evidence == Evidence::Operations {
+        sleep(IDLE).await;
+    }
+    let log_ends: Vec<_> = groups().map(|group| log(&world, holder, group)?.last_index()).collect();
     world.crash(holder);
     world.roll_back(stage.sick, image);
     world.happened("divergence");
     world.start(absent);
     world.start(stage.sick);
-    let second = take_mail(stage).await;
+    if evidence == Evidence::Operations {
+        stage.deliver(PURGING_MESSAGES).await;
+    }
+    let second = live(stage, "second").await;
+    if evidence == Evidence::Operations {
+        forget_lineages(&world, [absent, stage.sick], &log_ends);
+    }
     world.start(holder);
     Some([first, second])
+}
+
+async fn live(stage: &mut Stage, name: &str) -> History {
+    let address = format!("{name}@{DOMAIN}");
+    let credentials = Credentials::foreign(String::new());
+    let add = DirectoryCommand::AddAccount { address: address.clone(), shard: GroupId(1), credentials, admin: false };
+    let account = match propose(stage, add).await {
+        Reply::Account(id) => Some((address, id)),
+        reply => {
+            stage.world.violation(format!("an account was added and the answer was {reply:?}"));
+            None
+        }
+    };
+    sleep(IDLE).await;
+    History { cache: take_mail(stage).await, account }
+}
+
+/// A follower does not know yet that it is committed.
+async fn take_one_message(stage: &mut Stage) -> History {
+    sleep(IDLE).await;
+    let bytes = stage.client.write();
+    stage.deliver_to(ACCOUNTS[0], bytes).await;
+    History { cache: cache(&stage.world), account: None }
+}
+
+async fn propose(stage: &mut Stage, command: DirectoryCommand) -> Reply {
+    stage.client.carry_out(GroupId::DIRECTORY, move |_| Ok(Command::Directory(command.clone()))).await
+}
+
+fn log(world: &World, machine: Machine, group: GroupId) -> Option<GroupLog> {
+    Some(world.life(machine)?.store.group(group).ok()?.0)
+}
+
+/// As after thousands of elections, in each shard that only a snapshot can continue from `log_ends`.
+fn forget_lineages(world: &World, machines: [Machine; 2], log_ends: &[Option<u64>]) {
+    machines.into_iter().for_each(|machine| world.crash(machine));
+    machines.into_iter().for_each(|machine| world.start(machine));
+    // No replica has started yet.
+    for (shard, end) in groups().zip(log_ends).skip(1) {
+        let logs = || machines.into_iter().filter_map(|machine| log(world, machine, shard));
+        let first_index = |log: GroupLog| Some(log.read(0..u64::MAX, 1).ok()?.first()?.0);
+        if logs().all(|log| first_index(log) > end.map(|end| end + 1)) {
+            world.happened("lineage forgotten");
+            for log in logs() {
+                let no_spans = model::codec::encode(&Vec::<()>::new());
+                let history = log.read_history().ok().flatten().unwrap_or_default();
+                if log.write_history(history.to_vec(), Some(no_spans)).is_err() {
+                    world.violation("a lineage cannot be written".into());
+                }
+            }
+        }
+    }
 }
 
 /// Either history may be the longer one, have the higher term, or have purged the entries that both share.
@@ -77,7 +172,7 @@ async fn take_mail(stage: &mut Stage) -> Cache {
     cache(&stage.world)
 }
 
-async fn check(stage: &mut Stage, caches: &[Cache]) {
+async fn check(stage: &mut Stage, histories: &[History]) {
     let world = stage.world.clone();
     let is_complete = |account| {
         let sent = world.book.lock().mail.keys().filter(|(of, _)| *of == account).count();
@@ -89,10 +184,12 @@ async fn check(stage: &mut Stage, caches: &[Cache]) {
     for account in ACCOUNTS {
         stage.client.read(account, "INBOX").await;
     }
-    let is_reused = |(key, hash): &(_, BodyHash)| caches.iter().any(|old| old.get(key).is_some_and(|old| old != hash));
+    let caches = || histories.iter().map(|history| &history.cache);
+    let is_reused = |(key, hash): &(_, BodyHash)| caches().any(|old| old.get(key).is_some_and(|old| old != hash));
     if let Some(((account, uidvalidity, uid), _)) = cache(&world).into_iter().find(is_reused) {
         world.violation(format!("I6: UID {uid} of account {} names two messages under {uidvalidity}", account.0));
     }
+    check_accounts(&world, histories);
     incidents::check(&world);
     world.elsewhere.lock().is_down = false;
     if outside::drain(&world).await {
@@ -102,6 +199,19 @@ async fn check(stage: &mut Stage, caches: &[Cache]) {
     replicas::check(&world);
     acknowledged::check(&world);
     bodies::check(&world);
+}
+
+/// A shard that has not diverged would have mail and rights under these ids.
+fn check_accounts(world: &World, histories: &[History]) {
+    for (machine, store) in world.stores_with(GroupId::DIRECTORY) {
+        let id_of = |address| view::account_id(&store.state(GroupId::DIRECTORY).ok()?.read().ok()?, address).ok()?;
+        for (address, id) in histories.iter().filter_map(|history| history.account.as_ref()) {
+            let found = id_of(address);
+            if found != Some(*id) {
+                world.violation(format!("I19: {address} was {id:?}, and is {found:?} on machine {machine}"));
+            }
+        }
+    }
 }
 
 fn inboxes(world: &World, account: AccountId) -> Vec<Seen> {
