@@ -175,6 +175,8 @@ pub const HISTORY_TIMEOUT: Duration = Duration::from_secs(1);
 pub const ABSENCE_NOOP_INTERVAL: Duration = Duration::from_secs(2);
 /// Spans of a lineage, two for each term: a replica that missed more elections is compared by its operations.
 pub const LINEAGE_SPANS_MAX: usize = 4_096;
+/// Terms without a proposal that a testimony goes back over. No two histories repeat so many elections by chance.
+pub const LINEAGE_BLANK_SPANS_MAX: usize = 16;
 /// What is noticed within this time of an incident is a part of it.
 pub const INCIDENT_WINDOW: Duration = Duration::from_secs(600);
 

@@ -1,6 +1,7 @@
 //! Keeps a sick node from leading (I19), unless its group would have no leader otherwise.
 
 use crate::context::NodeContext;
+use crate::disk_health::DiskCondition;
 use crate::fitness::{Fitness, Vitals};
 use crate::limits::{SICK_ELECTION_DELAY, STALLED_ELECTION_DELAY};
 use crate::raft::Replica;
@@ -80,9 +81,11 @@ fn successor<'a>(group: GroupId, own: &Vitals, voters: &'a [Voter]) -> Option<&'
         // A draining node hands leadership back to any node whose disk works.
         let would_keep = voter.is_active || own.fitness() >= Fitness::Slow;
         let is_fitter = voter.vitals.fitness() < own.fitness().min(Fitness::Slow);
-        is_fitter && would_keep && voter.keeps_up && voter.vitals.votes_in_time(group)
+        // A leader whose reads hang may never learn how far its followers are.
+        let is_ready = voter.keeps_up || own.disk.condition == DiskCondition::Hung;
+        is_fitter && would_keep && is_ready && voter.vitals.votes_in_time(group)
     });
-    let rank = |voter: &Voter| (!voter.is_active, voter.vitals.fitness());
+    let rank = |voter: &Voter| (!voter.keeps_up, !voter.is_active, voter.vitals.fitness());
     let best = able.clone().map(rank).min()?;
     able.filter(|voter| rank(voter) == best).cycle().nth(group.0 as usize)
 }
@@ -90,7 +93,7 @@ fn successor<'a>(group: GroupId, own: &Vitals, voters: &'a [Voter]) -> Option<&'
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk_health::DiskCondition::{self, Full, Healthy, Hung, NearlyFull, Slow};
+    use crate::disk_health::DiskCondition::{Full, Healthy, Hung, NearlyFull, Slow};
     use crate::disk_health::DiskReport;
 
     fn vitals(condition: DiskCondition) -> Vitals {
@@ -137,6 +140,7 @@ mod tests {
         others[3].is_active = false;
         assert!(chosen(&vitals(NearlyFull), &others).is_empty());
         assert_eq!(chosen(&vitals(Hung), &others), [3, 3]);
+        assert_eq!(chosen(&vitals(Hung), &others[..3]), [0, 0]);
     }
 
     #[test]

@@ -106,10 +106,12 @@ impl Comparison<'_> {
             Ok(())
         })?;
         let Some(latest) = latest else { return Ok(false) };
-        // The operation that made the winner forget may have had the older id of a sender's first attempt.
+        // Operations are forgotten oldest first, and by the time of later ones. Either test alone can be misled: by
+        // the late retry of an old operation, or by a clock that was ahead.
         let forgettable_at = latest.millis().saturating_add(OPERATION_MEMORY_MS - RESUMABLE_FOR_MS);
         let later = key::operation(OperationId::new(forgettable_at, [0; 10]));
-        Ok(first_in(self.winner, later.as_slice()..b"P".as_slice(), 1)?.is_empty())
+        let has_older = !first_in(self.winner, b"O".as_slice()..&key::operation(latest), 1)?.is_empty();
+        Ok(has_older && first_in(self.winner, later.as_slice()..b"P".as_slice(), 1)?.is_empty())
     }
 
     fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {

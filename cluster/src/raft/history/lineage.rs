@@ -1,13 +1,14 @@
 //! Which leader wrote each entry of a log, including the purged ones. Pure.
 //!
-//! Two logs with the same span at an index are equal up to there. A log id does not prove that: a replica with old data
-//! can win the same term twice. So a span also names the first proposal of its term.
+//! A log id does not prove that two logs are equal up to there: a replica with old data can win the same term twice. So
+//! a span also names the first proposal of its term. A span without one proves nothing about the entries before it.
 
-use crate::limits::LINEAGE_SPANS_MAX;
+use crate::limits::{LINEAGE_BLANK_SPANS_MAX, LINEAGE_SPANS_MAX};
 use crate::raft::types::{LeaderId, LogEntry, LogId};
 use model::{OperationId, UnixMillis};
 use openraft::EntryPayload;
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 /// Consecutive entries of one leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +49,7 @@ pub struct Fork {
     pub index: u64,
     /// The logs are known to be equal before it.
     pub is_exact: bool,
-    /// Both have the same log id there, so consensus would take them for equal.
+    /// Both have the same log id there or later, so consensus would take them for equal.
     pub is_hidden: bool,
 }
 
@@ -93,9 +94,12 @@ impl Lineage {
         self.end = later.end;
     }
 
-    /// The spans from that of `index` on.
+    /// The spans from that of `index` on, and the blank ones before it up to one with a proposal.
     pub fn since(&self, index: Option<u64>) -> Lineage {
-        let skipped = self.spans.partition_point(|span| Some(span.first) <= index).saturating_sub(1);
+        let at = self.spans.partition_point(|span| Some(span.first) <= index).saturating_sub(1);
+        let earliest = at.saturating_sub(LINEAGE_BLANK_SPANS_MAX);
+        let has_proposal = |at: &usize| self.spans.get(*at).is_some_and(|span| span.opening != Opening::Blank);
+        let skipped = (earliest..=at).rev().find(has_proposal).unwrap_or(earliest);
         Lineage { spans: self.spans.iter().skip(skipped).copied().collect(), end: self.end }
     }
 
@@ -121,14 +125,20 @@ impl Lineage {
     pub fn fork(&self, other: &Lineage) -> Option<Fork> {
         let both = |index: u64| self.span_at(index).zip(other.span_at(index));
         let differs = |index: &u64| both(*index).is_some_and(|(own, theirs)| own.differs_from(theirs));
-        // Logs that have forked never agree again, so their common end decides the usual case.
-        self.end.min(other.end).checked_sub(1).filter(differs)?;
-        let index = self.spans.iter().chain(&other.spans).map(|span| span.first).filter(differs).min()?;
+        let common = self.spans.first()?.first.max(other.spans.first()?.first)..self.end.min(other.end);
+        let starts = || self.starts_in(common.clone()).chain(other.starts_in(common.clone()));
+        let index = starts().filter(differs).min()?;
         Some(Fork {
             index,
             is_exact: index.checked_sub(1).and_then(both).is_some(),
-            is_hidden: self.id_at(index) == other.id_at(index),
+            is_hidden: starts().any(|start| start >= index && self.id_at(start) == other.id_at(start)),
         })
+    }
+
+    /// The first indexes of spans.
+    fn starts_in(&self, range: Range<u64>) -> impl Iterator<Item = u64> + '_ {
+        let skipped = self.spans.partition_point(|span| span.first < range.start);
+        self.spans.iter().skip(skipped).map(|span| span.first).take_while(move |first| *first < range.end)
     }
 
     /// Whether the logs differ at `index` or before.

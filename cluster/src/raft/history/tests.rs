@@ -54,6 +54,23 @@ fn a_term_that_was_won_twice_is_a_fork() {
 }
 
 #[test]
+fn a_fork_is_found_behind_a_term_that_both_sides_have_left_blank() {
+    assert_eq!(lineage("1ab3").fork(&lineage("1a23")), Some(Fork { index: 2, is_exact: true, is_hidden: true }));
+    let mut a = replica(A, "1ab3");
+    consult(&mut a, &replica(B, "1a23x"));
+    assert!(a.conflicts_with(B));
+}
+
+#[test]
+fn no_vote_goes_to_a_log_that_ends_before_the_applied_entries() {
+    let mut b = replica(B, "1a2xyz");
+    b.lineage = Lineage::ending_with(b.lineage.last().unwrap());
+    let a = replica(A, "1ab5");
+    consult(&mut b, &a);
+    assert!(!b.conflicts_with(A) && !b.may_vote_for(A, a.lineage.last()));
+}
+
+#[test]
 fn a_snapshot_brings_the_lineage_of_its_sender() {
     let mut behind = replica(C, "1a b");
     consult(&mut behind, &replica(A, "1a2x3yz"));
