@@ -94,24 +94,32 @@ impl Comparison<'_> {
         since.map_or(Ok(()), |since| self.lost_queue(since, sink))
     }
 
-    /// Whether the winner lacks an operation of the loser that it cannot have forgotten yet. Then it is behind, or of
+    /// Whether the winner lacks an operation of the loser that it cannot have forgotten. Then it is behind, or of
     /// another history.
+    ///
+    /// Operations are forgotten oldest first, and by the time of later ones. Either test alone can be misled: by the
+    /// late retry of an old operation, or by a clock that was ahead.
     pub fn has_lost_operation(&self) -> Result<bool, ReadError> {
-        let mut latest = None;
-        differing(self.loser, self.winner, b"O", |key, _| {
-            // Another reply is that of a retry after the operation was forgotten.
-            if self.winner.get(key)?.is_none() {
-                latest = queue::id_in(key);
-            }
-            Ok(())
-        })?;
-        let Some(latest) = latest else { return Ok(false) };
-        // Operations are forgotten oldest first, and by the time of later ones. Either test alone can be misled: by
-        // the late retry of an old operation, or by a clock that was ahead.
+        let Some(latest) = self.latest_missing_operation()? else { return Ok(false) };
+        // The operation that made the winner forget may have had the older id of a sender's first attempt.
         let forgettable_at = latest.millis().saturating_add(OPERATION_MEMORY_MS - RESUMABLE_FOR_MS);
         let later = key::operation(OperationId::new(forgettable_at, [0; 10]));
-        let has_older = !first_in(self.winner, b"O".as_slice()..&key::operation(latest), 1)?.is_empty();
-        Ok(has_older && first_in(self.winner, later.as_slice()..b"P".as_slice(), 1)?.is_empty())
+        Ok(first_in(self.winner, later.as_slice()..b"P".as_slice(), 1)?.is_empty())
+    }
+
+    /// Of the loser's operations after the first that both remember.
+    fn latest_missing_operation(&self) -> Result<Option<OperationId>, ReadError> {
+        let mut has_common = false;
+        let mut latest = Ok(None);
+        scan_prefix(self.loser, b"O", &mut |key, _| {
+            match self.winner.get(key) {
+                Ok(Some(_)) => has_common = true,
+                Ok(None) => latest = Ok(queue::id_in(key).filter(|_| has_common)),
+                Err(error) => latest = Err(error),
+            }
+            if latest.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })?;
+        latest
     }
 
     fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
