@@ -103,7 +103,7 @@ fn a_single_node_starts_two_months_ahead() {
 }
 
 #[test]
-fn scheduled_and_snoozed_mail_waits_until_a_long_stop_is_confirmed() {
+fn scheduled_and_snoozed_mail_waits_after_a_long_stop() {
     if !installed(&["curl"]) {
         return;
     }
@@ -120,7 +120,7 @@ fn scheduled_and_snoozed_mail_waits_until_a_long_stop_is_confirmed() {
         assert!(created["created"]["s"].is_object(), "{created}");
     };
     let attempted = |site: &Site| site.queue().iter().filter(|item| item["attempts"] != 0).count();
-    let inbox = |site: &Site| login(&site.node, ANN).ok("EXAMINE INBOX").unwrap().exists();
+    let snoozed = |site: &Site| login(&site.node, ANN).ok("EXAMINE Snoozed").unwrap().exists();
     submit(&site, "later@example.net", 10 * DAY_SECONDS);
     let folder = site.jmap("Mailbox/set", json!({ "create": { "s": { "name": "Snoozed" } } }))["created"]["s"].take();
     let until = (Utc::now() + TimeDelta::days(10)).format("%Y-%m-%dT%H:%M:%SZ").to_string();
@@ -128,15 +128,15 @@ fn scheduled_and_snoozed_mail_waits_until_a_long_stop_is_confirmed() {
     site.jmap("Email/set", json!({ "update": { &email: snooze } }));
 
     site.node.kill();
-    site.node = start(&site.shell, 60);
+    site.node = start(&site.shell, 11);
     submit(&site, "soon@example.net", 2);
     wait_until("new mail leaves", PATIENCE, || attempted(&site) > 0);
-    assert_eq!((attempted(&site), inbox(&site)), (1, Some(0)));
+    assert_eq!((attempted(&site), snoozed(&site)), (1, Some(1)));
 
     site.node.kill();
     fs::remove_file(site.shell.path("live/cluster/clock")).unwrap();
-    site.node = start(&site.shell, 60);
-    wait_until("both are due", PATIENCE, || (attempted(&site), inbox(&site)) == (2, Some(1)));
+    site.node = start(&site.shell, 11);
+    wait_until("both are due", PATIENCE, || (attempted(&site), snoozed(&site)) == (2, Some(0)));
 }
 
 #[test]
