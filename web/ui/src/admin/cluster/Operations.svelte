@@ -19,7 +19,11 @@
 
 {#each cluster.nodes as node (node.name)}
   {#if node.standing === "leaving"}{@render bar("leaving", node.name, node.member_of)}
-  {:else if node.reachable && node.standing === "draining" && node.leads > 0}{@render bar("draining", node.name, node.leads)}{/if}
+  {:else if node.reachable && node.standing === "draining" && node.leads > 0}{@render bar(
+      "draining",
+      node.name,
+      node.leads,
+    )}{/if}
 {/each}
 {#if cluster.moves.length > 0}
   <details>
