@@ -50,14 +50,17 @@ SOURCES = {
 
 
 class Relay(socketserver.ThreadingTCPServer):
-    """The next hop. It defers every session until `accepts` is set."""
+    """The next hop. It defers every session unless it `accepts`."""
 
     daemon_threads = True
-    accepts = False
-    received = b""
+
+    def __init__(self, accepts: bool) -> None:
+        super().__init__(("127.0.0.1", 0), RelaySession)
+        self.accepts = accepts
+        self.received: list[bytes] = []
 
     def has(self, text: bytes) -> bool:
-        return text in self.received
+        return any(text in message for message in self.received)
 
 
 class RelaySession(socketserver.StreamRequestHandler):
@@ -68,8 +71,10 @@ class RelaySession(socketserver.StreamRequestHandler):
         while self.server.accepts and (line := self.rfile.readline()):
             if line.upper().startswith(b"DATA"):
                 self.wfile.write(b"354 go on\r\n")
+                lines = []
                 while (line := self.rfile.readline()) not in (b".\r\n", b""):
-                    self.server.received += line
+                    lines.append(line)
+                self.server.received.append(b"".join(lines))
             self.wfile.write(b"250 ok\r\n")
 
 
@@ -158,8 +163,7 @@ def sieve_response(stream: socket.socket, command: str) -> str:
 
 @contextmanager
 def running(binary: str, work: Path, format: int, relay_accepts: bool) -> Iterator[Node]:
-    relay, dns = Relay(("127.0.0.1", 0), RelaySession), socketserver.UDPServer(("127.0.0.1", 0), NoSuchName)
-    relay.accepts = relay_accepts
+    relay, dns = Relay(relay_accepts), socketserver.UDPServer(("127.0.0.1", 0), NoSuchName)
     for server in relay, dns:
         threading.Thread(target=server.serve_forever, daemon=True).start()
     flags = ["--data", "data", "--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", HOST, "--name", "one"]
@@ -587,9 +591,9 @@ def use_format_11(node: Node, secrets: dict[str, Any]) -> None:
     for subject, folder in ("invoice", "Projects/2026"), ("lottery", "Junk"):
         node.deliver(ANN, message(subject))
         assert has_mail(node, ANN, folder, subject)
-    assert b"end of held" not in node.relay.received
+    assert not node.relay.has(b"end of held")
     node.run("queue", "release", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
-    wait_until("the held message is sent", lambda: b"end of held" in node.relay.received)
+    wait_until("the held message is sent", partial(node.relay.has, b"end of held"))
 
 
 def archive_of(format: int) -> Path:
