@@ -86,10 +86,11 @@ impl Lineage {
         self.spans.truncate(self.spans.partition_point(|span| span.first < self.end));
     }
 
-    /// Continues with `later`, which replaces all from its first span on.
+    /// Continues with `later`, which replaces all from its first span on. Unless both have that entry, the spans before it
+    /// may be an uncommitted tail, and are dropped.
     pub fn splice(&mut self, later: &Lineage) {
         let first = later.spans.first().map_or(0, |span| span.first);
-        self.truncate_after(first.checked_sub(1).filter(|_| first <= self.end));
+        self.truncate_after(first.checked_sub(1).filter(|_| self.id_at(first) == later.id_at(first)));
         self.spans.extend(&later.spans);
         self.end = later.end;
     }
@@ -127,12 +128,20 @@ impl Lineage {
         let differs = |index: &u64| both(*index).is_some_and(|(own, theirs)| own.differs_from(theirs));
         let common = self.spans.first()?.first.max(other.spans.first()?.first)..self.end.min(other.end);
         let starts = || self.starts_in(common.clone()).chain(other.starts_in(common.clone()));
-        let index = starts().filter(differs).min()?;
+        let unreached = || self.overtakes(other).or(other.overtakes(self));
+        let index = starts().filter(differs).min().or_else(unreached)?;
         Some(Fork {
             index,
             is_exact: index.checked_sub(1).and_then(both).is_some(),
             is_hidden: starts().any(|start| start >= index && self.id_at(start) == other.id_at(start)),
         })
+    }
+
+    /// The first entry whose leader came after that of a later entry, with which `other` begins. Leaders ascend within
+    /// a log, so the two differ there although the lineages need not overlap.
+    fn overtakes(&self, other: &Lineage) -> Option<u64> {
+        let known = other.spans.first()?;
+        self.spans.iter().find(|span| span.first < known.first && span.leader > known.leader).map(|span| span.first)
     }
 
     /// The first indexes of spans.

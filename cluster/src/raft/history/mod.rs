@@ -56,6 +56,7 @@ impl History {
     pub fn open(replica: u64, log: GroupLog, state: GroupState) -> io::Result<Arc<Self>> {
         let row: Option<Row> = log.read_history()?.as_deref().map(codec::decode).transpose()?;
         let spans: Option<Vec<Span>> = log.read_lineage()?.as_deref().map(codec::decode).transpose()?;
+        let spans = spans.filter(|spans| !spans.is_empty());
         let lineage = spans.zip(row.as_ref()).map(|(spans, (_, end))| Lineage { spans, end: *end }).unwrap_or_default();
         // A recovery continues the log under a new id.
         let record = row.map(|(record, _)| record).filter(|record| record.replica == replica);

@@ -268,10 +268,7 @@ impl Standing {
             })
         };
         let is_needed = || !self.latest_electorate().is_quorum(|id, voter| self.is_sound(id, voter) && !rejects(voter));
-        // A shorter log with a later term is of another history, even if the lineages do not show that.
-        let is_long_enough = last.map(|last| last.index) >= self.applied_index();
         self.peers.contains_key(&node)
-            && is_long_enough
             && self.may_follow(node)
             && self.floor.is_none_or(|floor| last >= floor.log && is_needed())
     }

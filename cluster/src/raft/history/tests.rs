@@ -62,12 +62,14 @@ fn a_fork_is_found_behind_a_term_that_both_sides_have_left_blank() {
 }
 
 #[test]
-fn no_vote_goes_to_a_log_that_ends_before_the_applied_entries() {
+fn a_later_term_at_an_earlier_index_is_a_fork_where_lineages_do_not_overlap() {
     let mut b = replica(B, "1a2xyz");
     b.lineage = Lineage::ending_with(b.lineage.last().unwrap());
     let a = replica(A, "1ab5");
     consult(&mut b, &a);
-    assert!(!b.conflicts_with(A) && !b.may_vote_for(A, a.lineage.last()));
+    assert!(b.conflicts_with(A) && !b.may_vote_for(A, a.lineage.last()));
+    assert_eq!(a.lineage.fork(&b.lineage), Some(Fork { index: 3, is_exact: false, is_hidden: false }));
+    assert_eq!(lineage("1a2x").fork(&b.lineage), None);
 }
 
 #[test]
@@ -77,6 +79,9 @@ fn a_snapshot_brings_the_lineage_of_its_sender() {
     behind.sender = Some(A);
     behind.cover(lineage("1a2x3y").last().unwrap());
     assert_eq!(behind.lineage, lineage("1a2x3y"));
+    let mut with_tail = lineage("1abcd");
+    with_tail.splice(&Lineage::ending_with(lineage("1a2xy").last().unwrap()));
+    assert_eq!(with_tail.fork(&lineage("1a2xyz")), None);
 }
 
 #[test]

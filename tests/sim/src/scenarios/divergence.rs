@@ -25,6 +25,8 @@ const SALVAGE_TIMEOUT: Duration = Duration::from_secs(120);
 const QUIET: Duration = Duration::from_secs(15);
 /// Followers have applied and saved all entries by then, and the directory has written no-ops.
 const IDLE: Duration = Duration::from_secs(6);
+/// Leadership has been spread over the remaining nodes by then. A later election would show the fork.
+const BALANCED: Duration = Duration::from_secs(40);
 /// More than most logs of the simulation hold.
 const PURGING_MESSAGES: u64 = 80;
 const DOMAIN: &str = "diverged.example";
@@ -78,7 +80,7 @@ async fn diverge(stage: &mut Stage) -> Option<[History; 2]> {
     world.crash(absent);
     if evidence == Evidence::Noops {
         stage.deliver(1).await;
-        sleep(IDLE).await;
+        sleep(BALANCED).await;
     }
     let image = world.with_host(stage.sick, |host| host.image())?;
     let first = if evidence == Evidence::Noops { take_one_message(stage).await } else { live(stage, "first").await };
@@ -117,11 +119,13 @@ async fn live(stage: &mut Stage, name: &str) -> History {
     History { cache: take_mail(stage).await, account }
 }
 
-/// A follower does not know yet that it is committed.
+/// In a shard that the sick node leads, so that its follower does not know yet that the message is committed.
 async fn take_one_message(stage: &mut Stage) -> History {
     sleep(IDLE).await;
+    let is_led = |account: &AccountId| outside::leader(&stage.world, shard_of(*account)) == Some(stage.sick);
+    let account = ACCOUNTS.into_iter().find(is_led).unwrap_or(ACCOUNTS[0]);
     let bytes = stage.client.write();
-    stage.deliver_to(ACCOUNTS[0], bytes).await;
+    stage.deliver_to(account, bytes).await;
     History { cache: cache(&stage.world), account: None }
 }
 
