@@ -35,8 +35,8 @@ impl SubmissionResults {
     ) -> Option<Self> {
         let changed = |attempt: &Attempt| {
             let before = row.recipients.get(attempt.recipient as usize)?;
-            let after =
-                QueueRecipient { progress: attempt.progress, last_text: attempt.text.clone(), ..before.clone() };
+            let progress = before.progress.after(attempt.progress);
+            let after = QueueRecipient { progress, last_text: attempt.text.clone(), ..before.clone() };
             (after != *before).then_some(after)
         };
         let recipients: Arc<[QueueRecipient]> = attempts.iter().filter_map(changed).collect();

@@ -1,6 +1,7 @@
 //! A node as its users have it: the built binary in a process of its own, on free ports, in its own directory.
 
-use serde_json::Value;
+use crate::programs::Program;
+use serde_json::{Value, json};
 use std::env;
 use std::fs;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -232,6 +233,20 @@ impl Node {
     pub fn add_account(&self, address: &str, password: &str) {
         let output = self.cli_with_input(&["account", "add", address, "--password-stdin"], &format!("{password}\n"));
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    }
+
+    /// The response to one JMAP call for mail, submissions or the vacation reply of a user. Needs curl.
+    pub fn jmap(&self, (user, password): (&str, &str), method: &str, mut arguments: Value) -> Value {
+        let curl = |path: &str, more: &[&str]| {
+            let (url, login) = (format!("https://{}/jmap/{path}", self.address("https")), format!("{user}:{password}"));
+            let said = Program::new("curl", &env::temp_dir()).args(["-sSk", "--user", &login, &url]).args(more);
+            serde_json::from_str::<Value>(&said.run().ok()).expect("a response in JSON")
+        };
+        let using =
+            ["core", "mail", "submission", "vacationresponse"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+        arguments["accountId"] = curl("session", &[])["primaryAccounts"][&using[1]].take();
+        let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
+        curl("api", &["--json", &request.to_string()])["methodResponses"][0][1].take()
     }
 
     /// Sends a signal to its process.

@@ -10,7 +10,7 @@ use std::net::TcpStream;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::name_server::NameServer;
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::installed;
 use tests::sink::Sink;
 
 const PASSWORD: &str = "wind over water";
@@ -19,7 +19,7 @@ struct Office {
     node: Node,
     relay: Sink,
     dns: NameServer,
-    directory: tempfile::TempDir,
+    _directory: tempfile::TempDir,
 }
 
 /// `ann@` is short for `ann@example.org`.
@@ -38,7 +38,7 @@ impl Office {
         let mut node = Node::spawn(&directory.path().join("data"), &flags).unwrap();
         node.ready().unwrap();
         ["ann@", "bob@"].iter().for_each(|user| node.add_account(&full(user), PASSWORD));
-        Office { node, relay, dns, directory }
+        Office { node, relay, dns, _directory: directory }
     }
 
     #[track_caller]
@@ -78,18 +78,8 @@ impl Office {
         wait_until(&format!("mail to {to}"), PATIENCE, || seen() == count);
     }
 
-    fn jmap(&self, user: &str, method: &str, mut arguments: Value) -> Value {
-        let curl = |path: &str, more: &[&str]| {
-            let (url, login) =
-                (format!("https://{}/jmap/{path}", self.node.address("https")), format!("{}:{PASSWORD}", full(user)));
-            let said = Program::new("curl", self.directory.path()).args(["-sSk", "--user", &login, &url]).args(more);
-            serde_json::from_str::<Value>(&said.run().ok()).unwrap()
-        };
-        arguments["accountId"] = curl("session", &[])["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone();
-        let using =
-            ["core", "mail", "submission", "vacationresponse"].map(|name| format!("urn:ietf:params:jmap:{name}"));
-        let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
-        curl("api", &["--json", &request.to_string()])["methodResponses"][0][1].clone()
+    fn jmap(&self, user: &str, method: &str, arguments: Value) -> Value {
+        self.node.jmap((&full(user), PASSWORD), method, arguments)
     }
 }
 
@@ -132,6 +122,32 @@ fn a_renamed_account_keeps_its_mail_its_lists_and_its_signature() {
     let subscribed = bob.ok("LSUB \"\" *").unwrap().text();
     assert!(subscribed.contains("/berg@example.org/Archive") && !subscribed.contains("/ann@"), "{subscribed}");
     assert!(office.run("account rename berg@ bob@example.com").contains("no longer goes to bob@example.org"));
+}
+
+#[test]
+fn queued_mail_goes_to_its_account_and_not_to_the_next_holder_of_the_address() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.node.add_account(&full("cyd@"), PASSWORD);
+    office.receive("ann@", "ann@");
+    let email = office.jmap("ann@", "Email/query", json!({}))["ids"][0].take();
+    let from = json!({ "email": full("ann@"), "parameters": { "HOLDFOR": "3600" } });
+    let to = ["bob@", "cyd+Archive@"].map(|to| json!({ "email": full(to) }));
+    let later = json!({ "emailId": email, "identityId": "own", "envelope": { "mailFrom": from, "rcptTo": to } });
+    office.jmap("ann@", "EmailSubmission/set", json!({ "create": { "s": later } }));
+    office.run("account remove bob@");
+    office.run("account rename cyd@ lee@");
+    office.run("alias remove cyd@");
+    ["bob@", "cyd@"].iter().for_each(|user| office.node.add_account(&full(user), PASSWORD));
+    let queue: Value = serde_json::from_str(&office.run("queue list --json")).unwrap();
+    office.run(&format!("queue retry {}", queue[0]["id"].as_str().unwrap()));
+    office.has("lee@", "Archive", 1);
+    let bounce = office.has("ann@", "INBOX", 2).ok("FETCH 2 BODY[]").unwrap().text();
+    assert!(bounce.contains("rfc822; bob@example.org") && bounce.contains("5.1.1"), "{bounce}");
+    office.has("bob@", "INBOX", 0);
+    office.has("cyd@", "Archive", 0);
 }
 
 #[test]

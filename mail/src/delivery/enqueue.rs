@@ -8,7 +8,7 @@ use model::limits::RECIPIENTS_MAX;
 use model::limits::REPLY_TEXT_BYTES_MAX;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{HELD, NewQueued};
-use model::{BodyRef, MessageId, UnixMillis};
+use model::{BodyRef, Feature, MessageId, UnixMillis};
 use protocols::smtp::{Body, Recipient, Reply, Return};
 use std::collections::BTreeSet;
 
@@ -124,9 +124,9 @@ fn recipients(chosen: &[&Resolved], mut address_of: impl FnMut(&Target) -> Optio
     let mut seen = BTreeSet::new();
     let mut all = Vec::new();
     for to in chosen {
-        for address in to.targets.iter().filter_map(&mut address_of) {
+        for (address, target) in to.targets.iter().filter_map(|target| Some((address_of(target)?, target))) {
             if seen.insert(address.clone()) {
-                all.push(queue_recipient(&to.recipient, address));
+                all.push(queue_recipient(&to.recipient, address, pending(target)));
             }
         }
     }
@@ -143,7 +143,7 @@ pub fn overlaps(recipients: &[Resolved]) -> impl Iterator<Item = (String, String
     all.filter(move |(address, alias)| !seen.insert(address.clone()) && address != alias)
 }
 
-fn queue_recipient(asked: &Recipient, address: String) -> QueueRecipient {
+fn queue_recipient(asked: &Recipient, address: String, progress: Progress) -> QueueRecipient {
     let given = asked.original.as_ref().map(|original| format!("{};{}", original.address_type, original.address));
     // RFC 3461 section 5.2.7.1: what a name was expanded from is told to the sender, not what it led to.
     let asked_for = asked.address.to_string();
@@ -156,20 +156,34 @@ fn queue_recipient(asked: &Recipient, address: String) -> QueueRecipient {
         failure: notify.failure,
         delay: notify.delay,
     });
-    QueueRecipient { address, original, notify, progress: Progress::Pending, last_text: String::new() }
+    QueueRecipient { address, original, notify, progress, last_text: String::new() }
 }
 
 /// Addresses a message of the cluster's own to where its one recipient leads. The queue itself follows neither
 /// forwarding nor aliases that lead outside. Without targets it stays as it is, and the queue logs its failure.
 pub fn address_to(row: &mut QueueRow, targets: &[Target]) {
     let Some(asked) = row.recipients.pop_if(|_| !targets.is_empty()) else { return };
-    let member = |address: String| {
+    let member = |target: &Target| {
+        let address = local(target).or_else(|| outside(target))?;
         let original =
             (address != asked.address && asked.address.is_ascii()).then(|| format!("rfc822;{}", asked.address));
-        QueueRecipient { address, original, ..asked.clone() }
+        Some(QueueRecipient { address, original, progress: pending(target), ..asked.clone() })
     };
-    let addresses = targets.iter().filter_map(|target| local(target).or_else(|| outside(target)));
-    row.recipients = addresses.take(RECIPIENTS_MAX).map(member).collect();
+    row.recipients = targets.iter().filter_map(member).take(RECIPIENTS_MAX).collect();
+}
+
+fn pending(target: &Target) -> Progress {
+    match target {
+        Target::Account { account, .. } => Progress::PendingFor(*account),
+        Target::Outside(_) => Progress::Pending,
+    }
+}
+
+/// Before format 19 a row cannot name the accounts of its recipients.
+pub fn to_format(row: &mut QueueRow, format: u32) {
+    if !Feature::SickNodes.is_in(format) {
+        row.recipients.iter_mut().for_each(|recipient| recipient.progress = Progress::Pending);
+    }
 }
 
 fn local(target: &Target) -> Option<String> {
@@ -245,6 +259,11 @@ mod tests {
         assert_eq!(addresses, ["ann@example.org", "ann+x@example.org"]);
         assert_eq!(rows[0].row.recipients[0].original.as_deref(), Some("rfc822;list@example.org"));
         assert_eq!(rows[0].row.sender, "zoe@example.org");
+        for (format, progress) in [(19, Progress::PendingFor(AccountId(1))), (18, Progress::Pending)] {
+            let mut row = rows[1].row.clone();
+            to_format(&mut row, format);
+            assert_eq!(row.recipients[1].progress, progress);
+        }
     }
 
     #[test]

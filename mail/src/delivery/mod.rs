@@ -16,7 +16,7 @@ mod sending;
 mod top;
 mod verdicts;
 
-pub use enqueue::{address_to, bounded, overlaps};
+pub use enqueue::{address_to, bounded, overlaps, to_format};
 pub use local::outcome_for;
 pub use own::{OwnMail, from_nobody};
 pub use retries::Transmitted;
@@ -287,11 +287,14 @@ impl Delivery {
             .collect())
     }
 
-    /// Stages the small bodies of a message with many rows as files: the entry would carry a copy for each row.
+    /// The rows of a message as they are proposed: in the active format, and with small bodies staged as files if the
+    /// rows are many, since the entry would carry a copy for each.
     ///
     /// # Errors
     /// The reply when they cannot be staged.
-    pub async fn share_bodies(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
+    pub async fn prepare_rows(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
+        let format = self.cluster.active_format().await;
+        queued.iter_mut().for_each(|new| to_format(&mut new.row, format));
         if queued.len() <= INLINE_ROWS_MAX {
             return Ok(queued);
         }
@@ -323,7 +326,7 @@ impl Delivery {
         wanted: impl Fn(usize) -> bool,
     ) -> Result<(), Reply> {
         let queued = enqueue::rows_withholding(message, wanted, handling.withheld.as_ref(), &self.retry.get());
-        let queued = self.share_bodies(queued).await?;
+        let queued = self.prepare_rows(queued).await?;
         let is_small = small_body::fit(&queued) && self.cluster.supports(Feature::SmallQueueBodies).await;
         let command = if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) };
         let command = Command::Queue(match (handling.submitter, self.spam()) {

@@ -56,6 +56,7 @@ impl Delivery {
         let content = Content { smtp_utf8: !to.is_ascii(), ..Content::default() };
         let mut row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
         address_to(&mut row, &targets);
+        super::to_format(&mut row, self.cluster.active_format().await);
         let command = Command::Queue(QueueCommand::Enqueue(vec![NewQueued { message: id, body, row }]));
         // The same shard wherever it is proposed: each remembers its own operations.
         let shard = shard_for(self.cluster.shards(), id, |_| false);

@@ -143,7 +143,7 @@ impl Delivery {
                 outside_body: outside_body.clone(),
                 quarantine: None,
             };
-            let messages = self.share_bodies(enqueue::rows(&message, |_| true, &self.retry.get())).await?;
+            let messages = self.prepare_rows(enqueue::rows(&message, |_| true, &self.retry.get())).await?;
             let command = Command::Queue(match mail.deliver_by {
                 Some(by) => QueueCommand::EnqueueBy { by, messages },
                 None => QueueCommand::Enqueue(messages),

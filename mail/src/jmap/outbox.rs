@@ -90,7 +90,7 @@ impl Outbox {
         let outside_body = body(false, String::new()).await?;
         let message =
             Message { id, accepted_at: now, mail, recipients: resolved, local_body, outside_body, quarantine: None };
-        let queued = self.delivery.share_bodies(self.delivery.queued(&message, send_at)).await;
+        let queued = self.delivery.prepare_rows(self.delivery.queued(&message, send_at)).await;
         let overlaps = overlaps(&message.recipients).take(SUBMISSION_OVERLAPS_MAX).collect();
         Ok(Prepared { queued: queued.map_err(|_| Refused::Unavailable)?, overlaps })
     }

@@ -12,7 +12,6 @@
 use super::destinations::{LOCAL, Turn};
 use super::plan::{attempt, plan};
 use super::result::{Obstacle, RecipientResult, Verdict};
-use super::scheduled::was_held;
 use super::sorting::{Sorted, sort};
 use super::worker::{Errand, Job, Worker, log};
 use crate::dkim::Signatures;
@@ -150,7 +149,7 @@ impl Worker {
             job.row.delay_told = true;
         }
         let job = &job;
-        if was_held(&job.row) && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
+        if job.row.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
             return;
         }
         let (mut known, mut noting) = (Known::default(), None);

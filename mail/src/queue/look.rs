@@ -3,7 +3,6 @@
 //!
 //! Messages for a destination that many wait for already are left where they are, so that no destination holds up the others.
 
-use super::scheduled::was_held;
 use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, ORPHANS_MAX, QUEUE_SLEEP_MIN};
 use model::queue::row::QueueRow;
 use model::queue::view;
@@ -54,7 +53,7 @@ pub fn due(
 ) -> Result<Found, ReadError> {
     let Asked { now, doubtful_stop, holder, candidates, is_running, is_parked, since, next, is_crowded } = asked;
     let is_doubtful =
-        |row: &QueueRow| was_held(row) && doubtful_stop.as_ref().is_some_and(|stop| stop.contains(&row.due_at()));
+        |row: &QueueRow| row.was_held() && doubtful_stop.as_ref().is_some_and(|stop| stop.contains(&row.due_at()));
     let (mut found, mut seen) = (Found::default(), HashSet::new());
     let mut look_at = |message: MessageId, may_wait: bool, found: &mut Found| -> Result<(), ReadError> {
         if is_running(message) || is_parked(message) || !seen.insert(message) {

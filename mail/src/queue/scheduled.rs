@@ -8,18 +8,11 @@ use crate::replication::rules::by_latest_rules;
 use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
-use model::queue::row::QueueRow;
 use model::{Command, Reply};
 use protocols::jmap::scheduled::{Due, due};
 use std::time::Duration;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
-
-/// Whether a message was queued for a later time and has had no attempt. If a clock that was ahead accepted it, the
-/// attempt may have been moved before that.
-pub(super) fn was_held(row: &QueueRow) -> bool {
-    row.attempts == 0 && row.next_attempt_at != row.accepted_at
-}
 
 impl Worker {
     /// Whether the message may be sent now. When that cannot be decided, it is tried again at the end of the claim.
@@ -52,7 +45,7 @@ impl Worker {
         }
     }
 
-    /// A row of the queue names no account, but only accounts that receive mail for an address may send from it.
+    /// A row of the queue does not name its sender's account, but only accounts that receive mail for an address may send from it.
     async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
         let Resolution::Targets(targets) = self.directory.resolve(&job.row.sender)? else { return Ok(Due::Send) };
         let (rows, message) = (self.cluster.read(job.shard).await?, job.message);

@@ -5,8 +5,10 @@ use super::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult};
 use crate::directory::{Directory, Resolution};
 use crate::recipients::{LocalTarget, as_written, local_targets};
-use model::directory::view::{NoTarget, Target};
-use model::queue::row::{QueueRecipient, QueueRow};
+use model::directory::import::{successor, was_contested, was_removed};
+use model::directory::view::{self, NoTarget, Target};
+use model::queue::row::{Progress, QueueRecipient, QueueRow};
+use model::{AccountId, ReadError};
 use protocols::address::Address;
 use protocols::smtp::Recipient;
 use std::cmp::Ordering;
@@ -103,8 +105,13 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
     };
     let address = &recipient.address;
     // The directory keeps local parts without quotes.
-    match directory.resolve(&format!("{}@{}", address.local_part(), address.domain())) {
-        Ok(Resolution::Targets(targets)) => {
+    let name = format!("{}@{}", address.local_part(), address.domain());
+    let resolution = match kept.progress {
+        Progress::PendingFor(account) => resolve_account(account, &name, directory),
+        Progress::Pending | Progress::Delivered | Progress::Failed => directory.resolve(&name).map(Some),
+    };
+    match resolution {
+        Ok(Some(Resolution::Targets(targets))) => {
             let local = local_targets(as_written(address, &targets).iter().map(|target| (address, target)));
             match local {
                 Some(targets) => Way::Local(targets, recipient),
@@ -112,11 +119,35 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
                 None => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved")),
             }
         }
-        Ok(Resolution::Nowhere(NoTarget::NotLocal)) => Way::Outside(recipient),
-        Ok(Resolution::Nowhere(NoTarget::Unknown)) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
-        Ok(Resolution::Nowhere(NoTarget::Loop)) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
+        Ok(Some(Resolution::Nowhere(NoTarget::NotLocal))) => Way::Outside(recipient),
+        Ok(Some(Resolution::Nowhere(NoTarget::Unknown))) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
+        Ok(Some(Resolution::Nowhere(NoTarget::Loop))) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
+        Ok(None) => Way::Decided(Obstacle::later(2, 0, "the recipient's account is missing from the directory")),
         Err(_) => Way::Decided(Obstacle::later(3, 0, "the directory is temporarily unavailable")),
     }
+}
+
+/// The mailbox of the account that had `address` when the message was accepted: the next holder of an address gets none
+/// of its mail. `None` if that account is of a lost history, and has not been salvaged.
+fn resolve_account(account: AccountId, address: &str, directory: &Directory) -> Result<Option<Resolution>, ReadError> {
+    if let Resolution::Targets(targets) = directory.resolve(address)?
+        && matches!(*targets, [Target::Account { account: holder, .. }] if holder == account)
+    {
+        return Ok(Some(Resolution::Targets(targets)));
+    }
+    directory.with_rows(|rows| {
+        let (plain, folder) = view::split_subaddress(address);
+        let account = match successor(rows, account, address)?.or(successor(rows, account, &plain)?) {
+            Some(successor) => successor,
+            None if was_contested(rows, account)? => return Ok(None),
+            None => account,
+        };
+        let Some(row) = view::account(rows, account)? else {
+            return Ok(was_removed(rows, account)?.then_some(Resolution::Nowhere(NoTarget::Unknown)));
+        };
+        let target = Target::Account { account, address: row.address, folder: folder.map(str::to_owned) };
+        Ok(Some(Resolution::Targets([target].into())))
+    })
 }
 
 /// A row names the mailbox; the alias by which the message came is its original recipient. A client or a redirect may have put

@@ -256,6 +256,7 @@ impl Worker {
         let mut composed = composed.await??;
         if let (Some(new), Some(expansion)) = (&mut composed, expansion) {
             crate::delivery::address_to(&mut new.row, &expansion.targets);
+            crate::delivery::to_format(&mut new.row, self.cluster.active_format().await);
         }
         Ok(composed)
     }

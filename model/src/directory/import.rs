@@ -6,12 +6,13 @@ use super::members::raise;
 use super::row::{self, AccountRow, AliasRow, Credentials};
 use super::{account_ids, domain_of, is_address, is_over_bounds, put, refused, send_as, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
+use crate::key::number_at;
 use crate::limits::{
     ACCOUNT_NAME_BYTES_MAX, ALIASES_PER_IMPORTED_MAX, IMPORTED_PER_ENTRY_MAX, PASSWORD_HASH_BYTES_MAX,
     SCRAM_SALT_BYTES_MAX, SHARDS,
 };
 use crate::reply::{Imported, Refusal, Reply};
-use crate::txn::{Read, ReadError, Txn};
+use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -90,6 +91,13 @@ pub(super) fn salvage(
 /// The account that continues one of a lost history. It may not exist yet, or no longer.
 pub fn successor(from: &dyn Read, id: AccountId, address: &str) -> Result<Option<AccountId>, ReadError> {
     Ok(Some(view::counter(from, &succession(id, address))?).filter(|id| *id > 0).map(AccountId))
+}
+
+/// Whether an account of a lost history had `id` too, and has got another.
+pub fn was_contested(from: &dyn Read, id: AccountId) -> Result<bool, ReadError> {
+    let prefix = row::key::counter(&succession(id, ""));
+    let successors = first_in(from, &prefix..&prefix_end(&prefix), usize::MAX)?;
+    Ok(successors.iter().any(|(_, successor)| number_at(successor, 0) != Some(id.0)))
 }
 
 fn succession(id: AccountId, address: &str) -> String {

@@ -313,7 +313,7 @@ fn keep_results(txn: &mut dyn Txn, message: MessageId, mut row: QueueRow, attemp
 }
 
 fn note_attempt(recipient: &mut QueueRecipient, attempt: &Attempt) {
-    recipient.progress = attempt.progress;
+    recipient.progress = recipient.progress.after(attempt.progress);
     let mut text = attempt.text.clone();
     let mut end = REPLY_TEXT_BYTES_MAX.min(text.len());
     while !text.is_char_boundary(end) {
@@ -356,6 +356,7 @@ fn redirect(row: &mut QueueRow, from: &str, to: &str) -> bool {
         let kind = if from.is_ascii() { "rfc822" } else { "utf-8" };
         recipient.original.get_or_insert_with(|| format!("{kind};{from}"));
         recipient.address = to.to_owned();
+        recipient.progress = Progress::Pending;
         is_changed = true;
     }
     is_changed

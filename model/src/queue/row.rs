@@ -1,7 +1,7 @@
 //! Rows of the mail queue.
 
 use crate::body::BodyHash;
-use crate::ids::{NodeId, UnixMillis};
+use crate::ids::{AccountId, NodeId, UnixMillis};
 use serde::{Deserialize, Serialize};
 
 /// One accepted message with its envelope (RFC 5321 section 2.3.1).
@@ -37,6 +37,12 @@ impl QueueRow {
     /// When the scheduler must look at it: the end of the lease while there is one.
     pub fn due_at(&self) -> UnixMillis {
         self.lease.as_ref().map_or(self.next_attempt_at, |lease| lease.until)
+    }
+
+    /// Whether it was queued for a later time and has had no attempt. If a clock that was ahead accepted it, the attempt
+    /// may have been moved before that.
+    pub fn was_held(&self) -> bool {
+        self.attempts == 0 && self.next_attempt_at != self.accepted_at
     }
 }
 
@@ -101,12 +107,19 @@ pub enum Progress {
     Delivered,
     /// Refused for good or expired; the sender has been told if they want to be.
     Failed,
+    /// Pending for this account, whoever has the address by the time of the attempt. Format 19.
+    PendingFor(AccountId),
 }
 
 impl Progress {
     /// Whether there is still something to do.
     pub fn is_pending(self) -> bool {
-        self == Progress::Pending
+        matches!(self, Progress::Pending | Progress::PendingFor(_))
+    }
+
+    /// After an attempt with this result. One that stays pending keeps its account.
+    pub fn after(self, result: Progress) -> Progress {
+        if self.is_pending() && result.is_pending() { self } else { result }
     }
 }
 

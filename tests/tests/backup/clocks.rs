@@ -43,17 +43,8 @@ impl Site {
     }
 
     /// The response to one call of Ann's.
-    fn jmap(&self, method: &str, mut arguments: Value) -> Value {
-        let curl = |path: &str, more: &[&str]| {
-            let url = format!("https://{}{path}", self.node.address("https"));
-            let curl =
-                Program::new("curl", self.shell.home.path()).args(["-sSk", "-u", &format!("{ANN}:{PASSWORD}"), &url]);
-            serde_json::from_str::<Value>(&curl.args(more).run().ok()).unwrap()
-        };
-        let using = ["core", "mail", "submission"].map(|name| format!("urn:ietf:params:jmap:{name}"));
-        arguments["accountId"] = curl("/jmap/session", &[])["primaryAccounts"][&using[1]].take();
-        let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
-        curl("/jmap/api", &["--json", &request.to_string()])["methodResponses"][0][1].take()
+    fn jmap(&self, method: &str, arguments: Value) -> Value {
+        self.node.jmap((ANN, PASSWORD), method, arguments)
     }
 
     fn set_clock(&self, days: i64, logged: &str) {
