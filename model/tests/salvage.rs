@@ -4,7 +4,7 @@ use crate::common::{ANN, Group, body, queued, retaining, to};
 use model::directory::{DirectoryCommand, account_ids, import, view};
 use model::mailbox::{MailboxCommand, StoreMode, row};
 use model::queue::QueueCommand;
-use model::salvage::{Comparison, Lost};
+use model::salvage::{Comparison, Lost, Owner};
 use model::{AccountId, Command, Entry, Flags, GroupId, OperationId, Txn, UidSet};
 
 fn deliver(shard: &mut Group, n: u8) {
@@ -114,6 +114,34 @@ fn a_moved_message_outlives_its_original_and_a_deleted_one_stays_retained() {
     }
     assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Archive")), (vec![], vec![1]));
     assert!(winner.retained(ANN).iter().any(|(_, item)| item.message().unwrap().hash == body(2).hash));
+}
+
+#[test]
+fn mail_that_went_with_its_account_returns_at_every_stage_of_the_reaping() {
+    for (reaps, is_fork_known) in (0..40).flat_map(|reaps| [(reaps, true), (reaps, false)]) {
+        let mut loser = Group::shard();
+        deliver(&mut loser, 1);
+        let (mut winner, at) = fork(&loser);
+        [2, 3].into_iter().for_each(|n| deliver(&mut loser, n));
+        let mut both = loser.clone();
+        for shard in [&mut loser, &mut both] {
+            shard.mailbox(MailboxCommand::RemoveAccount { account: ANN });
+        }
+        (0..reaps).for_each(|_| drop(loser.apply(retaining(MailboxCommand::ReapPart { account: ANN, count: 1 }))));
+        assert!(reaps < 39 || row::account(&loser.rows, ANN).unwrap().is_none());
+        both.reap();
+        assert!(lost(&loser, &both, None).iter().all(|lost| lost.body().is_none()), "removed on both sides");
+        let before = winner.folder_row("INBOX").uidvalidity;
+        for found in lost(&loser, &winner, at.filter(|_| is_fork_known)) {
+            if let Lost::Mailbox(Owner { id, .. }, item) | Lost::Reaped(id, item) = found {
+                winner.mailbox(MailboxCommand::Salvage { account: id, item: item.into() });
+            }
+        }
+        let mut inbox = bodies(&winner, "INBOX");
+        inbox.sort_unstable();
+        assert_eq!(inbox, [1, 2, 3], "after {reaps} entries");
+        assert!(winner.folder_row("INBOX").uidvalidity > before);
+    }
 }
 
 #[test]

@@ -7,13 +7,16 @@ use crate::replication::propose::propose_until;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use faults::Fault;
-use model::directory::import::{NewAccount, successor};
+use model::directory::import::{NewAccount, successor, was_contested};
 use model::directory::{DirectoryCommand, domain_of, rename, view};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, row};
 use model::queue::QueueCommand;
+use model::queue::row::{Progress, QueueRecipient};
 use model::salvage::{Lost, Owner};
 use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, ReadError, Refusal, Reply};
+use protocols::jmap::scheduled;
+use std::collections::BTreeSet;
 use storage::salvage::Record;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
@@ -54,13 +57,24 @@ impl Salvage {
             return Err("the directory is being replaced".into());
         }
         let mut has_new_backup = false;
+        let mut waiting = BTreeSet::new();
         let mut result = Ok(());
         for record in records {
             let reading = record.clone();
             let lost = blocking_with(cluster.store(), move |store| reading.read(store)).await?;
             // Accounts keep their ids only in this order.
             let is_ordered = matches!(lost, Lost::Account { .. });
-            match self.put_back(&record, lost, &mut has_new_backup).await {
+            let owner = match &lost {
+                Lost::Mailbox(owner, _) | Lost::Submission(owner, ..) => Some(owner.id),
+                // Scheduled mail would be cancelled without its Email, and could not be without its submission.
+                Lost::Queued { message, submitter: Some(id), .. } if message.row.was_held() && waiting.contains(id) => {
+                    continue;
+                }
+                Lost::Entries | Lost::Account { .. } | Lost::Queued { .. } | Lost::Reaped(..) => None,
+            };
+            let is_done = self.put_back(&record, lost, &mut has_new_backup).await;
+            waiting.extend(owner.filter(|_| !matches!(is_done, Ok(true))));
+            match is_done {
                 Ok(true) => {
                     let returned = u64::from(record.is_message);
                     blocking_with(cluster.store(), move |store| record.remove(store)).await?;
@@ -93,17 +107,25 @@ impl Salvage {
                     let command = MailboxCommand::Salvage { account: owner.id, item: item.clone().into() };
                     self.propose(owner.shard, self.0.operation(), Command::Mailbox(command)).await?;
                 }
-                if !self.stage(record, &lost).await? {
-                    return Ok(false);
+                self.mail(record, &lost, &account, item).await
+            }
+            Lost::Reaped(id, item) => match self.resolve_id(id).await? {
+                Some(account) => self.mail(record, &lost, &account, item).await,
+                None => Ok(false),
+            },
+            Lost::Submission(owner, id, value) => {
+                let Some(account) = self.resolve(owner).await? else { return Ok(false) };
+                let change = move |rows: &dyn Read| scheduled::salvage(rows, account.id, id, value);
+                if let Some(command) = self.read(account.shard, change).await? {
+                    self.0.carry_out(&account, self.0.operation(), command).await?;
                 }
-                let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
-                self.0.carry_out(&account, self.0.operation(), command).await?;
                 Ok(true)
             }
             Lost::Queued { shard, mut message, by, submitter } => {
                 // It was not tried while it was missing.
                 let row = &mut message.row;
                 row.expires_at = row.expires_at.saturating_add(self.0.clock.now().saturating_sub(row.accepted_at));
+                row.recipients = self.with_successors(std::mem::take(&mut row.recipients)).await?;
                 let id = message.message;
                 let messages = vec![message];
                 let command = Command::Queue(match (by, submitter) {
@@ -114,6 +136,29 @@ impl Salvage {
                 Ok(self.stage(record, &lost).await? && self.propose(shard, id, command).await? == Reply::Done)
             }
         }
+    }
+
+    async fn mail(&self, record: &Record, lost: &Lost, account: &Account, item: Salvaged) -> Result<bool> {
+        if !self.stage(record, lost).await? {
+            return Ok(false);
+        }
+        let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
+        self.0.carry_out(account, self.0.operation(), command).await?;
+        Ok(true)
+    }
+
+    /// A salvaged account may have a new id, and its old one be another's.
+    async fn with_successors(&self, mut recipients: Vec<QueueRecipient>) -> Result<Vec<QueueRecipient>> {
+        self.read(GroupId::DIRECTORY, move |rows| {
+            for QueueRecipient { address, progress, .. } in &mut recipients {
+                if let Progress::PendingFor(id) = progress {
+                    let plain = view::split_subaddress(address).0;
+                    *id = successor(rows, *id, address)?.or(successor(rows, *id, &plain)?).unwrap_or(*id);
+                }
+            }
+            Ok(recipients)
+        })
+        .await
     }
 
     async fn stage(&self, record: &Record, lost: &Lost) -> Result<bool> {
@@ -197,6 +242,15 @@ impl Salvage {
                 || row.address == owner.address
                 || rename::former_owner(rows, &owner.address)? == Some(id);
             Ok(is_same.then_some(Account { id, shard: row.shard, address: row.address }))
+        })
+        .await
+    }
+
+    /// The account `id`, unless both histories have assigned that id.
+    async fn resolve_id(&self, id: AccountId) -> Result<Option<Account>> {
+        self.read(GroupId::DIRECTORY, move |rows| {
+            let row = if was_contested(rows, id)? { None } else { view::account(rows, id)? };
+            Ok(row.map(|row| Account { id, shard: row.shard, address: row.address }))
         })
         .await
     }

@@ -2,80 +2,151 @@
 
 use super::{Comparison, Lost, Owner, Sink, differing};
 use crate::mailbox::email::{EmailId, Vanished};
-use crate::mailbox::retained::{Origin, Retained};
+use crate::mailbox::retained::{Cause, Item, Origin, Retained};
 use crate::mailbox::row::{self, AccountRow, MessageRow};
 use crate::mailbox::salvage::Salvaged;
 use crate::mailbox::view::{self, FolderView};
 use crate::mailbox::{NewMessage, lookup};
 use crate::txn::first_in;
-use crate::{AccountId, BodyRef, Flags, OperationId, ReadError, Uid, codec, key};
+use crate::{AccountId, BodyHash, BodyRef, Flags, FolderId, OperationId, ReadError, Uid, codec, key};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Receives the finds of one account.
+type Finds<'a> = dyn FnMut(Salvaged) -> Result<(), ReadError> + 'a;
 
 impl Comparison<'_> {
     /// `has_changes` says whether the loser applied any operation that the winner lacks.
     pub(super) fn lost_mail(&self, has_changes: bool, sink: &mut Sink<'_>) -> Result<(), ReadError> {
         let mut resynced = BTreeMap::new();
+        let mut reaped = self.accounts_with_own_deletions()?;
         for (key, value) in first_in(self.loser, b"A".as_slice()..b"B".as_slice(), usize::MAX)? {
             // The loser may be a damaged replica, and a row that cannot be read must not prevent its repair.
             let Some((id, row)) = key::number_at(&key, 1).zip(row::decode_account(&value).ok()) else { continue };
-            let owner = Owner { shard: self.group, id: AccountId(id), address: row.address.clone() };
-            if !row.removed && self.lost_of_account(&owner, &row, has_changes, sink)? {
-                resynced.insert(id, owner);
+            let id = AccountId(id);
+            reaped.remove(&id);
+            let owner = Owner { shard: self.group, id, address: row.address.clone() };
+            let mut finds = |item| sink(Lost::Mailbox(owner.clone(), item));
+            if self.lost_of_account(id, Some(&row), has_changes, &mut finds)? {
+                resynced.insert(id, Some(owner));
+            }
+        }
+        for id in reaped {
+            if self.lost_of_account(id, None, has_changes, &mut |item| sink(Lost::Reaped(id, item)))? {
+                resynced.insert(id, None);
             }
         }
         differing(self.loser, self.winner, b"R", |key, _| {
             let message = key.get(1..).and_then(<[u8]>::first_chunk).copied().map(OperationId);
-            match message.zip(key::number_at(key, 17).and_then(|id| resynced.get(&id))) {
-                Some((message, owner)) => sink(Lost::Mailbox(owner.clone(), Salvaged::Delivery(message))),
+            let owner = key::number_at(key, 17).and_then(|id| resynced.get_key_value(&AccountId(id)));
+            match message.map(Salvaged::Delivery).zip(owner) {
+                Some((item, (_, Some(owner)))) => sink(Lost::Mailbox(owner.clone(), item)),
+                Some((item, (id, None))) => sink(Lost::Reaped(*id, item)),
                 None => Ok(()),
             }
+        })?;
+        if has_changes { self.untraceable(&resynced, sink) } else { Ok(()) }
+    }
+
+    fn accounts_with_own_deletions(&self) -> Result<BTreeSet<AccountId>, ReadError> {
+        let mut accounts = BTreeSet::new();
+        differing(self.loser, self.winner, b"u", |key, _| {
+            accounts.extend(key::number_at(key, 1).map(AccountId));
+            Ok(())
+        })?;
+        Ok(accounts)
+    }
+
+    /// Resynchronises the accounts that only the winner has. Without undelete, one that the loser has removed looks new.
+    fn untraceable(&self, resynced: &BTreeMap<AccountId, Option<Owner>>, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        differing(self.winner, self.loser, b"A", |key, value| {
+            let Some((id, row)) = key::number_at(key, 1).map(AccountId).zip(row::decode_account(value).ok()) else {
+                return Ok(());
+            };
+            if row.removed || resynced.contains_key(&id) || self.loser.get(key)?.is_some() {
+                return Ok(());
+            }
+            let owner = Owner { shard: self.group, id, address: row.address };
+            sink(Lost::Mailbox(owner, Salvaged::Counters { uidvalidity: 0 }))
         })
     }
 
-    /// Returns whether its clients must resynchronise.
+    /// `row` is `None` once the loser has reaped the account. Returns whether its clients must resynchronise.
     fn lost_of_account(
         &self,
-        owner: &Owner,
-        row: &AccountRow,
+        account: AccountId,
+        row: Option<&AccountRow>,
         has_changes: bool,
-        sink: &mut Sink<'_>,
+        finds: &mut Finds<'_>,
     ) -> Result<bool, ReadError> {
-        let counters = Salvaged::Counters { uidvalidity: row.last_uidvalidity };
-        let mut resync = Some(Lost::Mailbox(owner.clone(), counters));
-        if has_changes && self.differs(owner.id)? {
-            resync.take().map_or(Ok(()), &mut *sink)?;
+        let other = row::account(self.winner, account)?;
+        let is_live = row.is_some_and(|row| !row.removed);
+        let is_in_use = is_live || other.as_ref().is_some_and(|other| !other.removed);
+        // Both may have removed it, and only the fork tells the mail that the winner has not seen.
+        if !is_in_use && self.fork.is_none() {
+            return Ok(false);
         }
-        let is_same = row::account(self.winner, owner.id)?.is_some_and(|other| other.address == owner.address);
+        let mut resync = Some(Salvaged::Counters { uidvalidity: row.map_or(0, |row| row.last_uidvalidity) });
+        if has_changes && is_in_use && (!is_live || self.differs(account)?) {
+            resync.take().map_or(Ok(()), &mut *finds)?;
+        }
+        let mut put_back = |message| resync.take().into_iter().chain([message]).try_for_each(&mut *finds);
+        let is_same = other.is_some_and(|other| row.is_none_or(|row| other.address == row.address));
         // Without the fork, only these tell a deleted message from a new one.
-        let expunged = if self.fork.is_some() { BTreeSet::new() } else { self.expunged_by_winner(owner.id)? };
-        for folder in view::folders(self.loser, owner.id)? {
-            differing(self.loser, self.winner, &key::in_folder(b'M', owner.id, folder.id), |key, value| {
-                let Some((uid, row)) = key::trailing_uid(key).zip(codec::decode::<MessageRow>(value).ok()) else {
-                    return Ok(());
-                };
-                let email = EmailId::of(&row.hash);
-                let is_known = expunged.contains(&email) || self.winner.get(&key::email(owner.id, email))?.is_some();
-                if Some(row.file_index) < self.fork || (is_same && is_known) {
-                    return Ok(());
+        let expunged = if self.fork.is_some() { BTreeSet::new() } else { self.expunged_by_winner(account)? };
+        let is_lost = |row: &MessageRow| -> Result<bool, ReadError> {
+            let email = EmailId::of(&row.hash);
+            let is_known = expunged.contains(&email) || self.winner.get(&key::email(account, email))?.is_some();
+            Ok(Some(row.file_index) >= self.fork && !(is_same && is_known))
+        };
+        for folder in view::folders(self.loser, account)? {
+            differing(self.loser, self.winner, &key::in_folder(b'M', account, folder.id), |key, value| {
+                match key::trailing_uid(key).zip(codec::decode::<MessageRow>(value).ok()) {
+                    Some((uid, row)) if is_lost(&row)? => put_back(self.message(account, &folder, uid, &row)?),
+                    _ => Ok(()),
                 }
-                resync.take().map_or(Ok(()), &mut *sink)?;
-                sink(Lost::Mailbox(owner.clone(), self.message(owner.id, &folder, uid, &row)?))
             })?;
         }
-        self.lost_deleted(owner, sink)?;
+        self.lost_with_account(account, is_lost, &mut put_back)?;
+        self.lost_deleted(account, finds)?;
         Ok(resync.is_none())
     }
 
+    /// Messages that went with their account. Its removal is undone, so they return to their folders.
+    fn lost_with_account(
+        &self,
+        account: AccountId,
+        is_lost: impl Fn(&MessageRow) -> Result<bool, ReadError>,
+        finds: &mut Finds<'_>,
+    ) -> Result<(), ReadError> {
+        let mut copies: BTreeMap<(FolderId, BodyHash), u64> = BTreeMap::new();
+        differing(self.loser, self.winner, &key::of_account(b'u', account), |_, value| {
+            let Ok(Retained {
+                cause: Cause::AccountRemoved,
+                origin: Some(origin),
+                item: Item::Message { row, flags, keywords },
+            }) = codec::decode(value)
+            else {
+                return Ok(());
+            };
+            if !is_lost(&row)? {
+                return Ok(());
+            }
+            let earlier = *copies.entry((origin.folder, row.hash)).and_modify(|earlier| *earlier += 1).or_default();
+            let origin = Origin { folder: row::NO_FOLDER, ..origin };
+            finds(Salvaged::Message { origin, message: new_message(&row, flags, keywords), earlier })
+        })
+    }
+
     /// Messages that arrived and were deleted after the fork, and can still be undeleted.
-    fn lost_deleted(&self, owner: &Owner, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+    fn lost_deleted(&self, account: AccountId, finds: &mut Finds<'_>) -> Result<(), ReadError> {
         let Some(fork) = self.fork else { return Ok(()) };
-        differing(self.loser, self.winner, &key::of_account(b'u', owner.id), |key, value| {
-            let Some((id, item)) = key.last_chunk().zip(codec::decode::<Retained>(value).ok()) else { return Ok(()) };
+        differing(self.loser, self.winner, &key::of_account(b'u', account), |key, value| {
+            let item = codec::decode::<Retained>(value).ok().filter(|item| item.cause != Cause::AccountRemoved);
+            let Some((id, item)) = key.last_chunk().zip(item) else { return Ok(()) };
             let Some(row) = item.message().filter(|row| row.file_index >= fork) else { return Ok(()) };
             let body = BodyRef { hash: row.hash, size: row.size, inline: None };
             let origin = item.origin.map(|origin| Origin { folder: row::NO_FOLDER, ..origin });
-            let item = Box::new(Retained { origin, ..item });
-            sink(Lost::Mailbox(owner.clone(), Salvaged::Deleted(OperationId(*id), item, body)))
+            finds(Salvaged::Deleted(OperationId(*id), Box::new(Retained { origin, ..item }), body))
         })
     }
 
@@ -117,15 +188,19 @@ impl Comparison<'_> {
             name: folder.row.name.clone(),
             special_use: folder.row.special_use,
         };
-        let message = NewMessage {
-            body: BodyRef { hash: row.hash, size: row.size, inline: None },
-            flags: flags & Flags::SYSTEM & !Flags::DELETED,
-            keywords: keywords.map(|(_, name)| name.clone()).collect(),
-            internal_date: Some(row.internal_date),
-            internal_zone: row.internal_zone,
-        };
+        let message = new_message(row, flags, keywords.map(|(_, name)| name.clone()).collect());
         let copies = lookup::email(self.loser, account, EmailId::of(&row.hash))?.map(|email| email.locations);
         let earlier = copies.iter().flatten().filter(|at| at.folder == folder.id && at.uid < uid).count() as u64;
         Ok(Salvaged::Message { origin, message, earlier })
+    }
+}
+
+fn new_message(row: &MessageRow, flags: Flags, keywords: Vec<String>) -> NewMessage {
+    NewMessage {
+        body: BodyRef { hash: row.hash, size: row.size, inline: None },
+        flags: flags & Flags::SYSTEM & !Flags::DELETED,
+        keywords,
+        internal_date: Some(row.internal_date),
+        internal_zone: row.internal_zone,
     }
 }

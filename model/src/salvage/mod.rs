@@ -1,16 +1,17 @@
 //! Finds what a replica has and the snapshot that replaces it lacks (I19). Not a part of apply.
 
+mod accounts;
 mod mailboxes;
 mod queue;
 
 use crate::directory::import::NewAccount;
-use crate::directory::{access, account_ids, view};
 use crate::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
 use crate::mailbox::salvage::Salvaged;
 use crate::queue::NewQueued;
 use crate::queue::deliver_by::DeliverBy;
 use crate::txn::{first_in, scan_prefix};
 use crate::{AccountId, BodyRef, GroupId, OperationId, Read, ReadError, key};
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -41,6 +42,10 @@ pub enum Lost {
         /// The account that had logged in.
         submitter: Option<AccountId>,
     },
+    /// As `Mailbox`, for a removed account of which only the retained items were left, and no address.
+    Reaped(AccountId, Salvaged),
+    /// The id and value of a submission whose message is queued on one side only.
+    Submission(Owner, Vec<u8>, Bytes),
 }
 
 /// An account as the replaced replica knew it.
@@ -58,9 +63,9 @@ impl Lost {
     /// The body, if it is a message.
     pub fn body(&self) -> Option<&BodyRef> {
         match self {
-            Lost::Mailbox(_, item) => item.body(),
+            Lost::Mailbox(_, item) | Lost::Reaped(_, item) => item.body(),
             Lost::Queued { message, .. } => Some(&message.body),
-            Lost::Entries | Lost::Account { .. } => None,
+            Lost::Entries | Lost::Account { .. } | Lost::Submission(..) => None,
         }
     }
 }
@@ -120,30 +125,6 @@ impl Comparison<'_> {
             if latest.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })?;
         latest
-    }
-
-    fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
-        let mut accounts = Vec::new();
-        for (id, row) in view::accounts(self.loser)? {
-            accounts.push((account_ids::was_assigned(self.winner, id)?, id, row));
-        }
-        // Those that can keep their ids first, before the others draw new ones.
-        accounts.sort_by_key(|(is_taken, id, _)| (*is_taken, *id));
-        for (is_taken, id, row) in accounts {
-            if view::account(self.winner, id)?.map_or(!is_taken, |other| other.created_at != row.created_at) {
-                let enabled = row.enabled && access::second_factor(self.loser, id)?.is_none();
-                let account = NewAccount {
-                    address: row.address,
-                    name: row.name,
-                    shard: row.shard,
-                    credentials: row.credentials,
-                    admin: false,
-                    aliases: Vec::new(),
-                };
-                sink(Lost::Account { id, account, enabled })?;
-            }
-        }
-        Ok(())
     }
 }
 

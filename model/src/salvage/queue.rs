@@ -1,11 +1,14 @@
 //! The queued messages that only the loser has. One that the winner has sent leaves only its operation id behind.
 
-use super::{Comparison, Lost, Sink, differing};
+use super::{Comparison, Lost, Owner, Sink, differing};
 use crate::limits::PROPOSAL_DELAY_MS_MAX;
+use crate::mailbox::journal::Kind;
+use crate::mailbox::object::ObjectRow;
+use crate::mailbox::row;
 use crate::queue::row::QueueRow;
 use crate::queue::{NewQueued, deliver_by, small_body, submitter};
 use crate::txn::first_in;
-use crate::{BodyRef, OperationId, ReadError, UnixMillis, codec, key};
+use crate::{BodyRef, MessageId, OperationId, Read, ReadError, UnixMillis, codec, key};
 
 impl Comparison<'_> {
     /// The time of the earliest operation that only the loser has applied.
@@ -23,6 +26,14 @@ impl Comparison<'_> {
     }
 
     pub(super) fn lost_queue(&self, since: UnixMillis, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        // The loser may have cancelled these.
+        differing(self.winner, self.loser, b"Q", |key, value| {
+            let is_held = codec::decode::<QueueRow>(value).is_ok_and(|row| row.was_held());
+            match id_in(key) {
+                Some(id) if is_held && self.loser.get(key)?.is_none() => self.submission(self.winner, id, sink),
+                _ => Ok(()),
+            }
+        })?;
         differing(self.loser, self.winner, b"Q", |key, value| {
             let Some((id, row)) = id_in(key).zip(codec::decode::<QueueRow>(value).ok()) else { return Ok(()) };
             // Bounces and JMAP submissions are queued under another id than their own, so their time decides.
@@ -32,6 +43,9 @@ impl Comparison<'_> {
             if !may_be_new || self.winner.get(key)?.is_some() || self.winner.get(&operation)?.is_some() {
                 return Ok(());
             }
+            if row.was_held() {
+                self.submission(self.loser, id, sink)?;
+            }
             let inline = small_body::of(self.loser, id)?.map(Into::into);
             sink(Lost::Queued {
                 shard: self.group,
@@ -39,6 +53,22 @@ impl Comparison<'_> {
                 by: deliver_by::of(self.loser, id)?,
                 submitter: submitter::of(self.loser, id)?,
             })
+        })
+    }
+
+    /// The loser's submission of a message in the `queue` of either side. It names its messages by their ids.
+    fn submission(&self, queue: &dyn Read, message: MessageId, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        let Some(account) = submitter::of(queue, message)? else { return Ok(()) };
+        let Ok(Some(row)) = row::account(self.loser, account) else { return Ok(()) };
+        let owner = Owner { shard: self.group, id: account, address: row.address };
+        let (prefix, name) = (key::object(account, Kind::SUBMISSION, &[]), message.to_hex());
+        differing(self.loser, self.winner, &prefix, |key, value| {
+            match key.strip_prefix(prefix.as_slice()).zip(codec::decode::<ObjectRow>(value).ok()) {
+                Some((id, row)) if row.value.windows(name.len()).any(|part| part == name.as_bytes()) => {
+                    sink(Lost::Submission(owner.clone(), id.to_vec(), row.value))
+                }
+                _ => Ok(()),
+            }
         })
     }
 }

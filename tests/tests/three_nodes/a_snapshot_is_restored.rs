@@ -1,8 +1,10 @@
 //! One node goes back to an old copy of its data, with and without a peer that could notice it in time.
 
+use serde_json::{Value, json};
 use std::fs;
 use std::process::Command;
-use tests::cluster::{Cluster, PATIENCE, Shape};
+use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
+use tests::programs::installed;
 
 const USERS: [&str; 3] = ["ann@example.org", "bob@example.org", "cyd@example.org"];
 const A: usize = 0;
@@ -12,9 +14,14 @@ const C: usize = 2;
 /// A cluster with one message for each user, and a copy of its last node. Of three nodes, B stays down from before the
 /// copy, so it is no witness.
 fn start(nodes: usize) -> Cluster {
+    start_after(nodes, |_| {})
+}
+
+fn start_after(nodes: usize, before_the_copy: impl FnOnce(&Cluster)) -> Cluster {
     let mut cluster = Cluster::start_with(nodes, Shape { relays: false }, &[]);
     USERS.iter().for_each(|user| cluster.add_account(user));
     deliver(&cluster, A, &USERS, "first");
+    before_the_copy(&cluster);
     (B..nodes).for_each(|node| cluster.kill(node));
     let data = cluster.data(nodes - 1);
     assert!(Command::new("cp").arg("-a").arg(data).arg(data.with_extension("old")).status().unwrap().success());
@@ -129,4 +136,60 @@ fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     wait_for_inbox(&cluster, TWICE, &["other"]);
     assert!(String::from_utf8_lossy(&cluster.cli(B, &["account", "list"]).stdout).contains("salvaged-"));
     cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
+}
+
+/// Schedules a new message of a user, and returns the id of the submission.
+fn schedule(cluster: &Cluster, user: &str) -> String {
+    let jmap = |method, arguments| cluster.node(A).jmap((user, PASSWORD), method, arguments);
+    let drafts = jmap("Mailbox/query", json!({ "filter": { "role": "drafts" } }))["ids"][0].take();
+    let draft = json!({ "mailboxIds": { drafts.as_str().unwrap(): true }, "from": [{ "email": user }] });
+    let email = jmap("Email/set", json!({ "create": { "e": draft } }))["created"]["e"]["id"].take();
+    let from = json!({ "email": user, "parameters": { "HOLDFOR": "3600" } });
+    let envelope = json!({ "mailFrom": from, "rcptTo": [{ "email": "far@example.net" }] });
+    let create = json!({ "s": { "emailId": email, "identityId": "own", "envelope": envelope } });
+    let created = jmap("EmailSubmission/set", json!({ "create": create }));
+    created["created"]["s"]["id"].as_str().unwrap_or_else(|| panic!("{created}")).to_owned()
+}
+
+fn cancel(cluster: &Cluster, user: &str, id: &str) -> bool {
+    let update = json!({ "update": { id: { "undoStatus": "canceled" } } });
+    cluster.node(A).jmap((user, PASSWORD), "EmailSubmission/set", update)["updated"].get(id).is_some()
+}
+
+#[test]
+fn removed_accounts_and_scheduled_mail_of_a_diverged_history_are_salvaged() {
+    const BRIEF: &str = "dee@example.org";
+    if !installed(&["curl"]) {
+        return;
+    }
+    let [ann, bob, cyd] = USERS;
+    let mut earlier = String::new();
+    let mut cluster = start_after(3, |cluster| earlier = schedule(cluster, ann));
+    cluster.add_account(BRIEF);
+    deliver(&cluster, A, &[ann, bob, cyd, BRIEF], "lost");
+    assert!(cancel(&cluster, ann, &earlier));
+    let later = schedule(&cluster, bob);
+    for user in [cyd, BRIEF] {
+        assert!(cluster.cli(A, &["account", "remove", user]).status.success());
+        let retained = || cluster.cli(A, &["undelete", user, "--list"]).stdout;
+        cluster.wait_until("its mail is retained", PATIENCE, || String::from_utf8_lossy(&retained()).contains("lost"));
+    }
+    cluster.kill(A);
+    roll_back(&mut cluster, C);
+    cluster.restart(B);
+    deliver(&cluster, B, &USERS, "other");
+    cluster.restart(A);
+    wait_for_inbox(&cluster, cyd, &["first", "other", "lost"]);
+    let senders = || {
+        let queue: Value = serde_json::from_slice(&cluster.cli(B, &["queue", "list", "--json"]).stdout).unwrap();
+        Vec::from_iter(queue.as_array().unwrap().iter().map(|item| item["sender"].clone()))
+    };
+    cluster.wait_until("the cancelled message has left the queue", PATIENCE, || senders() == [bob]);
+    assert!(cancel(&cluster, bob, &later) && senders().is_empty());
+    let password = ["account", "password", BRIEF, "--password-stdin"];
+    assert!(cluster.node(B).cli_with_input(&password, PASSWORD).status.success());
+    assert!(cluster.imap(B, BRIEF).is_err() && cluster.cli(B, &["account", "enable", BRIEF]).status.success());
+    // Its shard has kept the removal if the others had elected no leader there.
+    cluster.cli(B, &["undelete", BRIEF]);
+    wait_for_inbox(&cluster, BRIEF, &["lost"]);
 }

@@ -7,6 +7,7 @@
 use super::Kept;
 use super::get::messages;
 use crate::jmap::object::encoded;
+use bytes::Bytes;
 use chrono::{DateTime, FixedOffset};
 use memchr::memmem;
 use model::limits::OBJECTS_PER_KIND_MAX;
@@ -14,7 +15,7 @@ use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
 use model::mailbox::name::is_within;
-use model::mailbox::object::{ObjectAction, ObjectChange, objects};
+use model::mailbox::object::{ObjectAction, ObjectChange, object, objects};
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::{MailboxCommand, lookup, view};
@@ -66,6 +67,28 @@ pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Op
     let changes = vec![SubmissionChange { object: ObjectChange { id, action }, effect: Effect::Nothing }];
     let changes = SubmissionChanges { if_in_state: None, changes };
     Ok(Some(Due::Decide(MailboxCommand::Submissions { account, changes })))
+}
+
+/// The command that takes over a submission of a lost history: one that is missing, or its cancellation.
+///
+/// # Errors
+/// When rows cannot be read.
+pub fn salvage(
+    rows: &dyn Read,
+    account: AccountId,
+    id: Vec<u8>,
+    value: Bytes,
+) -> Result<Option<MailboxCommand>, ReadError> {
+    let lost: Kept = serde_json::from_slice(&value).unwrap_or_default();
+    let (action, effect) = match object(rows, account, Kind::SUBMISSION, &id)? {
+        None => (ObjectAction::Create(value), Effect::Nothing),
+        Some(_) if lost.get("isCancelled") == Some(&Value::Bool(true)) => {
+            (ObjectAction::Update { value, unchanged_since: None }, Effect::Cancel(messages(&lost)))
+        }
+        Some(_) => return Ok(None),
+    };
+    let changes = vec![SubmissionChange { object: ObjectChange { id, action }, effect }];
+    Ok(Some(MailboxCommand::Submissions { account, changes: SubmissionChanges { if_in_state: None, changes } }))
 }
 
 /// Whether each of its copies is in Trash, in a folder below it, or has `\Deleted`.

@@ -1,0 +1,51 @@
+//! The accounts that only the loser's directory has had.
+
+use super::{Comparison, Lost, Sink};
+use crate::directory::import::NewAccount;
+use crate::directory::row::{AccountRow, Credentials};
+use crate::directory::undelete::{self, Retired};
+use crate::directory::{access, account_ids, rename, view};
+use crate::{AccountId, ReadError, UnixMillis};
+
+impl Comparison<'_> {
+    pub(super) fn lost_accounts(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        let mut lost = Vec::new();
+        for (id, row) in view::accounts(self.loser)? {
+            if let Some(is_taken) = self.lacks(id, |other| Ok(other.created_at == row.created_at))? {
+                let enabled = row.enabled && access::second_factor(self.loser, id)?.is_none();
+                let AccountRow { address, name, shard, credentials, .. } = row;
+                let account = NewAccount { address, name, shard, credentials, admin: false, aliases: Vec::new() };
+                lost.push((is_taken, id, account, enabled));
+            }
+        }
+        // Their retained mail needs an account to return to.
+        for Retired { account: id, address, shard, .. } in undelete::retired_before(self.loser, UnixMillis::MAX)? {
+            if let Some(is_taken) = self.lacks(id, |other| self.is_one_account(id, &address, &other.address))? {
+                let (name, credentials) = (String::new(), Credentials::external(""));
+                let account = NewAccount { address, name, shard, credentials, admin: false, aliases: Vec::new() };
+                lost.push((is_taken, id, account, false));
+            }
+        }
+        // Those that can keep their ids first, before the others draw new ones.
+        lost.sort_by_key(|(is_taken, id, ..)| (*is_taken, *id));
+        lost.into_iter().try_for_each(|(_, id, account, enabled)| sink(Lost::Account { id, account, enabled }))
+    }
+
+    /// If the winner has never had the loser's account `id`: whether it has given that id to another.
+    fn lacks(
+        &self,
+        id: AccountId,
+        is_same: impl FnOnce(&AccountRow) -> Result<bool, ReadError>,
+    ) -> Result<Option<bool>, ReadError> {
+        let is_taken = account_ids::was_assigned(self.winner, id)?;
+        let is_known = view::account(self.winner, id)?.as_ref().map_or(Ok(is_taken), is_same)?;
+        Ok((!is_known).then_some(is_taken))
+    }
+
+    /// Whether the addresses that each side has for `id` differ at most by a rename.
+    fn is_one_account(&self, id: AccountId, losers: &str, winners: &str) -> Result<bool, ReadError> {
+        Ok(losers == winners
+            || rename::former_owner(self.winner, losers)? == Some(id)
+            || rename::former_owner(self.loser, winners)? == Some(id))
+    }
+}
