@@ -27,8 +27,8 @@ pub trait Clock: Send + Sync + 'static {
         Some(self.now())
     }
 
-    /// A long stop before this start, until NTP has had time to show that it was a jump. What is scheduled within it is
-    /// not due yet.
+    /// The stop before this start, until the time is confirmed or NTP has had time to show that it was a jump. What is
+    /// scheduled within it is not due yet.
     fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {
         None
     }

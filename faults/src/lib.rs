@@ -121,10 +121,12 @@ pub enum Fault {
     AccountIdsReused = 54,
     /// A snapshot is installed without a comparison with the operations that the replica has applied (I19).
     SnapshotUnchecked = 55,
+    /// Entries of a node that doubts its clock forget operations by their time (I7).
+    DoubtedClockForgets = 56,
 }
 
 /// All of them.
-pub const ALL: [Fault; 55] = [
+pub const ALL: [Fault; 56] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -180,6 +182,7 @@ pub const ALL: [Fault; 55] = [
     Fault::NoopsSkipped,
     Fault::AccountIdsReused,
     Fault::SnapshotUnchecked,
+    Fault::DoubtedClockForgets,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -260,6 +263,7 @@ impl Fault {
             Fault::NoopsSkipped => "noops-skipped",
             Fault::AccountIdsReused => "account-ids-reused",
             Fault::SnapshotUnchecked => "snapshot-unchecked",
+            Fault::DoubtedClockForgets => "doubted-clock-forgets",
         }
     }
 

@@ -18,14 +18,14 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         outcome.reply = reply;
         return Ok(outcome);
     }
-    let record = if let Command::Audited(record, _) = &entry.command { Some(record) } else { None };
+    let record = entry.command.record();
     let is_duplicate = record.map_or(Ok(false), |record| audit::is_duplicate(txn, record))?;
-    let (rules, keys) = match entry.command.unaudited() {
+    let (rules, keys) = match entry.command.inner() {
         Command::MailboxBy(rules, _) => (*rules, [].as_slice()),
         Command::Threaded(rules, keys, _) => (*rules, keys.as_slice()),
         _ => (Rules::First, [].as_slice()),
     };
-    outcome.reply = match entry.command.unaudited() {
+    outcome.reply = match entry.command.inner() {
         _ if is_duplicate => Reply::Refused(Refusal::Used),
         Command::Audited(_, None) => Reply::Done,
         Command::Directory(command) if group.is_directory() => {

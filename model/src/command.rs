@@ -4,6 +4,7 @@
 
 use crate::audit;
 use crate::body::{BodyHash, BodyRef};
+use crate::dedupe;
 use crate::directory::DirectoryCommand;
 use crate::format::Feature;
 use crate::ids::{OperationId, UnixMillis};
@@ -48,6 +49,18 @@ pub enum Command {
     Resume(Resume),
     /// For any group. Changes no row (format 19).
     Noop,
+    /// For any group: a command whose entry's time may be far ahead, so that it forgets no operations (format 19).
+    ClockInDoubt(Box<Command>),
+}
+
+impl Entry {
+    /// As proposed by a node that does not trust its clock.
+    pub fn with_clock_in_doubt(self) -> Entry {
+        if !dedupe::forgets(&self) {
+            return self;
+        }
+        Entry { command: Command::ClockInDoubt(self.command.into()), ..self }
+    }
 }
 
 impl Command {
@@ -62,9 +75,21 @@ impl Command {
         }
     }
 
-    /// The command without its audit record.
-    pub fn unaudited(&self) -> &Command {
-        if let Command::Audited(_, Some(command)) = self { command } else { self }
+    /// The command without its audit record and the doubt about its time.
+    pub fn inner(&self) -> &Command {
+        match self {
+            Command::Audited(_, Some(command)) | Command::ClockInDoubt(command) => command.inner(),
+            _ => self,
+        }
+    }
+
+    /// Its audit record.
+    pub fn record(&self) -> Option<&audit::Record> {
+        match self {
+            Command::Audited(record, _) => Some(record),
+            Command::ClockInDoubt(command) => command.record(),
+            _ => None,
+        }
     }
 
     /// The feature that introduced the command inside; `None` for the commands of format 1.
@@ -77,16 +102,19 @@ impl Command {
             Command::Queue(command) => command.feature(),
             Command::Checksum => Some(Feature::Scrub),
             Command::Audited(..) => Some(Feature::Audit),
-            Command::Resume(_) | Command::Noop => Some(Feature::SickNodes),
+            Command::Resume(_) | Command::Noop | Command::ClockInDoubt(_) => Some(Feature::SickNodes),
         }
     }
 
     /// The bodies this command names: each must be durable here before the entry counts as stored (I1).
     pub fn bodies(&self) -> Vec<&BodyRef> {
-        match self.unaudited() {
-            Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) | Command::Noop => {
-                Vec::new()
-            }
+        match self.inner() {
+            Command::Directory(_)
+            | Command::Checksum
+            | Command::Audited(..)
+            | Command::Resume(_)
+            | Command::Noop
+            | Command::ClockInDoubt(_) => Vec::new(),
             Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
                 command.bodies()
             }
@@ -107,12 +135,13 @@ impl Command {
             | Command::Audited(..)
             | Command::Resume(_)
             | Command::Noop => false,
+            Command::ClockInDoubt(command) => command.only_adds_mail(),
         }
     }
 
     /// See [`DirectoryCommand::creates_accounts`].
     pub fn creates_accounts(&self) -> bool {
-        matches!(self.unaudited(), Command::Directory(command) if command.creates_accounts())
+        matches!(self.inner(), Command::Directory(command) if command.creates_accounts())
     }
 
     /// Those of its bodies that are not inside it.
@@ -123,14 +152,14 @@ impl Command {
 
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kind = match self.command.unaudited() {
+        let kind = match self.command.inner() {
             Command::Directory(_) => "directory",
             Command::Mailbox(_) | Command::MailboxBy(..) | Command::Threaded(..) => "mailbox",
             Command::Queue(_) => "queue",
             Command::Checksum => "checksum",
             Command::Audited(..) => "audit",
             Command::Resume(_) => "resume",
-            Command::Noop => "no-op",
+            Command::Noop | Command::ClockInDoubt(_) => "no-op",
         };
         write!(out, "{kind} {}", self.operation)
     }

@@ -1,7 +1,7 @@
 //! Remembers operation ids with their replies, so that a retry acts once and hears the same (I8).
 
 use crate::codec;
-use crate::command::Entry;
+use crate::command::{Command, Entry};
 use crate::ids::OperationId;
 use crate::key;
 use crate::limits::{OPERATION_MEMORY_MS, OPERATIONS_FORGOTTEN_PER_ENTRY};
@@ -27,10 +27,15 @@ pub fn remember(txn: &mut dyn Txn, entry: &Entry, reply: &Reply) -> Result<(), R
     Ok(())
 }
 
+/// Whether an entry looks for old operations. That costs a scan, so one in several does, and then takes more away.
+pub(crate) fn forgets(entry: &Entry) -> bool {
+    entry.operation.0[15].is_multiple_of(LOOKS_ONE_IN)
+        && !matches!(entry.command, Command::Checksum | Command::Noop | Command::ClockInDoubt(_))
+}
+
 /// Operations and deliveries are both keyed by an id that begins with its time, so the old ones are the first rows.
 fn forget_old(txn: &mut dyn Txn, entry: &Entry) -> Result<(), ReadError> {
-    // Looking costs a scan, so one entry in several looks, and then takes more away.
-    if !entry.operation.0[15].is_multiple_of(LOOKS_ONE_IN) {
+    if !forgets(entry) {
         return Ok(());
     }
     let horizon = OperationId::new(entry.proposed_at.saturating_sub(OPERATION_MEMORY_MS), [0; 10]);

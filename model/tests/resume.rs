@@ -37,3 +37,16 @@ fn an_old_message_is_not_resumed_and_its_row_is_forgotten() {
     }
     assert!(!shard.rows.rows().contains_key(&key::resumed(id(1))));
 }
+
+#[test]
+fn an_entry_under_a_doubted_clock_forgets_no_operation() {
+    let mut shard = Group::new(GroupId(1));
+    resume(&mut shard, &[1], 2, 10);
+    let command = Command::Queue(model::queue::QueueCommand::Retry { message: id(9) });
+    let ahead = |n| Entry { operation: id(n), proposed_at: 2 * OPERATION_MEMORY_MS, command: command.clone() };
+    let first = [&b"O"[..], &OperationId::new(10, [2; 10]).0].concat();
+    assert_eq!(shard.apply_entry(&ahead(8).with_clock_in_doubt()).reply, Reply::Refused(Refusal::NotFound));
+    assert!(shard.rows.rows().contains_key(&first));
+    shard.apply_entry(&ahead(16));
+    assert!(!shard.rows.rows().contains_key(&first));
+}

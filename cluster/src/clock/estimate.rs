@@ -79,9 +79,9 @@ impl Estimate {
 
     /// See [`super::Clock::doubtful_stop`].
     pub fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {
-        let ClockTrust::Resumed { stopped_ms } = self.trust else { return None };
-        let is_recent = self.read_at < self.started_at + CLOCK_DOUBT_MIN;
-        self.saved.filter(|_| is_recent).map(|saved| saved..saved + stopped_ms)
+        let uptime = self.read_at.saturating_duration_since(self.started_at);
+        let stop = self.saved?..self.reading().time.saturating_sub(uptime.as_millis() as u64);
+        (uptime < CLOCK_DOUBT_MIN && !stop.is_empty()).then_some(stop)
     }
 
     /// None if the time has gone back behind it.

@@ -179,6 +179,17 @@ fn a_clock_that_stood_still_during_a_long_stop_of_all_is_not_followed() {
 }
 
 #[test]
+fn scheduled_mail_waits_after_a_short_stop_until_the_time_is_confirmed() {
+    let clocks = Clocks::new(&[0]);
+    let stop = clocks.true_time as u64..(clocks.true_time + 3 * HOUR) as u64;
+    let mut ahead = Estimate::start(Some(stop.start), stop.end, clocks.at);
+    ahead.compare(3, &[Estimate::start(Some(stop.start), stop.start, clocks.at).reading()]);
+    assert_eq!(ahead.doubtful_stop(), Some(stop));
+    ahead.compare(3, &[clocks.nodes[0].reading()]);
+    assert_eq!(ahead.doubtful_stop(), None);
+}
+
+#[test]
 fn scheduled_mail_waits_only_briefly_after_a_long_stop() {
     let mut clocks = Clocks::new(&[0]);
     let stopped_at = clocks.true_time as u64;

@@ -63,7 +63,7 @@ impl Settings {
     }
 
     pub fn are_in(entry: &Entry) -> bool {
-        matches!(entry.command.unaudited(), Command::Directory(DirectoryCommand::SetSetting { name, .. }) if name == NAME)
+        matches!(entry.command.inner(), Command::Directory(DirectoryCommand::SetSetting { name, .. }) if name == NAME)
     }
 }
 

@@ -78,6 +78,8 @@ pub const SCHEDULE_AGAIN: Duration = Duration::from_secs(60);
 pub const QUEUE_TROUBLE_WAIT: Duration = Duration::from_secs(1);
 /// The longest sleep of a queue shard; it is woken by changes, this only heals a missed one.
 pub const QUEUE_SLEEP_MAX: Duration = Duration::from_secs(300);
+/// The same while scheduled mail waits for the time to be confirmed.
+pub const QUEUE_SLEEP_IN_DOUBT: Duration = Duration::from_secs(2);
 /// The shortest sleep of a queue shard that found nothing to do.
 pub const QUEUE_SLEEP_MIN: Duration = Duration::from_millis(50);
 /// How long storing results in a JMAP submission may delay their report; less than [`CUT_REPORT_PATIENCE`].

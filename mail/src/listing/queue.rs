@@ -105,8 +105,11 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             });
             named.collect()
         }
-        Command::Directory(_) | Command::Checksum | Command::Audited(..) | Command::Resume(_) | Command::Noop => {
-            Vec::new()
-        }
+        Command::Directory(_)
+        | Command::Checksum
+        | Command::Audited(..)
+        | Command::Resume(_)
+        | Command::Noop
+        | Command::ClockInDoubt(_) => Vec::new(),
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! Messages for a destination that many wait for already are left where they are, so that no destination holds up the others.
 
-use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, ORPHANS_MAX, QUEUE_SLEEP_MIN};
+use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, ORPHANS_MAX, QUEUE_SLEEP_IN_DOUBT, QUEUE_SLEEP_MIN};
 use model::queue::row::QueueRow;
 use model::queue::view;
 use model::{MessageId, NodeId, OperationId, Read, ReadError, UnixMillis};
@@ -97,6 +97,10 @@ pub fn due(
                 // That scan passes the deleted row of every claim that has ended: a busy queue just looks again soon.
                 false => now + QUEUE_SLEEP_MIN.as_millis() as u64,
             };
+            if let Some(stop) = &doubtful_stop {
+                found.seen_until = found.seen_until.min(stop.start);
+                found.next = found.next.min(now + QUEUE_SLEEP_IN_DOUBT.as_millis() as u64);
+            }
             return Ok(found);
         }
     }

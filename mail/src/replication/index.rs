@@ -76,7 +76,7 @@ impl<I: Index> Built<I> {
         while self.applied < until {
             let entries = replica.entries_after(self.applied, FOLLOWED_BYTES_MAX).ok().filter(|all| !all.is_empty())?;
             for entry in entries.iter().flatten() {
-                self.index.refresh(rows, entry.command.unaudited(), now).ok()?;
+                self.index.refresh(rows, entry.command.inner(), now).ok()?;
             }
             self.applied += entries.len() as u64;
         }

@@ -35,6 +35,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
         15 Audited(crate::audit::record(1).into(), Some(Command::Mailbox(reap()).into())),
         19 Resume(model::resume::Resume { message: id(1), abandoned: vec![id(2)], attempt: id(3) }),
         19 Noop,
+        19 ClockInDoubt(Command::Checksum.into()),
     ));
     encoded.add(mailbox_commands());
     encoded.add(queue_commands());

@@ -131,6 +131,11 @@ impl Client {
     /// Delivers a message to accounts of one shard, as LMTP and SMTP do.
     pub async fn deliver(&mut self, accounts: Vec<AccountId>, bytes: Vec<u8>) -> Reply {
         let message = self.operation();
+        self.deliver_as(message, accounts, bytes).await
+    }
+
+    /// As [`Self::deliver`] under a given id, which a queue repeats.
+    pub async fn deliver_as(&mut self, message: OperationId, accounts: Vec<AccountId>, bytes: Vec<u8>) -> Reply {
         let Some(first) = accounts.first().copied() else { return Reply::Done };
         let make = move |cluster: &Cluster| {
             let recipients = accounts.iter().map(|account| LocalRecipient { account: *account, folder: None });

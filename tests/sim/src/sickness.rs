@@ -10,7 +10,8 @@ use cluster::runtime::{Instant, sleep};
 use std::sync::Arc;
 use std::time::Duration;
 
-const DAY_MS: u64 = 86_400_000;
+/// A day in milliseconds.
+pub const DAY_MS: u64 = 86_400_000;
 /// Peers exchange and persist their log positions about once a second.
 pub const WITNESSED_AFTER: Duration = Duration::from_secs(3);
 

@@ -157,7 +157,7 @@ fn entry_times(
 }
 
 fn is_delivery_result(command: &Command) -> bool {
-    matches!(command, Command::Queue(QueueCommand::Report { .. } | QueueCommand::Note { .. }))
+    matches!(command.inner(), Command::Queue(QueueCommand::Report { .. } | QueueCommand::Note { .. }))
 }
 
 /// Visits every name that the rows of a group give to a body, with the body's hash and size, by account and folder.

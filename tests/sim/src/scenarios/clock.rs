@@ -1,8 +1,10 @@
 //! A clock that is far off erases no deleted mail and bounces no queued mail (I19).
 
 use super::stage::{ACCOUNTS, Stage};
+use crate::book::Mail;
 use crate::checks::status::{self, NOTICED_WITHIN};
-use crate::sickness::{Sickness, cure};
+use crate::client::hash_of;
+use crate::sickness::{DAY_MS, Sickness, cure};
 use crate::world::host::true_clock;
 use crate::world::{World, groups};
 use cluster::runtime::sleep;
@@ -14,7 +16,9 @@ const INBOX: FolderId = FolderId(1);
 /// Far more than a seed deletes.
 const RETAINED_MAX: usize = 10_000;
 /// More than the jumps of the nemesis, which a majority may have adopted, and less than those of a sickness.
-const ERROR_MS_MAX: u64 = 86_400_000;
+const ERROR_MS_MAX: u64 = DAY_MS;
+/// Enough to forget all deliveries of a shard.
+const PRUNING_ENTRIES: usize = 200;
 
 /// One clock jumps, or all do, or a machine boots with a wrong one. `checks::outside` misses the mail that bounced.
 pub async fn run(stage: &mut Stage) {
@@ -48,6 +52,28 @@ pub async fn run(stage: &mut Stage) {
     if !before.is_subset(&deleted_mail(&world)) {
         world.violation(format!("I19: deleted mail was erased with {sickness:?}"));
     }
+}
+
+/// All machines lose power, and one boots weeks ahead with nobody to correct it. A delivery that is then repeated, as
+/// by a queue, makes no second copy (I7).
+pub async fn boot_ahead(stage: &mut Stage) {
+    let world = stage.world.clone();
+    world.happened("scenario: boot ahead");
+    let [account, _] = ACCOUNTS;
+    let (message, bytes) = (stage.client.operation(), stage.client.write());
+    world.book.lock().mail.insert((account, hash_of(&bytes)), Mail::Tried);
+    stage.client.deliver_as(message, vec![account], bytes.clone()).await;
+    world.machines().into_iter().for_each(|machine| world.crash(machine));
+    Sickness::Clock((stage.random.range(8, 80) * DAY_MS).cast_signed()).strike(&world, stage.sick);
+    let [second, third] = stage.peers;
+    [stage.sick, second].into_iter().for_each(|machine| world.start(machine));
+    for _ in 0..PRUNING_ENTRIES {
+        stage.client.command(account, MailboxCommand::CreateAccount { account, address: "again@x".into() }).await;
+    }
+    stage.client.deliver_as(message, vec![account], bytes).await;
+    cure(&world, stage.sick);
+    world.start(third);
+    stage.client.read(account, "INBOX").await;
 }
 
 async fn delete_mail(stage: &mut Stage) {

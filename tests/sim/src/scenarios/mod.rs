@@ -25,6 +25,7 @@ pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {
         let Some(mut stage) = Stage::prepare(world, random).await else { return };
         match stage.random.below(if has_sessions { 10 } else { 7 }) {
             0..2 => disk::run(&mut stage).await,
+            2..4 if stage.random.chance(15) => clock::boot_ahead(&mut stage).await,
             2..4 => clock::run(&mut stage).await,
             4..6 => old_data::run(&mut stage).await,
             6 => behind::run(&mut stage).await,

@@ -89,9 +89,11 @@ impl JmapUser {
             None => self.world.book.lock().unknown += 1,
             Some(answer) => {
                 self.world.book.lock().commands += 1;
-                // A call that only refuses has written nothing: a leader answers it while its lease lasts.
-                let has_done =
-                    |answer: &Value| ["created", "updated", "destroyed"].iter().any(|done| !answer[done].is_null());
+                // A call that changes nothing has written nothing: a leader answers it while its lease lasts.
+                let has_done = |answer: &Value| {
+                    ["created", "updated", "destroyed"].iter().any(|done| !answer[done].is_null())
+                        && answer["oldState"] != answer["newState"]
+                };
                 if answer.as_ref().is_ok_and(has_done) && method.ends_with("/set") {
                     alone.check_acknowledged(&self.world, &Reply::Done);
                 }
