@@ -185,7 +185,7 @@ fn scheduled_mail_waits_after_a_short_stop_until_the_time_is_confirmed() {
     let mut ahead = Estimate::start(Some(stop.start), stop.end, clocks.at);
     ahead.compare(3, &[Estimate::start(Some(stop.start), stop.start, clocks.at).reading()]);
     assert_eq!(ahead.doubtful_stop(), Some(stop));
-    ahead.compare(3, &[clocks.nodes[0].reading()]);
+    ahead.compare(3, &[clocks.nodes[0].reading(); 2]);
     assert_eq!(ahead.doubtful_stop(), None);
 }
 
