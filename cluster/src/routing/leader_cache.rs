@@ -64,7 +64,7 @@ pub struct Attempts {
     count: u32,
     hint: Option<NodeId>,
     asked: Option<NodeId>,
-    deadline: Instant,
+    pub(super) deadline: Instant,
 }
 
 impl Attempts {
@@ -81,6 +81,11 @@ impl Attempts {
     /// A node has named the leader, or said that it knows none.
     pub fn learn(&mut self, hint: Option<NodeId>) {
         self.hint = hint;
+    }
+
+    /// The node leads and cannot commit yet, as right after its election. It is asked again: another may be dead.
+    pub fn found_leader(&mut self) {
+        self.asked = None;
     }
 }
 

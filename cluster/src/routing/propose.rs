@@ -25,7 +25,7 @@ impl Router {
         loop {
             let attempted = match self.target(group, &mut attempts).await {
                 Target::Local(replica) => self.propose_local(&replica, &proposal, deadline).await,
-                Target::Remote(node) => self.propose_remote(node, group, &proposal, deadline).await,
+                Target::Remote(node) => self.propose_remote(node, group, &proposal, &mut attempts).await,
                 Target::Unknown => self.no_leader(group),
             };
             match attempted {
@@ -74,11 +74,12 @@ impl Router {
         node: NodeId,
         group: GroupId,
         proposal: &Proposal,
-        deadline: Instant,
+        attempts: &mut Attempts,
     ) -> Result<Reply, ProposeError> {
+        let deadline = attempts.deadline;
         // The leader may fetch them.
         let _hold = self.bodies.hold(&proposal.entry().command.staged_bodies());
-        let sent = self.forward(node, group, proposal.encoded().clone(), deadline);
+        let sent = self.forward(node, group, proposal.encoded().clone(), attempts);
         let (reply, index) = tokio::select! {
             biased;
             sent = sent => sent?,
@@ -99,12 +100,12 @@ impl Router {
         node: NodeId,
         group: GroupId,
         entry: Bytes,
-        deadline: Instant,
+        attempts: &mut Attempts,
     ) -> Result<(Reply, u64), ProposeError> {
         let transport = self.peer_client.transport().map_err(|error| not_proposed(&error))?;
         // A slow leader would append each retry and answer none in time.
         let timeout = if self.vitals.fitness(node) == Fitness::Slow { FORWARD_TIMEOUT_SLOW } else { FORWARD_TIMEOUT };
-        let deadline = deadline.min(Instant::now() + timeout);
+        let deadline = attempts.deadline.min(Instant::now() + timeout);
         let patience = deadline.saturating_duration_since(Instant::now());
         let request = encode(&ProposeRequest { group, patience_ms: millis(patience), entry });
         let answered = transport.call(node, Service::Propose, request, deadline).await;
@@ -118,6 +119,9 @@ impl Router {
         match &proposed {
             ProposeResponse::Done { .. } => self.leaders.remember(group, node),
             _ => self.leaders.forget(group),
+        }
+        if matches!(proposed, ProposeResponse::Unavailable) {
+            attempts.found_leader();
         }
         proposed.into()
     }
