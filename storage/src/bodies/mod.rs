@@ -45,6 +45,9 @@ pub struct Bodies {
     disk: Arc<dyn Disk>,
     next_temporary: AtomicU64,
     waiting: Mutex<Waiting>,
+    /// Held while a staged name is made or removed, and taken before `waiting`. Async workers take that one, so it is
+    /// never held while the disk may hang.
+    staged_files: Mutex<()>,
     locks: Vec<Mutex<()>>,
     missing: Mutex<BTreeSet<BodyHash>>,
     lender: OnceLock<Box<dyn Lender>>,
@@ -71,6 +74,7 @@ impl Bodies {
             disk,
             next_temporary: AtomicU64::new(0),
             waiting: Mutex::default(),
+            staged_files: Mutex::default(),
             locks,
             missing: Mutex::default(),
             lender: OnceLock::new(),

@@ -155,6 +155,8 @@ impl Bodies {
         // Before anything is looked at: see `hold`.
         let _alone = self.lock(hash);
         {
+            // A staged name that is being removed still counts as a link.
+            let _files = self.staged_files.lock();
             let waiting = self.waiting.lock();
             if waiting.names.contains_key(hash) || waiting.staged.contains_key(hash) {
                 return Ok(Removal::Wanted);

@@ -79,24 +79,19 @@ impl Bodies {
     /// Gives an arrived file its name.
     pub(super) fn staged(&self, temporary: &str, hash: BodyHash) -> io::Result<()> {
         self.overwrite_damaged(temporary, &hash)?;
-        let mut waiting = self.waiting.lock();
-        match waiting.staged.get_mut(&hash) {
-            Some(there) => {
-                there.fresh_since = Some(Instant::now());
-                there.placed = false;
-                if self.disk.stat(&staged_path(&hash))?.is_some() {
-                    return disk::ensure_unlinked(&*self.disk, temporary);
-                }
-                there.durable = false;
-                self.disk.rename(temporary, &staged_path(&hash))
-            }
-            None => {
-                self.disk.rename(temporary, &staged_path(&hash))?;
-                let staged = Staged { durable: false, fresh_since: Some(Instant::now()), placed: false, uses: 0 };
-                waiting.staged.insert(hash, staged);
-                Ok(())
-            }
+        let _files = self.staged_files.lock();
+        let renew = |there: &mut Staged| {
+            there.fresh_since = Some(Instant::now());
+            there.placed = false;
+        };
+        let is_known = self.waiting.lock().staged.get_mut(&hash).map(renew).is_some();
+        if is_known && self.disk.stat(&staged_path(&hash))?.is_some() {
+            return disk::ensure_unlinked(&*self.disk, temporary);
         }
+        self.disk.rename(temporary, &staged_path(&hash))?;
+        let new = Staged { durable: false, fresh_since: Some(Instant::now()), placed: false, uses: 0 };
+        self.waiting.lock().staged.entry(hash).or_insert(new).durable = false;
+        Ok(())
     }
 
     /// Notes that a record names bodies: they stay until it is applied or truncated.
@@ -196,14 +191,17 @@ impl Bodies {
             self.waiting.lock().staged.iter().filter(|(_, one)| orphan(one)).map(|(hash, one)| (*hash, one.uses)),
         );
         for (hash, uses) in over {
-            // Async workers take this lock too, so it is released between files.
+            let _files = self.staged_files.lock();
             let mut waiting = self.waiting.lock();
-            let named = waiting.names.contains_key(&hash);
-            if let (false, Some(staged)) = (named, waiting.staged.get(&hash))
-                && ((staged.placed && staged.uses == uses) || orphan(staged))
-            {
-                disk::ensure_unlinked(&*self.disk, &staged_path(&hash))?;
-                waiting.staged.remove(&hash);
+            let is_over = |staged: &Staged| (staged.placed && staged.uses == uses) || orphan(staged);
+            if waiting.names.contains_key(&hash) || !waiting.staged.get(&hash).is_some_and(is_over) {
+                continue;
+            }
+            let removed = waiting.staged.remove_entry(&hash);
+            drop(waiting);
+            if let Err(error) = disk::ensure_unlinked(&*self.disk, &staged_path(&hash)) {
+                self.waiting.lock().staged.extend(removed);
+                return Err(error);
             }
         }
         Ok(())
