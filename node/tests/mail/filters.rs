@@ -153,7 +153,8 @@ async fn a_filter_refuses_recipients_and_messages_with_its_own_words_and_quarant
     assert!(inbox.is_empty(), "{inbox:?}");
     // The last one waits for an operator.
     let recipients = node.world.recipients();
-    assert_eq!(recipients["ann@example.org"], (Progress::Pending, "quarantined: a worm".to_owned()));
+    let pending = Progress::PendingFor(model::AccountId(1));
+    assert_eq!(recipients["ann@example.org"], (pending, "quarantined: a worm".to_owned()));
     node.stop().await;
 }
 
