@@ -4,7 +4,6 @@
 
 use crate::audit;
 use crate::body::{BodyHash, BodyRef};
-use crate::dedupe;
 use crate::directory::DirectoryCommand;
 use crate::format::Feature;
 use crate::ids::{OperationId, UnixMillis};
@@ -51,16 +50,6 @@ pub enum Command {
     Noop,
     /// For any group: a command whose entry's time may be far ahead, so that it forgets no operations (format 19).
     ClockInDoubt(Box<Command>),
-}
-
-impl Entry {
-    /// As proposed by a node that does not trust its clock.
-    pub fn with_clock_in_doubt(self) -> Entry {
-        if !dedupe::forgets(&self) {
-            return self;
-        }
-        Entry { command: Command::ClockInDoubt(self.command.into()), ..self }
-    }
 }
 
 impl Command {

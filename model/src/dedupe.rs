@@ -27,8 +27,18 @@ pub fn remember(txn: &mut dyn Txn, entry: &Entry, reply: &Reply) -> Result<(), R
     Ok(())
 }
 
+impl Entry {
+    /// As proposed by a node that does not trust its clock.
+    pub fn with_clock_in_doubt(self) -> Entry {
+        if !forgets(&self) {
+            return self;
+        }
+        Entry { command: Command::ClockInDoubt(self.command.into()), ..self }
+    }
+}
+
 /// Whether an entry looks for old operations. That costs a scan, so one in several does, and then takes more away.
-pub(crate) fn forgets(entry: &Entry) -> bool {
+fn forgets(entry: &Entry) -> bool {
     entry.operation.0[15].is_multiple_of(LOOKS_ONE_IN)
         && !matches!(entry.command, Command::Checksum | Command::Noop | Command::ClockInDoubt(_))
 }
