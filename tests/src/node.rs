@@ -255,6 +255,13 @@ impl Node {
         rustix::process::kill_process(pid.expect("a pid"), signal).expect("the process is there");
     }
 
+    /// Whether all its threads have stopped, which takes a moment after SIGSTOP.
+    pub fn is_paused(&self) -> bool {
+        let threads = fs::read_dir(format!("/proc/{}/task", self.child.id())).into_iter().flatten().flatten();
+        let mut states = threads.filter_map(|thread| fs::read_to_string(thread.path().join("stat")).ok());
+        states.all(|stat| stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('T')))
+    }
+
     /// Asks it to stop and waits; gives the exit status and the whole log.
     pub fn stop(self) -> (ExitStatus, String) {
         self.signal(rustix::process::Signal::TERM);

@@ -54,6 +54,7 @@ fn a_retry_adds_no_copy_and_an_equal_message_does() {
     let others = [(first + 1) % 3, (first + 2) % 3];
     let mut sessions = KINDS.map(|kind| begin(&cluster, first, kind).unwrap());
     others.iter().for_each(|node| cluster.pause(*node));
+    cluster.wait_until("they have stopped", PATIENCE, || others.iter().all(|node| cluster.node(*node).is_paused()));
     sessions.iter_mut().for_each(|smtp| smtp.send(b".\r\n").unwrap());
     assert_eq!(sessions.map(|mut smtp| smtp.read().unwrap().code), [451; 4]);
     others.iter().for_each(|node| cluster.resume(*node));
