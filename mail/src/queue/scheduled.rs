@@ -45,7 +45,7 @@ impl Worker {
         }
     }
 
-    /// A row of the queue does not name its sender's account, but only accounts that receive mail for an address may send from it.
+    /// A row does not name its sender's account, but only accounts that receive mail for an address may send from it.
     async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
         let Resolution::Targets(targets) = self.directory.resolve(&job.row.sender)? else { return Ok(Due::Send) };
         let (rows, message) = (self.cluster.read(job.shard).await?, job.message);
