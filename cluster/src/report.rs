@@ -9,6 +9,7 @@ use faults::Fault;
 use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 /// What a node reports about itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +37,8 @@ pub struct NodeHealth {
     pub applied_earlier: BTreeMap<GroupId, u64>,
     /// The peers that it cannot connect to.
     pub unreachable: BTreeSet<NodeId>,
+    /// The addresses of nodes that it rejects although they have joined this cluster.
+    pub unknown_peers: BTreeSet<IpAddr>,
 }
 
 /// Why a group cannot rely on a replica to commit now.

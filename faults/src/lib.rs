@@ -123,10 +123,12 @@ pub enum Fault {
     SnapshotUnchecked = 55,
     /// Entries of a node that doubts its clock forget operations by their time (I7).
     DoubtedClockForgets = 56,
+    /// A node that joined in an outvoted history stays outside the cluster, with its mail (I19).
+    JoinUndone = 57,
 }
 
 /// All of them.
-pub const ALL: [Fault; 56] = [
+pub const ALL: [Fault; 57] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -183,6 +185,7 @@ pub const ALL: [Fault; 56] = [
     Fault::AccountIdsReused,
     Fault::SnapshotUnchecked,
     Fault::DoubtedClockForgets,
+    Fault::JoinUndone,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -264,6 +267,7 @@ impl Fault {
             Fault::AccountIdsReused => "account-ids-reused",
             Fault::SnapshotUnchecked => "snapshot-unchecked",
             Fault::DoubtedClockForgets => "doubted-clock-forgets",
+            Fault::JoinUndone => "join-undone",
         }
     }
 

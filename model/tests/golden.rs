@@ -189,7 +189,7 @@ fn so_has_the_salvage_of_format_19() {
     let mut directory = Group::new(GroupId::DIRECTORY);
     directory.rows.put(&model::directory::row::key::counter("format"), &19_u64.to_be_bytes());
     states += &every_state(&mut directory, [Command::Directory(DirectoryCommand::SkipAccountIds), Command::Noop]);
-    assert_eq!(format!("{:016x}", hash(states.bytes())), "2c229606417d9261");
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "c9d67aa86b2f300b");
 }
 
 /// Every change of accesses, for the first account of a directory.

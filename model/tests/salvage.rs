@@ -1,11 +1,15 @@
 //! Two histories of one shard: what only the loser has, and putting it back.
 
 use crate::common::{ANN, Group, body, queued, retaining, to};
+use model::directory::members::MemberCommand;
+use model::directory::placement::Placement;
+use model::directory::row::NodeFacts;
 use model::directory::{DirectoryCommand, account_ids, import, view};
+use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, StoreMode, row};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost, Owner};
-use model::{AccountId, Command, Entry, Flags, GroupId, OperationId, Txn, UidSet};
+use model::{AccountId, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet};
 
 fn deliver(shard: &mut Group, n: u8) {
     shard.mailbox(MailboxCommand::Deliver { message: OperationId([n; 16]), body: body(n), recipients: vec![to(ANN)] });
@@ -209,4 +213,53 @@ fn an_account_in_a_skipped_range_is_not_a_removed_one_and_keeps_its_id() {
     let assigned = (1..1_000).map(AccountId).filter(|id| account_ids::was_assigned(&winner.rows, *id).unwrap());
     assert_eq!(Vec::from_iter(assigned), [removed, ids[0], ids[1], other, ids[2]]);
     assert!(add_account(&mut winner, "next@x", 910).0 < 920, "no second is skipped twice");
+}
+
+fn members(directory: &mut Group, command: MemberCommand) {
+    directory.apply(Command::Directory(DirectoryCommand::Members(command)));
+}
+
+/// Admits a node, and gives it a replica of shard 1.
+fn join(directory: &mut Group, key: u8) {
+    let facts = NodeFacts { name: format!("n{key}"), key: [key; 32], format: model::FORMAT, ..NodeFacts::default() };
+    members(directory, MemberCommand::Invite { token: [key; 8], key: [key; 32], expires_at: u64::MAX });
+    members(directory, MemberCommand::Admit { token: [key; 8], facts });
+    let Placement { nodes, groups, .. } = Placement::read(&directory.rows).unwrap();
+    let (group, add) = (GroupId(1), nodes.into_keys().max());
+    members(directory, MemberCommand::Place { group, revision: groups[&group].revision, add, remove: None });
+}
+
+#[test]
+fn a_lost_join_is_repeated_unless_the_winner_has_used_its_ids() {
+    let mut loser = Group::new(GroupId::DIRECTORY);
+    members(&mut loser, MemberCommand::Form { node: NodeId(1), replicas: vec![(GroupId(1), 1)] });
+    let (mut winner, at) = fork(&loser);
+    let mut rival = winner.clone();
+    join(&mut loser, 7);
+    join(&mut rival, 8);
+    let placement = |directory: &Group| Placement::read(&directory.rows).unwrap();
+    assert_eq!(lost(&loser, &winner, at), [Lost::Placement(placement(&loser)), Lost::Entries]);
+    let before = placement(&rival);
+    for directory in [&mut winner, &mut rival] {
+        members(directory, MemberCommand::Salvage(placement(&loser)));
+    }
+    assert_eq!((placement(&winner), placement(&rival)), (placement(&loser), before));
+    join(&mut winner, 9);
+    assert_eq!(Vec::from_iter(placement(&winner).groups[&GroupId(1)].nodes()), [1, 2, 3].map(NodeId));
+}
+
+#[test]
+fn mail_of_a_removal_that_the_shard_kept_returns_to_folders_by_name() {
+    let mut shard = Group::shard();
+    shard.mailbox(MailboxCommand::CreateFolder { account: ANN, name: "Private".into(), special_use: None });
+    shard.append("Private", 1, Flags::SEEN, &[]);
+    shard.apply(retaining(MailboxCommand::RemoveAccount { account: ANN }));
+    while row::account(&shard.rows, ANN).unwrap().is_some() {
+        shard.apply(retaining(MailboxCommand::Reap { account: ANN }));
+    }
+    shard.mailbox(MailboxCommand::CreateAccount { account: ANN, address: "ann@example.org".into() });
+    shard.mailbox(MailboxCommand::CreateFolder { account: ANN, name: "Shared".into(), special_use: None });
+    let MailboxCommand::Undelete { items, .. } = shard.undelete_into(ANN) else { panic!("no undelete") };
+    shard.mailbox(MailboxCommand::Salvage { account: ANN, item: Salvaged::Removed(items).into() });
+    assert_eq!((bodies(&shard, "Private"), bodies(&shard, "Shared")), (vec![0], vec![]));
 }

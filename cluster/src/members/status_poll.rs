@@ -156,6 +156,7 @@ pub fn local_health(context: &NodeContext) -> NodeHealth {
         history: context.peer_client.histories.report(),
         applied_earlier: vitals.applied_earlier(),
         unreachable: disconnected.filter(|node| vitals.is_unresponsive(*node)).collect(),
+        unknown_peers: context.transport.unknown_peers(),
     }
 }
 

@@ -9,6 +9,7 @@ use crate::runtime::Instant;
 use crate::transport::{CallError, Service};
 use futures::future::join_all;
 use model::{GroupId, NodeId};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 impl PeerClient {
@@ -16,8 +17,12 @@ impl PeerClient {
     pub async fn consult_all(&self) {
         let peers = self.transport().map(|transport| transport.peers()).unwrap_or_default();
         let all = self.histories.all();
+        let nodes = BTreeSet::from_iter(peers.iter().map(|peer| peer.node));
+        let is_current = self.histories.get(GroupId::DIRECTORY).is_some_and(|history| history.fence().is_none());
         for (_, history) in &all {
-            history.standing().peers.retain(|node, _| peers.iter().any(|peer| peer.node == *node));
+            let mut standing = history.standing();
+            standing.peers.retain(|node, _| nodes.contains(node));
+            standing.nodes = is_current.then(|| nodes.clone());
         }
         join_all(peers.iter().map(|peer| self.consult(peer.node, &all))).await;
     }
@@ -71,8 +76,14 @@ impl PeerClient {
         let mut is_old = false;
         for (group, history) in histories {
             let mut standing = history.standing();
-            match response.as_mut().map(|testimonies| testimonies.remove(group)) {
-                Ok(Some(testimony)) => {
+            let testimony = response.as_mut().map(|testimonies| testimonies.remove(group));
+            if matches!(testimony, Ok(Some(None))) {
+                standing.without_replica.insert(node);
+            } else {
+                standing.without_replica.remove(&node);
+            }
+            match testimony {
+                Ok(Some(Some(testimony))) => {
                     if standing.receive(node, testimony) {
                         self.histories.notice(IncidentKind::OldData, *group);
                         // An empty replica was created after the node's start, when the others were judged.
@@ -80,7 +91,7 @@ impl PeerClient {
                     }
                 }
                 Err(CallError::Refused(_)) => drop(standing.peers.insert(node, None)),
-                Ok(None) | Err(_) => drop(standing.peers.remove(&node)),
+                Ok(None | Some(None)) | Err(_) => drop(standing.peers.remove(&node)),
             }
             has_diverged |= standing.conflicts_with(node);
         }

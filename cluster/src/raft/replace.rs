@@ -73,6 +73,10 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
     let mut duplex = transport.open(source, Service::Replace, codec::encode(&request), deadline).await?;
     let offer = duplex.receiver.next().await?.ok_or_else(|| CallError::Unknown("no snapshot was offered".into()))?;
     let (meta, lineage): Offer = codec::decode(&offer).map_err(io::Error::from)?;
+    let holder = meta.last_membership.membership().get_node(&context.replica);
+    if holder.is_some_and(|member| member.node != context.member.node) {
+        return Err(io::Error::other("the majority has given its id to a replica on another node").into());
+    }
     let fork = context.history.standing().lineage.fork(&lineage);
     let fork = fork.filter(|fork| has_diverged || Some(fork.index) <= applied);
     let install = snapshot_receiver::take(context, &mut duplex).await?;

@@ -69,6 +69,7 @@ impl LocalReplicas {
         });
         let (known, opened) = opened.await?;
         *identity = known;
+        self.shared.peer_client.histories.complete();
         Ok(opened)
     }
 

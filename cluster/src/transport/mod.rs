@@ -37,6 +37,7 @@ mod socket;
 mod stream;
 #[cfg(test)]
 mod tests;
+mod unknown_peers;
 
 pub use backend::{MakeRequest, Network, Port, serve};
 pub use dial::resolve;
@@ -65,7 +66,7 @@ use protocol::VERSION;
 use quic::QuicTransport;
 use quinn::Endpoint;
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::{SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::SystemTime;
 use tokio::sync::Semaphore;
@@ -176,6 +177,14 @@ impl Transport {
     pub fn set_removed(&self, keys: BTreeSet<[u8; 32]>) {
         if let Backend::Quic(quic) = &self.backend {
             quic.peer_table.lock().set_removed(keys);
+        }
+    }
+
+    /// The addresses of nodes that keep connecting with a certificate of this cluster, and are no peers.
+    pub fn unknown_peers(&self) -> BTreeSet<IpAddr> {
+        match &self.backend {
+            Backend::Quic(quic) => quic.peer_table.lock().unknown_peers.persistent(Instant::now()),
+            Backend::Custom(_) => BTreeSet::new(),
         }
     }
 

@@ -3,10 +3,12 @@
 
 use crate::authority::{certificate_key_hash, node_name};
 use crate::limits::CONNECTIONS_PER_PEER_MAX;
+use crate::runtime::Instant;
 use crate::transport::duplicate_process::Instance;
 use crate::transport::error::Code;
 use crate::transport::outgoing::Outgoing;
 use crate::transport::peer::{Peer, PeerStatus};
+use crate::transport::unknown_peers::UnknownPeers;
 use model::NodeId;
 use quinn::Connection;
 use rustls::pki_types::{CertificateDer, ServerName};
@@ -21,6 +23,7 @@ pub struct PeerTable {
     peers: BTreeMap<NodeId, PeerEntry>,
     /// The keys of nodes that were removed from the cluster.
     removed: BTreeSet<[u8; 32]>,
+    pub unknown_peers: UnknownPeers,
 }
 
 struct PeerEntry {
@@ -82,10 +85,11 @@ impl PeerTable {
         let mut peers = self.peers.iter_mut();
         let known = peers.find(|(_, entry)| entry.outgoing.peer.key == key);
         let Some((node, entry)) = known else {
-            return match self.removed.contains(&key) {
-                true => Ok(Admission::Removed),
-                false => Err("the node is not a known cluster member".into()),
-            };
+            if self.removed.contains(&key) {
+                return Ok(Admission::Removed);
+            }
+            self.unknown_peers.record(connection.remote_address().ip().to_canonical(), Instant::now());
+            return Err("the node is not a known cluster member".into());
         };
         if !is_named(certificate, *node) {
             return Err(format!("the certificate does not belong to node {}", node.0));

@@ -14,6 +14,7 @@ use cluster::{DiskCondition, DiskReport, NodeReport};
 use mail_api::admin::{self, Severity};
 use model::{NodeId, UnixMillis};
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 use storage::disk::Space;
 use storage::limits::FREE_PERCENT_MIN;
 
@@ -35,6 +36,7 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
     if let Some(health) = report.and_then(|report| report.health.as_ref()) {
         findings.found.extend(disk_fault(name, &health.disk));
         findings.found.extend(disk_space(name, &health.disk));
+        findings.found.extend(unknown_peers(name, &health.unknown_peers));
         findings.found.extend(fences(view, name, &health.history));
         findings.found.extend(incidents(name, &health.history, now));
         findings.found.extend(set_aside(name, health.history.set_aside));
@@ -136,6 +138,14 @@ fn clock(name: &str, trust: ClockTrust, offset_ms: i64) -> Option<Finding> {
     };
     let finding = Finding::new(Kind::Clock, Warning, name, text).counting(error_ms / 1_000);
     Some(finding.remedy("synchronize the nodes with NTP: timedatectl set-ntp true"))
+}
+
+fn unknown_peers(name: &str, addresses: &BTreeSet<IpAddr>) -> Option<Finding> {
+    let list = Vec::from_iter(addresses.iter().map(IpAddr::to_string)).join(", ");
+    let text =
+        format!("{name} has data from before the join of a node that it rejects ({list}), and may lack its mail");
+    let remedy = format!("start all nodes and delete no data; if this stays, {SNAPSHOT_GUIDE}");
+    (!addresses.is_empty()).then(|| Finding::new(Kind::OldData, Critical, name, text).remedy(remedy))
 }
 
 fn fences(view: &ClusterView, name: &str, history: &HistoryReport) -> Vec<Finding> {

@@ -4,10 +4,12 @@ use crate::accounts::{Account, Proposer};
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
 use crate::replication::propose::propose_until;
+use crate::undelete::DeletedMail;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use faults::Fault;
 use model::directory::import::{NewAccount, successor, was_contested};
+use model::directory::members::MemberCommand;
 use model::directory::{DirectoryCommand, domain_of, rename, view};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, row};
@@ -71,6 +73,7 @@ impl Salvage {
                     continue;
                 }
                 Lost::Entries | Lost::Account { .. } | Lost::Queued { .. } | Lost::Reaped(..) => None,
+                Lost::Placement(_) | Lost::Removal(_) => None,
             };
             let is_done = self.put_back(&record, lost, &mut has_new_backup).await;
             waiting.extend(owner.filter(|_| !matches!(is_done, Ok(true))));
@@ -97,6 +100,21 @@ impl Salvage {
                 self.restart_backup().await?;
                 *has_new_backup = true;
                 Ok(true)
+            }
+            Lost::Placement(_) if faults::planted(Fault::JoinUndone) => Ok(true),
+            Lost::Placement(placement) => {
+                // Refused if another outvoted node was first.
+                self.change_directory(DirectoryCommand::Members(MemberCommand::Salvage(placement))).await?;
+                Ok(true)
+            }
+            Lost::Removal(owner) => {
+                let id = owner.id;
+                let Some(account) = self.resolve(owner).await? else { return Ok(false) };
+                // Under a new id it has no retained mail: that is found when its shard is replaced.
+                if account.id == id {
+                    DeletedMail::of(self.0.clone(), &account).undo_removal(&account).await?;
+                }
+                self.mail(record, &lost, &account, Salvaged::Counters { uidvalidity: 0 }).await
             }
             Lost::Account { id, account, enabled } => self.account(id, account, enabled).await,
             Lost::Mailbox(_, Salvaged::Counters { .. }) if faults::planted(Fault::DivergedUidsKept) => Ok(true),

@@ -15,9 +15,11 @@ use mail_api::undelete::{DeletedPage, Selection};
 use model::directory::quota::{Quota, Usage};
 use model::mailbox::journal::Kind;
 use model::mailbox::retained::{Cause, Item, Retained};
+use model::mailbox::salvage::Salvaged;
+use model::mailbox::thread::ThreadKeys;
 use model::mailbox::{MailboxCommand, object, row};
 use model::txn::{first_in, prefix_end};
-use model::{AccountId, GroupId, Read, ReadError, Reply, key};
+use model::{AccountId, GroupId, MessageId, Read, ReadError, Reply, key};
 use protocols::imap::store::StoreError;
 
 /// The retained mail of an account.
@@ -58,7 +60,32 @@ impl DeletedMail {
     pub async fn restore(&self, selection: &Selection, into: &Account) -> Result<DeletedPage, StoreError> {
         let filter = Filter::new(self.account, selection)?;
         // Superseded drafts pass to the new account like all that was deleted before the removal.
-        let mut found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
+        let found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
+        self.check_quota(&found, into).await?;
+        self.put_back(found, into, |items| MailboxCommand::Undelete { account: into.id, source: self.account, items })
+            .await
+    }
+
+    /// Restores all that went with the account, whose removal the directory has undone. No quota applies.
+    pub async fn undo_removal(&self, into: &Account) -> Result<(), StoreError> {
+        let mut selection = Selection::default();
+        loop {
+            let mut found = self.next_page(Filter::new(self.account, &selection)?).await?;
+            found.items.retain(|(_, item)| item.cause == Cause::AccountRemoved);
+            let command = |items| MailboxCommand::Salvage { account: into.id, item: Salvaged::Removed(items).into() };
+            selection.cursor = self.put_back(found, into, command).await?.next;
+            if selection.cursor.is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn put_back(
+        &self,
+        mut found: Found,
+        into: &Account,
+        command: impl FnOnce(Vec<(MessageId, ThreadKeys)>) -> MailboxCommand,
+    ) -> Result<DeletedPage, StoreError> {
         let account = into.id;
         if found.items.iter().any(|(_, item)| is_active_script(item))
             && self.read(move |rows| has_active_script(rows, account)).await?
@@ -69,11 +96,9 @@ impl DeletedMail {
         if found.items.is_empty() {
             return Ok(DeletedPage { next, ..DeletedPage::default() });
         }
-        self.check_quota(&found, into).await?;
         let bodies = self.proposer.cluster.bodies();
         let items = blocking(move || headers::thread_keys(&bodies, &found)).await.map_err(|_| StoreError::Internal)?;
-        let command = MailboxCommand::Undelete { account, source: self.account, items };
-        counted(&self.proposer.carry_out(into, self.proposer.operation(), command).await?, next)
+        counted(&self.proposer.carry_out(into, self.proposer.operation(), command(items)).await?, next)
     }
 
     /// Erases a page. An empty one is proposed too, so that the files of mail that has expired leave the disks as well.
@@ -117,13 +142,16 @@ impl DeletedMail {
     async fn check_quota(&self, found: &Found, into: &Account) -> Result<(), StoreError> {
         let returning = found.items.iter().filter(|(_, item)| !self.is_removed || item.cause == Cause::AccountRemoved);
         let sizes: Vec<u64> = returning.filter_map(|(_, item)| Some(item.message()?.size)).collect();
+        if sizes.is_empty() {
+            return Ok(());
+        }
         let more = Usage { bytes: sizes.iter().sum(), messages: sizes.len() as u64 };
         let (cluster, into) = (self.proposer.cluster.clone(), into.clone());
         let has_room = self.read(move |rows| {
             let quota = Quota::of(&read_directory(&cluster)?, into.id, &into.address)?;
             Ok(quota.has_room(usage_of(rows, into.id)?, more))
         });
-        if sizes.is_empty() || has_room.await? { Ok(()) } else { Err(StoreError::OverQuota) }
+        if has_room.await? { Ok(()) } else { Err(StoreError::OverQuota) }
     }
 
     async fn describe(&self, found: Found) -> Result<DeletedPage, StoreError> {

@@ -3,6 +3,7 @@
 //! Declarative: these rows say what shall be, the leader of each group makes it so. Refusals are answers, not errors,
 //! so that two nodes that plan at the same time, or one that plans on old rows, can do no harm.
 
+use super::placement::{self, Placement};
 use super::recovery::{self, FORMAT_COUNTER, Recovery};
 use super::row::{GroupRow, NodeFacts, NodeRow, NodeState, ReplicaPlace, TokenId, TokenRow, key};
 use super::{next, put, refused, view};
@@ -91,6 +92,8 @@ pub enum MemberCommand {
         /// The highest format that the founder supports.
         format: u32,
     },
+    /// Takes over the placement of a replaced replica, if it [succeeds](Placement::succeeds) the current one.
+    Salvage(Placement),
 }
 
 impl MemberCommand {
@@ -102,6 +105,7 @@ impl MemberCommand {
             Place { .. } | Recover(_) | Activate { .. } => Feature::Membership,
             Revoke { .. } => Feature::TokenRevocation,
             Found { .. } => Feature::FoundingFormat,
+            Salvage(_) => Feature::SickNodes,
         }
     }
 }
@@ -120,6 +124,7 @@ pub fn apply(txn: &mut dyn Txn, now: UnixMillis, command: &MemberCommand) -> Res
         Activate { format } => recovery::activate(txn, *format),
         Revoke { token } => revoke(txn, *token),
         Found { node, replicas, format } => found(txn, *node, replicas, *format),
+        Salvage(lost) => placement::salvage(txn, lost),
     }
 }
 

@@ -12,6 +12,7 @@ pub mod import;
 pub mod links;
 pub mod members;
 pub mod password_link;
+pub mod placement;
 pub mod quota;
 pub mod recovery;
 pub mod rename;

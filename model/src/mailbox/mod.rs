@@ -221,7 +221,7 @@ pub fn apply(
         Resync { is_first } => resync::resync(txn, place.now, *is_first),
         Salvage { account, item } => salvage::apply(txn, place, *account, item, keys, outcome),
         Undelete { account, source, items } => {
-            retained::restore::restore(txn, place, (*source, *account), items, outcome)
+            retained::restore::restore(txn, place, (*source, *account), source == account, items, outcome)
         }
         PurgeRetained { account, ids } => retained::erase::purge(txn, place, *account, ids, outcome),
         ExpireRetained { before, is_urgent } => retained::erase::expire(txn, place, *before, *is_urgent, outcome),

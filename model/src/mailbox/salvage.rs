@@ -30,6 +30,8 @@ pub enum Salvaged {
     Delivery(MessageId),
     /// A message that stays [`retained`] under its id.
     Deleted(MessageId, Box<Retained>, BodyRef),
+    /// Retained items that went with the account, whose removal is undone.
+    Removed(Vec<(MessageId, ThreadKeys)>),
 }
 
 impl Salvaged {
@@ -38,7 +40,7 @@ impl Salvaged {
         match self {
             Salvaged::Message { message, .. } => Some(&message.body),
             Salvaged::Deleted(_, _, body) => Some(body),
-            Salvaged::Counters { .. } | Salvaged::Delivery(_) => None,
+            Salvaged::Counters { .. } | Salvaged::Delivery(_) | Salvaged::Removed(_) => None,
         }
     }
 }
@@ -65,6 +67,7 @@ pub(super) fn apply(
             retained::put(txn, account, *id, item);
             outcome.touched.push(Touch::Queue(*id));
         }
+        Salvaged::Removed(items) => return restore::restore(txn, place, (account, account), false, items, outcome),
         Salvaged::Message { origin, message, earlier } => {
             let folder = restore::folder_for(txn, place, account, origin, outcome)?;
             let Some(folder) = folder.or(row::folder_id(txn, account, INBOX)?) else {

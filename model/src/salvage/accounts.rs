@@ -1,6 +1,6 @@
-//! The accounts that only the loser's directory has had.
+//! The accounts that only the loser's directory has had, or has removed.
 
-use super::{Comparison, Lost, Sink};
+use super::{Comparison, Lost, Owner, Sink};
 use crate::directory::import::NewAccount;
 use crate::directory::row::{AccountRow, Credentials};
 use crate::directory::undelete::{self, Retired};
@@ -18,9 +18,14 @@ impl Comparison<'_> {
                 lost.push((is_taken, id, account, enabled));
             }
         }
-        // Their retained mail needs an account to return to.
+        let mut removals = Vec::new();
         for Retired { account: id, address, shard, .. } in undelete::retired_before(self.loser, UnixMillis::MAX)? {
-            if let Some(is_taken) = self.lacks(id, |other| self.is_one_account(id, &address, &other.address))? {
+            let lacks = self.lacks(id, |other| self.is_one_account(id, &address, &other.address))?;
+            if lacks.is_some() || view::account(self.winner, id)?.is_some() {
+                removals.push(Lost::Removal(Owner { shard, id, address: address.clone() }));
+            }
+            // Its retained mail needs an account to return to.
+            if let Some(is_taken) = lacks {
                 let (name, credentials) = (String::new(), Credentials::external(""));
                 let account = NewAccount { address, name, shard, credentials, admin: false, aliases: Vec::new() };
                 lost.push((is_taken, id, account, false));
@@ -28,7 +33,8 @@ impl Comparison<'_> {
         }
         // Those that can keep their ids first, before the others draw new ones.
         lost.sort_by_key(|(is_taken, id, ..)| (*is_taken, *id));
-        lost.into_iter().try_for_each(|(_, id, account, enabled)| sink(Lost::Account { id, account, enabled }))
+        let accounts = lost.into_iter().map(|(_, id, account, enabled)| Lost::Account { id, account, enabled });
+        accounts.chain(removals).try_for_each(sink)
     }
 
     /// If the winner has never had the loser's account `id`: whether it has given that id to another.

@@ -5,6 +5,7 @@ mod mailboxes;
 mod queue;
 
 use crate::directory::import::NewAccount;
+use crate::directory::placement::Placement;
 use crate::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
 use crate::mailbox::salvage::Salvaged;
 use crate::queue::NewQueued;
@@ -46,6 +47,10 @@ pub enum Lost {
     Reaped(AccountId, Salvaged),
     /// The id and value of a submission whose message is queued on one side only.
     Submission(Owner, Vec<u8>, Bytes),
+    /// Joins, removals of nodes and moves of replicas.
+    Placement(Placement),
+    /// The removal of an account, which its shard may have kept.
+    Removal(Owner),
 }
 
 /// An account as the replaced replica knew it.
@@ -66,6 +71,7 @@ impl Lost {
             Lost::Mailbox(_, item) | Lost::Reaped(_, item) => item.body(),
             Lost::Queued { message, .. } => Some(&message.body),
             Lost::Entries | Lost::Account { .. } | Lost::Submission(..) => None,
+            Lost::Placement(_) | Lost::Removal(_) => None,
         }
     }
 }
@@ -89,6 +95,7 @@ impl Comparison<'_> {
     /// Finds what only the loser has, except for what the winner has deleted.
     pub fn lost(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
         if self.fork.is_some() || self.has_lost_operation()? {
+            self.lost_placement(sink)?;
             sink(Lost::Entries)?;
         }
         if self.group.is_directory() {
@@ -97,6 +104,14 @@ impl Comparison<'_> {
         let since = self.first_lost_operation()?;
         self.lost_mail(since.is_some(), sink)?;
         since.map_or(Ok(()), |since| self.lost_queue(since, sink))
+    }
+
+    fn lost_placement(&self, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+        if !self.group.is_directory() {
+            return Ok(());
+        }
+        let placement = Placement::read(self.loser)?;
+        if placement.succeeds(&Placement::read(self.winner)?) { sink(Lost::Placement(placement)) } else { Ok(()) }
     }
 
     /// Whether the winner lacks an operation of the loser that it cannot have forgotten. Then it is behind, or of

@@ -9,10 +9,13 @@ use model::directory::import::NewAccount;
 use model::directory::links::{LinkKind, Run, Standing};
 use model::directory::members::MemberCommand;
 use model::directory::password_link::PasswordLink;
+use model::directory::placement::Placement;
 use model::directory::recovery::Recovery;
 use model::directory::rename::Referrer;
 use model::directory::roles::Role;
-use model::directory::row::{Credentials, NodeFacts, NodeNames, NodeState, ScramKeys, SettingValue};
+use model::directory::row::{
+    Credentials, GroupRow, NodeFacts, NodeNames, NodeRow, NodeState, ReplicaPlace, ScramKeys, SettingValue,
+};
 use model::directory::settings::Swap;
 use model::directory::spam::{Listing, Scope, SpamCommand};
 use model::directory::sync::{Batch, UserChange};
@@ -127,6 +130,7 @@ pub fn sync_changes() -> Vec<Sample<UserChange>> {
 
 pub fn member_commands() -> Vec<Sample<MemberCommand>> {
     let replicas = |first| vec![(GroupId(0), first), (GroupId(3), first + 1)];
+    let place = ReplicaPlace { replica: 9, node: NodeId(4) };
     samples!(MemberCommand:
         12 Found { node: NodeId(1), replicas: replicas(4), format: 7 },
         2 Form { node: NodeId(1), replicas: replicas(4) },
@@ -137,6 +141,11 @@ pub fn member_commands() -> Vec<Sample<MemberCommand>> {
         2 Place { group: GroupId(3), revision: 1, add: Some(NodeId(2)), remove: Some(NodeId(1)) },
         2 SetState { node: NodeId(2), state: NodeState::Draining },
         2 Activate { format: 11 },
+        19 Salvage(Placement {
+            nodes: [(NodeId(4), NodeRow { facts: facts("four", 9), state: NodeState::Active })].into(),
+            groups: [(GroupId(3), GroupRow { revision: 2, replicas: vec![place] })].into(),
+            drawn: 10,
+        }),
         2 Recover(Recovery { node: NodeId(1), replicas: replicas(20), lost: vec![GroupId(3)], accounts_skipped: 0 }),
     )
 }

@@ -57,7 +57,8 @@ pub(super) fn encode(encoded: &mut Encoded) {
     let origin = Origin { folder: model::FolderId(2), name: "Sent".into(), special_use: Some(SpecialUse::Sent) };
     encoded.add(
         samples!(Salvaged: 19 Counters { uidvalidity: 1 }, 19 Message { origin, message: message(3), earlier: 5 },
-        19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7))),
+        19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7)),
+        19 Removed(vec![(id(8), keys(9))])),
     );
     encoded.add(samples!(ByMode: 8 Notify, 8 Return));
 }

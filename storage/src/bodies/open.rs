@@ -64,7 +64,8 @@ impl Bodies {
         }
         match self.open_here(hash) {
             Err(error) if is_unusable(&error) => Ok(false),
-            opened => opened.map(|_| true),
+            // A staged file without an entry is being swept.
+            opened => opened.and_then(|_| self.is_placed(hash)),
         }
     }
 

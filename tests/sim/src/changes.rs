@@ -98,7 +98,7 @@ pub async fn remove_stranded(world: &Arc<World>) {
 }
 
 /// Invites a new machine until its node runs.
-async fn join(world: &Arc<World>, machine: Machine) {
+pub async fn join(world: &Arc<World>, machine: Machine) {
     loop {
         let through = world.any_machine();
         let token =

@@ -23,10 +23,14 @@ fn start_after(nodes: usize, before_the_copy: impl FnOnce(&Cluster)) -> Cluster 
     deliver(&cluster, A, &USERS, "first");
     before_the_copy(&cluster);
     (B..nodes).for_each(|node| cluster.kill(node));
-    let data = cluster.data(nodes - 1);
-    assert!(Command::new("cp").arg("-a").arg(data).arg(data.with_extension("old")).status().unwrap().success());
+    copy(&cluster, nodes - 1);
     cluster.restart(nodes - 1);
     cluster
+}
+
+fn copy(cluster: &Cluster, node: usize) {
+    let data = cluster.data(node);
+    assert!(Command::new("cp").arg("-a").arg(data).arg(data.with_extension("old")).status().unwrap().success());
 }
 
 fn roll_back(cluster: &mut Cluster, node: usize) {
@@ -138,6 +142,44 @@ fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
 }
 
+#[test]
+#[ignore = "long"]
+fn a_node_that_joined_in_a_diverged_history_stays_and_returns_its_mail() {
+    const REMOVED: &str = "eve@example.org";
+    let more = Vec::from_iter((0..12).map(|number| format!("user{number}@example.org")));
+    let users = Vec::from_iter(more.iter().map(String::as_str).chain([REMOVED]));
+    let mut cluster = start_after(3, |cluster| users.iter().for_each(|user| cluster.add_account(user)));
+    copy(&cluster, B);
+    cluster.restart(B);
+    let fourth = cluster.grow();
+    let votes = |status: Value| {
+        let replicas = status["shards"].as_array().unwrap().iter().flat_map(|at| at["replicas"].as_array().unwrap());
+        replicas.filter(|at| at["node"] == cluster.name(fourth) && at["voter"] == true).count()
+    };
+    cluster.wait_until("the shards have moved", 2 * PATIENCE, || cluster.status(A).map(votes) >= Some(24));
+    cluster.wait_whole();
+    deliver(&cluster, A, &users, "lost");
+    assert!(cluster.cli(A, &["account", "remove", REMOVED]).status.success());
+    [A, B, fourth].into_iter().for_each(|node| cluster.kill(node));
+    roll_back(&mut cluster, C);
+    roll_back(&mut cluster, B);
+    deliver(&cluster, B, &users, "other");
+    cluster.restart(fourth);
+    wait_for_status(&cluster, B, "from before the join of a node that it rejects");
+    cluster.restart(A);
+    for user in users {
+        let has_both = |node| {
+            inbox(&cluster, node, user).is_some_and(|(_, mut subjects)| {
+                subjects.sort();
+                subjects == ["lost", "other"]
+            })
+        };
+        cluster.wait_until(&format!("{user} has its mail"), 2 * PATIENCE, || cluster.living().all(has_both));
+    }
+    cluster.wait_whole();
+    cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
+}
+
 /// Schedules a new message of a user, and returns the id of the submission.
 fn schedule(cluster: &Cluster, user: &str) -> String {
     let jmap = |method, arguments| cluster.node(A).jmap((user, PASSWORD), method, arguments);
@@ -189,7 +231,5 @@ fn removed_accounts_and_scheduled_mail_of_a_diverged_history_are_salvaged() {
     let password = ["account", "password", BRIEF, "--password-stdin"];
     assert!(cluster.node(B).cli_with_input(&password, PASSWORD).status.success());
     assert!(cluster.imap(B, BRIEF).is_err() && cluster.cli(B, &["account", "enable", BRIEF]).status.success());
-    // Its shard has kept the removal if the others had elected no leader there.
-    cluster.cli(B, &["undelete", BRIEF]);
     wait_for_inbox(&cluster, BRIEF, &["lost"]);
 }

@@ -8,6 +8,8 @@ use model::{GroupId, NodeId, UnixMillis};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::{Acquire, Release};
 use std::sync::{Arc, Weak};
 use tokio::sync::{Notify, watch};
 
@@ -15,6 +17,7 @@ use tokio::sync::{Notify, watch};
 #[derive(Default)]
 pub struct Histories {
     open: Mutex<BTreeMap<GroupId, Weak<History>>>,
+    is_complete: AtomicBool,
     incidents: Mutex<Incidents>,
     /// The incidents that are on disk.
     pub saved_incidents: watch::Sender<Vec<Incident>>,
@@ -37,6 +40,11 @@ impl Histories {
         self.open.lock().insert(group, Arc::downgrade(history));
     }
 
+    /// All replicas that are on disk have been added.
+    pub fn complete(&self) {
+        self.is_complete.store(true, Release);
+    }
+
     /// The replica of `group` is being erased.
     pub fn remove(&self, group: GroupId) {
         self.open.lock().remove(&group);
@@ -52,9 +60,11 @@ impl Histories {
 
     /// Answers the inquiry of `node`.
     pub(in crate::raft) fn testify(&self, node: NodeId, inquiry: Inquiry) -> Testimonies {
-        let testify = |(group, applied)| {
-            let history = self.get(group).filter(|history| !history.is_outvoted())?;
-            Some((group, history.standing().testify(node, applied)))
+        let is_complete = self.is_complete.load(Acquire);
+        let testify = |(group, applied)| match self.get(group) {
+            Some(history) if history.is_outvoted() => None,
+            Some(history) => Some((group, Some(history.standing().testify(node, applied)))),
+            None => is_complete.then_some((group, None)),
         };
         inquiry.into_iter().filter_map(testify).collect()
     }

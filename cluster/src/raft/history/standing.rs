@@ -5,7 +5,7 @@ use super::testimony::{Electorate, Mark, Testimony};
 use crate::history::{Fence, IncidentKind};
 use crate::raft::types::{LeaderId, LogId};
 use faults::Fault;
-use model::NodeId;
+use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,6 +40,10 @@ pub struct Standing {
     pub electorate: Electorate,
     /// The latest testimony of each peer that responds; `None` for a release that gives none.
     pub peers: BTreeMap<NodeId, Option<Testimony>>,
+    /// The peers that say that they have no replica of the group.
+    pub without_replica: BTreeSet<NodeId>,
+    /// All other nodes of the cluster; `None` while the directory here may be too old to tell.
+    pub nodes: Option<BTreeSet<NodeId>>,
     /// The peer whose entries or snapshot were last admitted.
     pub sender: Option<NodeId>,
     floor: Option<Floor>,
@@ -114,6 +118,7 @@ impl Standing {
         }
         self.record.fenced = Some(cause);
         self.floor = None;
+        self.nodes = None;
         self.peers.clear();
     }
 
@@ -168,8 +173,18 @@ impl Standing {
         self.record.presumed = self.record.presumed.max(fork.map(|fork| fork.index));
     }
 
+    /// Whether a quorum of its voters share this replica's history.
+    fn has_quorum(&self) -> bool {
+        self.electorate.is_quorum(|replica, node| {
+            replica == self.record.replica || (self.peers.contains_key(&node) && !self.conflicts_with(node))
+        })
+    }
+
     /// A peer whose history contradicts this one and is that of a quorum.
-    pub fn outvoted_by(&self) -> Option<NodeId> {
+    ///
+    /// After a change of voters, both can have one. The later voters of a shard prevail then. Those of the directory
+    /// yield, because the earlier ones reject them until it lists them.
+    pub fn outvoted_by(&self, group: GroupId) -> Option<NodeId> {
         let wins = |(_, winner): &(NodeId, &Testimony)| {
             let supports = |replica: u64, node: NodeId| {
                 self.testimony(node).is_some_and(|peer| {
@@ -181,7 +196,9 @@ impl Standing {
             // An old copy from before the group grew is a quorum by itself.
             let is_alone = winner.electorate.is_quorum(|replica, _| replica == winner.own.replica);
             let is_outgrown = self.electorate.votes(self.record.replica) && is_alone;
-            winner.electorate.is_quorum(supports) && !is_outgrown
+            let prevails =
+                !group.is_directory() && self.electorate.newest() > winner.electorate.newest() && self.has_quorum();
+            winner.electorate.is_quorum(supports) && !is_outgrown && !prevails
         };
         self.testimonies().find(wins).map(|(node, _)| node)
     }
@@ -201,11 +218,16 @@ impl Standing {
         self.testimony(node).is_some_and(|peer| peer.own.replica == replica && !peer.is_fenced && !self.conflicts(peer))
     }
 
-    /// The other voters that have not responded.
+    /// The other voters that have not testified. One without a replica cannot tell where the group has moved, so all
+    /// nodes are awaited in its place.
     fn silent(&self) -> BTreeSet<NodeId> {
-        let voters = self.latest_electorate().voters.iter().flatten();
-        let silent = voters.filter(|(id, node)| **id != self.record.replica && !self.peers.contains_key(node));
-        silent.map(|(_, node)| *node).collect()
+        let voters = self.latest_electorate().voters.iter().flatten().filter(|(id, _)| **id != self.record.replica);
+        let mut awaited = BTreeSet::from_iter(voters.map(|(_, node)| *node));
+        if let Some(nodes) = self.nodes.as_ref().filter(|_| !awaited.is_disjoint(&self.without_replica)) {
+            awaited = &(&awaited | nodes) - &self.without_replica;
+        }
+        awaited.retain(|node| !self.peers.contains_key(node));
+        awaited
     }
 
     /// What a quorum decided is known to a sound voter of each possible quorum, or else to no replica at all.
@@ -280,14 +302,11 @@ impl Standing {
     }
 
     pub fn fence(&self) -> Option<Fence> {
-        let agrees = |replica, node| {
-            replica == self.record.replica || (self.peers.contains_key(&node) && !self.conflicts_with(node))
-        };
         match self.record.fenced {
             Some(IncidentKind::Diverged) => Some(Fence::Diverged),
             Some(IncidentKind::OldData) if self.floor.is_some() => Some(Fence::OldData { waits_for: BTreeSet::new() }),
             Some(IncidentKind::OldData) => Some(Fence::OldData { waits_for: self.silent() }),
-            None => (self.has_conflict() && !self.electorate.is_quorum(agrees)).then_some(Fence::Diverged),
+            None => (self.has_conflict() && !self.has_quorum()).then_some(Fence::Diverged),
         }
     }
 }

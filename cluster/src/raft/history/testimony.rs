@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 /// The request: for each group, the last entry that the caller has applied.
 pub type Inquiry = BTreeMap<GroupId, Option<u64>>;
 
-/// The response, for those groups of which the node has a replica.
-pub type Testimonies = BTreeMap<GroupId, Testimony>;
+/// The response; `None` where the node has no replica. It omits those that are being opened or replaced.
+pub type Testimonies = BTreeMap<GroupId, Option<Testimony>>;
 
 /// What a replica has made durable, and can never lose by the rules of Raft.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +52,11 @@ impl Electorate {
             is_majority(voters.iter().filter(|(id, node)| counts(**id, **node)).count(), voters.len())
         };
         !self.voters.is_empty() && self.voters.iter().all(has_majority)
+    }
+
+    /// The highest replica id among the voters.
+    pub fn newest(&self) -> Option<u64> {
+        self.voters.iter().flat_map(BTreeMap::keys).max().copied()
     }
 
     pub fn votes(&self, replica: u64) -> bool {

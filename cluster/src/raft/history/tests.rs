@@ -5,13 +5,15 @@ use super::standing::{Record, Standing};
 use super::testimony::Electorate;
 use crate::history::Fence;
 use crate::raft::types::{LeaderId, LogEntry, LogId, Proposal};
-use model::{Command, Entry, NodeId, OperationId};
+use model::{Command, Entry, GroupId, NodeId, OperationId};
 use openraft::entry::RaftEntry;
 use openraft::vote::RaftLeaderId;
 
 const A: NodeId = NodeId(1);
 const B: NodeId = NodeId(2);
 const C: NodeId = NodeId(3);
+const D: NodeId = NodeId(4);
+const SHARD: GroupId = GroupId(1);
 
 /// A digit is the blank entry of that term, and a letter a proposal.
 fn lineage(log: &str) -> Lineage {
@@ -129,14 +131,14 @@ fn only_a_quorum_that_agrees_outvotes_a_replica() {
     let mut a = replica(A, "1abc");
     let mut b = replica(B, "1a2x");
     consult(&mut a, &b);
-    assert_eq!((a.outvoted_by(), a.fence(), a.may_follow(B)), (None, Some(Fence::Diverged), false));
+    assert_eq!((a.outvoted_by(SHARD), a.fence(), a.may_follow(B)), (None, Some(Fence::Diverged), false));
     consult(&mut a, &replica(C, "1a3y"));
-    assert_eq!(a.outvoted_by(), None);
+    assert_eq!(a.outvoted_by(SHARD), None);
     consult(&mut a, &replica(C, "1a2"));
-    assert_eq!(a.outvoted_by(), Some(B));
+    assert_eq!(a.outvoted_by(SHARD), Some(B));
     consult(&mut b, &a);
     consult(&mut b, &replica(C, "1a2"));
-    assert_eq!((b.outvoted_by(), b.fence(), b.may_lead()), (None, None, true));
+    assert_eq!((b.outvoted_by(SHARD), b.fence(), b.may_lead()), (None, None, true));
 }
 
 #[test]
@@ -159,4 +161,40 @@ fn old_data_from_before_a_fork_decides_between_its_sides() {
     consult(&mut c, &b);
     c.vote = c.recover(Some(1));
     assert!(c.may_vote_for(B, b.lineage.last()) && !c.may_vote_for(A, a.lineage.last()));
+}
+
+#[test]
+fn of_two_quorums_the_later_voters_keep_a_shard_and_the_earlier_ones_the_directory() {
+    let moved = |node| {
+        let electorate = Electorate { voters: vec![[B, C, D].map(|node| (node.0, node)).into()] };
+        let mut standing = replica(node, "1abc");
+        standing.electorate = electorate;
+        standing
+    };
+    let mut c = moved(C);
+    consult(&mut c, &replica(A, "1a2x"));
+    consult(&mut c, &replica(B, "1a2x"));
+    assert_eq!(c.outvoted_by(SHARD), Some(A));
+    consult(&mut c, &moved(D));
+    assert_eq!((c.outvoted_by(SHARD), c.outvoted_by(GroupId::DIRECTORY)), (None, Some(A)));
+    let mut a = replica(A, "1a2x");
+    for peer in [replica(B, "1a2x"), moved(C), moved(D)] {
+        consult(&mut a, &peer);
+    }
+    assert_eq!(a.outvoted_by(SHARD), Some(C));
+}
+
+#[test]
+fn old_data_waits_for_all_nodes_in_place_of_a_voter_without_a_replica() {
+    let mut a = replica(A, "1a");
+    a.raise_fence(crate::history::IncidentKind::OldData);
+    consult(&mut a, &replica(B, "1a"));
+    a.nodes = Some([B, C, D].into());
+    assert_eq!(a.fence(), Some(Fence::OldData { waits_for: [C].into() }));
+    a.without_replica.insert(C);
+    a.recover(Some(1));
+    assert_eq!(a.fence(), Some(Fence::OldData { waits_for: [D].into() }));
+    consult(&mut a, &replica(D, "1a"));
+    a.recover(Some(1));
+    assert_eq!(a.fence(), None);
 }

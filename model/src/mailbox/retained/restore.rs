@@ -16,10 +16,13 @@ use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 
 /// Restores those of `items` that `source` has into `account`. An item for which there is no room stays retained.
+///
+/// `has_same_folders` unless the account is another one or was created again: the ids of folders mean others then.
 pub fn restore(
     txn: &mut dyn Txn,
     place: Place,
     (source, account): (AccountId, AccountId),
+    has_same_folders: bool,
     items: &[(MessageId, ThreadKeys)],
     outcome: &mut Outcome,
 ) -> Result<Reply, ReadError> {
@@ -32,8 +35,7 @@ pub fn restore(
     let mut target = Target { txn, place, account, outcome, messages: 0 };
     for (id, keys) in items {
         let Some(mut retained) = super::get(target.txn, source, *id)? else { continue };
-        if source != account {
-            // The id means another folder in this account.
+        if !has_same_folders {
             retained.origin.iter_mut().for_each(|origin| origin.folder = row::NO_FOLDER);
         }
         if source != account && retained.cause != Cause::AccountRemoved {

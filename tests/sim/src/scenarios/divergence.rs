@@ -6,10 +6,10 @@ use super::stage::{ACCOUNTS, Stage};
 use crate::checks::uids::Seen;
 use crate::checks::{acknowledged, bodies, incidents, liveness, outside, replicas};
 use crate::client::look;
-use crate::nemesis;
 use crate::network::Machine;
 use crate::random::Random;
 use crate::world::{World, groups, shard_of};
+use crate::{changes, nemesis};
 use cluster::runtime::{sleep, timeout};
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, view};
@@ -54,7 +54,9 @@ enum Evidence {
 pub async fn run(world: &Arc<World>, random: Random, length: Duration) {
     let scenario = async {
         let Some(mut stage) = Stage::prepare(world, random).await else { return };
-        let Some(histories) = diverge(&mut stage).await else { return };
+        let has_joins = stage.random.chance(30);
+        let histories = if has_joins { diverge_with_joins(&mut stage).await } else { diverge(&mut stage).await };
+        let Some(histories) = histories else { return };
         if stage.random.chance(50) {
             nemesis::run(world.clone(), stage.random.fork(), length).await;
             sleep(Duration::from_secs(5)).await;
@@ -101,6 +103,38 @@ async fn diverge(stage: &mut Stage) -> Option<[History; 2]> {
         forget_lineages(&world, [absent, stage.sick], &log_ends);
     }
     world.start(holder);
+    Some([first, second])
+}
+
+/// One or two machines join in the lost history, and get replicas. The other one continues with the first three.
+async fn diverge_with_joins(stage: &mut Stage) -> Option<[History; 2]> {
+    let world = stage.world.clone();
+    let [holder, other] = stage.peers;
+    world.elsewhere.lock().is_down = true;
+    propose(stage, DirectoryCommand::AddDomain { name: DOMAIN.into() }).await;
+    take_mail(stage).await;
+    world.crash(other);
+    let mut images = vec![(stage.sick, world.with_host(stage.sick, |host| host.image())?)];
+    if stage.random.chance(50) {
+        images.push((other, world.with_host(other, |host| host.image())?));
+        world.start(other);
+    }
+    let last = world.machines().into_iter().max()?;
+    let newcomers = last + 1..=last + if stage.random.chance(30) { 2 } else { 1 };
+    for machine in newcomers.clone() {
+        changes::join(&world, machine).await;
+    }
+    sleep(BALANCED).await;
+    let first = live(stage, "first").await;
+    let returning = || newcomers.clone().chain([holder]);
+    returning().for_each(|machine| world.crash(machine));
+    images.into_iter().for_each(|(machine, image)| world.roll_back(machine, image));
+    world.happened("divergence");
+    world.happened("join in a lost history");
+    world.start(other);
+    world.start(stage.sick);
+    let second = live(stage, "second").await;
+    returning().for_each(|machine| world.start(machine));
     Some([first, second])
 }
 

@@ -57,7 +57,9 @@ impl Stage {
         let is_healthy = |machine| {
             world.cluster(machine).is_some_and(|cluster| cluster.disk().condition == cluster::DiskCondition::Healthy)
         };
-        while !world.machines().into_iter().all(is_healthy) || status::expendable(world, self.sick).await.len() < 3 {
+        while !world.machines().into_iter().all(is_healthy)
+            || status::expendable(world, self.sick).await != world.machines()
+        {
             if began.elapsed() > RECOVERY_TIMEOUT {
                 return world.violation(format!("I19: the cluster stays degraded; {}", liveness::replicas(world)));
             }
