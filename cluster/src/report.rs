@@ -37,7 +37,7 @@ pub struct NodeHealth {
     pub applied_earlier: BTreeMap<GroupId, u64>,
     /// The peers that it cannot connect to.
     pub unreachable: BTreeSet<NodeId>,
-    /// The addresses of nodes that it rejects although they have joined this cluster.
+    /// The addresses of nodes that have joined this cluster and are not in its directory.
     pub unknown_peers: BTreeSet<IpAddr>,
 }
 

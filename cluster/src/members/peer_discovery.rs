@@ -21,9 +21,9 @@ pub async fn known_members(context: &NodeContext) -> Result<Bytes, String> {
 }
 
 /// `peers` and the members that they know besides. Skipped while the directory's leader sends heartbeats: its log has
-/// them all.
+/// them all, unless a peer has another history.
 pub async fn discover_peers(context: &NodeContext, rows: Option<&DirectoryRows>, peers: Peers) -> Peers {
-    if rows.is_some() && !context.replicas.leader_is_silent(GroupId::DIRECTORY) {
+    if rows.is_some() && !context.replicas.leader_is_silent(GroupId::DIRECTORY) && !context.peer_client.has_conflict() {
         return peers;
     }
     let others = peers.keys().filter(|node| **node != context.node);

@@ -27,6 +27,9 @@ pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
         }
         if let Some(rows) = rows {
             context.transport.set_removed(peers::removed(&rows));
+            for node in peers.keys().filter(|node| !rows.nodes.contains_key(node)) {
+                context.transport.record_unlisted(*node);
+            }
         }
         if let Err(error) = context.replicas.record_formed().await {
             tracing::error!(%error, "failed to write the identity record, will retry");

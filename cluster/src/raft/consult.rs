@@ -35,6 +35,11 @@ impl PeerClient {
         standing.has_conflict() || peers.iter().any(|peer| !standing.peers.contains_key(&peer.node))
     }
 
+    /// Whether a peer has another history of the directory.
+    pub fn has_conflict(&self) -> bool {
+        self.histories.get(GroupId::DIRECTORY).is_some_and(|history| history.standing().has_conflict())
+    }
+
     /// Consults `node` about one group, unless it has testified recently.
     pub(in crate::raft) async fn meet(&self, node: NodeId, group: GroupId, history: &Arc<History>) {
         let is_known = history.standing().peers.contains_key(&node);
@@ -61,7 +66,9 @@ impl PeerClient {
             self.consult(node, &self.histories.all()).await;
         }
         let mut standing = history.standing();
-        let admits = standing.may_follow(node) && standing.is_continued_by(node, applied);
+        // A fenced replica does not lead, so its stream may be from before it was replaced.
+        let is_fenced = standing.testimony(node).is_some_and(|sender| sender.is_fenced);
+        let admits = !is_fenced && standing.may_follow(node) && standing.is_continued_by(node, applied);
         if admits {
             standing.sender = Some(node);
         }

@@ -15,7 +15,7 @@ impl Replica {
         let leads = self.leads();
         let vote = {
             let mut standing = context.history.standing();
-            if let Some(source) = standing.outvoted_by(context.group) {
+            if let Some(source) = standing.outvoted_by() {
                 return context.history.outvote(source);
             }
             if leads && !standing.may_lead() { standing.vote } else { standing.recover(context.log.durable_index()) }

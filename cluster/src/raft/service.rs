@@ -93,7 +93,7 @@ impl RaftService {
 
     async fn heartbeat(&self, from: NodeId, heartbeat: Heartbeat) -> Option<AppendResponse> {
         let replica = self.replicas.find(heartbeat.to)?;
-        if !replica.context().history.standing().may_follow(from) {
+        if !replica.context().history.standing().heeds(from, heartbeat.vote.leader_id) {
             return None;
         }
         // One slow group must not delay the responses of the others.

@@ -180,7 +180,14 @@ impl Transport {
         }
     }
 
-    /// The addresses of nodes that keep connecting with a certificate of this cluster, and are no peers.
+    /// Notes that the directory lacks a peer, which only other peers know.
+    pub fn record_unlisted(&self, node: NodeId) {
+        if let Backend::Quic(quic) = &self.backend {
+            quic.peer_table.lock().record_unlisted(node);
+        }
+    }
+
+    /// The addresses of nodes that keep connecting with a certificate of this cluster, and are not in its directory.
     pub fn unknown_peers(&self) -> BTreeSet<IpAddr> {
         match &self.backend {
             Backend::Quic(quic) => quic.peer_table.lock().unknown_peers.persistent(Instant::now()),

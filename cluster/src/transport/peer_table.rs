@@ -62,6 +62,14 @@ impl PeerTable {
         self.removed = keys;
     }
 
+    /// Counts the open connections of a peer as those of an unknown one.
+    pub fn record_unlisted(&mut self, node: NodeId) {
+        let incoming = self.peers.get(&node).into_iter().flat_map(|entry| &entry.incoming);
+        for (_, connection) in incoming.filter(|(_, connection)| connection.close_reason().is_none()) {
+            self.unknown_peers.record(connection.remote_address(), Instant::now());
+        }
+    }
+
     /// Whether any peer is connected.
     pub fn is_connected(&self) -> bool {
         let stands = |(_, connection): (Instance, Connection)| connection.close_reason().is_none();
@@ -88,7 +96,7 @@ impl PeerTable {
             if self.removed.contains(&key) {
                 return Ok(Admission::Removed);
             }
-            self.unknown_peers.record(connection.remote_address().ip().to_canonical(), Instant::now());
+            self.unknown_peers.record(connection.remote_address(), Instant::now());
             return Err("the node is not a known cluster member".into());
         };
         if !is_named(certificate, *node) {

@@ -165,7 +165,7 @@ fn a_node_that_joined_in_a_diverged_history_stays_and_returns_its_mail() {
     roll_back(&mut cluster, B);
     deliver(&cluster, B, &users, "other");
     cluster.restart(fourth);
-    wait_for_status(&cluster, B, "from before the join of a node that it rejects");
+    wait_for_status(&cluster, B, "from before the join of another node");
     cluster.restart(A);
     for user in users {
         let has_both = |node| {

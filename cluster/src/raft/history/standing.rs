@@ -5,7 +5,7 @@ use super::testimony::{Electorate, Mark, Testimony};
 use crate::history::{Fence, IncidentKind};
 use crate::raft::types::{LeaderId, LogId};
 use faults::Fault;
-use model::{GroupId, NodeId};
+use model::NodeId;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,6 +46,8 @@ pub struct Standing {
     pub nodes: Option<BTreeSet<NodeId>>,
     /// The peer whose entries or snapshot were last admitted.
     pub sender: Option<NodeId>,
+    /// The last leader that has testified under its vote.
+    leader: Option<(NodeId, LeaderId)>,
     floor: Option<Floor>,
 }
 
@@ -125,6 +127,7 @@ impl Standing {
     /// The replica has the state of another history now.
     pub fn restart(&mut self, lineage: Lineage) {
         self.lineage = lineage;
+        self.leader = None;
         self.record.presumed = None;
         self.record.witnessed.clear();
         self.raise_fence(IncidentKind::Diverged);
@@ -182,9 +185,8 @@ impl Standing {
 
     /// A peer whose history contradicts this one and is that of a quorum.
     ///
-    /// After a change of voters, both can have one. The later voters of a shard prevail then. Those of the directory
-    /// yield, because the earlier ones reject them until it lists them.
-    pub fn outvoted_by(&self, group: GroupId) -> Option<NodeId> {
+    /// After a change of voters, both can have one. The later voters prevail then.
+    pub fn outvoted_by(&self) -> Option<NodeId> {
         let wins = |(_, winner): &(NodeId, &Testimony)| {
             let supports = |replica: u64, node: NodeId| {
                 self.testimony(node).is_some_and(|peer| {
@@ -196,8 +198,7 @@ impl Standing {
             // An old copy from before the group grew is a quorum by itself.
             let is_alone = winner.electorate.is_quorum(|replica, _| replica == winner.own.replica);
             let is_outgrown = self.electorate.votes(self.record.replica) && is_alone;
-            let prevails =
-                !group.is_directory() && self.electorate.newest() > winner.electorate.newest() && self.has_quorum();
+            let prevails = self.electorate.newest() > winner.electorate.newest() && self.has_quorum();
             winner.electorate.is_quorum(supports) && !is_outgrown && !prevails
         };
         self.testimonies().find(wins).map(|(node, _)| node)
@@ -269,6 +270,18 @@ impl Standing {
     pub fn may_follow(&self, node: NodeId) -> bool {
         let knows_its_vote = self.record.fenced.is_none() || self.floor.is_some_and(|floor| self.vote >= floor.vote);
         knows_its_vote && !self.conflicts_with(node)
+    }
+
+    /// As [`Self::may_follow`] for a heartbeat, which can truncate and commit entries without opening a stream. So its
+    /// sender must have testified since its election.
+    pub fn heeds(&mut self, node: NodeId, vote: LeaderId) -> bool {
+        if self.conflicts_with(node) {
+            self.leader.take_if(|(leader, _)| *leader == node);
+        } else if self.peers.get(&node).is_some_and(|peer| peer.as_ref().is_none_or(|peer| peer.own.vote == Some(vote)))
+        {
+            self.leader = Some((node, vote));
+        }
+        self.leader == Some((node, vote)) && self.may_follow(node)
     }
 
     /// Whether the log of `node` continues this one, which was applied up to `applied` before `node` testified.

@@ -5,7 +5,7 @@ use super::standing::{Record, Standing};
 use super::testimony::Electorate;
 use crate::history::Fence;
 use crate::raft::types::{LeaderId, LogEntry, LogId, Proposal};
-use model::{Command, Entry, GroupId, NodeId, OperationId};
+use model::{Command, Entry, NodeId, OperationId};
 use openraft::entry::RaftEntry;
 use openraft::vote::RaftLeaderId;
 
@@ -13,7 +13,6 @@ const A: NodeId = NodeId(1);
 const B: NodeId = NodeId(2);
 const C: NodeId = NodeId(3);
 const D: NodeId = NodeId(4);
-const SHARD: GroupId = GroupId(1);
 
 /// A digit is the blank entry of that term, and a letter a proposal.
 fn lineage(log: &str) -> Lineage {
@@ -131,14 +130,14 @@ fn only_a_quorum_that_agrees_outvotes_a_replica() {
     let mut a = replica(A, "1abc");
     let mut b = replica(B, "1a2x");
     consult(&mut a, &b);
-    assert_eq!((a.outvoted_by(SHARD), a.fence(), a.may_follow(B)), (None, Some(Fence::Diverged), false));
+    assert_eq!((a.outvoted_by(), a.fence(), a.may_follow(B)), (None, Some(Fence::Diverged), false));
     consult(&mut a, &replica(C, "1a3y"));
-    assert_eq!(a.outvoted_by(SHARD), None);
+    assert_eq!(a.outvoted_by(), None);
     consult(&mut a, &replica(C, "1a2"));
-    assert_eq!(a.outvoted_by(SHARD), Some(B));
+    assert_eq!(a.outvoted_by(), Some(B));
     consult(&mut b, &a);
     consult(&mut b, &replica(C, "1a2"));
-    assert_eq!((b.outvoted_by(SHARD), b.fence(), b.may_lead()), (None, None, true));
+    assert_eq!((b.outvoted_by(), b.fence(), b.may_lead()), (None, None, true));
 }
 
 #[test]
@@ -164,7 +163,7 @@ fn old_data_from_before_a_fork_decides_between_its_sides() {
 }
 
 #[test]
-fn of_two_quorums_the_later_voters_keep_a_shard_and_the_earlier_ones_the_directory() {
+fn of_two_quorums_the_later_voters_prevail() {
     let moved = |node| {
         let electorate = Electorate { voters: vec![[B, C, D].map(|node| (node.0, node)).into()] };
         let mut standing = replica(node, "1abc");
@@ -174,14 +173,14 @@ fn of_two_quorums_the_later_voters_keep_a_shard_and_the_earlier_ones_the_directo
     let mut c = moved(C);
     consult(&mut c, &replica(A, "1a2x"));
     consult(&mut c, &replica(B, "1a2x"));
-    assert_eq!(c.outvoted_by(SHARD), Some(A));
+    assert_eq!(c.outvoted_by(), Some(A));
     consult(&mut c, &moved(D));
-    assert_eq!((c.outvoted_by(SHARD), c.outvoted_by(GroupId::DIRECTORY)), (None, Some(A)));
+    assert_eq!(c.outvoted_by(), None);
     let mut a = replica(A, "1a2x");
     for peer in [replica(B, "1a2x"), moved(C), moved(D)] {
         consult(&mut a, &peer);
     }
-    assert_eq!(a.outvoted_by(SHARD), Some(C));
+    assert_eq!(a.outvoted_by(), Some(C));
 }
 
 #[test]
@@ -197,4 +196,19 @@ fn old_data_waits_for_all_nodes_in_place_of_a_voter_without_a_replica() {
     consult(&mut a, &replica(D, "1a"));
     a.recover(Some(1));
     assert_eq!(a.fence(), None);
+}
+
+#[test]
+fn a_heartbeat_counts_once_its_sender_has_testified_as_that_leader() {
+    let (mut c, a) = (replica(C, "1a"), replica(A, "1a2b"));
+    let vote = a.vote.unwrap();
+    consult(&mut c, &replica(A, "1a"));
+    assert!(!c.heeds(A, vote));
+    consult(&mut c, &a);
+    assert!(c.heeds(A, vote));
+    c.peers.clear();
+    assert!(c.heeds(A, vote), "a lost inquiry costs no election");
+    c.restart(lineage("1a3x"));
+    c.record.fenced = None;
+    assert!(!c.heeds(A, vote));
 }

@@ -145,7 +145,7 @@ pub enum AttentionKind {
     /// The disk of the node `subject` is slow, failing or hung.
     DiskFault,
     /// `count` replicas on the node `subject` have old or diverged data, and do not vote. Without `count`, it
-    /// rejects a node that joined after its data was copied.
+    /// does not know a node that joined after its data was copied.
     OldData,
     /// Within the last day, the node `subject` ran on an old copy of its data.
     Rollback,
