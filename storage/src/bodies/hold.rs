@@ -53,7 +53,7 @@ impl Drop for BodyHold {
 #[cfg(test)]
 mod tests {
     use crate::bodies::{Bodies, Removal};
-    use crate::disk::{RealDisk, ensure_directory};
+    use crate::disk::{FlawedDisk, RealDisk, ensure_directory};
     use std::sync::Arc;
 
     #[test]
@@ -74,6 +74,29 @@ mod tests {
         assert!(bodies.is_staged(&hash));
         bodies.sweep_staging(&bodies.placed_staged()).unwrap();
         assert!(!bodies.is_staged(&hash));
+    }
+
+    #[test]
+    fn a_sweep_on_a_hung_disk_blocks_no_lookup() {
+        let directory = tempfile::tempdir().unwrap();
+        let disk = FlawedDisk::new(Arc::new(RealDisk::open(directory.path()).unwrap()));
+        Bodies::directories().for_each(|made| ensure_directory(&disk, &made).unwrap());
+        let (bodies, group) = (Bodies::new(Arc::new(disk.clone())), model::GroupId(1));
+        let hash = bodies.stage().finish_as_file().unwrap();
+        bodies.name(group, 1, &[hash]);
+        bodies.forget(group, 1, 1);
+        let (sender, swept) = std::sync::mpsc::channel();
+        std::thread::scope(|scope| {
+            let _hung = disk.hang();
+            scope.spawn(|| bodies.sweep_staging(&bodies.placed_staged()).unwrap());
+            scope.spawn(|| {
+                while bodies.is_staged(&hash) {
+                    std::thread::yield_now();
+                }
+                sender.send(()).unwrap();
+            });
+            assert_eq!(swept.recv_timeout(std::time::Duration::from_secs(60)), Ok(()));
+        });
     }
 
     #[test]

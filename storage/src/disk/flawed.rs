@@ -51,6 +51,12 @@ impl FlawedDisk {
         self.flaws.lock().failure = Some(failure);
     }
 
+    /// Every operation hangs until the result is dropped.
+    #[cfg(test)]
+    pub(crate) fn hang(&self) -> impl Sized + '_ {
+        self.flaws.lock()
+    }
+
     /// Nothing fails any more; limits stay.
     pub fn heal(&self) {
         self.flaws.lock().failure = None;

@@ -116,6 +116,16 @@ fn diverged_histories_have_one_trace_and_lose_no_mail() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
+fn histories_that_both_have_a_quorum_merge() {
+    for seed in [285, 313, 392, 439] {
+        let outcome = run(seed, Settings { divergence_percent: 100, ..Settings::default() });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        assert!(outcome.faults.contains_key("join in a lost history"), "seed {seed}");
+    }
+}
+
+#[test]
 fn a_seed_with_sick_nodes_has_one_trace_and_breaks_no_promise() {
     let settings = Settings { sickness_percent: 100, ..without_sick_nodes() };
     let outcome = run(15, settings);
