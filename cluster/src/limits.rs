@@ -239,7 +239,7 @@ pub const DIAL_BACKOFF_MIN: Duration = Duration::from_millis(50);
 /// The longest such backoff: a peer that is back is reached within a second.
 pub const DIAL_BACKOFF_MAX: Duration = Duration::from_millis(500);
 /// A node with a certificate of the cluster is reported once the directory has lacked it for so long.
-pub const UNKNOWN_PEER_REPORTED_AFTER: Duration = Duration::from_secs(20);
+pub const UNKNOWN_PEER_REPORTED_AFTER: Duration = Duration::from_secs(5);
 /// It is forgotten so long after its last attempt.
 pub const UNKNOWN_PEER_FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 /// Idle timeout of a connection; its calls then fail with an unknown outcome.

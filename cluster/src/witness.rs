@@ -22,6 +22,11 @@ impl Cluster {
         self.context().peer_client.histories.report()
     }
 
+    /// Whether a node has joined this cluster that its directory lacks. Then accounts may be missing too.
+    pub fn has_unknown_peers(&self) -> bool {
+        !self.context().transport.unknown_peers().is_empty()
+    }
+
     /// Waits until a replica was replaced, which may have set mail aside. For one waiter.
     pub async fn replica_replaced(&self) {
         self.context().peer_client.histories.replaced.notified().await;

@@ -25,7 +25,7 @@ pub enum Barrier {
         /// Whether consensus had to be asked.
         asked: bool,
     },
-    /// The local replica lags: it is new, was offline or is fenced. Another one is up to date.
+    /// The local replica lags: it is new, was offline, is fenced or has failed. Another one is up to date.
     Lagging,
 }
 
@@ -39,7 +39,10 @@ impl Router {
             if held.context().history.fence().is_some() {
                 return Ok(Barrier::Lagging);
             }
-            let replica = held.reader()?;
+            let replica = match held.reader() {
+                Err(ReadError::Unavailable) if !self.others_of(group).await.is_empty() => return Ok(Barrier::Lagging),
+                replica => replica?,
+            };
             let passed = match self.target(group, &mut attempts).await {
                 // The replica was replaced by a new one just now.
                 Target::Local(leader) if leader.context().replica != held.context().replica => {

@@ -297,6 +297,22 @@ async fn rows_on_another_node_are_those_of_one_moment_and_all_of_them() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_node_whose_replica_has_failed_reads_from_the_others() {
+    let nodes = four().await;
+    let group = nodes[1].replicas.group(SHARD).unwrap();
+    group.replica().unwrap().panic_in_state_machine().await;
+    nodes[0].propose(1, create_account(1)).await.unwrap();
+    let deadline = later();
+    while group.replica().is_some() && Instant::now() < deadline {
+        tokio::task::yield_now().await;
+    }
+    let rows = nodes[1].rows().await;
+    assert_eq!(crate::runtime::blocking(move || accounts(&rows, &[1])).await.unwrap(), 1);
+    drop(group);
+    kill_all(nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_large_body_reaches_the_leader_before_the_entry_that_names_it() {
     let nodes = four().await;
     nodes[0].propose(1, create_account(ACCOUNT.0)).await.unwrap();

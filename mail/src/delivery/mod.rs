@@ -354,7 +354,8 @@ impl Delivery {
     /// The reply that refuses it.
     pub fn check_quorum(&self) -> Result<(), Reply> {
         // A large message would wait for this node's disk until its sender gives up.
-        if self.cluster.disk().writes_hang {
+        // With old data, valid recipients would be rejected.
+        if self.cluster.disk().writes_hang || self.cluster.has_unknown_peers() {
             return Err(unavailable());
         }
         let lost = self.cluster.lost_quorums();

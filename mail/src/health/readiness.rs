@@ -18,7 +18,7 @@ pub enum Obstacle {
     /// It reaches no majority of the voters of some group: accounts there can be read only.
     #[error("quorum lost")]
     NoQuorum,
-    /// Some of its replicas are fenced.
+    /// Some of its replicas are fenced, or its directory lacks a node that has joined.
     #[error("it has old or diverged data")]
     OldData,
     /// An election, or a replica that has stopped.
@@ -46,7 +46,7 @@ impl Obstacle {
             Some(Obstacle::Disk(health.disk.condition))
         } else if cluster.groups().any(|group| cluster.has_lost_quorum(group)) {
             Some(Obstacle::NoQuorum)
-        } else if !health.history.fenced.is_empty() {
+        } else if !health.history.fenced.is_empty() || !health.unknown_peers.is_empty() {
             Some(Obstacle::OldData)
         } else if !cluster.status().is_available() {
             Some(Obstacle::NoLeader)

@@ -166,6 +166,7 @@ fn a_node_that_joined_in_a_diverged_history_stays_and_returns_its_mail() {
     deliver(&cluster, B, &users, "other");
     cluster.restart(fourth);
     wait_for_status(&cluster, B, "from before the join of another node");
+    assert!(!cluster.deliver(B, USERS[0], "deferred").is_ok_and(|reply| reply.code == 250));
     cluster.restart(A);
     for user in users {
         let has_both = |node| {

@@ -185,8 +185,11 @@ impl Standing {
 
     /// A peer whose history contradicts this one and is that of a quorum.
     ///
-    /// After a change of voters, both can have one. The later voters prevail then.
+    /// After a change of voters, both can have one. The later voters prevail then, and also if neither has one
+    /// although all nodes have responded.
     pub fn outvoted_by(&self) -> Option<NodeId> {
+        let has_responded = |node: &NodeId| self.peers.contains_key(node) || self.without_replica.contains(node);
+        let is_stuck = !self.has_quorum() && self.nodes.as_ref().is_some_and(|nodes| nodes.iter().all(has_responded));
         let wins = |(_, winner): &(NodeId, &Testimony)| {
             let supports = |replica: u64, node: NodeId| {
                 self.testimony(node).is_some_and(|peer| {
@@ -199,7 +202,8 @@ impl Standing {
             let is_alone = winner.electorate.is_quorum(|replica, _| replica == winner.own.replica);
             let is_outgrown = self.electorate.votes(self.record.replica) && is_alone;
             let prevails = self.electorate.newest() > winner.electorate.newest() && self.has_quorum();
-            winner.electorate.is_quorum(supports) && !is_outgrown && !prevails
+            let yields = is_stuck && self.electorate.newest() < winner.electorate.newest() && self.conflicts(winner);
+            yields || (winner.electorate.is_quorum(supports) && !is_outgrown && !prevails)
         };
         self.testimonies().find(wins).map(|(node, _)| node)
     }
@@ -308,10 +312,14 @@ impl Standing {
             && self.floor.is_none_or(|floor| last >= floor.log && is_needed())
     }
 
-    /// A log that contradicts a committed entry must not lead: no replica with that entry would follow it.
+    /// A log that contradicts a committed entry must not lead: no replica with that entry would follow it. Nor must one
+    /// that lacks it, if its holder can be elected.
     pub fn may_lead(&self) -> bool {
         let overrides = |peer: &Testimony| self.lineage.differs_up_to(&peer.lineage, peer.applied());
-        self.record.fenced.is_none() && !self.agreeing().any(overrides)
+        let is_ahead = |peer: &Testimony| {
+            peer.electorate.votes(peer.own.replica) && peer.own.committed.is_some_and(|entry| self.lineage.lacks(entry))
+        };
+        self.record.fenced.is_none() && !self.agreeing().any(|peer| overrides(peer) || is_ahead(peer))
     }
 
     pub fn fence(&self) -> Option<Fence> {

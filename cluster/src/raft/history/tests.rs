@@ -212,3 +212,26 @@ fn a_heartbeat_counts_once_its_sender_has_testified_as_that_leader() {
     c.record.fenced = None;
     assert!(!c.heeds(A, vote));
 }
+
+#[test]
+fn without_any_quorum_the_later_voters_prevail_once_all_nodes_have_responded() {
+    let mut c = replica(C, "1abc");
+    c.electorate = Electorate { voters: vec![[(2, B), (3, C), (5, D)].into()] };
+    let mut b = replica(B, "1a2x");
+    b.nodes = Some([C, D].into());
+    c.nodes = Some([B].into());
+    consult(&mut b, &c);
+    consult(&mut c, &b);
+    assert_eq!(b.outvoted_by(), None);
+    b.without_replica.insert(D);
+    assert_eq!((b.outvoted_by(), c.outvoted_by()), (Some(C), None));
+}
+
+#[test]
+fn a_term_that_was_won_twice_is_not_led_without_its_committed_entries() {
+    let mut b = replica(B, "1a2");
+    consult(&mut b, &replica(A, "1a2 b"));
+    assert!(b.may_lead());
+    consult(&mut b, &replica(A, "1a2b"));
+    assert!(!b.may_lead());
+}
