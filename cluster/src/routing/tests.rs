@@ -297,18 +297,18 @@ async fn rows_on_another_node_are_those_of_one_moment_and_all_of_them() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_whose_replica_has_failed_reads_from_the_others() {
+async fn a_failed_replica_does_not_fail_a_read() {
     let nodes = four().await;
-    let group = nodes[1].replicas.group(SHARD).unwrap();
-    group.replica().unwrap().panic_in_state_machine().await;
-    nodes[0].propose(1, create_account(1)).await.unwrap();
+    let group = nodes[0].replicas.group(SHARD).unwrap();
+    let replica = group.replica().unwrap();
+    replica.panic_in_state_machine().await;
+    replica.propose(proposal(1, Command::Mailbox(create_account(1))), later()).await.unwrap_err();
     let deadline = later();
     while group.replica().is_some() && Instant::now() < deadline {
         tokio::task::yield_now().await;
     }
-    let rows = nodes[1].rows().await;
-    assert_eq!(crate::runtime::blocking(move || accounts(&rows, &[1])).await.unwrap(), 1);
-    drop(group);
+    assert_eq!(nodes[0].router.barrier(SHARD).await.err(), None);
+    drop((group, replica));
     kill_all(nodes).await;
 }
 
