@@ -22,9 +22,11 @@ impl Cluster {
         self.context().peer_client.histories.report()
     }
 
-    /// Whether a node has joined this cluster that its directory lacks. Then accounts may be missing too.
+    /// Whether a node has joined this cluster that its directory lacks. Then accounts may be missing too. After a
+    /// recovery that is expected, and a lost node that returns must not stop mail.
     pub fn has_unknown_peers(&self) -> bool {
         !self.context().transport.unknown_peers().is_empty()
+            && self.context().directory.last_rows().is_some_and(|rows| !rows.was_recovered)
     }
 
     /// Waits until a replica was replaced, which may have set mail aside. For one waiter.

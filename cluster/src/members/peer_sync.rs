@@ -31,6 +31,9 @@ pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
                 context.transport.record_unlisted(*node);
             }
         }
+        if context.peer_client.is_behind() {
+            context.transport.forget_unknown_peers();
+        }
         if let Err(error) = context.replicas.record_formed().await {
             tracing::error!(%error, "failed to write the identity record, will retry");
         }

@@ -40,6 +40,11 @@ impl PeerClient {
         self.histories.get(GroupId::DIRECTORY).is_some_and(|history| history.standing().has_conflict())
     }
 
+    /// Whether the directory here has yet to catch up with a peer's.
+    pub fn is_behind(&self) -> bool {
+        self.histories.get(GroupId::DIRECTORY).is_none_or(|history| history.standing().is_behind())
+    }
+
     /// Consults `node` about one group, unless it has testified recently.
     pub(in crate::raft) async fn meet(&self, node: NodeId, group: GroupId, history: &Arc<History>) {
         let is_known = history.standing().peers.contains_key(&node);

@@ -29,6 +29,8 @@ pub struct DirectoryRows {
     pub drawn: u64,
     /// The active format version.
     pub active_format: u32,
+    /// Whether the cluster has ever continued with one node alone.
+    pub was_recovered: bool,
 }
 
 /// The desired replicas of one group.
@@ -44,7 +46,7 @@ impl DirectoryRows {
     fn read(view: &ReadView) -> Result<Self, ReadError> {
         let (nodes, groups) = (view::nodes(view)?, view::groups(view)?);
         let (drawn, active_format) = (view::counter(view, "replica")?, view::active_format(view)?);
-        Ok(DirectoryRows { nodes, groups, drawn, active_format })
+        Ok(DirectoryRows { nodes, groups, drawn, active_format, was_recovered: view::recovery(view)?.is_some() })
     }
 
     /// The desired replicas of a group; `None` when it has no row.

@@ -187,6 +187,13 @@ impl Transport {
         }
     }
 
+    /// The directory may be about to list them.
+    pub fn forget_unknown_peers(&self) {
+        if let Backend::Quic(quic) = &self.backend {
+            quic.peer_table.lock().unknown_peers = unknown_peers::UnknownPeers::default();
+        }
+    }
+
     /// The addresses of nodes that keep connecting with a certificate of this cluster, and are not in its directory.
     pub fn unknown_peers(&self) -> BTreeSet<IpAddr> {
         match &self.backend {

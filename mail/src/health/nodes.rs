@@ -142,8 +142,8 @@ fn clock(name: &str, trust: ClockTrust, offset_ms: i64) -> Option<Finding> {
 
 fn unknown_peers(name: &str, addresses: &BTreeSet<IpAddr>) -> Option<Finding> {
     let list = Vec::from_iter(addresses.iter().map(IpAddr::to_string)).join(", ");
-    let text = format!("{name} has data from before the join of another node ({list}), and defers new mail");
-    let remedy = format!("start all nodes and delete no data; if this stays, {SNAPSHOT_GUIDE}");
+    let text = format!("{name} has data from before the join of another node ({list}), and may lack its mail");
+    let remedy = format!("delete no data; stop that node if it was given up, else start all nodes; {SNAPSHOT_GUIDE}");
     (!addresses.is_empty()).then(|| Finding::new(Kind::OldData, Critical, name, text).remedy(remedy))
 }
 

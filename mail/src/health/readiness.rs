@@ -46,7 +46,7 @@ impl Obstacle {
             Some(Obstacle::Disk(health.disk.condition))
         } else if cluster.groups().any(|group| cluster.has_lost_quorum(group)) {
             Some(Obstacle::NoQuorum)
-        } else if !health.history.fenced.is_empty() || !health.unknown_peers.is_empty() {
+        } else if !health.history.fenced.is_empty() || cluster.has_unknown_peers() {
             Some(Obstacle::OldData)
         } else if !cluster.status().is_available() {
             Some(Obstacle::NoLeader)

@@ -313,13 +313,16 @@ impl Standing {
     }
 
     /// A log that contradicts a committed entry must not lead: no replica with that entry would follow it. Nor must one
-    /// that lacks it, if its holder can be elected.
+    /// that lacks it, if its holder is a voter.
     pub fn may_lead(&self) -> bool {
         let overrides = |peer: &Testimony| self.lineage.differs_up_to(&peer.lineage, peer.applied());
-        let is_ahead = |peer: &Testimony| {
-            peer.electorate.votes(peer.own.replica) && peer.own.committed.is_some_and(|entry| self.lineage.lacks(entry))
-        };
-        self.record.fenced.is_none() && !self.agreeing().any(|peer| overrides(peer) || is_ahead(peer))
+        self.record.fenced.is_none() && !self.agreeing().any(overrides) && !self.is_behind()
+    }
+
+    /// Whether a voter of this history has committed an entry that this log lacks.
+    pub fn is_behind(&self) -> bool {
+        let voters = self.agreeing().filter(|peer| peer.electorate.votes(peer.own.replica));
+        voters.filter_map(|peer| peer.own.committed).any(|entry| self.lineage.lacks(entry))
     }
 
     pub fn fence(&self) -> Option<Fence> {
