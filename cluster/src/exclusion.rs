@@ -1,4 +1,5 @@
-//! Data directories that must not run as their node again: a copy that the peers rejected, and a removed node.
+//! Data directories that must not run as their node again: a copy that the peers rejected, a removed node, and one
+//! whose mail was salvaged.
 //!
 //! A marker in `cluster/` stops later starts. Everything here blocks, and erases nothing that may be a last copy (I19).
 
@@ -13,6 +14,7 @@ use storage::disk::{Disk, RealDisk, ensure_tree_removed, ensure_unlinked, read_s
 
 const REJECTED: &str = "rejected";
 const REMOVED: &str = "removed";
+const SALVAGED: &str = "salvaged";
 /// The files of the database still hold the deleted rows, with DKIM, TLS and backup keys.
 const SECRETS: [&str; 3] = ["cluster/ca.key", "cluster/node.key", "rows"];
 
@@ -24,6 +26,16 @@ pub fn rejection_marker(data: &Path) -> PathBuf {
 /// Records that the peers kept another process of this node.
 pub fn mark_rejected(data: &Path, reason: &str) -> io::Result<()> {
     mark(Arc::new(RealDisk::open(data)?), REJECTED, reason)
+}
+
+/// The file that exists in a data directory whose mail the cluster has taken over.
+pub fn salvage_marker(data: &Path) -> PathBuf {
+    data.join(path(SALVAGED))
+}
+
+/// Its queue must not be sent a second time.
+pub(crate) fn mark_salvaged(disk: Arc<dyn Disk>) -> io::Result<()> {
+    mark(disk, SALVAGED, "the cluster has taken over the mail of this data directory")
 }
 
 /// A recovered copy is a cluster of its own.

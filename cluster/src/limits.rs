@@ -350,6 +350,8 @@ pub const BACKOFF_MAX: Duration = Duration::from_millis(800);
 pub const SNAPSHOTS_SENT_MAX: usize = 2;
 /// Snapshots that a node receives concurrently.
 pub const SNAPSHOTS_RECEIVED_MAX: usize = 2;
+/// The block cache for a data directory that is salvaged, whose rows are read about once.
+pub const SALVAGE_CACHE_BYTES: usize = 16 << 20;
 /// Names of bodies in one frame of a snapshot: 256 KiB.
 pub const MANIFEST_NAMES_PER_FRAME: usize = 8_192;
 /// Bodies requested at once: 32 KiB of names, and enough small bodies to keep a link busy.

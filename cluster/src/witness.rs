@@ -29,7 +29,7 @@ impl Cluster {
             && self.context().directory.last_rows().is_some_and(|rows| !rows.was_recovered)
     }
 
-    /// Waits until a replica was replaced, which may have set mail aside. For one waiter.
+    /// Waits until a replica was replaced or salvaged, which may have set mail aside. For one waiter.
     pub async fn replica_replaced(&self) {
         self.context().peer_client.histories.replaced.notified().await;
     }

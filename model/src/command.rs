@@ -111,6 +111,16 @@ impl Command {
         }
     }
 
+    /// As [`Self::bodies`], with those that are kept in rows.
+    pub fn all_bodies(&self) -> Vec<&BodyRef> {
+        match self.inner() {
+            Command::Queue(QueueCommand::EnqueueFrom { messages, .. }) => {
+                messages.iter().map(|new| &new.body).collect()
+            }
+            command => command.bodies(),
+        }
+    }
+
     /// Whether it only adds mail, and its proposer does not go on to read local rows without a barrier.
     pub fn only_adds_mail(&self) -> bool {
         match self {

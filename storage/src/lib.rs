@@ -19,6 +19,7 @@ pub mod sim;
 pub mod snapshot;
 pub mod state;
 pub mod store;
+pub mod truncated;
 
 pub use bodies::{Bodies, BodyHold, BodyReader, HEAD_BYTES, Lender, StagedBody};
 pub use free_space::{SpaceStatus, SpaceWatch};

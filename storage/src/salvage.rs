@@ -3,8 +3,8 @@
 //! Each replacement has a directory with one numbered record for each [`Lost`] item. A message is beside its record as
 //! `NUMBER.eml`: a copy, since a link would count as a reference to the body.
 
-use crate::bodies::{SET_ASIDE, copy_file, place};
-use crate::disk::{ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
+use crate::bodies::{Bodies, SET_ASIDE, copy_file};
+use crate::disk::{Disk, DiskFile, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
 use crate::state::{Core, io_error};
 use crate::store::Store;
 use model::salvage::{Comparison, Lost};
@@ -18,21 +18,53 @@ fn root() -> String {
     format!("{SET_ASIDE}/salvage")
 }
 
-/// Durably writes all that only the loser has, or nothing. Returns whether there was anything.
-fn set_aside(core: &Core, comparison: &Comparison<'_>) -> io::Result<bool> {
-    let disk = &*core.disk;
+/// Where the rows and bodies of the loser are.
+#[derive(Clone, Copy)]
+enum Loser<'a> {
+    /// A replica of this node.
+    Replica(&'a Core),
+    /// Another data directory. Its nodes do not return, and nothing repairs its bodies.
+    Elsewhere(&'a Bodies),
+}
+
+impl Loser<'_> {
+    fn copy_body(self, hash: &BodyHash, into: &dyn DiskFile) -> io::Result<()> {
+        let bodies = match self {
+            Loser::Replica(core) => &*core.bodies,
+            Loser::Elsewhere(bodies) => bodies,
+        };
+        let copy = || copy_file(&*bodies.open_unverified(hash)?, into).map(drop);
+        if bodies.scrub(hash).is_some() {
+            return copy();
+        }
+        if matches!(self, Loser::Replica(_)) && !bodies.missing().contains(hash) {
+            bodies.suspect(*hash);
+            return Err(io::Error::other("a damaged message is repaired first"));
+        }
+        // What can be read of it stays set aside, and is reported.
+        copy().or_else(|error| if error.kind() == io::ErrorKind::StorageFull { Err(error) } else { Ok(()) })
+    }
+}
+
+/// Durably writes all that only the loser has, or nothing. Returns the number of messages, if there was anything.
+fn set_aside(disk: &dyn Disk, loser: Loser<'_>, comparison: &Comparison<'_>) -> io::Result<Option<u64>> {
     let prefix = format!("{}/{:02}", root(), comparison.group.0);
     let unfinished = format!("{prefix}{UNFINISHED}");
     ensure_tree_removed(disk, &unfinished)?;
     ensure_directory(disk, &unfinished)?;
     let mut count = 0_u64;
+    let mut messages = 0_u64;
     let written = comparison.lost(&mut |lost| {
+        if matches!((loser, &lost), (Loser::Elsewhere(_), Lost::Placement(_))) {
+            return Ok(());
+        }
         count += 1;
-        write(core, &format!("{unfinished}/{count:010}"), &lost).map_err(|error| ReadError(error.to_string()))
+        messages += u64::from(lost.body().is_some());
+        write(disk, loser, &format!("{unfinished}/{count:010}"), &lost).map_err(|error| ReadError(error.to_string()))
     });
     if written.is_err() || count == 0 {
         ensure_tree_removed(disk, &unfinished)?;
-        return written.map(|()| false).map_err(io_error);
+        return written.map(|()| None).map_err(io_error);
     }
     let mut number = 1_u64;
     while disk.stat(&format!("{prefix}-{number}"))?.is_some() {
@@ -40,25 +72,18 @@ fn set_aside(core: &Core, comparison: &Comparison<'_>) -> io::Result<bool> {
     }
     disk.sync_all()?;
     disk.rename(&unfinished, &format!("{prefix}-{number}"))?;
-    disk.sync_all().map(|()| true)
+    disk.sync_all().map(|()| Some(messages))
 }
 
-fn write(core: &Core, path: &str, lost: &Lost) -> io::Result<()> {
+fn write(disk: &dyn Disk, loser: Loser<'_>, path: &str, lost: &Lost) -> io::Result<()> {
     if let Some(body) = lost.body() {
-        let copy = core.disk.create(&format!("{path}{MESSAGE}"))?;
-        let copy_body = || copy_file(&*core.disk.open(&place(&body.hash))?, &*copy);
+        let copy = disk.create(&format!("{path}{MESSAGE}"))?;
         match &body.inline {
             Some(bytes) => copy.write_at(0, bytes)?,
-            None if core.bodies.scrub(&body.hash).is_some() => drop(copy_body()?),
-            // The repair has given up. What can be read of it stays set aside, and is reported.
-            None if core.bodies.missing().contains(&body.hash) => drop(copy_body()),
-            None => {
-                core.bodies.suspect(body.hash);
-                return Err(io::Error::other("a damaged message is repaired first"));
-            }
+            None => loser.copy_body(&body.hash, &*copy)?,
         }
     }
-    core.disk.create(path)?.write_at(0, &codec::encode(lost))
+    disk.create(path)?.write_at(0, &codec::encode(lost))
 }
 
 /// The record of a [`Lost`] item.
@@ -77,11 +102,16 @@ impl crate::Install {
 
     /// Sets aside what the group has now and this snapshot lacks. Returns whether there was anything.
     pub fn set_aside_lost(&self, fork: Option<u64>) -> io::Result<bool> {
-        self.compare(fork, set_aside)
+        self.compare(fork, |core, comparison| Ok(set_aside(&*core.disk, Loser::Replica(core), comparison)?.is_some()))
     }
 }
 
 impl Store {
+    /// Sets aside here what the loser, whose bodies are in `other`, alone has. Returns the number of messages.
+    pub fn set_aside_from(&self, other: &Store, comparison: &Comparison<'_>) -> io::Result<u64> {
+        Ok(set_aside(&*self.disk(), Loser::Elsewhere(&other.bodies()), comparison)?.unwrap_or(0))
+    }
+
     /// What is set aside, in the order in which it is to be put back. Removes the directories that are done.
     pub fn salvage_records(&self) -> io::Result<Vec<Record>> {
         let disk = self.disk();

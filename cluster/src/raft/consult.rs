@@ -66,7 +66,7 @@ impl PeerClient {
     pub(in crate::raft) async fn admits(&self, node: NodeId, group: GroupId, history: &Arc<History>) -> bool {
         let applied = history.standing().applied;
         self.consult(node, &[(group, history.clone())]).await;
-        let would_truncate = history.standing().forks_from(node);
+        let would_truncate = history.standing().fork_from(node).is_some();
         if would_truncate {
             self.consult(node, &self.histories.all()).await;
         }
@@ -115,7 +115,7 @@ impl PeerClient {
         }
     }
 
-    async fn inquire(&self, node: NodeId, inquiry: &Inquiry) -> Result<Testimonies, CallError> {
+    pub(in crate::raft) async fn inquire(&self, node: NodeId, inquiry: &Inquiry) -> Result<Testimonies, CallError> {
         let deadline = Instant::now() + HISTORY_TIMEOUT;
         let response = self.transport()?.call(node, Service::History, codec::encode(inquiry), deadline).await?;
         codec::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))

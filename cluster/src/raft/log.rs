@@ -228,6 +228,9 @@ impl RaftLogStorage<TypeConfig> for Log {
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
         let index = last.map(|last| last.index);
+        let first = index.map_or(0, |index| index + 1);
+        let history = self.shared.history.clone();
+        crate::runtime::blocking(move || history.set_aside_from(first)).await?;
         {
             let mut state = self.shared.state.lock();
             state.cache.truncate_after(index);
@@ -280,6 +283,7 @@ pub async fn waiting_entries(log: &GroupLog, count: u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::raft::tests::harness::append_to;
     use crate::raft::types::Proposal;
     use crate::testing;
     use futures::TryStreamExt;
@@ -328,6 +332,27 @@ mod tests {
         assert_eq!(log.try_get_log_entries(..).await.unwrap(), all);
         let streamed: Vec<LogEntry> = log.entries_stream(2..).await.try_collect().await.unwrap();
         assert_eq!(streamed, all[2..]);
+    }
+
+    #[tokio::test]
+    async fn the_messages_of_truncated_entries_are_kept() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = testing::open_store(directory.path());
+        let mut log = open(&store).await;
+        let messages = [b"stays".to_vec(), b"inline".to_vec(), vec![b'x'; ENTRY_BYTES]];
+        for (index, message) in (0..).zip(&messages) {
+            let mut staged = store.bodies().stage();
+            staged.write(message).unwrap();
+            let append = append_to(model::FolderId(1), staged.finish().unwrap(), model::Flags::NONE);
+            let operation = OperationId::new(index, [0; 10]);
+            let proposal = Proposal::new(Entry { operation, proposed_at: 1, command: Command::Mailbox(append) });
+            log.blocking_append([LogEntry::new_normal(entry(index).log_id, proposal)]).await.unwrap();
+        }
+        log.truncate_after(Some(entry(0).log_id)).await.unwrap();
+        let files = store.truncated_messages().unwrap();
+        let kept = Vec::from_iter(files.iter().map(|file| std::fs::read(directory.path().join(&file.path)).unwrap()));
+        assert!(kept == messages[1..], "{files:?}");
+        assert_eq!((files[0].group, files[0].operation), (GroupId(1), OperationId::new(1, [0; 10])));
     }
 
     #[tokio::test]

@@ -7,7 +7,7 @@
 //! sending             rpc, pipeline, commit_delay, heartbeat_batch, snapshot_sender
 //! receiving           service, append_receiver, snapshot_receiver
 //! both                message
-//! old data            history, consult, fence, replace
+//! old data            history, consult, fence, replace, relation
 //! ```
 
 mod append_receiver;
@@ -35,6 +35,7 @@ mod network;
 mod pipeline;
 mod read_index;
 pub mod recover;
+mod relation;
 mod replace;
 mod replica;
 mod rpc;
@@ -57,7 +58,8 @@ pub use context::{Origin, Replay, ReplicaContext, SharedContext};
 pub use log::waiting_entries;
 pub use membership::{ChangeError, Leadership, Members};
 pub use message::ReplicaAddress;
-pub use replace::replace;
+pub use relation::Relation;
+pub use replace::{apply_rest, replace};
 pub use replica::Replica;
 pub use rpc::PeerClient;
 pub use service::{RaftService, Replicas};

@@ -77,15 +77,17 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
     if holder.is_some_and(|member| member.node != context.member.node) {
         return Err(io::Error::other("the majority has given its id to a replica on another node").into());
     }
-    let fork = context.history.standing().lineage.fork(&lineage);
-    let fork = fork.filter(|fork| has_diverged || Some(fork.index) <= applied);
+    let any_fork = context.history.standing().lineage.fork(&lineage);
+    let fork = any_fork.filter(|fork| has_diverged || Some(fork.index) <= applied);
     let install = snapshot_receiver::take(context, &mut duplex).await?;
     // The source only waits for the end, and needs no vote.
     duplex.sender.send(codec::encode(&SnapshotReply::Installed(Vote::new(0, 0)))).await?;
     duplex.sender.finish()?;
     let (install, has_lost_operation) = snapshot_receiver::has_lost_operation(install).await?;
     if fork.is_some() || has_lost_operation {
-        apply_rest(context, &mut machine, applied).await?;
+        apply_rest(context).await?;
+    } else {
+        snapshot_receiver::set_aside_tail(context, any_fork.map(|fork| fork.index)).await?;
     }
     let fork = fork.filter(|fork| fork.is_exact).map(|fork| fork.index);
     let set_aside = blocking(move || install.set_aside_lost(fork).map(|has_lost| (install, has_lost)));
@@ -97,7 +99,9 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
 }
 
 /// Entries that this replica did not know to be committed may have been acknowledged all the same.
-async fn apply_rest(context: &ReplicaContext, machine: &mut StateMachine, applied: Option<u64>) -> io::Result<()> {
+pub async fn apply_rest(context: &ReplicaContext) -> io::Result<()> {
+    let mut machine = StateMachine::new(context);
+    let applied = machine.applied_state().await?.0.map(|applied| applied.index);
     let mut log = Log::open(context.log.clone(), context.compaction_trigger.clone(), context.history.clone()).await?;
     let entries = log.entries_stream(applied.map_or(0, |applied| applied + 1)..).await;
     machine.apply(Box::pin(entries.map_ok(|entry| (entry, None)))).await

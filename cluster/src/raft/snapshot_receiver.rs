@@ -29,6 +29,9 @@ pub async fn receive(
     let _alone = context.installing.lock().await;
     let install = take(context, &mut duplex).await?;
     let install = check_continuity(context, from, &head, install).await?;
+    // A snapshot ends a shorter log without truncating it.
+    let fork = context.history.standing().fork_from(from);
+    set_aside_tail(context, fork).await?;
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Box::new(install)) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
     let vote = installed.map_err(|fatal| CallError::Unknown(fatal.to_string()))?.vote;
@@ -60,6 +63,13 @@ async fn check_continuity(
         return Err(io::Error::other("the snapshot lacks operations that this replica has applied"));
     }
     Ok(install)
+}
+
+/// Keeps the messages of the unapplied entries from `fork` on.
+pub async fn set_aside_tail(context: &ReplicaContext, fork: Option<u64>) -> io::Result<()> {
+    let Some(first) = fork else { return Ok(()) };
+    let history = context.history.clone();
+    Ok(crate::runtime::blocking(move || history.set_aside_from(first)).await?)
 }
 
 /// See [`Install::has_lost_operation`].

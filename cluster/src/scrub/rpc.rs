@@ -22,8 +22,17 @@ pub enum Request {
     SoundGroups,
     /// Removes the caller's replicas up to these ids from the directory.
     Release(BTreeMap<GroupId, u64>),
-    /// Returns the paths of foreign Maildir files. Nodes before format 19 refuse it.
-    ForeignFiles,
+    /// Returns [`LooseFiles`]. Nodes before format 19 refuse it.
+    LooseFiles,
+}
+
+/// The first files of a node that may be mail and are in no mailbox, relative to its data directory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LooseFiles {
+    /// Those in the Maildir tree that no row names.
+    pub foreign: Vec<String>,
+    /// See [`storage::truncated`].
+    pub truncated: Vec<String>,
 }
 
 /// The groups whose replica on a node runs, is not known to be damaged and has a settled membership, with the nodes of

@@ -1,10 +1,11 @@
 //! Answers what other nodes and the administrator ask about damage.
 
-use super::rpc::{DamageReport, Request, SoundGroups, call};
+use super::rpc::{DamageReport, LooseFiles, Request, SoundGroups, call};
 use super::{compare, replace};
 use crate::context::NodeContext;
 use crate::handle::Cluster;
 use crate::limits::QUESTION_TIMEOUT;
+use crate::runtime::blocking_with;
 use crate::scrub_state::{Finding, ScrubProgress};
 use bytes::Bytes;
 use futures::future::join_all;
@@ -26,11 +27,11 @@ impl Cluster {
         reports
     }
 
-    /// By the name of each member whose scrub has finished according to `reports`, the Maildir files that no row names.
-    pub async fn foreign_files(
+    /// By the name of each member whose scrub has finished according to `reports`, its files outside of mailboxes.
+    pub async fn loose_files(
         &self,
         reports: &[(String, Result<DamageReport, String>)],
-    ) -> BTreeMap<String, Vec<String>> {
+    ) -> BTreeMap<String, LooseFiles> {
         let context = self.context();
         let rows = context.directory.rows().await.unwrap_or_default();
         let mut found = BTreeMap::new();
@@ -38,8 +39,8 @@ impl Cluster {
             let is_finished = report.as_ref().is_ok_and(|report| report.scrub.position.is_none());
             let node = rows.members().find(|(_, row)| row.facts.name == *name).map(|(node, _)| node);
             let files = match node.filter(|_| is_finished) {
-                Some(node) if node == context.node => context.scrub.foreign_files.lock().clone(),
-                Some(node) => call(context, node, &Request::ForeignFiles, QUESTION_TIMEOUT).await.unwrap_or_default(),
+                Some(node) if node == context.node => loose_files(context).await,
+                Some(node) => call(context, node, &Request::LooseFiles, QUESTION_TIMEOUT).await.unwrap_or_default(),
                 None => continue,
             };
             found.insert(name.clone(), files);
@@ -64,7 +65,7 @@ pub async fn handle(context: &NodeContext, from: NodeId, request: &[u8]) -> Resu
         Request::Report { start } => codec::encode(&report(context, start).await),
         Request::Checksum(group, operation) => codec::encode(&compare::local_checksum(context, group, operation)),
         Request::SoundGroups => codec::encode(&sound_groups(context)),
-        Request::ForeignFiles => codec::encode(&*context.scrub.foreign_files.lock()),
+        Request::LooseFiles => codec::encode(&loose_files(context).await),
         Request::Release(replicas) => codec::encode(&replace::release(context, from, &replicas).await?),
     };
     Ok(response.into())
@@ -86,6 +87,14 @@ async fn report(context: &NodeContext, start: bool) -> DamageReport {
         lost_bodies: context.body_repair.lost_count(),
         lost_messages: context.body_repair.lost_messages().await,
         database: context.store.database_damage(),
+    }
+}
+
+async fn loose_files(context: &NodeContext) -> LooseFiles {
+    let truncated = blocking_with(&context.store, |store| store.truncated_messages()).await.unwrap_or_default();
+    LooseFiles {
+        foreign: context.scrub.foreign_files.lock().clone(),
+        truncated: truncated.into_iter().take(storage::limits::FOREIGN_FILES_MAX).map(|file| file.path).collect(),
     }
 }
 

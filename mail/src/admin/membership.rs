@@ -6,12 +6,14 @@ use super::errors::{about, accepted, unreadable};
 use crate::health::ClusterOverview;
 use crate::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
+use cluster::SalvageError;
 use cluster::{Step, TokenError};
 use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, TokenItem};
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// A token as a joining node takes it: what names the cluster, what names the token, and its secret.
@@ -183,4 +185,16 @@ fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let found = nodes.into_iter().find(|(_, row)| row.is_member() && row.facts.name == name);
     found.ok_or_else(|| AdminError::NotFound(format!("{name}: no such node, see: mailnode node list")))
+}
+
+/// Sets aside the mail that only the data directory `directory` has.
+pub(super) async fn salvage(admin: &Admin, directory: PathBuf) -> Result<AdminReply, AdminError> {
+    let shown = directory.display().to_string();
+    admin.services.cluster.salvage(directory).await.map(AdminReply::Salvaged).map_err(|error| match error {
+        SalvageError::Unavailable(_) => AdminError::Unavailable(error.to_string()),
+        SalvageError::Io(_) | SalvageError::Open(storage::OpenError::Io(_)) => AdminError::Refused(format!(
+            "{shown}: {error}; the node must be able to write there, so move it into the node's own data directory"
+        )),
+        _ => AdminError::Refused(format!("{shown}: {error}")),
+    })
 }

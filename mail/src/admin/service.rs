@@ -235,6 +235,7 @@ impl Admin {
             ShardRepair { shard, write, skip_entry } => {
                 local(LocalCommand::ShardRepair { shard, write, skip_entry }).await
             }
+            ClusterSalvage { directory } => membership::salvage(self, directory).boxed().await,
             ShardRebalance { dry_run } => membership::rebalance(self, dry_run).await,
         }
     }

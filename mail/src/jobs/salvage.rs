@@ -37,6 +37,9 @@ pub(super) async fn run(proposer: Proposer) {
                 SALVAGE_RETRY_WAIT
             }
         };
+        if let Err(error) = salvage.drop_committed().await {
+            tracing::debug!(%error, "truncated messages are not checked yet, will retry");
+        }
         let _ = timeout(wait, salvage.0.cluster.replica_replaced()).await;
     }
 }
@@ -90,6 +93,18 @@ impl Salvage {
             }
         }
         result
+    }
+
+    /// Removes the files of truncated entries whose retry has been committed.
+    async fn drop_committed(&self) -> Result<()> {
+        let store = self.0.cluster.store();
+        for file in blocking_with(store, |store| store.truncated_messages()).await? {
+            let key = model::key::operation(file.operation);
+            if self.read(file.group, move |rows| rows.get(&key)).await?.is_some() {
+                blocking_with(store, move |store| file.remove(store)).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether the record is done with; otherwise it waits for an operator.

@@ -13,7 +13,7 @@ use crate::reply::Reply;
 use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
 use std::ops::RangeInclusive;
 
-pub(super) const ACCOUNT_COUNTER: &str = "account";
+const ACCOUNT_COUNTER: &str = "account";
 /// The Unix time of the last [`skip`].
 const SKIPPED_COUNTER: &str = "accounts-skipped";
 /// With the last id of a skipped range after it, the key of that range's first id.
@@ -50,14 +50,20 @@ pub(super) fn assign(txn: &mut dyn Txn, now: UnixMillis, wanted: AccountId) -> R
 /// different times assign different ones. It cannot be more: the ids of shared mailboxes have 32 bits for the account.
 pub(super) fn skip(txn: &mut dyn Txn, now: UnixMillis) -> Result<Reply, ReadError> {
     let elapsed = (now / 1000).saturating_sub(view::counter(txn, SKIPPED_COUNTER)?);
-    let upto = last(txn)?.0.saturating_add(elapsed);
+    skip_next(txn, elapsed)?;
+    raise(txn, SKIPPED_COUNTER, now / 1000)?;
+    Ok(Reply::Done)
+}
+
+/// Skips `count` ids, and returns the last.
+pub(super) fn skip_next(txn: &mut dyn Txn, count: u64) -> Result<u64, ReadError> {
+    let upto = last(txn)?.0.saturating_add(count);
     if view::supports(txn, Feature::SickNodes)? {
         skip_to(txn, upto)?;
     } else {
         raise(txn, ACCOUNT_COUNTER, upto)?;
     }
-    raise(txn, SKIPPED_COUNTER, now / 1000)?;
-    Ok(Reply::Done)
+    Ok(upto)
 }
 
 fn skip_to(txn: &mut dyn Txn, upto: u64) -> Result<(), ReadError> {

@@ -1,9 +1,8 @@
 //! What is decided for a whole cluster at once: that one node goes on without all others, and which format all speak.
 
-use super::account_ids::ACCOUNT_COUNTER;
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
-use super::{put, refused, send_as, view};
+use super::{account_ids, put, refused, send_as, view};
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -45,8 +44,7 @@ pub fn recover(txn: &mut dyn Txn, now: UnixMillis, recovery: &Recovery) -> Resul
         }
     }
     raise(txn, NODE_COUNTER, recovery.node.0)?;
-    let accounts = view::counter(txn, ACCOUNT_COUNTER)?.saturating_add(recovery.accounts_skipped);
-    raise(txn, ACCOUNT_COUNTER, accounts)?;
+    let accounts = account_ids::skip_next(txn, recovery.accounts_skipped)?;
     view::tokens(txn)?.into_iter().for_each(|(token, _)| txn.delete(&key::token(token)));
     let mut row = view::recovery(txn)?.unwrap_or_default();
     row.at = now;

@@ -5,7 +5,9 @@ use super::protocol::{Request, Response, VERSION};
 use super::socket;
 use super::{AdminCommand, AdminError, AdminReply, Page};
 use crate::config::SERVICE_DATA;
-use crate::limits::{CLI_CHANGE_PATIENCE, CLI_LOOK_PATIENCE, CLI_START_INTERVAL, CLI_START_PATIENCE};
+use crate::limits::{
+    CLI_CHANGE_PATIENCE, CLI_LOOK_PATIENCE, CLI_SALVAGE_PATIENCE, CLI_START_INTERVAL, CLI_START_PATIENCE,
+};
 use mail_api::admin::AuthCommand;
 use std::io::{self, Write};
 use std::os::unix::net::UnixStream;
@@ -90,7 +92,11 @@ impl Client {
     /// When the node refuses it or does not answer in time.
     pub fn call(&mut self, command: AdminCommand) -> Result<AdminReply, ClientError> {
         let is_slow = command.changes() || matches!(command, AdminCommand::Auth(AuthCommand::Test { .. }));
-        let patience = if is_slow { self.change_patience } else { self.look_patience };
+        let patience = match command {
+            AdminCommand::ClusterSalvage { .. } => CLI_SALVAGE_PATIENCE,
+            _ if is_slow => self.change_patience,
+            _ => self.look_patience,
+        };
         let asked = command.to_string();
         self.stream.set_write_timeout(Some(patience))?;
         self.stream.set_read_timeout(Some(patience))?;

@@ -10,13 +10,17 @@ use std::time::Duration;
 /// The scrub of every node; with `start`, a new one.
 pub(super) async fn verify(admin: &NodeAdmin, start: bool, timeout: Duration) -> Vec<VerifyItem> {
     let reports = admin.services.cluster.damage_reports(start, timeout).await;
-    let mut foreign = admin.services.cluster.foreign_files(&reports).await;
+    let mut loose = admin.services.cluster.loose_files(&reports).await;
     let mut items = items(admin, reports);
-    items.iter_mut().for_each(|item| item.foreign_files = foreign.remove(&item.node).unwrap_or_default());
+    for item in &mut items {
+        let files = loose.remove(&item.node).unwrap_or_default();
+        item.foreign_files = files.foreign;
+        item.uncommitted_messages = files.truncated;
+    }
     items
 }
 
-/// As [`verify`], without the foreign files, which take another request to each node.
+/// As [`verify`], without the files outside of mailboxes, which take another request to each node.
 pub(super) async fn damage(admin: &NodeAdmin, timeout: Duration) -> Vec<VerifyItem> {
     items(admin, admin.services.cluster.damage_reports(false, timeout).await)
 }
@@ -61,6 +65,7 @@ fn item(node: String, report: DamageReport, remedy: Remedy) -> VerifyItem {
         repaired_bodies: scrub.repaired,
         replaced_replicas,
         foreign_files: Vec::new(),
+        uncommitted_messages: Vec::new(),
         damaged_bodies: report.lost_bodies,
         damaged_messages: report.lost_messages.into_iter().map(damaged_message).collect(),
         problems,

@@ -41,6 +41,13 @@ pub enum BootError {
         marker = .0.display()
     )]
     Rejected(PathBuf),
+    /// The cluster has taken over its mail, according to this file.
+    #[error(
+        "the mail of this data directory was salvaged, and its queue would be sent twice. To add a node, use a new \
+         data directory and --join. To start it all the same, delete {marker}",
+        marker = .0.display()
+    )]
+    Salvaged(PathBuf),
     /// The database is damaged, and the other nodes have everything.
     #[error("{0}. The other nodes have sound replicas: start this node again, and it rebuilds itself from them")]
     Damaged(String),
@@ -50,7 +57,8 @@ pub enum BootError {
          some mail, and it holds the cluster's private keys.\n\
          If that node was recovered by mistake, stop it and start this one again.\n\
          To reuse this machine, move that directory aside and join with a new token; on another node: mailnode token \
-         create",
+         create\n\
+         Then take over its mail: mailnode cluster salvage",
         data = .0.display()
     )]
     Removed(PathBuf),

@@ -1,7 +1,7 @@
-//! Keeps a rejected copy and a removed node from starting again. Runs before and after the runtime, and blocks.
+//! Keeps a rejected or salvaged copy and a removed node from starting again. Runs before and after the runtime, and blocks.
 
 use super::{BootError, PASSWORD_FILE};
-use cluster::exclusion::{erase_secrets, is_removed, mark_rejected, rejection_marker};
+use cluster::exclusion::{erase_secrets, is_removed, mark_rejected, rejection_marker, salvage_marker};
 use std::path::Path;
 
 /// The secrets outside the cluster's own files, and the index, which has the words of all mail.
@@ -14,6 +14,9 @@ const SECRETS: [&str; 4] = ["tls/self-signed.key", PASSWORD_FILE, "known-network
 pub fn check(data: &Path) -> Result<(), BootError> {
     if is_removed(data) {
         return Err(BootError::Removed(data.to_owned()));
+    }
+    if salvage_marker(data).exists() {
+        return Err(BootError::Salvaged(salvage_marker(data)));
     }
     let marker = rejection_marker(data);
     if marker.exists() { Err(BootError::Rejected(marker)) } else { Ok(()) }

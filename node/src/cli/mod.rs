@@ -32,6 +32,7 @@ mod reference;
 mod restore;
 mod roles;
 mod run;
+mod salvage;
 mod send_as;
 mod settings;
 mod setup;
@@ -86,6 +87,9 @@ pub fn main() -> Exit {
                     rebuild::run(&data, yes).unwrap_or_else(Failure::tell)
                 }
                 Command::Cluster(ClusterCommand::Recover { yes }) => recover::run(&data, yes),
+                Command::Cluster(ClusterCommand::Salvage { directory, consent }) => {
+                    salvage::run(&data, &directory, consent).unwrap_or_else(Failure::tell)
+                }
                 command => run::run(&data, command).unwrap_or_else(|failure| failure.tell()),
             },
             Err(error) => exit::tell(&error, Exit::Usage),

@@ -94,7 +94,10 @@ fn words(report: &Report) -> String {
             others.join(", ")
         ));
         said.push("Shut them down first, or they could form a second cluster with the same identity.".to_owned());
-        said.push("Keep their data directories: they may hold mail that this node lacks.".to_owned());
+        said.push(
+            "Keep their data directories: `mailnode cluster salvage` takes over the mail that only they have."
+                .to_owned(),
+        );
     }
     if report.nothing_is_lost() {
         said.push("No acknowledged data will be lost: every write required this node.".to_owned());
@@ -190,7 +193,7 @@ mod tests {
         let expected = "\
 n1 will continue alone and permanently reject these nodes: n2.
 Shut them down first, or they could form a second cluster with the same identity.
-Keep their data directories: they may hold mail that this node lacks.
+Keep their data directories: `mailnode cluster salvage` takes over the mail that only they have.
 No acknowledged data will be lost: every write required this node.
 3 log entries may never have been acknowledged; they will be kept and applied.
 Mail clients will download their mail again.

@@ -67,5 +67,7 @@ fn lines(item: &VerifyItem) -> Vec<String> {
     if item.foreign_files.len() >= storage::limits::FOREIGN_FILES_MAX {
         lines.push("  there may be more foreign files".to_owned());
     }
+    let uncommitted = |path| format!("  not committed, needed only after a restored snapshot: {path}");
+    lines.extend(item.uncommitted_messages.iter().map(uncommitted));
     lines
 }

@@ -45,16 +45,18 @@ impl Bodies {
 
     /// Opens a body without asking other nodes; `NotFound` when it is not here, `InvalidData` when it is damaged.
     pub fn open_here(&self, hash: &BodyHash) -> io::Result<BodyReader> {
-        let file = {
-            // Rows of another node name what is just being put in its place here: half a file must not be read.
-            let _whole = self.lock(hash);
-            self.disk.open(&if self.is_placed(hash)? { place(hash) } else { staged_path(hash) })?
-        };
-        self.verify(file, hash).map_err(unreadable_is_damaged).inspect_err(|error| {
+        self.verify(self.open_unverified(hash)?, hash).map_err(unreadable_is_damaged).inspect_err(|error| {
             if is_unusable(error) {
                 self.report_damage(hash, error);
             }
         })
+    }
+
+    /// The placed or staged file of a body.
+    pub(crate) fn open_unverified(&self, hash: &BodyHash) -> io::Result<Box<dyn DiskFile>> {
+        // Rows of another node name what is just being put in its place here: half a file must not be read.
+        let _whole = self.lock(hash);
+        self.disk.open(&if self.is_placed(hash)? { place(hash) } else { staged_path(hash) })
     }
 
     /// As [`Self::contains`], but a file that was here before is read: a new entry must not rely on a damaged one (C3).

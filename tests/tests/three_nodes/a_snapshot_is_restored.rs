@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
 use tests::programs::installed;
@@ -181,6 +182,88 @@ fn a_node_that_joined_in_a_diverged_history_stays_and_returns_its_mail() {
     cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
 }
 
+fn salvage(cluster: &Cluster, node: usize, directory: &Path) -> String {
+    let output = cluster.cli(node, &["cluster", "salvage", directory.to_str().unwrap()]);
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
+fn senders(cluster: &Cluster, node: usize) -> Vec<Value> {
+    let queue: Value = serde_json::from_slice(&cluster.cli(node, &["queue", "list", "--json"]).stdout).unwrap();
+    Vec::from_iter(queue.as_array().unwrap().iter().map(|item| item["sender"].clone()))
+}
+
+#[test]
+fn a_copy_from_before_the_first_join_is_salvaged() {
+    const NEW: &str = "dee@example.org";
+    const OTHER: &str = "eve@example.org";
+    if !installed(&["curl"]) {
+        return;
+    }
+    let [ann, bob, _] = USERS;
+    let mut cluster = Cluster::first(Shape { relays: false });
+    USERS.iter().for_each(|user| cluster.add_account(user));
+    deliver(&cluster, A, &USERS, "first");
+    cluster.kill(A);
+    copy(&cluster, A);
+    cluster.restart(A);
+    cluster.grow();
+    cluster.grow();
+    cluster.wait_whole();
+    cluster.add_account(OTHER);
+    deliver(&cluster, A, &[ann, bob, OTHER], "other");
+    let mut imap = cluster.imap(A, bob).unwrap();
+    for command in ["SELECT INBOX", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
+        imap.ok(command).unwrap();
+    }
+    let before = wait_for_inbox(&cluster, ann, &["first", "other"]);
+    [B, C].into_iter().for_each(|node| cluster.kill(node));
+    roll_back(&mut cluster, A);
+    cluster.add_account(NEW);
+    deliver(&cluster, A, &[ann, bob, NEW], "lost");
+    schedule(&cluster, ann);
+    let old = cluster.data(A).to_owned();
+    cluster.restart(B);
+    assert!(salvage(&cluster, A, cluster.data(B)).contains("in use"));
+    cluster.kill(A);
+    cluster.restart(C);
+    cluster.wait_for("a majority", PATIENCE, || inbox(&cluster, B, ann));
+    assert!(salvage(&cluster, B, &old.join("mail")).contains("not the data directory"));
+    cluster.wait_until("it is salvaged", PATIENCE, || salvage(&cluster, B, &old).contains("only it had: 5"));
+    assert_ne!(wait_for_inbox(&cluster, ann, &["first", "other", "lost"]), before);
+    wait_for_inbox(&cluster, bob, &["other", "lost"]);
+    wait_for_inbox(&cluster, NEW, &["lost"]);
+    wait_for_inbox(&cluster, OTHER, &["other"]);
+    cluster.wait_until("its queue is taken over", PATIENCE, || senders(&cluster, C) == [ann]);
+    assert!(salvage(&cluster, C, &old).contains("salvaged before"));
+    cluster.spawn(A, &[]);
+    assert!(cluster.failed_start(A).contains("its queue would be sent twice"));
+}
+
+#[test]
+#[ignore = "long"]
+fn what_a_recovery_has_lost_is_salvaged() {
+    const NEW: &str = "dee@example.org";
+    let mut cluster = start(3);
+    cluster.add_account(NEW);
+    deliver(&cluster, A, &[USERS[0], NEW], "lost");
+    cluster.wait_until("it is refused", PATIENCE, || salvage(&cluster, A, cluster.data(B)).contains("is a member"));
+    [A, C].into_iter().for_each(|node| cluster.kill(node));
+    let recover = ["cluster", "recover", "--yes", "--data", cluster.data(B).to_str().unwrap()];
+    assert!(Command::new(tests::node::binary()).args(recover).status().unwrap().success());
+    cluster.restart(B);
+    deliver(&cluster, B, &USERS[..1], "other");
+    assert!(salvage(&cluster, B, cluster.data(A)).contains("only it had: 2"));
+    assert!(salvage(&cluster, B, cluster.data(C)).contains("only it had"));
+    let is_done = || fs::read_dir(cluster.data(B).join("set-aside/salvage")).unwrap().flatten().all(is_empty);
+    cluster.wait_until("all is put back", PATIENCE, is_done);
+    wait_for_inbox(&cluster, USERS[0], &["first", "other", "lost"]);
+    wait_for_inbox(&cluster, NEW, &["lost"]);
+}
+
+fn is_empty(entry: fs::DirEntry) -> bool {
+    fs::read_dir(entry.path()).map_or(true, |mut names| names.next().is_none())
+}
+
 /// Schedules a new message of a user, and returns the id of the submission.
 fn schedule(cluster: &Cluster, user: &str) -> String {
     let jmap = |method, arguments| cluster.node(A).jmap((user, PASSWORD), method, arguments);
@@ -223,12 +306,8 @@ fn removed_accounts_and_scheduled_mail_of_a_diverged_history_are_salvaged() {
     deliver(&cluster, B, &USERS, "other");
     cluster.restart(A);
     wait_for_inbox(&cluster, cyd, &["first", "other", "lost"]);
-    let senders = || {
-        let queue: Value = serde_json::from_slice(&cluster.cli(B, &["queue", "list", "--json"]).stdout).unwrap();
-        Vec::from_iter(queue.as_array().unwrap().iter().map(|item| item["sender"].clone()))
-    };
-    cluster.wait_until("the cancelled message has left the queue", PATIENCE, || senders() == [bob]);
-    assert!(cancel(&cluster, bob, &later) && senders().is_empty());
+    cluster.wait_until("the cancelled message has left the queue", PATIENCE, || senders(&cluster, B) == [bob]);
+    assert!(cancel(&cluster, bob, &later) && senders(&cluster, B).is_empty());
     let password = ["account", "password", BRIEF, "--password-stdin"];
     assert!(cluster.node(B).cli_with_input(&password, PASSWORD).status.success());
     assert!(cluster.imap(B, BRIEF).is_err() && cluster.cli(B, &["account", "enable", BRIEF]).status.success());

@@ -162,9 +162,9 @@ impl Standing {
         has_copy && !self.has_conflict()
     }
 
-    /// Whether the log of `node` differs from this one, committed or not.
-    pub fn forks_from(&self, node: NodeId) -> bool {
-        self.testimony(node).is_some_and(|peer| self.lineage.fork(&peer.lineage).is_some())
+    /// Where the log of `node` differs from this one, committed or not.
+    pub fn fork_from(&self, node: NodeId) -> Option<u64> {
+        Some(self.lineage.fork(&self.testimony(node)?.lineage)?.index)
     }
 
     /// Keeps unapplied entries that `node` would overwrite, if there is evidence of a lost history: `has_diverged` in

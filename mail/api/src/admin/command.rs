@@ -374,6 +374,11 @@ pub enum AdminCommand {
         /// Pass over this log entry.
         skip_entry: Option<u64>,
     },
+    /// Takes over the mail that only another data directory of this cluster has.
+    ClusterSalvage {
+        /// Its absolute path on this node.
+        directory: std::path::PathBuf,
+    },
     /// Spreads replicas evenly.
     ShardRebalance {
         /// Only say what would move.

@@ -48,6 +48,7 @@ impl AdminCommand {
                     | NodeRemove { .. }
                     | NodeReplace { .. }
                     | ShardRepair { write: true, .. }
+                    | ClusterSalvage { .. }
             ),
         }
     }

@@ -104,6 +104,7 @@ impl Display for AdminCommand {
             NodeReplace { old, new } => write!(out, "node replace {old} {new}"),
             ShardList => write!(out, "shard list"),
             ShardMove { shard, from, to } => write!(out, "shard move {shard} {from} {to}"),
+            ClusterSalvage { directory } => write!(out, "cluster salvage {}", directory.display()),
             Verify { .. } => write!(out, "verify"),
             ShardRepair { shard, write, skip_entry } => {
                 write!(out, "shard repair {shard}{}{}", flag("write", *write), option("skip-entry", *skip_entry))

@@ -131,6 +131,8 @@ pub enum AdminReply {
     Verify(Vec<super::VerifyItem>),
     /// What is wrong with a replica, and what was done.
     Repair(Box<RepairReport>),
+    /// The number of messages that were set aside, and are being put back.
+    Salvaged(u64),
 }
 
 /// Why a command was not carried out.

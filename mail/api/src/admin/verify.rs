@@ -33,6 +33,8 @@ pub struct VerifyItem {
     pub unchecked: Vec<String>,
     /// The first files in the Maildir tree that are in no mailbox, relative to the data directory.
     pub foreign_files: Vec<String>,
+    /// The first files with messages that were still being stored when a node stopped. They are no damage.
+    pub uncommitted_messages: Vec<String>,
 }
 
 /// A message whose body has no sound copy.

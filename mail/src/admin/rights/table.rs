@@ -97,7 +97,12 @@ pub fn rule(command: &AdminCommand) -> Rule<'_> {
         Auth(_) | Setup(_) => Rule::default(),
         // A dry run would confirm a guessed secret.
         Settings(mail_api::admin::SettingsCommand::Change(_)) => Rule::default(),
-        Backup(_) | Doctor(_) | AccountExport { .. } | AliasExport { .. } | ShardRepair { .. } => Rule::default(),
+        Backup(_)
+        | Doctor(_)
+        | AccountExport { .. }
+        | AliasExport { .. }
+        | ShardRepair { .. }
+        | ClusterSalvage { .. } => Rule::default(),
 
         Status
         | Certificate(_)

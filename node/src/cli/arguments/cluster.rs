@@ -4,6 +4,7 @@ use super::{Consent, Listing};
 use crate::config::HostPort;
 use clap::Subcommand;
 use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
+use std::path::PathBuf;
 
 /// `token …`
 #[derive(Debug, Subcommand)]
@@ -142,6 +143,18 @@ pub enum ClusterCommand {
         /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
+    },
+    /// Take over the mail that only another data directory of this cluster has
+    #[command(
+        after_help = "Run it on a running node, which must be able to write to DIRECTORY. Messages, queued mail \
+        and accounts return.\nExample:\n  mailnode cluster salvage /var/lib/mailnode/old"
+    )]
+    Salvage {
+        /// The data directory of a node that was given up
+        directory: PathBuf,
+        /// Whether to ask
+        #[command(flatten)]
+        consent: Consent,
     },
     /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(

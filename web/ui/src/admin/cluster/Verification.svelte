@@ -36,7 +36,10 @@
               ...scrub.problems,
               ...scrub.damaged_messages.map(({ description }) => description),
             ]}
-            {@const foreign = scrub.foreign_files.map((path) => t("foreignFile", { path }))}
+            {@const files = [
+              ...scrub.foreign_files.map((path) => t("foreignFile", { path })),
+              ...scrub.uncommitted_messages.map((path) => t("uncommitted", { path })),
+            ]}
             <td>{scrub.node}</td>
             <td>
               {#if scrub.running}<Progress
@@ -47,7 +50,7 @@
               {:else if damage.length + scrub.damaged_bodies > 0}<Badge tone="bad">{t("damaged")}</Badge>
               {:else if scrub.unchecked.length > 0}<Badge tone="warning">{t("incomplete")}</Badge>
               {:else if scrub.groups_done > 0}<Badge tone="good">{t("intact")}</Badge>{:else}–{/if}
-              {#each [...damage, ...scrub.unchecked, ...foreign] as text, index (index)}<p class="small">
+              {#each [...damage, ...scrub.unchecked, ...files] as text, index (index)}<p class="small">
                   <Prose {text} />
                 </p>{/each}
             </td>

@@ -126,6 +126,10 @@ export const t = texts({
   damaged: ["Damaged", "Beschädigt"],
   incomplete: ["Incomplete", "Unvollständig"],
   foreignFile: ["Foreign file, in no mailbox: {path}", "Fremde Datei, in keinem Postfach: {path}"],
+  uncommitted: [
+    "Not committed, needed only after a restored snapshot: {path}",
+    "Nicht bestätigt, nur nach dem Zurückspielen eines Snapshots nötig: {path}",
+  ],
   upgrade: ["Upgrade", "Upgrade"],
   upgradeTitle: ["Rolling upgrade", "Upgrade im laufenden Betrieb"],
   upgradeHint: [
