@@ -28,14 +28,14 @@ pub fn mark_rejected(data: &Path, reason: &str) -> io::Result<()> {
     mark(Arc::new(RealDisk::open(data)?), REJECTED, reason)
 }
 
-/// The file that exists in a data directory whose mail the cluster has taken over.
+/// The file that exists in a data directory whose mail the cluster has begun to take over.
 pub fn salvage_marker(data: &Path) -> PathBuf {
     data.join(path(SALVAGED))
 }
 
 /// Its queue must not be sent a second time.
 pub(crate) fn mark_salvaged(disk: Arc<dyn Disk>) -> io::Result<()> {
-    mark(disk, SALVAGED, "the cluster has taken over the mail of this data directory")
+    mark(disk, SALVAGED, "the cluster takes over the mail of this data directory")
 }
 
 /// A recovered copy is a cluster of its own.

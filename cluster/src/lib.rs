@@ -81,7 +81,7 @@ pub use raft::codec::decode_record;
 pub use replicas::{DirectoryRows, Step};
 pub use report::{NodeHealth, NodeReport, Obstacle, obstacle};
 pub use routing::ReadView;
-pub use salvage::SalvageError;
+pub use salvage::{SalvageError, Salvaged};
 pub use status::{ClusterStatus, GroupStatus, ReplicaStatus, Role};
 pub use storage::{Bodies, BodyHold, BodyReader, HEAD_BYTES, StagedBody};
 pub use watch::{Notice, Subscription};

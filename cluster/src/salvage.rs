@@ -4,8 +4,8 @@
 use crate::authority::certificate_key_hash;
 use crate::context::NodeContext;
 use crate::error::{ReadError, StartError};
-use crate::exclusion::{mark_salvaged, salvage_marker};
-use crate::files;
+use crate::exclusion::mark_salvaged;
+use crate::files::{self, Files};
 use crate::handle::Cluster;
 use crate::identity::{Identity, ReplicaState};
 use crate::limits::{SALVAGE_CACHE_BYTES, SNAPSHOTS_RECEIVED_MAX};
@@ -20,6 +20,18 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use storage::{IDENTITY_FILE, OpenError, Options, Store};
+
+/// Exists in a data directory that was salvaged to the end.
+const FINISHED: &str = "salvage-finished";
+
+/// The result of a salvage.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Salvaged {
+    /// The messages that were set aside.
+    pub messages: u64,
+    /// For some replica it is unknown where it left the cluster's history, so only its rows were compared.
+    pub is_inexact: bool,
+}
 
 /// Why a data directory was not salvaged, or not all of it. The command can be repeated.
 #[derive(Debug, thiserror::Error)]
@@ -57,17 +69,14 @@ impl From<JoinError> for SalvageError {
 }
 
 impl Cluster {
-    /// Sets aside what only the data directory `data` has, and keeps a node from starting on it. Returns the number of
-    /// messages.
-    pub async fn salvage(&self, data: PathBuf) -> Result<u64, SalvageError> {
+    /// Sets aside what only the data directory `data` has, and keeps a node from starting on it.
+    pub async fn salvage(&self, data: PathBuf) -> Result<Salvaged, SalvageError> {
         let fingerprint = self.ca_fingerprint();
         let other = blocking(move || open(&data, fingerprint)).await??;
-        let messages = salvage(self.context(), &other).await;
+        let salvaged = salvage(self.context(), &other).await;
         self.context().peer_client.histories.replaced.notify_one();
-        let closed = blocking_with(&other, |other| other.close()).await;
-        let messages = messages?;
-        closed?;
-        Ok(messages)
+        let closed = blocking(move || other.close()).await?;
+        salvaged.and_then(|salvaged| Ok(closed.map(|()| salvaged)?))
     }
 }
 
@@ -81,8 +90,9 @@ fn open(data: &Path, fingerprint: [u8; 32]) -> Result<Store, SalvageError> {
     if certificate_key_hash(&authority) != Some(fingerprint) {
         return Err(SalvageError::OtherCluster);
     }
-    if salvage_marker(data).try_exists()? {
-        return Err(SalvageError::Repeated(salvage_marker(data)));
+    let finished = data.join(files::path(FINISHED));
+    if finished.try_exists()? {
+        return Err(SalvageError::Repeated(finished));
     }
     Ok(Store::open(Options {
         data: data.to_owned(),
@@ -92,7 +102,7 @@ fn open(data: &Path, fingerprint: [u8; 32]) -> Result<Store, SalvageError> {
     })?)
 }
 
-async fn salvage(context: &NodeContext, other: &Store) -> Result<u64, SalvageError> {
+async fn salvage(context: &NodeContext, other: &Store) -> Result<Salvaged, SalvageError> {
     let (node, replicas) = blocking_with(other, open_replicas).await?;
     let directory = context.read(GroupId::DIRECTORY).await.map_err(unavailable(GroupId::DIRECTORY))?;
     let read = move || Ok::<_, model::ReadError>((view::node(&directory, node)?, view::recovery(&directory)?));
@@ -108,7 +118,8 @@ async fn salvage(context: &NodeContext, other: &Store) -> Result<u64, SalvageErr
         return Err(SalvageError::Member);
     }
     let began_empty = |group: GroupId| recovery.iter().flat_map(|row| &row.lost).any(|(lost, _)| *lost == group);
-    let mut messages = 0;
+    blocking_with(other, |other| mark_salvaged(other.disk())).await?;
+    let mut salvaged = Salvaged::default();
     // The directory is first: its records say whose mail the others are.
     for (replica, relation) in related {
         let relation = match relation {
@@ -117,10 +128,18 @@ async fn salvage(context: &NodeContext, other: &Store) -> Result<u64, SalvageErr
             }
             known => known,
         };
-        messages += set_aside(context, other, &replica, relation).await?;
+        salvaged.is_inexact |= matches!(relation, Relation::Unknown | Relation::Forked { index: None, .. });
+        salvaged.messages += set_aside(context, other, &replica, relation).await?;
     }
-    blocking_with(other, |other| mark_salvaged(other.disk())).await?;
-    Ok(messages)
+    let other = other.clone();
+    let finish = move |store: &Store| -> io::Result<u64> {
+        let messages = store.adopt_set_aside(&other)?;
+        Files::open(other.disk()).and_then(|files| files.write(FINISHED, &[])).map_err(io::Error::other)?;
+        Ok(messages)
+    };
+    let _alone = context.peer_client.replacing.acquire_many(SNAPSHOTS_RECEIVED_MAX as u32).await;
+    salvaged.messages += blocking_with(&context.store, finish).await?;
+    Ok(salvaged)
 }
 
 /// Its node, and the replicas that have data. Blocks.

@@ -3,8 +3,8 @@
 //! Each replacement has a directory with one numbered record for each [`Lost`] item. A message is beside its record as
 //! `NUMBER.eml`: a copy, since a link would count as a reference to the body.
 
-use crate::bodies::{Bodies, SET_ASIDE, copy_file};
-use crate::disk::{Disk, DiskFile, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
+use crate::bodies::{Bodies, SET_ASIDE, copy_file, is_unusable};
+use crate::disk::{Disk, DiskFile, Errno, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
 use crate::state::{Core, io_error};
 use crate::store::Store;
 use model::salvage::{Comparison, Lost};
@@ -42,48 +42,72 @@ impl Loser<'_> {
             return Err(io::Error::other("a damaged message is repaired first"));
         }
         // What can be read of it stays set aside, and is reported.
-        copy().or_else(|error| if error.kind() == io::ErrorKind::StorageFull { Err(error) } else { Ok(()) })
+        let is_damage =
+            |error: &io::Error| is_unusable(error) || error.raw_os_error() == Some(Errno::IO.raw_os_error());
+        copy().or_else(|error| if is_damage(&error) { Ok(()) } else { Err(error) })
     }
 }
 
-/// Durably writes all that only the loser has, or nothing. Returns the number of messages, if there was anything.
-fn set_aside(disk: &dyn Disk, loser: Loser<'_>, comparison: &Comparison<'_>) -> io::Result<Option<u64>> {
-    let prefix = format!("{}/{:02}", root(), comparison.group.0);
-    let unfinished = format!("{prefix}{UNFINISHED}");
-    ensure_tree_removed(disk, &unfinished)?;
-    ensure_directory(disk, &unfinished)?;
-    let mut count = 0_u64;
-    let mut messages = 0_u64;
-    let written = comparison.lost(&mut |lost| {
-        if matches!((loser, &lost), (Loser::Elsewhere(_), Lost::Placement(_))) {
-            return Ok(());
-        }
-        count += 1;
-        messages += u64::from(lost.body().is_some());
-        write(disk, loser, &format!("{unfinished}/{count:010}"), &lost).map_err(|error| ReadError(error.to_string()))
-    });
-    if written.is_err() || count == 0 {
+/// Records that appear together, or not at all.
+struct Batch<'a> {
+    disk: &'a dyn Disk,
+    prefix: String,
+    records: u64,
+    messages: u64,
+}
+
+impl<'a> Batch<'a> {
+    /// Durably writes what `fill` adds. Returns the number of messages, if there was anything.
+    fn write(
+        disk: &'a dyn Disk,
+        name: &str,
+        fill: impl FnOnce(&mut Self) -> io::Result<()>,
+    ) -> io::Result<Option<u64>> {
+        let mut batch = Batch { disk, prefix: format!("{}/{name}", root()), records: 0, messages: 0 };
+        let unfinished = format!("{}{UNFINISHED}", batch.prefix);
         ensure_tree_removed(disk, &unfinished)?;
-        return written.map(|()| None).map_err(io_error);
+        ensure_directory(disk, &unfinished)?;
+        let written = fill(&mut batch);
+        if written.is_err() || batch.records == 0 {
+            ensure_tree_removed(disk, &unfinished)?;
+            return written.map(|()| None);
+        }
+        let mut number = 1_u64;
+        while disk.stat(&format!("{}-{number}", batch.prefix))?.is_some() {
+            number += 1;
+        }
+        disk.sync_all()?;
+        disk.rename(&unfinished, &format!("{}-{number}", batch.prefix))?;
+        disk.sync_all().map(|()| Some(batch.messages))
     }
-    let mut number = 1_u64;
-    while disk.stat(&format!("{prefix}-{number}"))?.is_some() {
-        number += 1;
+
+    /// `copy` writes a message that is not inline.
+    fn add(&mut self, lost: &Lost, copy: impl FnOnce(&BodyHash, &dyn DiskFile) -> io::Result<()>) -> io::Result<()> {
+        self.records += 1;
+        let path = format!("{}{UNFINISHED}/{:010}", self.prefix, self.records);
+        if let Some(body) = lost.body() {
+            self.messages += 1;
+            let file = self.disk.create(&format!("{path}{MESSAGE}"))?;
+            match &body.inline {
+                Some(bytes) => file.write_at(0, bytes)?,
+                None => copy(&body.hash, &*file)?,
+            }
+        }
+        self.disk.create(&path)?.write_at(0, &codec::encode(lost))
     }
-    disk.sync_all()?;
-    disk.rename(&unfinished, &format!("{prefix}-{number}"))?;
-    disk.sync_all().map(|()| Some(messages))
 }
 
-fn write(disk: &dyn Disk, loser: Loser<'_>, path: &str, lost: &Lost) -> io::Result<()> {
-    if let Some(body) = lost.body() {
-        let copy = disk.create(&format!("{path}{MESSAGE}"))?;
-        match &body.inline {
-            Some(bytes) => copy.write_at(0, bytes)?,
-            None => loser.copy_body(&body.hash, &*copy)?,
-        }
-    }
-    disk.create(path)?.write_at(0, &codec::encode(lost))
+/// Sets aside all that only the loser has, as one [`Batch`].
+fn set_aside(disk: &dyn Disk, loser: Loser<'_>, comparison: &Comparison<'_>) -> io::Result<Option<u64>> {
+    Batch::write(disk, &format!("{:02}", comparison.group.0), |batch| {
+        let found = comparison.lost(&mut |lost| match (loser, &lost) {
+            (Loser::Elsewhere(_), Lost::Placement(_)) => Ok(()),
+            _ => {
+                batch.add(&lost, |hash, file| loser.copy_body(hash, file)).map_err(|error| ReadError(error.to_string()))
+            }
+        });
+        found.map_err(io_error)
+    })
 }
 
 /// The record of a [`Lost`] item.
@@ -110,6 +134,24 @@ impl Store {
     /// Sets aside here what the loser, whose bodies are in `other`, alone has. Returns the number of messages.
     pub fn set_aside_from(&self, other: &Store, comparison: &Comparison<'_>) -> io::Result<u64> {
         Ok(set_aside(&*self.disk(), Loser::Elsewhere(&other.bodies()), comparison)?.unwrap_or(0))
+    }
+
+    /// Copies what is still set aside in another data directory. Returns the number of messages that are to return.
+    pub fn adopt_set_aside(&self, other: &Store) -> io::Result<u64> {
+        self.adopt_truncated(other)?;
+        // Sorts after the groups, whose directory says which accounts these are.
+        let messages = Batch::write(&*self.disk(), "adopted", |batch| {
+            for record in other.salvage_records()? {
+                let message = || other.disk().open(&format!("{}{MESSAGE}", record.path));
+                match record.read(other)? {
+                    Lost::Placement(_) => {}
+                    lost if lost.body().is_some() && !record.is_message => {}
+                    lost => batch.add(&lost, |_, file| copy_file(&*message()?, file).map(drop))?,
+                }
+            }
+            Ok(())
+        })?;
+        self.disk().sync_all().map(|()| messages.unwrap_or(0))
     }
 
     /// What is set aside, in the order in which it is to be put back. Removes the directories that are done.

@@ -352,6 +352,8 @@ mod tests {
         let files = store.truncated_messages().unwrap();
         let kept = Vec::from_iter(files.iter().map(|file| std::fs::read(directory.path().join(&file.path)).unwrap()));
         assert!(kept == messages[1..], "{files:?}");
+        let recipients = std::fs::read_to_string(directory.path().join(format!("{}.to", files[0].path)));
+        assert_eq!(recipients.unwrap(), "account 1\n");
         assert_eq!((files[0].group, files[0].operation), (GroupId(1), OperationId::new(1, [0; 10])));
     }
 

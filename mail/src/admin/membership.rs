@@ -6,13 +6,14 @@ use super::errors::{about, accepted, unreadable};
 use crate::health::ClusterOverview;
 use crate::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
-use cluster::SalvageError;
+use cluster::{SalvageError, Salvaged};
 use cluster::{Step, TokenError};
 use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, TokenItem};
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
+use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -190,11 +191,15 @@ fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
 /// Sets aside the mail that only the data directory `directory` has.
 pub(super) async fn salvage(admin: &Admin, directory: PathBuf) -> Result<AdminReply, AdminError> {
     let shown = directory.display().to_string();
-    admin.services.cluster.salvage(directory).await.map(AdminReply::Salvaged).map_err(|error| match error {
-        SalvageError::Unavailable(_) => AdminError::Unavailable(error.to_string()),
-        SalvageError::Io(_) | SalvageError::Open(storage::OpenError::Io(_)) => AdminError::Refused(format!(
-            "{shown}: {error}; the node must be able to write there, so move it into the node's own data directory"
-        )),
-        _ => AdminError::Refused(format!("{shown}: {error}")),
-    })
+    let is_read_only =
+        |error: &io::Error| matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem);
+    match admin.services.cluster.salvage(directory).await {
+        Ok(Salvaged { messages, is_inexact }) => Ok(AdminReply::Salvaged { messages, is_inexact }),
+        Err(error @ SalvageError::Unavailable(_)) => Err(AdminError::Unavailable(error.to_string())),
+        Err(SalvageError::Io(error) | SalvageError::Open(storage::OpenError::Io(error))) if is_read_only(&error) => {
+            let remedy = "move it into the node's own data directory, and give it the same owner";
+            Err(AdminError::Refused(format!("{shown}: {error}; {remedy}")))
+        }
+        Err(error) => Err(AdminError::Refused(format!("{shown}: {error}"))),
+    }
 }

@@ -8,7 +8,7 @@ use crate::undelete::DeletedMail;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use faults::Fault;
-use model::directory::import::{NewAccount, successor, was_contested};
+use model::directory::import::{NewAccount, contestant, successor, was_contested};
 use model::directory::members::MemberCommand;
 use model::directory::{DirectoryCommand, domain_of, rename, view};
 use model::mailbox::salvage::Salvaged;
@@ -159,6 +159,10 @@ impl Salvage {
                 let row = &mut message.row;
                 row.expires_at = row.expires_at.saturating_add(self.0.clock.now().saturating_sub(row.accepted_at));
                 row.recipients = self.with_successors(std::mem::take(&mut row.recipients)).await?;
+                let submitter = match submitter {
+                    Some(id) => self.read(GroupId::DIRECTORY, move |rows| contestant(rows, id)).await?.or(submitter),
+                    None => None,
+                };
                 let id = message.message;
                 let messages = vec![message];
                 let command = Command::Queue(match (by, submitter) {

@@ -95,9 +95,14 @@ pub fn successor(from: &dyn Read, id: AccountId, address: &str) -> Result<Option
 
 /// Whether an account of a lost history had `id` too, and has got another.
 pub fn was_contested(from: &dyn Read, id: AccountId) -> Result<bool, ReadError> {
+    Ok(contestant(from, id)?.is_some())
+}
+
+/// That other id.
+pub fn contestant(from: &dyn Read, id: AccountId) -> Result<Option<AccountId>, ReadError> {
     let prefix = row::key::counter(&succession(id, ""));
     let successors = first_in(from, &prefix..&prefix_end(&prefix), usize::MAX)?;
-    Ok(successors.iter().any(|(_, successor)| number_at(successor, 0) != Some(id.0)))
+    Ok(successors.iter().filter_map(|(_, successor)| number_at(successor, 0).map(AccountId)).find(|other| *other != id))
 }
 
 fn succession(id: AccountId, address: &str) -> String {

@@ -3,6 +3,9 @@
 mod accounts;
 mod mailboxes;
 mod queue;
+mod recipients;
+
+pub use recipients::recipients;
 
 use crate::directory::import::NewAccount;
 use crate::directory::placement::Placement;

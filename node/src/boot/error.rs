@@ -58,7 +58,7 @@ pub enum BootError {
          If that node was recovered by mistake, stop it and start this one again.\n\
          To reuse this machine, move that directory aside and join with a new token; on another node: mailnode token \
          create\n\
-         Then take over its mail: mailnode cluster salvage",
+         Then take over its mail: mailnode cluster salvage DIRECTORY",
         data = .0.display()
     )]
     Removed(PathBuf),

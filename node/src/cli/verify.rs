@@ -69,5 +69,8 @@ fn lines(item: &VerifyItem) -> Vec<String> {
     }
     let uncommitted = |path| format!("  not committed, needed only after a restored snapshot: {path}");
     lines.extend(item.uncommitted_messages.iter().map(uncommitted));
+    if item.uncommitted_messages.len() >= storage::limits::FOREIGN_FILES_MAX {
+        lines.push("  there may be more in that directory".to_owned());
+    }
     lines
 }

@@ -195,6 +195,7 @@ fn senders(cluster: &Cluster, node: usize) -> Vec<Value> {
 #[test]
 fn a_copy_from_before_the_first_join_is_salvaged() {
     const NEW: &str = "dee@example.org";
+    const NEWER: &str = "fay@example.org";
     const OTHER: &str = "eve@example.org";
     if !installed(&["curl"]) {
         return;
@@ -209,7 +210,10 @@ fn a_copy_from_before_the_first_join_is_salvaged() {
     cluster.grow();
     cluster.grow();
     cluster.wait_whole();
+    // The lone copy gives the ids of both to accounts of its own.
     cluster.add_account(OTHER);
+    cluster.add_account("removed@example.org");
+    assert!(cluster.cli(A, &["account", "remove", "removed@example.org"]).status.success());
     deliver(&cluster, A, &[ann, bob, OTHER], "other");
     let mut imap = cluster.imap(A, bob).unwrap();
     for command in ["SELECT INBOX", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
@@ -219,7 +223,8 @@ fn a_copy_from_before_the_first_join_is_salvaged() {
     [B, C].into_iter().for_each(|node| cluster.kill(node));
     roll_back(&mut cluster, A);
     cluster.add_account(NEW);
-    deliver(&cluster, A, &[ann, bob, NEW], "lost");
+    cluster.add_account(NEWER);
+    deliver(&cluster, A, &[ann, bob, NEW, NEWER], "lost");
     schedule(&cluster, ann);
     let old = cluster.data(A).to_owned();
     cluster.restart(B);
@@ -228,10 +233,11 @@ fn a_copy_from_before_the_first_join_is_salvaged() {
     cluster.restart(C);
     cluster.wait_for("a majority", PATIENCE, || inbox(&cluster, B, ann));
     assert!(salvage(&cluster, B, &old.join("mail")).contains("not the data directory"));
-    cluster.wait_until("it is salvaged", PATIENCE, || salvage(&cluster, B, &old).contains("only it had: 5"));
+    cluster.wait_until("it is salvaged", PATIENCE, || salvage(&cluster, B, &old).contains("only it had: 6"));
     assert_ne!(wait_for_inbox(&cluster, ann, &["first", "other", "lost"]), before);
     wait_for_inbox(&cluster, bob, &["other", "lost"]);
     wait_for_inbox(&cluster, NEW, &["lost"]);
+    wait_for_inbox(&cluster, NEWER, &["lost"]);
     wait_for_inbox(&cluster, OTHER, &["other"]);
     cluster.wait_until("its queue is taken over", PATIENCE, || senders(&cluster, C) == [ann]);
     assert!(salvage(&cluster, C, &old).contains("salvaged before"));
@@ -243,7 +249,8 @@ fn a_copy_from_before_the_first_join_is_salvaged() {
 #[ignore = "long"]
 fn what_a_recovery_has_lost_is_salvaged() {
     const NEW: &str = "dee@example.org";
-    let mut cluster = start(3);
+    let mut cluster =
+        start_after(3, |cluster| USERS.iter().for_each(|user| drop(wait_for_inbox(cluster, user, &["first"]))));
     cluster.add_account(NEW);
     deliver(&cluster, A, &[USERS[0], NEW], "lost");
     cluster.wait_until("it is refused", PATIENCE, || salvage(&cluster, A, cluster.data(B)).contains("is a member"));
@@ -252,7 +259,8 @@ fn what_a_recovery_has_lost_is_salvaged() {
     assert!(Command::new(tests::node::binary()).args(recover).status().unwrap().success());
     cluster.restart(B);
     deliver(&cluster, B, &USERS[..1], "other");
-    assert!(salvage(&cluster, B, cluster.data(A)).contains("only it had: 2"));
+    let said = salvage(&cluster, B, cluster.data(A));
+    assert!(said.contains("only it had: 2"), "{said}");
     assert!(salvage(&cluster, B, cluster.data(C)).contains("only it had"));
     let is_done = || fs::read_dir(cluster.data(B).join("set-aside/salvage")).unwrap().flatten().all(is_empty);
     cluster.wait_until("all is put back", PATIENCE, is_done);

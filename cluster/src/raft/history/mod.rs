@@ -133,17 +133,8 @@ impl History {
     /// Keeps the messages of the entries from `first` on, which another leader's are about to replace. A failure does
     /// not stop that: they were acknowledged only if a rollback went unnoticed. Blocks.
     pub(in crate::raft) fn set_aside_from(&self, first: u64) {
-        let set_aside = |mut next: u64| -> io::Result<()> {
-            loop {
-                let records = self.log.read(next..u64::MAX, READ_BYTES_MAX)?;
-                let Some((last, _)) = records.last() else { return Ok(()) };
-                next = last + 1;
-                for (_, record) in &records {
-                    codec::decode_record(record)?.iter().try_for_each(|entry| self.state.set_aside_truncated(entry))?;
-                }
-            }
-        };
-        if let Err(error) = set_aside(first.max(self.applied().map_or(0, |applied| applied.index + 1))) {
+        let first = first.max(self.applied().map_or(0, |applied| applied.index + 1));
+        if let Err(error) = self.state.set_aside_truncated(first) {
             tracing::error!(%error, first, "failed to keep the messages of uncommitted log entries");
         }
     }

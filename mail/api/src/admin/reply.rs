@@ -131,8 +131,13 @@ pub enum AdminReply {
     Verify(Vec<super::VerifyItem>),
     /// What is wrong with a replica, and what was done.
     Repair(Box<RepairReport>),
-    /// The number of messages that were set aside, and are being put back.
-    Salvaged(u64),
+    /// What only another data directory had is being put back.
+    Salvaged {
+        /// The number of its messages.
+        messages: u64,
+        /// It is unknown where that directory left the cluster's history.
+        is_inexact: bool,
+    },
 }
 
 /// Why a command was not carried out.
