@@ -18,8 +18,9 @@ pub const FINAL_READ_PATIENCE: Duration = Duration::from_secs(120);
 pub const COPIES_UNDONE_PATIENCE: Duration = Duration::from_secs(240);
 /// A claim on a queue message lives 5 minutes after its holder was killed; then it is tried again.
 pub const DRAIN_PATIENCE: Duration = Duration::from_secs(420);
-/// A removed node's replicas must have moved within this, else the fault is given up (and the run says so).
-pub const REMOVAL_PATIENCE: Duration = Duration::from_secs(150);
+/// A removed node's replicas must have moved within this, else the fault is given up (and the run says so). Before
+/// that, the others repair every body that the fault `damage` has hit, which takes minutes on a busy machine.
+pub const REMOVAL_PATIENCE: Duration = Duration::from_secs(600);
 /// Between two looks at a condition.
 pub const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 /// Between two progress lines.

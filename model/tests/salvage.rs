@@ -5,11 +5,14 @@ use model::directory::members::MemberCommand;
 use model::directory::placement::Placement;
 use model::directory::row::NodeFacts;
 use model::directory::{DirectoryCommand, account_ids, import, view};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::salvage::Salvaged;
-use model::mailbox::{MailboxCommand, StoreMode, row};
+use model::mailbox::sharing::{Acl, Grant, Grantee, Rights};
+use model::mailbox::{LocalRecipient, MailboxCommand, StoreMode, row};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost, Owner};
-use model::{AccountId, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet};
+use model::{AccountId, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet, codec};
 
 fn deliver(shard: &mut Group, n: u8) {
     shard.mailbox(MailboxCommand::Deliver { message: OperationId([n; 16]), body: body(n), recipients: vec![to(ANN)] });
@@ -76,6 +79,69 @@ fn lost_mail_returns_once_and_what_the_winner_deleted_stays_deleted() {
     }
 }
 
+fn put_back(loser: &Group, winner: &mut Group, fork: Option<u64>) {
+    for found in lost(loser, winner, fork) {
+        if let Lost::Mailbox(owner, item) = found {
+            winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.into() });
+        }
+    }
+}
+
+#[test]
+fn mail_that_the_winner_has_had_since_the_fork_and_deleted_stays_deleted() {
+    let mut loser = Group::shard();
+    let (mut winner, at) = fork(&loser);
+    [1, 2].into_iter().for_each(|n| deliver(&mut loser, n));
+    deliver(&mut winner, 1);
+    expunge(&mut winner, 1);
+    put_back(&loser, &mut winner, at);
+    assert_eq!(bodies(&winner, "INBOX"), [2]);
+}
+
+#[test]
+fn a_moved_message_returns_although_both_sides_took_it_from_the_same_place() {
+    let mut loser = Group::shard();
+    deliver(&mut loser, 1);
+    let (mut winner, at) = fork(&loser);
+    let [source, archive, trash] = ["INBOX", "Archive", "Trash"].map(|name| loser.folder(name));
+    let uids = UidSet::range(1, 1);
+    for (shard, destination) in [(&mut loser, archive), (&mut winner, trash)] {
+        shard.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids: uids.clone(), remove: true });
+    }
+    winner.mailbox(MailboxCommand::Copy { account: ANN, source: trash, destination: source, uids, remove: true });
+    expunge(&mut winner, 2);
+    put_back(&loser, &mut winner, at);
+    assert_eq!(bodies(&winner, "Archive"), [1]);
+}
+
+#[test]
+fn lost_mail_follows_its_folder_and_enters_no_other_that_is_shared() {
+    let create = |shard: &mut Group, name: &str| {
+        shard.mailbox(MailboxCommand::CreateFolder { account: ANN, name: name.into(), special_use: None });
+    };
+    let mut loser = Group::shard();
+    create(&mut loser, "Plans");
+    loser.append("Plans", 1, Flags::NONE, &[]);
+    let (mut winner, at) = fork(&loser);
+    create(&mut loser, "Private");
+    create(&mut winner, "Private");
+    winner.mailbox(MailboxCommand::Resync { is_first: true });
+    winner.mailbox(MailboxCommand::RenameFolder { account: ANN, from: "Plans".into(), to: "Old".into() });
+    create(&mut winner, "Plans");
+    for (n, name) in [(7, "Plans"), (8, "Private")] {
+        let recipients = vec![LocalRecipient { account: ANN, folder: Some(name.into()) }];
+        loser.mailbox(MailboxCommand::Deliver { message: OperationId([n; 16]), body: body(n), recipients });
+        let acl = Acl([(Grantee::Anyone, Grant { allowed: Rights::ALL, denied: Rights::NONE })].into());
+        let action = ObjectAction::Create(codec::encode(&acl).into());
+        let changes = vec![ObjectChange { id: winner.folder(name).0.to_be_bytes().into(), action }];
+        let changes = ObjectChanges { kind: Kind::ACL, if_in_state: None, changes };
+        winner.mailbox(MailboxCommand::Objects { account: ANN, changes });
+    }
+    put_back(&loser, &mut winner, at);
+    let found = ["Old", "Plans", "Private", "Private (salvaged)"].map(|name| bodies(&winner, name));
+    assert_eq!(found, [vec![0, 7], vec![], vec![], vec![8]]);
+}
+
 #[test]
 fn a_replica_that_is_only_behind_has_lost_nothing() {
     let mut behind = Group::shard();
@@ -111,11 +177,7 @@ fn a_moved_message_outlives_its_original_and_a_deleted_one_stays_retained() {
     deliver(&mut loser, 2);
     expunge(&mut loser, 2);
     expunge(&mut winner, 1);
-    for found in lost(&loser, &winner, at) {
-        if let Lost::Mailbox(owner, item) = found {
-            winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.into() });
-        }
-    }
+    put_back(&loser, &mut winner, at);
     assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Archive")), (vec![], vec![1]));
     assert!(winner.retained(ANN).iter().any(|(_, item)| item.message().unwrap().hash == body(2).hash));
 }

@@ -12,6 +12,8 @@ use model::{BodyHash, ReadError, codec};
 use std::io;
 
 const UNFINISHED: &str = ".new";
+/// The name of batches from other data directories.
+const ADOPTED: &str = "adopted";
 const MESSAGE: &str = ".eml";
 
 fn root() -> String {
@@ -41,11 +43,14 @@ impl Loser<'_> {
             bodies.suspect(*hash);
             return Err(io::Error::other("a damaged message is repaired first"));
         }
-        // What can be read of it stays set aside, and is reported.
-        let is_damage =
-            |error: &io::Error| is_unusable(error) || error.raw_os_error() == Some(Errno::IO.raw_os_error());
-        copy().or_else(|error| if is_damage(&error) { Ok(()) } else { Err(error) })
+        unless_damaged(copy())
     }
+}
+
+/// Ignores the failure to read a message: what was copied of it stays set aside, and is reported.
+pub(crate) fn unless_damaged(copied: io::Result<()>) -> io::Result<()> {
+    let is_damage = |error: &io::Error| is_unusable(error) || error.raw_os_error() == Some(Errno::IO.raw_os_error());
+    copied.or_else(|error| if is_damage(&error) { Ok(()) } else { Err(error) })
 }
 
 /// Records that appear together, or not at all.
@@ -140,13 +145,17 @@ impl Store {
     pub fn adopt_set_aside(&self, other: &Store) -> io::Result<u64> {
         self.adopt_truncated(other)?;
         // Sorts after the groups, whose directory says which accounts these are.
-        let messages = Batch::write(&*self.disk(), "adopted", |batch| {
+        let messages = Batch::write(&*self.disk(), ADOPTED, |batch| {
             for record in other.salvage_records()? {
                 let message = || other.disk().open(&format!("{}{MESSAGE}", record.path));
-                match record.read(other)? {
-                    Lost::Placement(_) => {}
-                    lost if lost.body().is_some() && !record.is_message => {}
-                    lost => batch.add(&lost, |_, file| copy_file(&*message()?, file).map(drop))?,
+                let copy = |_: &BodyHash, file: &dyn DiskFile| {
+                    unless_damaged(message().and_then(|message| copy_file(&*message, file).map(drop)))
+                };
+                match record.read(other) {
+                    Ok(Lost::Placement(_)) => {}
+                    Ok(lost) if lost.body().is_some() && !record.is_message => {}
+                    Ok(lost) => batch.add(&lost, copy)?,
+                    Err(error) => tracing::error!(path = record.path, %error, "unreadable record is not salvaged"),
                 }
             }
             Ok(())
@@ -154,35 +163,63 @@ impl Store {
         self.disk().sync_all().map(|()| messages.unwrap_or(0))
     }
 
-    /// What is set aside, in the order in which it is to be put back. Removes the directories that are done.
+    /// What is set aside, in the order in which it is to be put back.
     pub fn salvage_records(&self) -> io::Result<Vec<Record>> {
         let disk = self.disk();
         let mut records = Vec::new();
-        if disk.stat(&root())?.is_none() {
-            return Ok(records);
-        }
-        for name in disk.list(&root())?.iter().filter(|name| !name.ends_with(UNFINISHED)) {
-            let directory = format!("{}/{name}", root());
-            let before = records.len();
-            for name in disk.list(&directory)?.iter().filter(|name| name.parse::<u64>().is_ok()) {
-                let path = format!("{directory}/{name}");
+        for directory in batches(&*disk)? {
+            for path in records_in(&*disk, &directory)? {
                 records.push(Record { is_message: disk.stat(&format!("{path}{MESSAGE}"))?.is_some(), path });
-            }
-            if records.len() == before {
-                ensure_tree_removed(&*disk, &directory)?;
             }
         }
         records.sort_unstable();
         Ok(records)
     }
+
+    /// Removes the directories that are done. For one caller: a name can be used again at once.
+    pub fn prune_salvage(&self) -> io::Result<()> {
+        let disk = self.disk();
+        for directory in batches(&*disk)? {
+            if records_in(&*disk, &directory)?.is_empty() {
+                ensure_tree_removed(&*disk, &directory)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn batches(disk: &dyn Disk) -> io::Result<Vec<String>> {
+    paths_in(disk, &root(), |name| !name.ends_with(UNFINISHED))
+}
+
+fn records_in(disk: &dyn Disk, batch: &str) -> io::Result<Vec<String>> {
+    paths_in(disk, batch, |name| name.parse::<u64>().is_ok())
+}
+
+fn paths_in(disk: &dyn Disk, directory: &str, is_wanted: impl Fn(&str) -> bool) -> io::Result<Vec<String>> {
+    match disk.list(directory) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        names => Ok(names?.iter().filter(|name| is_wanted(name)).map(|name| format!("{directory}/{name}")).collect()),
+    }
 }
 
 impl Record {
+    /// Whether another data directory had set it aside, so that its account ids may be those of a third history.
+    pub fn is_adopted(&self) -> bool {
+        self.path.starts_with(&format!("{}/{ADOPTED}", root()))
+    }
+
     /// Its item.
     pub fn read(&self, store: &Store) -> io::Result<Lost> {
         let disk = store.disk();
         let size = disk.stat(&self.path)?.map_or(0, |stat| stat.size as usize).min(model::limits::ENCODED_BYTES_MAX);
         codec::decode(&read_small(&*disk, &self.path, size)?.unwrap_or_default()).map_err(io_error)
+    }
+
+    /// The file of its message, relative to the data directory, unless that is the body `hash`.
+    pub fn damaged_file(&self, store: &Store, hash: BodyHash) -> Option<String> {
+        let is_there = || matches!(store.disk().stat(&self.path), Ok(Some(_)));
+        Some(format!("{}{MESSAGE}", self.path)).filter(|path| !store.bodies().is_sound(path, &hash) && is_there())
     }
 
     /// Stages its message; `false` when that is damaged or gone.

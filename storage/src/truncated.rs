@@ -8,6 +8,7 @@ use crate::GroupState;
 use crate::bodies::{SET_ASIDE, copy_file};
 use crate::disk::{Disk, ensure_directory, ensure_unlinked};
 use crate::limits::COPY_PIECE_BYTES;
+use crate::salvage::unless_damaged;
 use crate::state::{Core, Shared};
 use crate::store::Store;
 use model::{BodyRef, Entry, GroupId, OperationId};
@@ -97,7 +98,10 @@ fn copy(core: &Core, body: &BodyRef, recipients: &[String], path: &str) -> io::R
         Some(bytes) => create()?.write_at(0, bytes)?,
         None => drop(copy_file(&*core.bodies.open_unverified(&body.hash)?, &*create()?)?),
     }
-    disk.create(&recipients_path(path))?.write_at(0, (recipients.join("\n") + "\n").as_bytes())
+    // The message is worth keeping without them.
+    let lines = recipients.join("\n") + "\n";
+    let _ = disk.create(&recipients_path(path)).and_then(|file| file.write_at(0, lines.as_bytes()));
+    Ok(())
 }
 
 impl Store {
@@ -117,9 +121,8 @@ impl Store {
             ensure_directory(&*disk, &root())?;
             remove(&*disk, &path)?;
             for path in [recipients_path(&path), path] {
-                if other.disk().stat(&path)?.is_some() {
-                    copy_file(&*other.disk().open(&path)?, &*disk.create(&path)?)?;
-                }
+                let copied = other.disk().open(&path).and_then(|file| copy_file(&*file, &*disk.create(&path)?));
+                unless_damaged(copied.map(drop))?;
             }
         }
         Ok(())

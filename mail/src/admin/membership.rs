@@ -6,15 +6,12 @@ use super::errors::{about, accepted, unreadable};
 use crate::health::ClusterOverview;
 use crate::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use crate::time::rfc3339;
-use cluster::{SalvageError, Salvaged};
 use cluster::{Step, TokenError};
 use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, TokenItem};
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
-use std::io;
-use std::path::PathBuf;
 use std::time::Duration;
 
 /// A token as a joining node takes it: what names the cluster, what names the token, and its secret.
@@ -110,6 +107,9 @@ pub(super) async fn drain(admin: &Admin, name: &str) -> Result<AdminReply, Admin
 
 pub(super) async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<AdminReply, AdminError> {
     let (node, _) = find(admin, name)?;
+    if state == NodeState::Leaving {
+        super::salvage::check_removable(admin, node, name).await?;
+    }
     let command = MemberCommand::SetState { node, state };
     let refused = |error| match (error, state) {
         (AdminError::Refused(_), NodeState::Leaving) => {
@@ -130,6 +130,7 @@ pub(super) async fn replace(admin: &Admin, old: &str, new: &str) -> Result<Admin
     if successor.state != NodeState::Active {
         return Err(AdminError::Refused(format!("{new}: must be active to receive replicas")));
     }
+    super::salvage::check_removable(admin, from, old).await?;
     let groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
     for (group, row) in groups {
         if row.replica_on(from).is_some() && row.replica_on(to).is_none() {
@@ -186,20 +187,4 @@ fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let found = nodes.into_iter().find(|(_, row)| row.is_member() && row.facts.name == name);
     found.ok_or_else(|| AdminError::NotFound(format!("{name}: no such node, see: mailnode node list")))
-}
-
-/// Sets aside the mail that only the data directory `directory` has.
-pub(super) async fn salvage(admin: &Admin, directory: PathBuf) -> Result<AdminReply, AdminError> {
-    let shown = directory.display().to_string();
-    let is_read_only =
-        |error: &io::Error| matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem);
-    match admin.services.cluster.salvage(directory).await {
-        Ok(Salvaged { messages, is_inexact }) => Ok(AdminReply::Salvaged { messages, is_inexact }),
-        Err(error @ SalvageError::Unavailable(_)) => Err(AdminError::Unavailable(error.to_string())),
-        Err(SalvageError::Io(error) | SalvageError::Open(storage::OpenError::Io(error))) if is_read_only(&error) => {
-            let remedy = "move it into the node's own data directory, and give it the same owner";
-            Err(AdminError::Refused(format!("{shown}: {error}; {remedy}")))
-        }
-        Err(error) => Err(AdminError::Refused(format!("{shown}: {error}"))),
-    }
 }

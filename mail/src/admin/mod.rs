@@ -31,6 +31,7 @@ mod rename;
 mod request;
 mod rights;
 mod roles;
+mod salvage;
 mod send_as;
 mod sending_limits;
 mod service;

@@ -235,7 +235,8 @@ impl Admin {
             ShardRepair { shard, write, skip_entry } => {
                 local(LocalCommand::ShardRepair { shard, write, skip_entry }).await
             }
-            ClusterSalvage { directory } => membership::salvage(self, directory).boxed().await,
+            ClusterSalvage { directory } => super::salvage::directory(self, directory).boxed().await,
+            SetAside { assign } => super::salvage::set_aside(self, assign).boxed().await,
             ShardRebalance { dry_run } => membership::rebalance(self, dry_run).await,
         }
     }

@@ -200,7 +200,7 @@ fn incidents(name: &str, history: &HistoryReport, now: UnixMillis) -> impl Itera
 
 fn set_aside(name: &str, count: u64) -> Option<Finding> {
     let text = format!("messages in set-aside/salvage/ on {name} that have not returned to a mailbox: {count}");
-    let remedy = format!("keep these only copies, whose domain or account is missing; {SNAPSHOT_GUIDE}");
+    let remedy = format!("keep these only copies; on {name}: mailnode cluster set-aside; {SNAPSHOT_GUIDE}");
     (count > 0).then(|| Finding::new(Kind::SetAside, Warning, name, text).counting(count).remedy(remedy))
 }
 

@@ -11,7 +11,7 @@ mod queue_times;
 mod reaper;
 mod removed_accounts;
 mod retention;
-mod salvage;
+pub(crate) mod salvage;
 pub mod snooze;
 mod timestamp;
 mod withheld_expiry;

@@ -16,6 +16,9 @@ use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// How the counters of [`successor`] begin.
+const SUCCESSION: &str = "successor of ";
+
 /// An account to be made.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NewAccount {
@@ -95,18 +98,35 @@ pub fn successor(from: &dyn Read, id: AccountId, address: &str) -> Result<Option
 
 /// Whether an account of a lost history had `id` too, and has got another.
 pub fn was_contested(from: &dyn Read, id: AccountId) -> Result<bool, ReadError> {
-    Ok(contestant(from, id)?.is_some())
-}
-
-/// That other id.
-pub fn contestant(from: &dyn Read, id: AccountId) -> Result<Option<AccountId>, ReadError> {
     let prefix = row::key::counter(&succession(id, ""));
     let successors = first_in(from, &prefix..&prefix_end(&prefix), usize::MAX)?;
-    Ok(successors.iter().filter_map(|(_, successor)| number_at(successor, 0).map(AccountId)).find(|other| *other != id))
+    Ok(successors.iter().any(|(_, successor)| number_at(successor, 0) != Some(id.0)))
+}
+
+/// Whether `id` is that of a salvaged account, and of no other.
+pub fn was_kept(from: &dyn Read, id: AccountId) -> Result<bool, ReadError> {
+    let prefix = row::key::counter(&succession(id, ""));
+    Ok(!first_in(from, &prefix..&prefix_end(&prefix), 1)?.is_empty() && !was_contested(from, id)?)
+}
+
+/// The address of a salvaged account whose own is taken.
+pub fn substitute_address(id: AccountId, address: &str) -> String {
+    format!("salvaged-{}@{}", id.0, domain_of(address))
+}
+
+/// The accounts that still have such an address. Their name is their own address.
+pub fn substitutes(from: &dyn Read) -> Result<Vec<AccountRow>, ReadError> {
+    let mut accounts = Vec::new();
+    let successions = row::key::counter(SUCCESSION);
+    let successors = first_in(from, &successions..&prefix_end(&successions), usize::MAX)?;
+    for id in BTreeSet::from_iter(successors.iter().filter_map(|(_, id)| number_at(id, 0).map(AccountId))) {
+        accounts.extend(view::account(from, id)?.filter(|row| row.address == substitute_address(id, &row.address)));
+    }
+    Ok(accounts)
 }
 
 fn succession(id: AccountId, address: &str) -> String {
-    format!("successor of {} {address}", id.0)
+    format!("{SUCCESSION}{} {address}", id.0)
 }
 
 /// The counter that keeps an id for a salvaged account that cannot be made yet.

@@ -4,9 +4,12 @@ use super::email::EmailId;
 use super::name::INBOX;
 use super::owner::Owner;
 use super::retained::{self, Origin, Retained, restore};
+use super::sharing::{self, Acl};
 use super::thread::ThreadKeys;
 use super::{NewMessage, Place, append, deliver, lookup, resync, row};
-use crate::{AccountId, BodyRef, MessageId, Outcome, ReadError, Refusal, Reply, Touch, Txn, codec, key};
+use crate::{
+    AccountId, BodyRef, FolderId, MessageId, Outcome, Read, ReadError, Refusal, Reply, Touch, Txn, codec, key,
+};
 use serde::{Deserialize, Serialize};
 
 /// A part of an account in a history that the majority does not have.
@@ -69,8 +72,9 @@ pub(super) fn apply(
         }
         Salvaged::Removed(items) => return restore::restore(txn, place, (account, account), false, items, outcome),
         Salvaged::Message { origin, message, earlier } => {
-            let folder = restore::folder_for(txn, place, account, origin, outcome)?;
-            let Some(folder) = folder.or(row::folder_id(txn, account, INBOX)?) else {
+            let origin = unshared(txn, account, origin)?;
+            let folder = restore::folder_for(txn, place, account, &origin, outcome)?;
+            let Some(folder) = folder.or(unshared_inbox(txn, account)?) else {
                 return Ok(Reply::Refused(Refusal::NoFolder));
             };
             let email = lookup::email(txn, account, EmailId::of(&message.body.hash))?;
@@ -82,4 +86,24 @@ pub(super) fn apply(
         }
     }
     Ok(Reply::Done)
+}
+
+/// Another folder that has the name now may be shared, and its readers must not get the message.
+fn unshared(from: &dyn Read, account: AccountId, origin: &Origin) -> Result<Origin, ReadError> {
+    let mut origin = origin.clone();
+    let is_garbage = from.get(&key::garbage(account, origin.folder))?.is_some();
+    if origin.name == INBOX || (!is_garbage && row::folder(from, account, origin.folder)?.is_some()) {
+        return Ok(origin);
+    }
+    while let Some(folder) = row::folder_id(from, account, &origin.name)?
+        && sharing::acl(from, account, folder)? != Acl::default()
+    {
+        origin.name.push_str(" (salvaged)");
+    }
+    Ok(origin)
+}
+
+fn unshared_inbox(from: &dyn Read, account: AccountId) -> Result<Option<FolderId>, ReadError> {
+    let Some(inbox) = row::folder_id(from, account, INBOX)? else { return Ok(None) };
+    Ok((sharing::acl(from, account, inbox)? == Acl::default()).then_some(inbox))
 }

@@ -6,10 +6,14 @@ use crate::mailbox::retained::{Cause, Item, Origin, Retained};
 use crate::mailbox::row::{self, AccountRow, MessageRow};
 use crate::mailbox::salvage::Salvaged;
 use crate::mailbox::view::{self, FolderView};
-use crate::mailbox::{NewMessage, lookup};
-use crate::txn::first_in;
-use crate::{AccountId, BodyHash, BodyRef, Flags, FolderId, OperationId, ReadError, Uid, codec, key};
+use crate::mailbox::{NewMessage, lookup, sharing};
+use crate::txn::{first_in, prefix_end, scan_prefix};
+use crate::{AccountId, BodyHash, BodyRef, Flags, FolderId, OperationId, Read, ReadError, Uid, codec, key};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+/// A folder of which both sides have one of these is the same.
+const FIRST_MESSAGES_COMPARED: usize = 64;
 
 /// Receives the finds of one account.
 type Finds<'a> = dyn FnMut(Salvaged) -> Result<(), ReadError> + 'a;
@@ -91,17 +95,20 @@ impl Comparison<'_> {
         }
         let mut put_back = |message| resync.take().into_iter().chain([message]).try_for_each(&mut *finds);
         let is_same = other.is_some_and(|other| row.is_none_or(|row| other.address == row.address));
-        // Without the fork, only these tell a deleted message from a new one.
-        let expunged = if self.fork.is_some() { BTreeSet::new() } else { self.expunged_by_winner(account)? };
+        let expunged = self.expunged_for_good(account)?;
         let is_lost = |row: &MessageRow| -> Result<bool, ReadError> {
             let email = EmailId::of(&row.hash);
             let is_known = expunged.contains(&email) || self.winner.get(&key::email(account, email))?.is_some();
             Ok(Some(row.file_index) >= self.fork && !(is_same && is_known))
         };
         for folder in view::folders(self.loser, account)? {
+            let mut origin = None;
             differing(self.loser, self.winner, &key::in_folder(b'M', account, folder.id), |key, value| {
                 match key::trailing_uid(key).zip(codec::decode::<MessageRow>(value).ok()) {
-                    Some((uid, row)) if is_lost(&row)? => put_back(self.message(account, &folder, uid, &row)?),
+                    Some((uid, row)) if is_lost(&row)? => {
+                        let known = origin.clone().map_or_else(|| self.origin(account, &folder), Ok)?;
+                        put_back(self.message(account, (&folder, origin.insert(known).clone()), uid, &row)?)
+                    }
                     _ => Ok(()),
                 }
             })?;
@@ -162,32 +169,65 @@ impl Comparison<'_> {
         Ok(differs)
     }
 
-    fn expunged_by_winner(&self, account: AccountId) -> Result<BTreeSet<EmailId>, ReadError> {
+    /// What the winner has had and deleted. Without the fork, only this tells a deleted message from a new one. With it,
+    /// a message returns if the loser has moved or copied it.
+    fn expunged_for_good(&self, account: AccountId) -> Result<BTreeSet<EmailId>, ReadError> {
         let mut expunged = BTreeSet::new();
-        differing(self.winner, self.loser, &key::of_account(b'X', account), |_, value| {
-            expunged.extend(codec::decode::<Vanished>(value).ok().map(|vanished| vanished.email));
+        let prefix = key::of_account(b'X', account);
+        let email_of = |value: &[u8]| codec::decode::<Vanished>(value).ok().map(|vanished| vanished.email);
+        differing(self.winner, self.loser, &prefix, |_, value| {
+            expunged.extend(email_of(value));
             Ok(())
         })?;
-        Ok(expunged)
+        let Some(fork) = self.fork.filter(|_| !expunged.is_empty()) else { return Ok(expunged) };
+        // Also the rows that both have: each side may have made the same move.
+        scan_prefix(self.loser, &prefix, &mut |_, value| {
+            if let Some(email) = email_of(value) {
+                expunged.remove(&email);
+            }
+            ControlFlow::Continue(())
+        })?;
+        let mut for_good = BTreeSet::new();
+        for email in expunged {
+            let mut has_original = false;
+            for at in lookup::email(self.loser, account, email)?.iter().flat_map(|email| &email.locations) {
+                has_original |=
+                    row::message(self.loser, account, at.folder, at.uid)?.is_some_and(|row| row.file_index < fork);
+            }
+            for_good.extend((!has_original).then_some(email));
+        }
+        Ok(for_good)
+    }
+
+    /// Names the folder by its id if the winner has the same one there. Both sides may have given the id to a new folder,
+    /// and a recovery changes UIDVALIDITY.
+    fn origin(&self, account: AccountId, folder: &FolderView) -> Result<Origin, ReadError> {
+        let mut is_same = false;
+        if let Some(other) = row::folder(self.winner, account, folder.id)? {
+            let acl = |rows: &dyn Read| sharing::acl(rows, account, folder.id).ok();
+            is_same = other.uidvalidity == folder.row.uidvalidity
+                || (other.name == folder.row.name && acl(self.winner) == acl(self.loser));
+            let prefix = key::in_folder(b'M', account, folder.id);
+            for (key, value) in first_in(self.loser, &prefix..&prefix_end(&prefix), FIRST_MESSAGES_COMPARED)? {
+                is_same = is_same || self.winner.get(&key)? == Some(value);
+            }
+        }
+        Ok(Origin {
+            folder: if is_same { folder.id } else { row::NO_FOLDER },
+            name: folder.row.name.clone(),
+            special_use: folder.row.special_use,
+        })
     }
 
     fn message(
         &self,
         account: AccountId,
-        folder: &FolderView,
+        (folder, origin): (&FolderView, Origin),
         uid: Uid,
         row: &MessageRow,
     ) -> Result<Salvaged, ReadError> {
         let flags = row::state(self.loser, account, folder.id, uid)?.map_or(Flags::NONE, |state| state.flags);
         let keywords = folder.row.keywords.iter().enumerate().filter(|(at, _)| flags.has_keyword(*at));
-        // Both sides may have given the id to a new folder. One that the winner has only renamed keeps its UIDVALIDITY.
-        let other = row::folder(self.winner, account, folder.id)?;
-        let is_same = other.is_some_and(|other| other.uidvalidity == folder.row.uidvalidity);
-        let origin = Origin {
-            folder: if is_same { folder.id } else { row::NO_FOLDER },
-            name: folder.row.name.clone(),
-            special_use: folder.row.special_use,
-        };
         let message = new_message(row, flags, keywords.map(|(_, name)| name.clone()).collect());
         let copies = lookup::email(self.loser, account, EmailId::of(&row.hash))?.map(|email| email.locations);
         let earlier = copies.iter().flatten().filter(|at| at.folder == folder.id && at.uid < uid).count() as u64;

@@ -93,7 +93,7 @@ impl Client {
     pub fn call(&mut self, command: AdminCommand) -> Result<AdminReply, ClientError> {
         let is_slow = command.changes() || matches!(command, AdminCommand::Auth(AuthCommand::Test { .. }));
         let patience = match command {
-            AdminCommand::ClusterSalvage { .. } => CLI_SALVAGE_PATIENCE,
+            AdminCommand::ClusterSalvage { .. } | AdminCommand::SetAside { .. } => CLI_SALVAGE_PATIENCE,
             _ if is_slow => self.change_patience,
             _ => self.look_patience,
         };

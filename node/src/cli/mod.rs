@@ -90,6 +90,9 @@ pub fn main() -> Exit {
                 Command::Cluster(ClusterCommand::Salvage { directory, consent }) => {
                     salvage::run(&data, &directory, consent).unwrap_or_else(Failure::tell)
                 }
+                Command::Cluster(ClusterCommand::SetAside { owner, into, listing }) => {
+                    salvage::set_aside(&data, owner.zip(into), listing).unwrap_or_else(Failure::tell)
+                }
                 command => run::run(&data, command).unwrap_or_else(|failure| failure.tell()),
             },
             Err(error) => exit::tell(&error, Exit::Usage),

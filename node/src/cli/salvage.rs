@@ -1,11 +1,13 @@
-//! `cluster salvage`: has the running node take over the mail that only another data directory has.
+//! `cluster salvage`: takes over the mail that only another data directory has. `cluster set-aside`: what has not
+//! returned.
 
-use super::arguments::Consent;
+use super::arguments::{Consent, Listing};
 use super::consent;
-use super::exit::{Exit, Failure};
-use super::listing::print;
+use super::exit::{Exit, Failure, tell};
+use super::listing::{print, show};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client};
+use crate::admin::{AdminCommand, AdminReply, Client, some_of};
+use mail_api::admin::SetAsideItem;
 use std::path::Path;
 
 const CONSEQUENCE: &str = "Messages, queued mail and accounts that only this directory has will be added to the \
@@ -24,7 +26,24 @@ pub(super) fn run(data: &Path, directory: &Path, consent: Consent) -> Result<Exi
         print(INEXACT)?;
     }
     print(&format!(
-        "Messages that only it had: {messages}. They are being put back; `mailnode status` counts those that wait.\n\
+        "Messages that only it had: {messages}. They are being put back; see: mailnode cluster set-aside\n\
          Its other changes, such as flags, contacts, filters, passwords and settings, are not taken over.\n"
-    ))
+    ))?;
+    let damaged: usize = ask(data, None)?.iter().map(|item| item.damaged_files.len()).sum();
+    let warning = format!("damaged messages: {damaged}; another data directory of that side may have sound copies");
+    Ok(if damaged == 0 { Exit::Done } else { tell(&warning, Exit::Refused) })
+}
+
+/// `assign` is an owner, and the account that gets its mail.
+pub(super) fn set_aside(data: &Path, assign: Option<(String, String)>, how: Listing) -> Result<Exit, Failure> {
+    show(&ask(data, assign)?, how, &["OWNER", "MESSAGES", "DAMAGED"], |item| {
+        vec![item.owner.clone(), item.messages.to_string(), some_of(&item.damaged_files)]
+    })
+}
+
+fn ask(data: &Path, assign: Option<(String, String)>) -> Result<Vec<SetAsideItem>, Failure> {
+    match Client::connect(data)?.call(AdminCommand::SetAside { assign })? {
+        AdminReply::SetAside(items) => Ok(items),
+        _ => Err(unexpected()),
+    }
 }

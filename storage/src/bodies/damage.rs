@@ -116,7 +116,7 @@ impl Bodies {
         }
     }
 
-    fn is_sound(&self, path: &str, hash: &BodyHash) -> bool {
+    pub(crate) fn is_sound(&self, path: &str, hash: &BodyHash) -> bool {
         self.is_whole(path, hash).unwrap_or(false)
     }
 }

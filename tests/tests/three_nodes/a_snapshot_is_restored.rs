@@ -139,7 +139,7 @@ fn mail_of_a_diverged_history_returns_to_its_mailbox() {
     wait_for_inbox(&cluster, "eve@example.org", &["other"]);
     wait_for_status(&cluster, B, "back in their mailboxes or the queue: 5");
     wait_for_inbox(&cluster, TWICE, &["other"]);
-    assert!(String::from_utf8_lossy(&cluster.cli(B, &["account", "list"]).stdout).contains("salvaged-"));
+    wait_for_status(&cluster, B, &format!("@example.org (was {TWICE})"));
     cluster.wait_until("the replicas agree", PATIENCE, || cluster.cli(A, &["verify"]).status.success());
 }
 
@@ -249,27 +249,35 @@ fn a_copy_from_before_the_first_join_is_salvaged() {
 #[ignore = "long"]
 fn what_a_recovery_has_lost_is_salvaged() {
     const NEW: &str = "dee@example.org";
+    const RENAMED: &str = "eve@example.org";
+    let [ann, bob, cyd] = USERS;
     let mut cluster =
         start_after(3, |cluster| USERS.iter().for_each(|user| drop(wait_for_inbox(cluster, user, &["first"]))));
     cluster.add_account(NEW);
-    deliver(&cluster, A, &[USERS[0], NEW], "lost");
+    deliver(&cluster, A, &[ann, bob, NEW], "lost");
+    assert!(cluster.cli(A, &["account", "rename", NEW, RENAMED]).status.success());
     cluster.wait_until("it is refused", PATIENCE, || salvage(&cluster, A, cluster.data(B)).contains("is a member"));
     [A, C].into_iter().for_each(|node| cluster.kill(node));
     let recover = ["cluster", "recover", "--yes", "--data", cluster.data(B).to_str().unwrap()];
-    assert!(Command::new(tests::node::binary()).args(recover).status().unwrap().success());
+    assert!(Command::new(tests::node::binary()).args(recover).output().unwrap().status.success());
     cluster.restart(B);
-    deliver(&cluster, B, &USERS[..1], "other");
+    deliver(&cluster, B, &[ann], "other");
+    assert!(cluster.cli(B, &["account", "remove", bob]).status.success());
     let said = salvage(&cluster, B, cluster.data(A));
-    assert!(said.contains("only it had: 2"), "{said}");
+    assert!(said.contains("only it had: 3"), "{said}");
     assert!(salvage(&cluster, B, cluster.data(C)).contains("only it had"));
-    let is_done = || fs::read_dir(cluster.data(B).join("set-aside/salvage")).unwrap().flatten().all(is_empty);
-    cluster.wait_until("all is put back", PATIENCE, is_done);
-    wait_for_inbox(&cluster, USERS[0], &["first", "other", "lost"]);
-    wait_for_inbox(&cluster, NEW, &["lost"]);
-}
-
-fn is_empty(entry: fs::DirEntry) -> bool {
-    fs::read_dir(entry.path()).map_or(true, |mut names| names.next().is_none())
+    let set_aside = |more: &[&str]| {
+        let output = cluster.cli(B, &[&["cluster", "set-aside", "--json"], more].concat());
+        let items: Vec<Value> = serde_json::from_slice(&output.stdout).unwrap();
+        Vec::from_iter(items.iter().map(|item| item["owner"].clone()))
+    };
+    cluster.wait_until("only the removed account's mail waits", PATIENCE, || set_aside(&[]) == [bob]);
+    wait_for_inbox(&cluster, ann, &["first", "other", "lost"]);
+    wait_for_inbox(&cluster, RENAMED, &["lost"]);
+    let refusal = cluster.cli(B, &["node", "remove", cluster.name(B)]).stderr;
+    assert!(String::from_utf8_lossy(&refusal).contains("only copy"));
+    assert!(set_aside(&[bob, "--into", cyd]).is_empty());
+    wait_for_inbox(&cluster, cyd, &["first", "lost"]);
 }
 
 /// Schedules a new message of a user, and returns the id of the submission.

@@ -379,6 +379,11 @@ pub enum AdminCommand {
         /// Its absolute path on this node.
         directory: std::path::PathBuf,
     },
+    /// Lists the mail that is set aside on this node.
+    SetAside {
+        /// First puts that of an owner into the account with an address.
+        assign: Option<(String, String)>,
+    },
     /// Spreads replicas evenly.
     ShardRebalance {
         /// Only say what would move.
@@ -447,6 +452,7 @@ impl AdminCommand {
                 | NodeList
                 | ShardList
                 | Verify { start: false }
+                | SetAside { assign: None }
                 | ShardRepair { write: false, .. }
                 | ShardRebalance { dry_run: true }
         )

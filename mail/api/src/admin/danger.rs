@@ -49,6 +49,7 @@ impl AdminCommand {
                     | NodeReplace { .. }
                     | ShardRepair { write: true, .. }
                     | ClusterSalvage { .. }
+                    | SetAside { assign: Some(_) }
             ),
         }
     }

@@ -105,6 +105,8 @@ impl Display for AdminCommand {
             ShardList => write!(out, "shard list"),
             ShardMove { shard, from, to } => write!(out, "shard move {shard} {from} {to}"),
             ClusterSalvage { directory } => write!(out, "cluster salvage {}", directory.display()),
+            SetAside { assign: None } => write!(out, "cluster set-aside"),
+            SetAside { assign: Some((owner, into)) } => write!(out, "cluster set-aside {owner} --into {into}"),
             Verify { .. } => write!(out, "verify"),
             ShardRepair { shard, write, skip_entry } => {
                 write!(out, "shard repair {shard}{}{}", flag("write", *write), option("skip-entry", *skip_entry))

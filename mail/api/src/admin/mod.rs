@@ -87,4 +87,4 @@ pub use sieve::SieveFailureItem;
 pub use spam::*;
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{Adopt, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest};
-pub use verify::{DamagedMessage, VerifyItem};
+pub use verify::{DamagedMessage, SetAsideItem, VerifyItem};

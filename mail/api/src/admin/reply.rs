@@ -131,6 +131,8 @@ pub enum AdminReply {
     Verify(Vec<super::VerifyItem>),
     /// What is wrong with a replica, and what was done.
     Repair(Box<RepairReport>),
+    /// What is set aside on this node.
+    SetAside(Vec<super::SetAsideItem>),
     /// What only another data directory had is being put back.
     Salvaged {
         /// The number of its messages.

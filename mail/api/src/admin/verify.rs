@@ -1,4 +1,4 @@
-//! The progress and findings of `verify`.
+//! The progress and findings of `verify`, and mail that is set aside.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -52,4 +52,15 @@ pub struct DamagedMessage {
     pub queue_id: Option<String>,
     /// The body's file, relative to the data directory.
     pub file: String,
+}
+
+/// Messages of one owner that are set aside on a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetAsideItem {
+    /// The first address of their account, `account-ID` if that is unknown, or `queue`.
+    pub owner: String,
+    /// How many.
+    pub messages: u64,
+    /// The files of those that are damaged, relative to the data directory.
+    pub damaged_files: Vec<String>,
 }

@@ -102,7 +102,8 @@ pub fn rule(command: &AdminCommand) -> Rule<'_> {
         | AccountExport { .. }
         | AliasExport { .. }
         | ShardRepair { .. }
-        | ClusterSalvage { .. } => Rule::default(),
+        | ClusterSalvage { .. }
+        | SetAside { .. } => Rule::default(),
 
         Status
         | Certificate(_)

@@ -16,6 +16,8 @@ use crate::time::rfc3339;
 use cluster::recover::Recovered;
 use cluster::runtime::blocking_with;
 use mail_api::admin::{AdminError, BackupStatus, VerifyItem};
+use model::directory::import::substitutes;
+use model::directory::row::AccountRow;
 use model::directory::send_as::FromCheck;
 use std::time::Duration;
 
@@ -148,8 +150,15 @@ async fn notices(admin: &Admin, depth: Depth) -> Result<Vec<String>, AdminError>
     }
     if depth == Depth::Full {
         notices.extend(admin.services.cluster.recovered().await.ok().flatten().and_then(lost_mail));
+        notices.extend(substitute_accounts(&admin.read_directory(substitutes).await?));
     }
     Ok(notices)
+}
+
+fn substitute_accounts(accounts: &[AccountRow]) -> Option<String> {
+    let named = Vec::from_iter(accounts.iter().map(|row| format!("{} (was {})", row.address, row.name)));
+    let remedy = "rename them, or export their mail and remove them";
+    (!named.is_empty()).then(|| format!("salvaged accounts whose address was taken: {}; {remedy}", some_of(&named)))
 }
 
 /// Who lost mail when the cluster went on with one node.

@@ -156,6 +156,20 @@ pub enum ClusterCommand {
         #[command(flatten)]
         consent: Consent,
     },
+    /// List the salvaged mail on this node that has not returned, or put it into an account
+    #[command(after_help = "Examples:\n  mailnode cluster set-aside\n  \
+        mailnode cluster set-aside ann@example.org --into ann.old@example.org")]
+    SetAside {
+        /// An owner from the list
+        #[arg(requires = "into")]
+        owner: Option<String>,
+        /// The account that gets this owner's mail
+        #[arg(long, value_name = "ADDRESS", requires = "owner")]
+        into: Option<String>,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
     /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(
         after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nIt refuses while most of the other nodes answer.\nExample:\n  mailnode cluster recover --data /srv/mail"

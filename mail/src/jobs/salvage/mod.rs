@@ -1,5 +1,9 @@
 //! Puts back what this node set aside when a replica was replaced (I19). Runs on every node, leader or not.
 
+mod waiting;
+
+pub(crate) use waiting::{QUEUE, assign, waiting};
+
 use crate::accounts::{Account, Proposer};
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
@@ -8,11 +12,12 @@ use crate::undelete::DeletedMail;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use faults::Fault;
-use model::directory::import::{NewAccount, contestant, successor, was_contested};
+use model::directory::import::{NewAccount, substitute_address, successor, was_contested, was_kept};
 use model::directory::members::MemberCommand;
-use model::directory::{DirectoryCommand, domain_of, rename, view};
+use model::directory::{DirectoryCommand, rename, view};
+use model::mailbox::email::EmailId;
 use model::mailbox::salvage::Salvaged;
-use model::mailbox::{MailboxCommand, row};
+use model::mailbox::{MailboxCommand, lookup, row};
 use model::queue::QueueCommand;
 use model::queue::row::{Progress, QueueRecipient};
 use model::salvage::{Lost, Owner};
@@ -51,7 +56,9 @@ impl Salvage {
         let cluster = &self.0.cluster;
         let is_directory_replaced = || cluster.history().fenced.get(&GroupId::DIRECTORY) != Some(&Fence::Diverged);
         let was_directory_replaced = is_directory_replaced();
-        let records = blocking_with(cluster.store(), |store| store.salvage_records()).await?;
+        let records =
+            blocking_with(cluster.store(), |store| store.prune_salvage().and_then(|()| store.salvage_records()))
+                .await?;
         let mut left = records.iter().filter(|record| record.is_message).count() as u64;
         cluster.record_salvage(0, left);
         if records.is_empty() || !Feature::SickNodes.is_in(cluster.active_format().await) {
@@ -110,6 +117,8 @@ impl Salvage {
     /// Returns whether the record is done with; otherwise it waits for an operator.
     async fn put_back(&self, record: &Record, lost: Lost, has_new_backup: &mut bool) -> Result<bool> {
         match lost.clone() {
+            // An operator has deleted its file.
+            _ if !record.is_message && lost.body().is_some() => Ok(true),
             Lost::Entries if *has_new_backup => Ok(true),
             Lost::Entries => {
                 self.restart_backup().await?;
@@ -124,7 +133,7 @@ impl Salvage {
             }
             Lost::Removal(owner) => {
                 let id = owner.id;
-                let Some(account) = self.resolve(owner).await? else { return Ok(false) };
+                let Some(account) = self.resolve(record, owner).await? else { return Ok(false) };
                 // Under a new id it has no retained mail: that is found when its shard is replaced.
                 if account.id == id {
                     DeletedMail::of(self.0.clone(), &account).undo_removal(&account).await?;
@@ -134,7 +143,7 @@ impl Salvage {
             Lost::Account { id, account, enabled } => self.account(id, account, enabled).await,
             Lost::Mailbox(_, Salvaged::Counters { .. }) if faults::planted(Fault::DivergedUidsKept) => Ok(true),
             Lost::Mailbox(owner, item) => {
-                let Some(account) = self.resolve(owner.clone()).await? else { return Ok(false) };
+                let Some(account) = self.resolve(record, owner.clone()).await? else { return Ok(false) };
                 if account.id != owner.id && matches!(item, Salvaged::Counters { .. }) {
                     // What this node has derived from the lost account must not pass for that of the id's holder.
                     let command = MailboxCommand::Salvage { account: owner.id, item: item.clone().into() };
@@ -142,12 +151,13 @@ impl Salvage {
                 }
                 self.mail(record, &lost, &account, item).await
             }
+            Lost::Reaped(..) if record.is_adopted() => Ok(false),
             Lost::Reaped(id, item) => match self.resolve_id(id).await? {
                 Some(account) => self.mail(record, &lost, &account, item).await,
                 None => Ok(false),
             },
             Lost::Submission(owner, id, value) => {
-                let Some(account) = self.resolve(owner).await? else { return Ok(false) };
+                let Some(account) = self.resolve(record, owner).await? else { return Ok(false) };
                 let change = move |rows: &dyn Read| scheduled::salvage(rows, account.id, id, value);
                 if let Some(command) = self.read(account.shard, change).await? {
                     self.0.carry_out(&account, self.0.operation(), command).await?;
@@ -160,7 +170,7 @@ impl Salvage {
                 row.expires_at = row.expires_at.saturating_add(self.0.clock.now().saturating_sub(row.accepted_at));
                 row.recipients = self.with_successors(std::mem::take(&mut row.recipients)).await?;
                 let submitter = match submitter {
-                    Some(id) => self.read(GroupId::DIRECTORY, move |rows| contestant(rows, id)).await?.or(submitter),
+                    Some(id) => self.submitter(id, message.row.sender.clone()).await?,
                     None => None,
                 };
                 let id = message.message;
@@ -175,9 +185,19 @@ impl Salvage {
         }
     }
 
-    async fn mail(&self, record: &Record, lost: &Lost, account: &Account, item: Salvaged) -> Result<bool> {
+    async fn mail(&self, record: &Record, lost: &Lost, account: &Account, mut item: Salvaged) -> Result<bool> {
         if !self.stage(record, lost).await? {
-            return Ok(false);
+            // A sound copy may have returned from another node.
+            let (id, email) = (account.id, lost.body().map(|body| EmailId::of(&body.hash)));
+            let find = move |rows: &dyn Read| email.map_or(Ok(None), |email| lookup::email(rows, id, email));
+            return Ok(self.read(account.shard, find).await?.is_some());
+        }
+        // The ids of folders mean nothing in another account.
+        if let (Lost::Mailbox(Owner { id, .. }, _) | Lost::Reaped(id, _), Salvaged::Message { origin, .. }) =
+            (lost, &mut item)
+            && *id != account.id
+        {
+            origin.folder = row::NO_FOLDER;
         }
         let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
         self.0.carry_out(account, self.0.operation(), command).await?;
@@ -194,6 +214,15 @@ impl Salvage {
                 }
             }
             Ok(recipients)
+        })
+        .await
+    }
+
+    /// Of an id that two accounts had, only the sender's address tells which one it was.
+    async fn submitter(&self, id: AccountId, sender: String) -> Result<Option<AccountId>> {
+        self.read(GroupId::DIRECTORY, move |rows| {
+            let is_holder = !was_contested(rows, id)? || view::account_id(rows, &sender)? == Some(id);
+            Ok(successor(rows, id, &sender)?.or(is_holder.then_some(id)))
         })
         .await
     }
@@ -228,7 +257,7 @@ impl Salvage {
         let mut reply = salvage(account.clone(), enabled).await?;
         let successor = self.successor(&owner).await?.ok_or("the salvaged account has no id")?;
         if reply == Reply::Imported(vec![Imported::Refused(Refusal::Exists)]) {
-            let instead = format!("salvaged-{}@{}", successor.0, domain_of(address));
+            let instead = substitute_address(successor, address);
             tracing::warn!(address, instead, "the address of a salvaged account is taken");
             reply = salvage(NewAccount { address: instead, name: address.clone(), ..account }, false).await?;
         }
@@ -267,7 +296,8 @@ impl Salvage {
     }
 
     /// The account that gets the mail of `owner`. Its address alone never decides: another person may have it now.
-    async fn resolve(&self, owner: Owner) -> Result<Option<Account>> {
+    async fn resolve(&self, record: &Record, owner: Owner) -> Result<Option<Account>> {
+        let trusts_id = !record.is_adopted();
         let successor = self.successor(&owner).await?;
         if successor.is_none() && self.has_mailboxes(&owner).await? {
             return Ok(Some(Account { id: owner.id, shard: owner.shard, address: owner.address }));
@@ -277,6 +307,7 @@ impl Salvage {
             let Some(row) = view::account(rows, id)? else { return Ok(None) };
             let is_same = successor.is_some()
                 || row.address == owner.address
+                || (trusts_id && was_kept(rows, id)?)
                 || rename::former_owner(rows, &owner.address)? == Some(id);
             Ok(is_same.then_some(Account { id, shard: row.shard, address: row.address }))
         })
