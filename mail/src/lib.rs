@@ -53,3 +53,4 @@ pub mod threads;
 pub mod time;
 pub mod trace;
 pub mod undelete;
+pub mod units;

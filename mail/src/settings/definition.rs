@@ -41,6 +41,8 @@ pub enum Kind {
     Switch,
     /// One value.
     Single,
+    /// One duration, stored in a spelling that every release reads.
+    Duration,
     /// One value in a row of its own, which the model reads. It has no flag.
     Row,
     /// One secret value.
@@ -113,7 +115,7 @@ impl Definition {
                 public => format!("{SECRET_MASK}.{public}"),
             },
             // `USER:PASSWORD@HOST:PORT` is refused, and the refusal is logged.
-            Kind::Switch | Kind::Single | Kind::Row | Kind::List => match item.rsplit_once('@') {
+            Kind::Switch | Kind::Single | Kind::Duration | Kind::Row | Kind::List => match item.rsplit_once('@') {
                 Some((login, host)) if login.contains(':') && self.check_item(item).is_err() => {
                     format!("{SECRET_MASK}@{host}")
                 }

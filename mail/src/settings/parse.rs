@@ -5,13 +5,12 @@ use crate::directory::normalise_new_address;
 use crate::limits::MESSAGE_BYTES_MAX;
 use crate::limits::settings::{GREETING_DELAY_SECONDS_MAX, MESSAGE_BYTES_MIN};
 use crate::limits::undelete::RETENTION_SECONDS_MAX;
+use crate::units;
 use ipnet::IpNet;
 use protocols::sasl::Password;
 use std::fmt;
 use std::net::{IpAddr, Ipv6Addr};
 use std::time::Duration;
-
-const TIME_UNITS: [(&str, u64); 4] = [("d", 86_400), ("h", 3_600), ("m", 60), ("s", 1)];
 
 /// A user name and its password.
 pub type Login = (String, Password);
@@ -92,7 +91,7 @@ pub(super) fn seconds(text: &str) -> Result<u64, String> {
 
 /// A number with a unit.
 pub(super) fn duration(text: &str) -> Result<Duration, String> {
-    let seconds = with_unit(text, &TIME_UNITS).filter(|seconds| (1..=30 * 86_400).contains(seconds));
+    let seconds = units::seconds(text).filter(|seconds| (1..=30 * 86_400).contains(seconds));
     seconds.map(Duration::from_secs).ok_or_else(|| "expected a duration such as 90m, 36h or 5d, up to 30d".to_owned())
 }
 
@@ -128,30 +127,16 @@ pub fn public_zone(zone: &str) -> &str {
     key.and_then(|place| zone.splitn(place + 2, '.').last()).unwrap_or(zone)
 }
 
-fn with_unit(text: &str, units: &[(&str, u64)]) -> Option<u64> {
-    units.iter().find_map(|(unit, factor)| text.strip_suffix(unit)?.parse::<u64>().ok()?.checked_mul(*factor))
-}
-
 /// In seconds.
 pub(crate) fn retention(text: &str) -> Result<u64, String> {
-    let seconds = if text == "0" { Some(0) } else { with_unit(text, &TIME_UNITS) };
-    let seconds = seconds.filter(|seconds| *seconds <= RETENTION_SECONDS_MAX);
+    let seconds = units::seconds(text).filter(|seconds| *seconds <= RETENTION_SECONDS_MAX);
     seconds.ok_or_else(|| "expected a duration such as 36h or 30d, up to ten years, or 0".to_owned())
 }
 
-/// In the largest unit that divides it.
-pub(crate) fn duration_text(seconds: u64) -> String {
-    let unit = TIME_UNITS.iter().find(|(_, factor)| seconds > 0 && seconds.is_multiple_of(*factor));
-    unit.map_or_else(|| "0".to_owned(), |(unit, factor)| format!("{}{unit}", seconds / factor))
-}
-
 pub(super) fn message_size(text: &str) -> Result<u64, String> {
-    let text = text.to_ascii_uppercase().replace(' ', "");
-    let text = text.strip_suffix("IB").or(text.strip_suffix('B')).unwrap_or(&text);
-    let bytes = with_unit(text, &[("M", 1 << 20), ("K", 1 << 10), ("", 1)]);
     let (least, most) = (MESSAGE_BYTES_MIN, MESSAGE_BYTES_MAX);
     let expected = || format!("expected a size such as 25M, from {}K to {}M", least >> 10, most >> 20);
-    bytes.filter(|bytes| (least..=most).contains(bytes)).ok_or_else(expected)
+    units::bytes(text).filter(|bytes| (least..=most).contains(bytes)).ok_or_else(expected)
 }
 
 pub(super) fn from_check(text: &str) -> Result<(), String> {

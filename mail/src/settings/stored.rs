@@ -11,6 +11,7 @@ use super::definition::excerpt;
 use super::overrides::Summary;
 use super::{Definition, Kind, TABLE, Values, parse};
 use crate::limits::settings::{FORMER_EXPIRIES_MAX, HISTORY_LENGTH};
+use crate::units;
 use mail_api::admin::{SettingTexts, SettingsRevision};
 use model::directory::settings::{Swap, with_prefix};
 use model::directory::undelete::RETENTION_SETTING;
@@ -116,8 +117,11 @@ pub(crate) fn overrides(rows: &dyn Read, node: NodeId) -> Result<Option<BTreeMap
 }
 
 /// A checked item as it reads after it was stored.
-pub(crate) fn normalised(name: &str, item: String) -> String {
-    from_row(name, to_row(name, item))
+pub(crate) fn normalised(setting: &Definition, item: String) -> String {
+    match setting.kind {
+        Kind::Duration => units::portable_duration(item),
+        _ => from_row(setting.name, to_row(setting.name, item)),
+    }
 }
 
 fn own_rows() -> impl Iterator<Item = &'static str> {
@@ -130,7 +134,7 @@ fn to_row(name: &str, item: String) -> String {
 
 /// The item for the text of a row of its own.
 pub(crate) fn from_row(name: &str, row: String) -> String {
-    row.parse().ok().filter(|_| name == RETENTION_SETTING).map_or(row, parse::duration_text)
+    row.parse().ok().filter(|_| name == RETENTION_SETTING).map_or(row, units::duration_text)
 }
 
 pub(super) fn to_json(value: &impl Serialize) -> String {

@@ -163,7 +163,7 @@ pub static TABLE: &[Definition] = &[
     Definition {
         name: "junk-retention",
         section: INBOUND,
-        kind: Kind::Single,
+        kind: Kind::Duration,
         value_name: "TIME",
         default: Some("30d"),
         help: "How long mail stays in Junk while the spam filter is on; 0 keeps it",
@@ -323,7 +323,7 @@ pub static TABLE: &[Definition] = &[
     Definition {
         name: "queue-expiry",
         section: OUTBOUND,
-        kind: Kind::Single,
+        kind: Kind::Duration,
         value_name: "TIME",
         default: Some("5d"),
         help: "How long to retry a message before bouncing it, such as 5d or 36h",
@@ -332,7 +332,7 @@ pub static TABLE: &[Definition] = &[
     Definition {
         name: "queue-delay-notice",
         section: OUTBOUND,
-        kind: Kind::Single,
+        kind: Kind::Duration,
         value_name: "TIME",
         default: Some("4h"),
         help: "Delay before a \"delivery delayed\" notice is sent, or \"never\"",
@@ -395,7 +395,7 @@ pub static TABLE: &[Definition] = &[
     Definition {
         name: "alert-delay",
         section: ALERTS,
-        kind: Kind::Single,
+        kind: Kind::Duration,
         value_name: "TIME",
         default: Some("5m"),
         help: "How long a problem must last, or be gone, before an alert is sent",

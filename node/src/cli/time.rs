@@ -37,7 +37,7 @@ fn parse(text: &str, now: UnixMillis, zone: &impl TimeZone) -> Result<UnixMillis
         let time = times.earliest().min(times.latest()).ok_or("this time does not exist in the local time zone")?;
         u64::try_from(time).ok()
     } else {
-        let age = humantime::parse_duration(text).map_err(|_| EXPECTED)?;
+        let age = mail::units::duration(text).ok_or(EXPECTED)?;
         u64::try_from(age.as_millis()).ok().and_then(|age| now.checked_sub(age))
     };
     millis.ok_or_else(|| "the time is before 1970".to_owned())

@@ -87,7 +87,7 @@ pub(super) fn port_offset(text: &str) -> Result<u16, String> {
 }
 
 pub(super) fn scrub_interval(text: &str) -> Result<Duration, String> {
-    let interval = if text == "never" { Some(Duration::MAX) } else { humantime::parse_duration(text).ok() };
+    let interval = if text == "never" { Some(Duration::MAX) } else { mail::units::duration(text) };
     let interval = interval.filter(|interval| interval.as_secs() > 0);
     interval.ok_or_else(|| "expected a duration such as 7d or 90d, or \"never\"".to_owned())
 }

@@ -76,7 +76,7 @@ fn flag(setting: &'static Definition) -> Arg {
     let help = setting.help.to_owned() + &default.map(|value| format!(" [default: {value}]")).unwrap_or_default();
     let flag = Arg::new(setting.name).long(setting.name).value_name(setting.value_name);
     // The errors of clap repeat the value, so those that may be secret are checked later.
-    let is_public = matches!(setting.kind, Kind::Switch | Kind::Single | Kind::List);
+    let is_public = matches!(setting.kind, Kind::Switch | Kind::Single | Kind::Duration | Kind::List);
     let parser = move |text: &str| if is_public { setting.check_item(text) } else { Ok(()) }.map(|()| text.to_owned());
     let flag = flag.help(help).help_heading(setting.section).value_parser(parser);
     match setting.kind {

@@ -22,7 +22,7 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
         // A DNS list that is named twice would count twice.
         let mut seen = BTreeSet::new();
         given.retain(|item| seen.insert(item.clone()));
-        new.insert(name.clone(), given.into_iter().map(|item| normalised(name, item)).collect());
+        new.insert(name.clone(), given.into_iter().map(|item| normalised(setting, item)).collect());
     }
     new.retain(|_, items| !items.is_empty());
     Values::checked(&stored.with_defaults(&new))?;

@@ -133,7 +133,7 @@ fn target(text: &str) -> Result<String, String> {
 }
 
 fn seconds(text: &str) -> Result<u64, String> {
-    let seconds = humantime::parse_duration(text).ok().map(|duration| duration.as_secs());
+    let seconds = mail::units::duration(text).map(|duration| duration.as_secs());
     let seconds = seconds.filter(|seconds| *seconds <= 100 * 366 * 86_400);
     seconds.ok_or_else(|| "expected a duration such as 12h or 30d, up to 100y".into())
 }

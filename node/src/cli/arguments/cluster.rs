@@ -185,15 +185,7 @@ pub enum ClusterCommand {
 pub(super) fn parse_validity(text: &str) -> Result<u64, String> {
     let expected =
         || format!("expected a duration from 1m to {}d, such as 30m, 1h or 2d", TOKEN_VALID_SECONDS_MAX / 86_400);
-    let (number, unit) = match text.char_indices().last() {
-        Some((at, 's')) => (text.get(..at), 1),
-        Some((at, 'm')) => (text.get(..at), 60),
-        Some((at, 'h')) => (text.get(..at), 3_600),
-        Some((at, 'd')) => (text.get(..at), 86_400),
-        _ => (None, 0),
-    };
-    let seconds = number.and_then(|number| number.parse::<u64>().ok()).and_then(|number| number.checked_mul(unit));
-    seconds.filter(|seconds| (60..=TOKEN_VALID_SECONDS_MAX).contains(seconds)).ok_or_else(expected)
+    mail::units::seconds(text).filter(|seconds| (60..=TOKEN_VALID_SECONDS_MAX).contains(seconds)).ok_or_else(expected)
 }
 
 #[cfg(test)]
@@ -204,8 +196,8 @@ mod tests {
     fn tokens_are_good_for_a_time_with_a_unit() {
         let seconds = |text: &str| parse_validity(text).ok();
         assert_eq!(
-            [seconds("90s"), seconds("30m"), seconds("1h"), seconds("2d")].map(Option::unwrap),
-            [90, 1_800, 3_600, 172_800]
+            [seconds("90s"), seconds("30m"), seconds("1h"), seconds("1w")].map(Option::unwrap),
+            [90, 1_800, 3_600, 604_800]
         );
         for text in ["", "h", "1", "1y", "59s", "31d", "-1h", "99999999999999999999d", "1ü"] {
             assert!(parse_validity(text).is_err(), "{text}");

@@ -50,32 +50,6 @@ pub enum QuotaCommand {
     List(Listing),
 }
 
-/// Bytes, with a unit in powers of 1,024.
-fn parse_size(text: &str) -> Result<u64, String> {
-    let digits = text.trim_end_matches(|character: char| !character.is_ascii_digit());
-    let unit = text.get(digits.len()..).unwrap_or_default().to_ascii_uppercase();
-    let shift = match unit.trim_end_matches("IB").trim_end_matches('B') {
-        "" => 0,
-        "K" => 10,
-        "M" => 20,
-        "G" => 30,
-        "T" => 40,
-        _ => return Err("unit must be K, M, G or T".to_owned()),
-    };
-    let number: u64 = digits.parse().map_err(|_| "expected a size such as 500M or 5G".to_owned())?;
-    number.checked_mul(1 << shift).ok_or_else(|| "too large".to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sizes_have_units() {
-        let sizes = ["0", "10", "1k", "500M", "5GiB", "2TB"].map(parse_size);
-        assert_eq!(sizes, [0, 10, 1 << 10, 500 << 20, 5 << 30, 2 << 40].map(Ok));
-        for bad in ["", "G", "5X", "1.5G", "-1", "99999999T"] {
-            assert!(parse_size(bad).is_err(), "{bad}");
-        }
-    }
+fn parse_size(text: &str) -> Result<u64, &'static str> {
+    mail::units::bytes(text).ok_or("expected a size such as 500M or 5G; the units are K, M, G and T")
 }

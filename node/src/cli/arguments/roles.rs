@@ -40,7 +40,7 @@ pub enum ApiTokenCommand {
         #[arg(long = "domain", value_name = "DOMAIN", required_if_eq("role", "domain-admin"))]
         domains: Vec<String>,
         /// Token lifetime, such as 12h, 30d or 2y
-        #[arg(long, value_name = "TIME", default_value = "90d", value_parser = humantime::parse_duration)]
+        #[arg(long, value_name = "TIME", default_value = "90d", value_parser = validity)]
         valid: Duration,
         /// How it is shown
         #[command(flatten)]
@@ -71,4 +71,8 @@ pub struct AuditArguments {
 fn role_name() -> impl TypedValueParser<Value = RoleName> {
     PossibleValuesParser::new(["admin", "domain-admin", "help-desk", "read-only"])
         .try_map(|name| serde_json::from_value::<RoleName>(name.into()))
+}
+
+fn validity(text: &str) -> Result<std::time::Duration, &'static str> {
+    mail::units::duration(text).ok_or("expected a duration such as 12h or 90d")
 }

@@ -54,9 +54,5 @@ pub struct UndeleteArguments {
 }
 
 fn parse_retention(text: &str) -> Result<u64, String> {
-    if text == "0" {
-        return Ok(0);
-    }
-    let time = humantime::parse_duration(text).ok().filter(|time| time.subsec_nanos() == 0);
-    time.map(|time| time.as_secs()).ok_or_else(|| "expected a time such as 14d or 12h, or 0".to_owned())
+    mail::units::seconds(text).ok_or_else(|| "expected a time such as 14d or 12h, or 0".to_owned())
 }

@@ -146,6 +146,5 @@ pub struct CommonFlags {
 }
 
 fn seconds(text: &str) -> Result<u64, &'static str> {
-    let whole = humantime::parse_duration(text).ok().filter(|duration| duration.subsec_nanos() == 0);
-    whole.map(|duration| duration.as_secs()).ok_or("expected 0, or a duration such as 30s, 15m or 8h")
+    mail::units::seconds(text).ok_or("expected 0, or a duration such as 30s, 15m or 8h")
 }
