@@ -53,6 +53,11 @@ mod tests {
     }
 
     #[test]
+    fn a_duration_is_written_in_one_unit() {
+        assert_eq!([0, 90, 172_800].map(duration_text), ["0", "90s", "2d"]);
+    }
+
+    #[test]
     fn only_spellings_that_older_nodes_reject_are_rewritten() {
         let texts = ["48h", "4w", "1h 30m", "2days", "never", "0"].map(|text| portable_duration(text.into()));
         assert_eq!(texts, ["48h", "28d", "90m", "2d", "never", "0"]);

@@ -79,7 +79,12 @@ impl Backup {
                 Ok(BackupReply::Verified(verified))
             }
             BackupCommand::Prune { keep_seconds, dry_run } => {
-                let keep_s = keep_seconds.unwrap_or(self.active_settings().await?.keep_s);
+                let is_off = self.latest_settings().await?.is_some_and(|settings| settings.state == State::Off);
+                let keep_s = match keep_seconds {
+                    Some(keep_s) if is_off => keep_s,
+                    // Also refuses while it is paused: the cluster that was backed up may still run.
+                    _ => keep_seconds.unwrap_or(self.active_settings().await?.keep_s),
+                };
                 let now = self.clock.trusted_now().ok_or_else(|| {
                     BackupError::Refused(format!(
                         "nothing was pruned: this node's clock {}",

@@ -224,9 +224,9 @@ mod tests {
         assert!(mail_address("reports").is_err() && mail_address("Reports@example.org").is_ok());
         assert!(hostname("").is_err());
         assert!(seconds("0").is_err());
-        assert!(["", "5", "0d", "31d", "-1h", "5 d"].iter().all(|text| duration(text).is_err()));
+        assert!(["", "5", "0d", "31d", "-1h", "5 x"].iter().all(|text| duration(text).is_err()));
         assert!(block_list("list.test=0").is_err() && block_list("=3").is_err() && block_list("list.test=3").is_ok());
         assert!(["25M", "25 MB", "25mib", "26214400"].iter().all(|text| message_size(text) == Ok(25 << 20)));
-        assert_eq!([0, 90, 172_800].map(duration_text), ["0", "90s", "2d"]);
+        assert_eq!(retention("4w").map(units::duration_text), Ok("28d".into()));
     }
 }

@@ -1,11 +1,13 @@
 //! `backup`: sets, runs, lists, verifies and prunes the backup.
 
-use super::arguments::{BackupCommand as Arguments, Inspected, Listing};
+use super::arguments::{BackupCommand as Arguments, Consent, Inspected, Listing};
 use super::backup_access::{self, here, on_node};
+use super::consent;
 use super::exit::{Exit, Failure, tell};
 use super::listing::{json, print};
 use super::run::unexpected;
 use super::status::count;
+use crate::admin::{AdminCommand, AdminReply, Client};
 use crate::terminal::printable::printable;
 use crate::terminal::table;
 use indicatif::HumanBytes;
@@ -15,7 +17,15 @@ use std::path::Path;
 
 pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
     match arguments {
-        Arguments::Set { target, access, every, keep } => set(data, backup_access::read(target, access)?, every, keep),
+        Arguments::Set { target, access, every, keep, consent } => {
+            let access = backup_access::read(target, access)?;
+            if let Some(keep) = keep
+                && kept_seconds(data)?.is_some_and(|kept| keep < kept)
+            {
+                confirm_keep(consent, keep)?;
+            }
+            set(data, access, every, keep)
+        }
         Arguments::Off => match on_node(data, BackupCommand::Off)? {
             BackupReply::Off(Some(reason)) => {
                 Ok(tell(&format!("warning: the last changes are not saved: {reason}"), Exit::Done))
@@ -31,7 +41,12 @@ pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
         Arguments::Verify(inspected) => {
             inspect(data, inspected, BackupCommand::Verify, |backup| verify(backup).map(BackupReply::Verified))
         }
-        Arguments::Prune { keep, dry_run, listing } => {
+        Arguments::Prune { keep, dry_run, consent, listing } => {
+            if let Some(keep) = keep.filter(|_| !dry_run)
+                && kept_seconds(data)?.is_none_or(|kept| keep < kept)
+            {
+                confirm_keep(consent, keep)?;
+            }
             let reply = on_node(data, BackupCommand::Prune { keep_seconds: keep, dry_run })?;
             let BackupReply::Pruned(size) = reply else { return Err(unexpected()) };
             let (verb, objects) =
@@ -39,6 +54,18 @@ pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
             if listing.json { json(&size) } else { print(&format!("{verb} {objects}, {}\n", HumanBytes(size.bytes))) }
         }
     }
+}
+
+/// How far back the backup reaches by its settings; `None` while it is off.
+fn kept_seconds(data: &Path) -> Result<Option<u64>, Failure> {
+    let AdminReply::Status(report) = Client::connect(data)?.call(AdminCommand::Status)? else {
+        return Err(unexpected());
+    };
+    Ok(report.backup.map(|backup| backup.keep_seconds))
+}
+
+fn confirm_keep(consent: Consent, seconds: u64) -> Result<(), Failure> {
+    consent::ask_or_warn(consent, &format!("Restores will reach back only {}.", period(seconds)))
 }
 
 fn set(

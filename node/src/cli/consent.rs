@@ -19,6 +19,17 @@ pub fn ask(consent: Consent, consequence: &str) -> Result<(), Failure> {
     Err(Failure::NotConfirmed)
 }
 
+/// As [`ask`], and warns a script: for a consequence that a mistyped unit can have.
+///
+/// # Errors
+/// As [`ask`].
+pub fn ask_or_warn(consent: Consent, consequence: &str) -> Result<(), Failure> {
+    if !consent.yes && !io::stdin().is_terminal() {
+        eprintln!("mailnode: warning: {consequence}");
+    }
+    ask(consent, consequence)
+}
+
 /// Says what will happen and reads one line.
 pub fn is_confirmed(consequence: &str) -> io::Result<bool> {
     eprint!("{consequence}\nType {ANSWER} to continue: ");

@@ -159,7 +159,7 @@ fn retention(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit,
     let mut seconds = call(None)?;
     if let Some(new) = arguments.retention.flatten() {
         if new < seconds {
-            consent::ask(
+            consent::ask_or_warn(
                 arguments.consent,
                 &format!(
                     "Mail that was deleted more than {} ago will be erased for good.",

@@ -116,3 +116,22 @@ fn a_backup_of_version_1_is_restored() {
     let text = imap.ok("FETCH 1:* BODY.PEEK[]").unwrap().text();
     assert!(text.contains("in the snapshot") && text.contains("in the log"), "{text}");
 }
+
+#[test]
+fn giving_up_history_warns_a_script_and_is_audited() {
+    let shell = Shell::new(None);
+    let _live = shell.start_live();
+    shell.run("live", "backup set target --key-file key").ok();
+    shell.run("live", "backup now").ok();
+    for command in ["backup set target --keep 6m", "backup prune --keep 2m", "undelete --retention 6m"] {
+        shell.fails("live", command, 0, "warning: ");
+    }
+    shell.run("live", "backup off").ok();
+    shell.run("live", "backup prune --keep 1d --yes").ok();
+    let id = "0".repeat(32);
+    shell.run("live", &format!("undelete {ANN} --purge --id {id}"));
+    let audit = shell.run("live", "audit").ok();
+    for part in ["target --keep 360s", "backup prune --keep 86400s", &format!("--purge --id {id}")] {
+        assert!(audit.contains(part), "{part}: {audit}");
+    }
+}

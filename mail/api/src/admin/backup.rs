@@ -1,5 +1,6 @@
 //! Commands and replies of backup and restore. Times in replies are RFC 3339 with milliseconds.
 
+use super::display::option;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -86,13 +87,24 @@ impl BackupCommand {
 impl fmt::Display for BackupCommand {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let dry = |dry_run: bool| if dry_run { " --dry-run" } else { "" };
+        let time = |name: &str, seconds: &Option<u64>| option(name, seconds.map(|seconds| format!("{seconds}s")));
         match self {
-            Self::Set { access, .. } => write!(out, "backup set {}", access.target.url),
+            Self::Set { access, every_seconds, keep_seconds } => {
+                write!(
+                    out,
+                    "backup set {}{}{}",
+                    access.target.url,
+                    time("every", every_seconds),
+                    time("keep", keep_seconds)
+                )
+            }
             Self::Off => write!(out, "backup off"),
             Self::Now { full, .. } => write!(out, "backup now{}", if *full { " --full" } else { "" }),
             Self::List(_) => write!(out, "backup list"),
             Self::Verify(_) => write!(out, "backup verify"),
-            Self::Prune { dry_run, .. } => write!(out, "backup prune{}", dry(*dry_run)),
+            Self::Prune { keep_seconds, dry_run } => {
+                write!(out, "backup prune{}{}", dry(*dry_run), time("keep", keep_seconds))
+            }
             Self::RestoreAccount { access, request } => {
                 write!(out, "restore {} --account {}{}", access.target.url, request.address, dry(request.dry_run))
             }

@@ -3,6 +3,10 @@
 use super::{AccessChange, AdminCommand, DkimChange, QueueChange, QuotaChange, SendingLimitChange};
 use crate::undelete::UndeleteAction;
 use std::fmt::{Debug, Display, Formatter, Result};
+use std::time::{Duration, UNIX_EPOCH};
+
+/// The end of the year 9999, after which RFC 3339 has no times.
+const LATEST_MS: u64 = 253_402_300_799_000;
 
 impl Display for AdminCommand {
     fn fmt(&self, out: &mut Formatter<'_>) -> Result {
@@ -65,7 +69,13 @@ impl Display for AdminCommand {
                         write!(out, "undelete {address}{which}{}", option("into", (into != address).then_some(into)))
                     }
                     UndeleteAction::Purge => write!(out, "undelete {address}{which} --purge"),
-                }
+                }?;
+                // Last, since an audit record has a limited length.
+                let since = selection
+                    .since
+                    .and_then(|since| UNIX_EPOCH.checked_add(Duration::from_millis(since.min(LATEST_MS))));
+                write!(out, "{}", option("since", since.map(humantime::format_rfc3339_seconds)))?;
+                selection.ids.iter().flatten().try_for_each(|id| write!(out, " --id {id}"))
             }
             UndeleteRemoved => write!(out, "undelete --list"),
             UndeleteOwners { address } => write!(out, "undelete {address} (look up)"),

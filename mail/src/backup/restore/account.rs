@@ -167,10 +167,12 @@ fn ensure_folder(live: &Live<'_>, owner: &Account, folder: &Folder) -> Result<Fo
     }
     let create =
         |special_use| live.change(owner, MailboxCommand::CreateFolder { account, name: name.clone(), special_use });
-    // Another folder may have the special use by now.
-    let Reply::Folder { folder, .. } = create(folder.special_use).or_else(|_| create(None))? else {
-        return Err(StoreError::Internal.into());
+    let created = match create(folder.special_use) {
+        // Another folder has the special use by now.
+        Err(StoreError::Cannot | StoreError::UseAttribute) => create(None),
+        created => created,
     };
+    let Reply::Folder { folder, .. } = created? else { return Err(StoreError::Internal.into()) };
     if sort_order.is_some() {
         live.change(
             owner,

@@ -1,6 +1,6 @@
 //! Arguments of `backup` and `restore`.
 
-use super::Listing;
+use super::{Consent, Listing};
 use crate::cli::time::parse_time;
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
@@ -41,6 +41,8 @@ pub enum BackupCommand {
         /// How far back a restore must reach [default: 30d]
         #[arg(long, value_name = "DURATION", value_parser = period)]
         keep: Option<u64>,
+        #[command(flatten)]
+        consent: Consent,
     },
     /// Stop the backup; the target keeps what it has
     Off,
@@ -67,6 +69,8 @@ pub enum BackupCommand {
         /// Only show how much would be deleted
         #[arg(long)]
         dry_run: bool,
+        #[command(flatten)]
+        consent: Consent,
         #[command(flatten)]
         listing: Listing,
     },
