@@ -19,7 +19,7 @@ const NOTIFIERS: [&str; 7] = ["confluence", "gitlab", "invit", "jira", "noreply"
 /// for each set of common homoglyphs.
 pub fn skeleton(text: &str) -> String {
     let letters = text.chars().filter(|letter| !is_ignored(*letter)).take(NAME_CHARACTERS_MAX).nfkd();
-    let letters = letters.flat_map(char::to_lowercase).filter(|letter| !is_ignored(*letter));
+    let letters = letters.map(capital_prototype).flat_map(char::to_lowercase).filter(|letter| !is_ignored(*letter));
     letters.map(prototype).collect::<String>().replace("rn", "m").replace("vv", "w")
 }
 
@@ -27,6 +27,17 @@ pub fn skeleton(text: &str) -> String {
 fn is_ignored(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{300}'..='\u{36f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}'
         | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}')
+}
+
+/// Greek capitals that resemble another Latin letter than their small forms do.
+fn capital_prototype(letter: char) -> char {
+    match letter {
+        'Ζ' => 'Z',
+        'Η' => 'H',
+        'Ν' => 'N',
+        'Υ' => 'Y',
+        other => other,
+    }
 }
 
 /// The Latin letter that a digit or a Cyrillic, Greek or phonetic letter resembles in either case.
@@ -56,9 +67,13 @@ fn prototype(letter: char) -> char {
     }
 }
 
-/// What is compared of a display name: its words in any order, without initials and a comment at the end. `None` for
+/// What is compared of a display name: its words in any order, without initials and comments around it. `None` for
 /// a single word, such as "Ann", and for a department, such as "Customer Support", which many senders share.
 pub fn name_key(name: &str) -> Option<String> {
+    let mut name = name.trim_start();
+    while let Some((_, rest)) = name.strip_prefix(['(', '[']).and_then(|comment| comment.split_once([')', ']'])) {
+        name = rest.trim_start();
+    }
     let name = skeleton(name.split(['(', '[']).next()?);
     let words = name.split(|letter: char| !letter.is_alphanumeric());
     let mut words: Vec<&str> = words.filter(|word| word.len() > 1).collect();

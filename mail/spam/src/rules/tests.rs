@@ -69,9 +69,12 @@ fn the_last_extension_makes_an_attachment_executable() {
 
 #[test]
 fn names_match_in_any_order_and_script() {
-    for name in ["MILLER, Zoe", "Zoe K. Miller (CEO)", "Z\u{43e}e Mi\u{200b}ller", "Ｚoe MiIIer"] {
+    for name in
+        ["MILLER, Zoe", "Zoe K. Miller (CEO)", "Z\u{43e}e Mi\u{200b}ller", "Ｚoe MiIIer", "[CEO] (ext) Zoe Miller"]
+    {
         assert_eq!(name_key(name), name_key("Zoë Miller"), "{name}");
     }
+    assert_eq!(name_key("\u{39d}ina \u{397}art"), name_key("Nina Hart"));
     assert_ne!(name_key("Zoe Miller via Rust"), name_key("Zoe Miller"));
     assert_eq!(["Support", "Customer Service", "Zoe M.", ""].map(name_key), [None, None, None, None]);
     assert!(shows_address_in("Zoe <zoe@Example.org>", "example.org"));
