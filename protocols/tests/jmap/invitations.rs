@@ -57,3 +57,16 @@ fn events_end_by_day_time_or_duration() {
         assert_eq!(event(lines)["end"], end, "{lines}");
     }
 }
+
+#[test]
+fn a_series_has_its_days_and_its_end() {
+    let repeats = |start: &str, rule: &str| event(&format!("DTSTART{start}\nRRULE:{rule}"))["repeats"].take();
+    assert_eq!(
+        repeats(":20270111T090000Z", "FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR;COUNT=10"),
+        json!({ "frequency": "WEEKLY", "interval": 1, "days": ["MO", "TU", "WE", "TH", "FR"], "count": 10, "until": null })
+    );
+    let early = repeats(";TZID=Asia/Tokyo:20270111T080000", "FREQ=WEEKLY;BYDAY=MO,SU;UNTIL=20270228T230000Z");
+    assert_eq!([&early["days"], &early["until"]], [&json!(["SU", "SA"]), &json!("2027-02-28T23:00:00Z")]);
+    let monthly = repeats(";VALUE=DATE:20270111", "FREQ=MONTHLY;BYDAY=2MO;UNTIL=20271231");
+    assert_eq!([&monthly["days"], &monthly["until"]], [&json!([]), &json!("2027-12-31")]);
+}

@@ -5,8 +5,8 @@ mod zone;
 
 use calcard::common::{IanaString, PartialDateTime};
 use calcard::icalendar::{
-    ICalendar, ICalendarComponent, ICalendarComponentType, ICalendarEntry, ICalendarParameterName as Parameter,
-    ICalendarProperty as Property, ICalendarValue,
+    ICalendar, ICalendarComponent, ICalendarComponentType, ICalendarDay, ICalendarEntry,
+    ICalendarParameterName as Parameter, ICalendarProperty as Property, ICalendarRecurrenceRule, ICalendarValue,
 };
 use calcard::{Entry, Parser};
 use chrono::{Datelike, NaiveDateTime, TimeDelta};
@@ -23,6 +23,8 @@ const REPEATED: [Property; 7] = [
     Property::Summary,
     Property::Organizer,
 ];
+
+const WEEKDAYS: [&str; 7] = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"];
 
 #[derive(Clone, Copy, PartialEq)]
 enum Form {
@@ -63,9 +65,7 @@ fn describe(calendar: &ICalendar) -> Option<Value> {
         Form::Local => "%Y-%m-%dT%H:%M:%S",
     };
     let repeats = match value(event, &Property::Rrule) {
-        Some(ICalendarValue::RecurrenceRule(rule)) => {
-            json!({ "frequency": rule.freq.as_str(), "interval": rule.interval.unwrap_or(1) })
-        }
+        Some(ICalendarValue::RecurrenceRule(rule)) => recurrence(event, rule, &start),
         _ => Value::Null,
     };
     let method = text(calendar.components.first()?, &Property::Method).to_ascii_uppercase();
@@ -82,6 +82,31 @@ fn describe(calendar: &ICalendar) -> Option<Value> {
         "replyZones": calendar.timezones().map(|zone| write_zone(calendar, zone)).collect::<String>(),
         "replyProperties": write(REPEATED.iter().filter_map(|name| event.property(name))),
     }))
+}
+
+fn recurrence(event: &ICalendarComponent, rule: &ICalendarRecurrenceRule, start: &Time) -> Value {
+    let is_plain =
+        rule.bysetpos.is_empty() && rule.bymonthday.is_empty() && rule.byday.iter().all(|day| day.ordwk.is_none());
+    // The rule counts days in the event's zone, but `start` may be in UTC.
+    let written =
+        time_value(event, &Property::Dtstart).and_then(PartialDateTime::to_date_time).map(|time| time.date_time);
+    let shift = written.map_or(0, |written| (start.at.date() - written.date()).num_days());
+    let weekday = |day: &ICalendarDay| {
+        let at = WEEKDAYS.iter().position(|name| *name == day.weekday.as_str())?;
+        WEEKDAYS.get((at as i64 + shift).rem_euclid(7) as usize)
+    };
+    let until = rule.until.as_ref().and_then(|until| {
+        let parsed = until.to_date_time()?;
+        let is_utc = start.form == Form::Utc && parsed.offset.is_some();
+        Some(parsed.date_time.format(if is_utc { "%Y-%m-%dT%H:%M:%SZ" } else { "%Y-%m-%d" }).to_string())
+    });
+    json!({
+        "frequency": rule.freq.as_str(),
+        "interval": rule.interval.unwrap_or(1),
+        "days": rule.byday.iter().filter(|_| is_plain).filter_map(weekday).collect::<Vec<_>>(),
+        "count": rule.count,
+        "until": until,
+    })
 }
 
 fn time(calendar: &ICalendar, event: &ICalendarComponent, name: &Property) -> Option<Time> {

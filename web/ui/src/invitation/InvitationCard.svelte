@@ -6,10 +6,10 @@
   import { emails } from "../mail/emails.svelte";
   import { isMe, nameOf } from "../mail/people";
   import { isSharedSender } from "../sharing/composing";
-  import { listOf, t, timeRange, type Key } from "../text";
+  import { listOf, mediumDay, t, timeRange, weekdayName, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import { showToast } from "../ui/toasts.svelte";
-  import { dateOf, isDay, type Answer, type Invitation, type Person } from "./invitation";
+  import { dateOf, isDay, weekdaysOf, type Answer, type Invitation, type Person, type Recurrence } from "./invitation";
   import { answerOf, respond } from "./respond";
 
   interface Props {
@@ -29,9 +29,14 @@
   let isSending = $state(false);
   const { summary, location, start, end, repeats, organizer, unknownZone } = $derived(invitation);
   const FREQUENCIES = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"] as const;
-  const rhythm = $derived(
-    FREQUENCIES.find((each) => each === repeats?.frequency && repeats.interval === 1) ?? "repeats",
-  );
+
+  function seriesOf({ frequency, interval, days = [], count, until }: Recurrence): string {
+    const rhythm = FREQUENCIES.find((each) => each === frequency && interval === 1) ?? "repeats";
+    const parts = [t(`invitation.${rhythm}`), listOf(weekdaysOf(start, days).map(weekdayName))];
+    if (count) parts.push(t("invitation.count", { count }));
+    if (until) parts.push(t("invitation.until", { day: mediumDay(dateOf(until)) }));
+    return parts.filter(Boolean).join(" · ");
+  }
 
   /** What the message is about, in words. */
   function notice({ method, people }: Invitation): string {
@@ -75,9 +80,7 @@
   <div>
     {#if notice(invitation)}<p class="notice">{notice(invitation)}</p>{/if}
     <h3 class:cancelled={invitation.method === "CANCEL"} dir="auto">{summary || t("mail.noSubject")}</h3>
-    <p>
-      {timeRange(dateOf(start), dateOf(end), isDay(start))}{repeats ? ` · ${t(`invitation.${rhythm}`)}` : ""}
-    </p>
+    <p>{timeRange(dateOf(start), dateOf(end), isDay(start))}{repeats ? ` · ${seriesOf(repeats)}` : ""}</p>
     {#if unknownZone}<p class="zone" role="note">{t("invitation.unknownZone", { zone: unknownZone })}</p>{/if}
     {#if location}<p dir="auto">{location}</p>{/if}
     {#if organizer && invitation.method !== "REPLY"}

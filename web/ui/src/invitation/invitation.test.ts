@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { answerTo, dateOf, type Invitation } from "./invitation";
+import { answerTo, dateOf, weekdaysOf, type Invitation } from "./invitation";
 
 test("days and times without a zone are shown as they are written", () => {
   expect(dateOf("2026-01-05").getDate()).toBe(5);
@@ -14,4 +14,16 @@ test("an answer repeats what names the event, and a name stays a name", () => {
   expect(answer.replaceAll("\r\n ", "")).toContain(
     `Z\r\nUID:1@x\r\nSEQUENCE:2\r\nATTENDEE;PARTSTAT=ACCEPTED;CN="AnnX:${long}":mailto:ann@x.test\r\nEND:VEVENT`,
   );
+});
+
+test("the days of a series move with its start into the reader's zone", () => {
+  expect(weekdaysOf("2027-01-11", ["SU", "MO", "FR"])).toEqual([1, 5, 7]);
+  const zone = process.env.TZ;
+  process.env.TZ = "Asia/Tokyo";
+  try {
+    expect(weekdaysOf("2027-01-10T23:00:00Z", ["SU", "SA"])).toEqual([1, 7]);
+  } finally {
+    if (zone === undefined) delete process.env.TZ;
+    else process.env.TZ = zone;
+  }
 });

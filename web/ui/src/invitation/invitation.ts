@@ -8,6 +8,17 @@ export interface Person extends EmailAddress {
   status: string;
 }
 
+/** A node of an earlier release gives only frequency and interval. */
+export interface Recurrence {
+  frequency: string;
+  interval: number;
+  /** `MO` and the like, in the zone of the event's `start`. */
+  days?: string[];
+  count?: number | null;
+  /** A day, or a time in UTC. */
+  until?: string | null;
+}
+
 /** The Email property `invitation`. */
 export interface Invitation {
   method: string;
@@ -19,7 +30,7 @@ export interface Invitation {
   end: string;
   /** The zone of the times, if the node cannot convert them. */
   unknownZone: string | null;
-  repeats: { frequency: string; interval: number } | null;
+  repeats: Recurrence | null;
   organizer: Person | null;
   people: Person[];
   /** Folded iCalendar lines that an answer repeats. */
@@ -31,6 +42,17 @@ export const isDay = (time: string): boolean => !time.includes("T");
 
 /** A day is the same in all zones, but `Date` would read it as midnight in UTC. */
 export const dateOf = (time: string): Date => new Date(isDay(time) ? `${time}T12:00:00` : time);
+
+const WEEKDAYS = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"];
+const DAY_MS = 86_400_000;
+
+/** The days of a series in the reader's zone, Monday first; Sunday is 7. */
+export function weekdaysOf(start: string, days: string[]): number[] {
+  const first = dateOf(start);
+  const written = Date.parse(start.slice(0, 10));
+  const shift = (Date.UTC(first.getFullYear(), first.getMonth(), first.getDate()) - written) / DAY_MS;
+  return [...new Set(days.map((day) => (WEEKDAYS.indexOf(day) + shift + 7) % 7 || 7))].sort();
+}
 
 /** The answer to an invitation (RFC 5546 section 3.2.3). */
 export function answerTo(invitation: Invitation, me: EmailAddress, answer: Answer, now = new Date()): string {

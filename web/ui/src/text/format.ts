@@ -57,6 +57,15 @@ export function monthNames(): string[] {
   return Array.from({ length: 12 }, (_, month) => dayOf({ month: month + 1 }));
 }
 
+/** 1 is Monday, as 1 May 2000 was. */
+export function weekdayName(day: number): string {
+  return date(new Date(2000, 4, day, 12), { weekday: "short" });
+}
+
+export function mediumDay(time: Date): string {
+  return date(time, { dateStyle: "medium" });
+}
+
 /** From when to when an event is; whole days have no time. */
 export function timeRange(start: Date, end: Date, isDays: boolean): string {
   const day = { weekday: "short", day: "numeric", month: "long", year: "numeric" } as const;

@@ -53,4 +53,6 @@ export const parts = {
   "invitation.unknownZone":
     "Die Zeitzone „{zone}“ ist unbekannt. Dies ist die Zeit des Organisators, nicht in Ihre umgerechnet.",
   "invitation.repeats": "wiederkehrend",
+  "invitation.count": { one: "einmal", other: "{count}-mal" },
+  "invitation.until": "bis {day}",
 };

@@ -46,4 +46,6 @@ export const parts = {
   "invitation.unknownZone":
     "The time zone “{zone}” is unknown. This is the organiser’s time, not converted to yours.",
   "invitation.repeats": "repeats",
+  "invitation.count": { one: "once", other: "{count} times" },
+  "invitation.until": "until {day}",
 };

@@ -49,4 +49,6 @@ export const parts = {
   "invitation.unknownZone":
     "La zona horaria «{zone}» es desconocida. Es la hora del organizador, sin convertir a la tuya.",
   "invitation.repeats": "se repite",
+  "invitation.count": { one: "una vez", other: "{count} veces" },
+  "invitation.until": "hasta el {day}",
 };

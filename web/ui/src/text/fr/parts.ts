@@ -52,4 +52,6 @@ export const parts = {
   "invitation.unknownZone":
     "Le fuseau horaire « {zone} » est inconnu. L’heure est celle de l’organisateur, sans conversion.",
   "invitation.repeats": "récurrent",
+  "invitation.count": { one: "une fois", other: "{count} fois" },
+  "invitation.until": "jusqu’au {day}",
 };

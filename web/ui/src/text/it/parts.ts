@@ -50,4 +50,6 @@ export const parts = {
   "invitation.unknownZone":
     "Il fuso orario “{zone}” è sconosciuto. L’ora è quella dell’organizzatore, non convertita.",
   "invitation.repeats": "ricorrente",
+  "invitation.count": { one: "una volta", other: "{count} volte" },
+  "invitation.until": "fino al {day}",
 };

@@ -46,4 +46,6 @@ export const parts = {
   "viewer.cut": "最初の{number}ページのみ表示しています。すべて見るにはダウンロードしてください。",
   "invitation.unknownZone": "タイムゾーン「{zone}」は不明です。主催者の時刻を変換せずに表示しています。",
   "invitation.repeats": "繰り返し",
+  "invitation.count": "{count}回",
+  "invitation.until": "{day}まで",
 };

@@ -51,4 +51,6 @@ export const parts = {
   "invitation.unknownZone":
     "De tijdzone ‘{zone}’ is onbekend. Dit is de tijd van de organisator, niet omgerekend.",
   "invitation.repeats": "terugkerend",
+  "invitation.count": { one: "één keer", other: "{count} keer" },
+  "invitation.until": "tot en met {day}",
 };

@@ -49,4 +49,6 @@ export const parts = {
   "invitation.unknownZone":
     "O fuso horário “{zone}” é desconhecido. Este é o horário do organizador, sem conversão.",
   "invitation.repeats": "recorrente",
+  "invitation.count": { one: "uma vez", other: "{count} vezes" },
+  "invitation.until": "até {day}",
 };
