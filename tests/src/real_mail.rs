@@ -1,4 +1,4 @@
-//! Mail as programs write it: `tests/mail`, `../shared/mail` where it exists, and a seeded sample of the SpamAssassin corpus
+//! Mail as programs write it: `tests/mail`, the folder `MAILNODE_MORE_MAIL`, and a seeded sample of the SpamAssassin corpus
 //! when `MAILNODE_CORPUS` names its `data` folder. `MAILNODE_CORPUS_MESSAGES` sets the size of the sample.
 
 use std::path::{Path, PathBuf};
@@ -18,7 +18,12 @@ pub struct Mail {
 /// When a file cannot be read, or `MAILNODE_CORPUS` names no corpus.
 pub fn real_mail(sample: usize) -> Vec<Mail> {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut paths = [files(&tests.join("mail"), "eml"), files(&tests.join("../../shared/mail"), "eml")].concat();
+    let mut paths = files(&tests.join("mail"), "eml");
+    if let Some(folder) = env::var_os("MAILNODE_MORE_MAIL").filter(|folder| !folder.is_empty()) {
+        let more = files(Path::new(&folder), "eml");
+        assert!(!more.is_empty(), "MAILNODE_MORE_MAIL has no messages");
+        paths.extend(more);
+    }
     if let Some(corpus) = env::var_os("MAILNODE_CORPUS").filter(|folder| !folder.is_empty()) {
         let groups = fs::read_dir(corpus).expect("MAILNODE_CORPUS is a folder").flatten();
         let mut all: Vec<PathBuf> = groups.flat_map(|group| files(&group.path(), "txt")).collect();

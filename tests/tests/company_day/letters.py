@@ -1,4 +1,4 @@
-"""The mail of the day: the project's own set, its generator, `../shared/mail`, and the SpamAssassin corpus."""
+"""The mail of the day: the project's own set, its generator, `MAILNODE_MORE_MAIL`, and the SpamAssassin corpus."""
 
 import os
 import random
@@ -10,6 +10,7 @@ from company import SITE
 
 ROOT = Path(__file__).parents[3]
 SEED = int(os.environ.get("MAILNODE_DAY_SEED", "1"))
+MORE = os.environ.get("MAILNODE_MORE_MAIL")
 GENERATED, SAMPLE = 22, 44
 
 
@@ -41,7 +42,7 @@ def letters():
         ("made/away", plain("friend@sender.example", "away@example.org", "Dinner tonight?"), "away"),
         *[(f"made/{n}", plain(f"{n}@sender.example", "all@lists.example", "Weekly figures"), "sorter") for n in range(9)],
         *files("own", sorted((ROOT / "tests/mail").glob("*.eml"))),
-        *files("shared", sorted((ROOT / "../shared/mail").glob("*.eml"))),
+        *files("more", sorted(Path(MORE).glob("*.eml")) if MORE else []),
         *files("generated", sorted(Path("generated").glob("*.eml"))),
         *files("corpus", corpus()),
     ]

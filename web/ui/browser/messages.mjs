@@ -1,13 +1,15 @@
-// Opens messages of `tests/mail`, and of `../shared/mail` where it exists, and measures what the reader makes of them.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+// Opens messages of `tests/mail`, and of the folder `MAILNODE_MORE_MAIL`, and measures what the reader makes of them.
+import { readdirSync, readFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
 import { until } from "./harness.mjs";
 
 export const DESKTOP = { width: 1440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
+const MORE = process.env.MAILNODE_MORE_MAIL;
 
 function readFolder(path, prefix) {
   const folder = new URL(path, import.meta.url);
-  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".eml")) : [];
+  const names = readdirSync(folder).filter((name) => name.endsWith(".eml"));
   return names.map((name) => {
     const text = readFileSync(new URL(name, folder), "latin1").replace(/^From .*\r?\n/, "");
     return [prefix + name.slice(0, -4), Buffer.from(text.replace(/\r?\n/g, "\r\n"), "latin1")];
@@ -17,7 +19,7 @@ function readFolder(path, prefix) {
 /** By the name of the file, without its extension. */
 export const MESSAGES = new Map([
   ...readFolder("../../../tests/mail/", ""),
-  ...readFolder("../../../../shared/mail/", "shared-"),
+  ...(MORE ? readFolder(pathToFileURL(`${MORE}/`), "more-") : []),
 ]);
 
 const WHOLE = {
