@@ -1,7 +1,8 @@
 #!/bin/sh
 # Shows that the simulation's checks can speak: builds it with faults that can be planted, then lets each one run over seeds
 # until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints a
-# table; fails when a fault is not caught, or when something is found without one.
+# table; fails when a fault is not caught, or when something is found without one. The seed that last caught a fault is
+# tried first: UPDATE_SEEDS=1 writes those to tests/planted-seeds.txt.
 set -u
 cd "$(dirname "$0")/.." || exit 2
 # Without line tables it compiles faster, and cargo keeps it beside the ordinary build. Naming `node` selects the
@@ -11,12 +12,14 @@ MAILNODE_FAULTS=1 cargo build --release --locked -p node -p sim --bin sim \
 sim="${CARGO_TARGET_DIR:-target}/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"
+known=tests/planted-seeds.txt
+caught=
 failed=0
 
 # violations FAULT: those of the first seed that has any. Replicas whose logs a fault has forked can resend entries for
 # many minutes, so a seed that takes more than 20 s of processor time is passed over.
 violations() {
-    for seed in $(seq 0 $((seeds - 1))); do
+    for seed in $(sed -n "s/^$1 //p" "$known") $(seq 0 $((seeds - 1))); do
         prlimit --cpu=20 "$sim" --seed "$seed" --plant "$1" 2>&1 | grep '^seed [0-9]*:' && return
     done
 }
@@ -24,7 +27,7 @@ violations() {
 "$sim" --seeds "0..$control" >&2 &
 unplanted=$!
 
-echo '| fault | seeds until it was caught | what spoke |'
+echo '| fault | seed that caught it | what spoke |'
 echo '|---|---|---|'
 for fault in $("$sim" --faults); do
     if ! told=$(violations "$fault"); then
@@ -33,9 +36,11 @@ for fault in $("$sim" --faults); do
     else
         seed=$(echo "$told" | sed -n 's/^seed \([0-9]*\):.*/\1/p' | head -n 1)
         spoke=$(echo "$told" | sed -n 's/^seed [0-9]*: \([A-Za-z0-9 ]*\):.*/\1/p' | sort | uniq -c | sort -rn | awk '{ $1 = ""; print substr($0, 2) }' | paste -sd, | sed 's/,/, /g')
-        echo "| $fault | $((seed + 1)) (seed $seed) | $spoke |"
+        echo "| $fault | $seed | $spoke |"
+        caught="$caught$fault $seed\n"
     fi
 done
+[ -z "${UPDATE_SEEDS:-}" ] || printf '%b' "$caught" > "$known"
 if ! wait "$unplanted"; then
     echo "something is found where nothing is planted" >&2
     failed=1
