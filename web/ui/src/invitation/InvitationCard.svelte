@@ -9,7 +9,15 @@
   import { listOf, mediumDay, t, timeRange, weekdayName, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import { showToast } from "../ui/toasts.svelte";
-  import { dateOf, isDay, weekdaysOf, type Answer, type Invitation, type Person, type Recurrence } from "./invitation";
+  import {
+    dateOf,
+    isDay,
+    weekdaysOf,
+    type Answer,
+    type Invitation,
+    type Person,
+    type Recurrence,
+  } from "./invitation";
   import { answerOf, respond } from "./respond";
 
   interface Props {

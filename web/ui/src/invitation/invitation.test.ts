@@ -18,12 +18,6 @@ test("an answer repeats what names the event, and a name stays a name", () => {
 
 test("the days of a series move with its start into the reader's zone", () => {
   expect(weekdaysOf("2027-01-11", ["SU", "MO", "FR"])).toEqual([1, 5, 7]);
-  const zone = process.env.TZ;
-  process.env.TZ = "Asia/Tokyo";
-  try {
-    expect(weekdaysOf("2027-01-10T23:00:00Z", ["SU", "SA"])).toEqual([1, 7]);
-  } finally {
-    if (zone === undefined) delete process.env.TZ;
-    else process.env.TZ = zone;
-  }
+  const inTokyo = new Date(2027, 0, 11, 8);
+  expect(weekdaysOf("2027-01-10T23:00:00Z", ["SU", "SA"], inTokyo)).toEqual([1, 7]);
 });

@@ -47,8 +47,7 @@ const WEEKDAYS = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"];
 const DAY_MS = 86_400_000;
 
 /** The days of a series in the reader's zone, Monday first; Sunday is 7. */
-export function weekdaysOf(start: string, days: string[]): number[] {
-  const first = dateOf(start);
+export function weekdaysOf(start: string, days: string[], first = dateOf(start)): number[] {
   const written = Date.parse(start.slice(0, 10));
   const shift = (Date.UTC(first.getFullYear(), first.getMonth(), first.getDate()) - written) / DAY_MS;
   return [...new Set(days.map((day) => (WEEKDAYS.indexOf(day) + shift + 7) % 7 || 7))].sort();
