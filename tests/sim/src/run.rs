@@ -205,7 +205,7 @@ async fn live(
         if settings.machines == 3 && !exchanges && upgrade.is_none() && damage.is_none() {
             sickness::plan_rollback(world, random, settings.length * times).await;
         }
-        spawn(sickness::run(world.clone(), random.fork(), settings.length * times));
+        spawn(sickness::run(world.clone(), random.fork(), settings.length * times, format));
     }
     for (client, account) in clients {
         let others = accounts.iter().copied().filter(|other| shard_of(*other) == shard_of(account)).collect();
