@@ -1,4 +1,5 @@
-//! Keeps a rejected or salvaged copy and a removed node from starting again. Runs before and after the runtime, and blocks.
+//! Keeps a rejected or salvaged copy and a removed node from starting again. Runs before and after the runtime, and
+//! blocks.
 
 use super::{BootError, PASSWORD_FILE};
 use cluster::exclusion::{erase_secrets, is_removed, mark_rejected, rejection_marker, salvage_marker};
