@@ -5,7 +5,7 @@ use chrono::{DateTime, SecondsFormat};
 use model::UnixMillis;
 
 /// Whether `time` is further ahead of `now` than the difference between two trusted clocks explains.
-pub(crate) fn is_far_ahead(time: UnixMillis, now: UnixMillis) -> bool {
+pub fn is_far_ahead(time: UnixMillis, now: UnixMillis) -> bool {
     time.saturating_sub(now) > CLOCK_SLACK_MS
 }
 

@@ -5,5 +5,4 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 "$(dirname "$0")/../../docker/skeleton.sh" "$folder/skeleton"
 # This crate has no dependencies, but building it validates every manifest.
-cargo check --quiet --locked --manifest-path "$folder/skeleton/Cargo.toml" --target-dir "$folder/target" --package faults \
-  --config 'build.rustflags=["--allow=missing_docs"]'
+cargo check --quiet --locked --manifest-path "$folder/skeleton/Cargo.toml" --target-dir "$folder/target" --package faults

@@ -34,7 +34,6 @@ impl<T> Histogram<T> {
 
 /// The number of samples and their percentiles: all zero.
 #[derive(Clone, Debug, Default)]
-#[expect(missing_docs, reason = "the names say it")]
 pub struct PercentileStats {
     pub samples: u64,
     pub p50: u64,

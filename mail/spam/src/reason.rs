@@ -9,7 +9,6 @@ pub struct Points(pub i32);
 
 /// What was found. No variant holds text that a sender chose.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "`Reason::sentence` describes each")]
 pub enum Cause {
     NoReverseName,
     ShortHelo,

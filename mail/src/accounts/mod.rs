@@ -1,7 +1,7 @@
 //! Who an account is, for every service, and how its shard learns of it.
 
 mod proposer;
-pub(crate) mod renamed;
+pub mod renamed;
 
 pub use proposer::Proposer;
 

@@ -14,4 +14,4 @@ pub use gate::Gate;
 pub use single_sign_on::SingleSignOn;
 
 /// Begins every API token, so that secret scanners and logins can recognise one.
-pub(crate) const API_TOKEN_PREFIX: &str = "mailnode_";
+pub const API_TOKEN_PREFIX: &str = "mailnode_";

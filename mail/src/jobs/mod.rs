@@ -11,7 +11,7 @@ mod queue_times;
 mod reaper;
 mod removed_accounts;
 mod retention;
-pub(crate) mod salvage;
+pub mod salvage;
 pub mod snooze;
 mod timestamp;
 mod withheld_expiry;
@@ -19,7 +19,7 @@ mod withheld_expiry;
 pub use daily_reports::{ReportPoster, Reporter};
 pub use dkim_rotation::Rotation;
 pub use low_disk::shortage;
-pub(crate) use removed_accounts::remove_mailboxes;
+pub use removed_accounts::remove_mailboxes;
 
 use crate::accounts::Proposer;
 use crate::dkim::KeyManager;

@@ -89,7 +89,7 @@ fn orphans(mailboxes: &dyn model::Read, directory: &dyn model::Read) -> Result<V
     Ok(orphans)
 }
 
-pub(crate) async fn remove_mailboxes(
+pub async fn remove_mailboxes(
     cluster: &Cluster,
     clock: &dyn Clock,
     shard: GroupId,

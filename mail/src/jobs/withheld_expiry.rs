@@ -4,7 +4,7 @@
 use crate::delivery::NOT_FORWARDED;
 use crate::ids;
 use crate::limits::spam::outgoing::{EXPIRY_BATCH, PROPOSE_TIMEOUT};
-use crate::listing::queue::quarantine_reason;
+use crate::queue::hold_reason::quarantine_reason;
 use crate::replication::propose::propose_until;
 use crate::spam::SpamFilter;
 use futures::future::join_all;

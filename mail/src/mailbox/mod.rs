@@ -177,7 +177,7 @@ impl Mailboxes {
     }
 
     /// Makes the account in its shard when nothing has come for it yet.
-    pub(crate) async fn know(&self, owner: &Account) -> Result<(), StoreError> {
+    pub async fn know(&self, owner: &Account) -> Result<(), StoreError> {
         if self.look_up(owner.shard, |from| row::account(from, owner.id)).await?.is_none() {
             self.proposer.create_account(owner).await?;
         }

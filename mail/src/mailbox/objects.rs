@@ -57,7 +57,7 @@ impl Mailboxes {
     ///
     /// # Errors
     /// `Limit` when there would be too many; else as [`Mailboxes::change`].
-    pub(crate) async fn change_objects(
+    pub async fn change_objects(
         &self,
         owner: &Account,
         kind: Kind,

@@ -4,12 +4,13 @@
 //! shard (leader only: look, claim) → attempt → worker → local delivery, or outside → plan → note or report
 //! ```
 //! The replicated rules keep the state (`model::queue`); this folder acts, and forgets everything when it stops. Who owns it
-//! brings it events and the way to other servers: actors and SMTP in `node/src/outbound/queue`, tasks and a counter in the simulation.
+//! brings it events and the way to other servers: actors and SMTP in `node/server/src/outbound/queue`, tasks and a counter in the simulation.
 
 pub mod attempt;
 pub mod claims;
 pub mod destinations;
 mod held;
+pub mod hold_reason;
 pub mod look;
 pub mod notice;
 pub mod outside;

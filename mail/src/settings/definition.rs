@@ -5,7 +5,6 @@ use crate::limits::settings::{EXCERPT_BYTES_MAX, ITEM_BYTES_MAX};
 use mail_api::admin::SECRET_MASK;
 
 /// Headings in `--help` and in the reference.
-#[expect(missing_docs, reason = "each is its text")]
 pub mod section {
     pub const CLUSTER: &str = "Cluster";
     pub const TLS: &str = "TLS and authentication";
@@ -103,7 +102,7 @@ impl Definition {
     }
 
     /// An item without its secret.
-    pub(crate) fn masked(&self, item: &str) -> String {
+    pub fn masked(&self, item: &str) -> String {
         match self.kind {
             Kind::Secret | Kind::Login => SECRET_MASK.to_owned(),
             Kind::HostLogins => {
@@ -125,7 +124,7 @@ impl Definition {
     }
 
     /// A value without its secrets.
-    pub(crate) fn shown(&self, items: &[String]) -> Vec<String> {
+    pub fn shown(&self, items: &[String]) -> Vec<String> {
         items.iter().map(|item| self.masked(item)).collect()
     }
 }

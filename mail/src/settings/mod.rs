@@ -11,10 +11,10 @@ mod admin_from;
 mod definition;
 pub mod filter;
 mod origin;
-pub(crate) mod overrides;
+pub mod overrides;
 pub mod parse;
 pub mod relay;
-pub(crate) mod stored;
+pub mod stored;
 mod table;
 mod values;
 

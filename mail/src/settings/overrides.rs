@@ -23,7 +23,7 @@ pub struct Overrides(pub BTreeMap<&'static str, (SettingSource, Vec<String>)>);
 
 /// A value as other nodes may see it. Stored as JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Summary {
+pub struct Summary {
     pub source: SettingSource,
     /// Masked and abridged.
     pub value: Vec<String>,
@@ -56,7 +56,7 @@ impl Overrides {
         texts
     }
 
-    pub(crate) fn summaries(&self) -> BTreeMap<String, Summary> {
+    pub fn summaries(&self) -> BTreeMap<String, Summary> {
         let all = self.0.iter();
         all.filter_map(|(name, (source, items))| Some(((*name).to_owned(), Summary::of(find(name)?, *source, items))))
             .collect()

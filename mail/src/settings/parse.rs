@@ -128,7 +128,7 @@ pub fn public_zone(zone: &str) -> &str {
 }
 
 /// In seconds.
-pub(crate) fn retention(text: &str) -> Result<u64, String> {
+pub fn retention(text: &str) -> Result<u64, String> {
     let seconds = units::seconds(text).filter(|seconds| *seconds <= RETENTION_SECONDS_MAX);
     seconds.ok_or_else(|| "expected a duration such as 36h or 30d, up to ten years, or 0".to_owned())
 }

@@ -64,12 +64,12 @@ pub fn find<'a>(routes: &'a [Route], domain: &str) -> Option<&'a Relay> {
 }
 
 /// The value of the setting `relay`.
-pub(crate) fn named_in(texts: &SettingTexts) -> Option<HostPort> {
+pub fn named_in(texts: &SettingTexts) -> Option<HostPort> {
     host(texts.get("relay")?.first()?).ok()
 }
 
 /// Normalises a relay in the form of `--route` to its name in the queue.
-pub(crate) fn relay_name(text: &str) -> Result<String, String> {
+pub fn relay_name(text: &str) -> Result<String, String> {
     format!("x={text}").parse::<Route>().map(|route| route.relay.to_string())
 }
 

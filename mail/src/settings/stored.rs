@@ -29,7 +29,7 @@ pub(super) const OVERRIDES_PREFIX: &str = "settings overrides ";
 /// The row of values. Settings and fields of later releases are kept.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Stored {
+pub struct Stored {
     pub revision: u64,
     pub values: SettingTexts,
     /// These replace the defaults of the table, which must stay as older clusters know them.
@@ -104,7 +104,7 @@ pub fn founding_defaults() -> Swap {
 }
 
 /// The newest first.
-pub(crate) fn history(rows: &dyn Read) -> Result<Vec<SettingsRevision>, ReadError> {
+pub fn history(rows: &dyn Read) -> Result<Vec<SettingsRevision>, ReadError> {
     let texts = with_prefix(rows, HISTORY_PREFIX)?;
     let mut all: Vec<SettingsRevision> = texts.values().map(|text| from_json(text)).collect::<Result<_, _>>()?;
     all.sort_by_key(|entry| std::cmp::Reverse(entry.revision));
@@ -112,12 +112,12 @@ pub(crate) fn history(rows: &dyn Read) -> Result<Vec<SettingsRevision>, ReadErro
 }
 
 /// `None` for a node that has recorded nothing, such as one of an earlier release.
-pub(crate) fn overrides(rows: &dyn Read, node: NodeId) -> Result<Option<BTreeMap<String, Summary>>, ReadError> {
+pub fn overrides(rows: &dyn Read, node: NodeId) -> Result<Option<BTreeMap<String, Summary>>, ReadError> {
     view::setting(rows, &format!("{OVERRIDES_PREFIX}{}", node.0))?.map(|text| from_json(&text)).transpose()
 }
 
 /// A checked item as it reads after it was stored.
-pub(crate) fn normalised(setting: &Definition, item: String) -> String {
+pub fn normalised(setting: &Definition, item: String) -> String {
     match setting.kind {
         Kind::Duration => units::portable_duration(item),
         _ => from_row(setting.name, to_row(setting.name, item)),
@@ -133,7 +133,7 @@ fn to_row(name: &str, item: String) -> String {
 }
 
 /// The item for the text of a row of its own.
-pub(crate) fn from_row(name: &str, row: String) -> String {
+pub fn from_row(name: &str, row: String) -> String {
     row.parse().ok().filter(|_| name == RETENTION_SETTING).map_or(row, units::duration_text)
 }
 

@@ -14,7 +14,6 @@ use std::time::Duration;
 /// Each field is the setting of its name. It holds secrets, so it has no `Debug`. `Default` is blank: the defaults of
 /// the settings are in the table.
 #[derive(Clone, Default, PartialEq)]
-#[expect(missing_docs, reason = "described in the table")]
 pub struct Values {
     /// In A-labels.
     pub public_hostname: Option<String>,

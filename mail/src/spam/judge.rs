@@ -113,7 +113,7 @@ impl SpamFilter {
         Verdict::of([verdict.reasons, rescuing].concat(), verdict.threshold)
     }
 
-    pub(crate) fn threshold(&self) -> Points {
+    pub fn threshold(&self) -> Points {
         Points::whole(self.settings.current().junk_score.unwrap_or(JUNK_SCORE_DEFAULT))
     }
 

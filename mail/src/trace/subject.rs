@@ -43,7 +43,7 @@ impl Subject {
     }
 
     /// An address also matches its sub-addresses, and a domain its addresses.
-    pub(crate) fn matches(&self, word: &str) -> bool {
+    pub fn matches(&self, word: &str) -> bool {
         let (local_part, name) = word.rsplit_once('@').unwrap_or(("", word));
         self.names.iter().any(|own| own == name)
             && self.local_part.iter().all(|own| own == local_part || own == split_sub_address(local_part).0)

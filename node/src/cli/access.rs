@@ -4,7 +4,7 @@ use super::arguments::{AppPasswordCommand, Listing, PasskeyCommand, SecondFactor
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::{done, unexpected};
-use crate::admin::{AccessChange, AccessItem, AdminCommand, AdminReply, Client};
+use node_server::admin::{AccessChange, AccessItem, AdminCommand, AdminReply, Client};
 
 pub fn session(client: &mut Client, command: SessionCommand) -> Result<Exit, Failure> {
     match command {

@@ -4,12 +4,12 @@ use super::arguments::{AccountAddressCommand, AliasCommand, MemberCommand, Membe
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, some_of};
-use crate::terminal::printable::printable;
-use crate::terminal::table;
-use crate::text_file;
 use mail::time::rfc3339;
 use mail_api::admin::{AddressChange, AddressCommand, Forwarding, Vacation};
+use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use node_server::terminal::printable::printable;
+use node_server::terminal::table;
+use node_server::text_file;
 use std::io;
 use std::path::PathBuf;
 

@@ -4,8 +4,8 @@ use super::arguments::AlertCommand;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, show};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, some_of};
 use mail_api::admin::{self as api, AlertList, AlertReply, AlertTestItem};
+use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
 
 pub fn run(client: &mut Client, command: AlertCommand) -> Result<Exit, Failure> {
     let (command, how) = match command {

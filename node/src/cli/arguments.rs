@@ -38,10 +38,10 @@ pub use setup::{AlertCommand, DoctorArguments, SetupArguments};
 pub use sieve::{GlobalCommand, SieveCommand};
 pub use undelete::UndeleteArguments;
 
-use crate::accounts_file::FileFormat;
-use crate::config::Settings;
 use clap::{Args, Parser, Subcommand};
 use clap_complete::Shell;
+use node_server::accounts_file::FileFormat;
+use node_server::config::Settings;
 use std::path::PathBuf;
 
 /// `packaging/deb` looks for the remark.
@@ -252,7 +252,7 @@ pub enum Command {
     Cluster(ClusterCommand),
     /// Check system passwords for a node; started by systemd or by the node
     #[command(after_help = "Without systemd, as root:\n  mailnode pam-helper --listen /run/mailnode-pam.socket")]
-    PamHelper(crate::sources::pam::helper::HelperFlags),
+    PamHelper(node_server::sources::pam::helper::HelperFlags),
     /// Write shell completions to standard output
     #[command(after_help = "Example:\n  mailnode completions bash > /etc/bash_completion.d/mailnode")]
     Completions {

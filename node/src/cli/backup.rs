@@ -7,12 +7,12 @@ use super::exit::{Exit, Failure, tell};
 use super::listing::{json, print};
 use super::run::unexpected;
 use super::status::count;
-use crate::admin::{AdminCommand, AdminReply, Client};
-use crate::terminal::printable::printable;
-use crate::terminal::table;
 use indicatif::HumanBytes;
-use mail::backup::{BackupError, Repository, list, verify};
 use mail_api::admin::{BackupAccess, BackupCommand, BackupItem, BackupReply, BackupVerified};
+use mail_operations::backup::{BackupError, Repository, list, verify};
+use node_server::admin::{AdminCommand, AdminReply, Client};
+use node_server::terminal::printable::printable;
+use node_server::terminal::table;
 use std::path::Path;
 
 pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
@@ -75,7 +75,7 @@ fn set(
     keep_seconds: Option<u64>,
 ) -> Result<Exit, Failure> {
     let url = printable(&access.target.url).into_owned();
-    if let Err(reason) = mail::backup::check_outside(&access.target.url, data) {
+    if let Err(reason) = mail_operations::backup::check_outside(&access.target.url, data) {
         return Ok(tell(&printable(&reason), Exit::Usage));
     }
     let reply = on_node(data, BackupCommand::Set { access, every_seconds, keep_seconds })?;
@@ -100,7 +100,7 @@ fn inspect(
     command: fn(Option<BackupAccess>) -> BackupCommand,
     operation: fn(&Repository) -> Result<BackupReply, BackupError>,
 ) -> Result<Exit, Failure> {
-    crate::boot::privileges::keep_files_private();
+    node_server::boot::privileges::keep_files_private();
     match target.map(|url| backup_access::read(url, access)).transpose()? {
         Some(access) if access.key.is_some() => show(here(&access, std::env::temp_dir(), operation)?, listing),
         access => show(on_node(data, command(access))?, listing),

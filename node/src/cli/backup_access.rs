@@ -3,12 +3,12 @@
 use super::arguments::AccessOptions;
 use super::exit::Failure;
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, ClientError};
-use crate::limits::{KEY_FILE_BYTES_MAX, TRANSFER_DISPLAY_INTERVAL};
-use crate::text_file::{self, Text};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
-use mail::backup::{BackupError, Key, Repository, Work};
 use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget};
+use mail_operations::backup::{BackupError, Key, Repository, Work};
+use node_server::admin::{AdminCommand, AdminReply, Client, ClientError};
+use node_server::limits::{KEY_FILE_BYTES_MAX, TRANSFER_DISPLAY_INTERVAL};
+use node_server::text_file::{self, Text};
 use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -76,7 +76,7 @@ pub fn here<T>(
 ) -> Result<T, Failure> {
     let key = Key::parse(access.key.as_deref().unwrap_or_default()).map_err(io::Error::other)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
-    let target = crate::backup::connect(&access.target, runtime.handle()).map_err(io::Error::other)?;
+    let target = node_server::backup::connect(&access.target, runtime.handle()).map_err(io::Error::other)?;
     let work = Work { scratch: Some(scratch), ..Work::default() };
     runtime.spawn(watch(work.clone()));
     let repository = Repository { target, url: access.target.url.clone(), key, work };

@@ -4,9 +4,9 @@ use super::arguments::{CertificateCommand as Arguments, Listing};
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, some_of};
-use crate::terminal::table;
 use mail_api::admin::{AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply};
+use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use node_server::terminal::table;
 use std::io;
 
 const FOLLOW: &str = "follow the orders with: mailnode certificate list";

@@ -1,11 +1,11 @@
 //! Reports the failure of a command and chooses its exit code.
 
-pub use crate::terminal::Exit;
+pub use node_server::terminal::Exit;
 
-use crate::admin::{AdminError, ClientError};
-use crate::config::LogFormat;
-use crate::observe::logging;
-use crate::terminal::printable::printable;
+use node_server::admin::{AdminError, ClientError};
+use node_server::config::LogFormat;
+use node_server::observe::logging;
+use node_server::terminal::printable::printable;
 use serde_json::Map;
 use std::fmt::Display;
 

@@ -3,9 +3,9 @@
 use super::exit::{Exit, Failure};
 use super::import::about;
 use super::run::unexpected;
-use crate::accounts_file::{self, FileFormat};
-use crate::admin::{AdminCommand, AdminReply, AliasItem, Client};
 use model::limits::ALIASES_PER_IMPORTED_MAX;
+use node_server::accounts_file::{self, FileFormat};
+use node_server::admin::{AdminCommand, AdminReply, AliasItem, Client};
 use std::collections::{HashMap, HashSet};
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write};

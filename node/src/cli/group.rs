@@ -4,7 +4,7 @@ use super::arguments::GroupCommand;
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::{done, unexpected};
-use crate::admin::{AdminCommand, AdminReply, Client};
+use node_server::admin::{AdminCommand, AdminReply, Client};
 
 pub fn run(client: &mut Client, command: GroupCommand) -> Result<Exit, Failure> {
     match command {

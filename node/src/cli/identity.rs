@@ -4,9 +4,9 @@ use super::arguments::{DkimCommand, Listing};
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, DkimChange, DkimKeyItem, DnsRecordItem};
-use crate::terminal::table;
-use mail::doctor::{is_open, result, zone};
+use mail_operations::doctor::{is_open, result, zone};
+use node_server::admin::{AdminCommand, AdminReply, Client, DkimChange, DkimKeyItem, DnsRecordItem};
+use node_server::terminal::table;
 
 pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> {
     let (domain, change, how) = match command {
@@ -60,7 +60,7 @@ fn compared(records: &[DnsRecordItem]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admin::DnsCheckItem;
+    use node_server::admin::DnsCheckItem;
 
     fn record(kind: &str, comment: &str, result: &str) -> DnsRecordItem {
         DnsRecordItem {

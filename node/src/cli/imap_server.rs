@@ -4,7 +4,7 @@ use super::arguments::ImapOptions;
 use super::import::about;
 use super::password;
 use crate::migration::{Certificate, Credentials, ImapServer, Tls, Trust, read_token};
-use crate::text_file;
+use node_server::text_file;
 use std::io;
 
 /// The ports of IMAP (RFC 9051 section 2.1, RFC 8314 section 3.2).

@@ -2,13 +2,13 @@
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
-use crate::admin::{
+use mail::trace::sentence;
+use node_server::admin::{
     AccessItem, AccountItem, AliasItem, DomainItem, GroupItem, QueueItem, QuotaItem, ReceivedReports, ReportItem,
     SendingLimitItem, SieveFailureItem, TraceReport,
 };
-use crate::terminal::printable::{printable, printable_json};
-use crate::terminal::table;
-use mail::trace::sentence;
+use node_server::terminal::printable::{printable, printable_json};
+use node_server::terminal::table;
 use serde::Serialize;
 use std::collections::HashMap;
 use std::fmt::Write as _;
@@ -234,7 +234,7 @@ pub fn print_raw(text: &str) -> Result<Exit, Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admin::RecipientItem;
+    use node_server::admin::RecipientItem;
 
     #[test]
     fn columns_are_aligned_and_lines_end_clean() {

@@ -5,11 +5,11 @@ use super::exit::{Exit, Failure};
 use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
-use crate::admin::TransferClient;
 use crate::migration::{
     Credentials, ImapSource, Intake, MaildirSource, MboxSource, Report, Source, Stop, Wishes, survey,
 };
-use crate::terminal::table;
+use node_server::admin::TransferClient;
+use node_server::terminal::table;
 use std::io;
 use std::path::Path;
 

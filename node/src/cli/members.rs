@@ -5,13 +5,13 @@ use super::exit::{Exit, Failure};
 use super::listing::{json, print, show};
 use super::run::{done, unexpected};
 use super::{consent, waiting};
-use crate::admin::{
-    AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges,
-};
-use crate::terminal::table;
 use mail::health::fault_tolerance::describe;
 use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
 use mail_api::admin::DiskState;
+use node_server::admin::{
+    AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges,
+};
+use node_server::terminal::table;
 
 pub(super) fn token(client: &mut Client, command: TokenCommand) -> Result<Exit, Failure> {
     match command {

@@ -49,16 +49,16 @@ mod waiting;
 pub use arguments::Arguments;
 pub use exit::Exit;
 
-use crate::boot::privileges::{self, RunsAs};
-use crate::boot::{self, AfterStop, BootError};
-use crate::config::{self, Config};
-use crate::limits::STRAGGLERS_TIMEOUT;
-use crate::observe::logging;
-use crate::runtime;
 use arguments::{ClusterCommand, Command, SieveCommand};
 use clap::{CommandFactory, Parser};
 use exit::Failure;
 use mail_api::admin::HostnameChange;
+use node_server::boot::privileges::{self, RunsAs};
+use node_server::boot::{self, AfterStop, BootError};
+use node_server::config::{self, Config};
+use node_server::limits::STRAGGLERS_TIMEOUT;
+use node_server::observe::logging;
+use node_server::runtime;
 use std::os::unix::process::CommandExt;
 
 /// Runs the whole program; what it returns becomes the exit code.
@@ -68,7 +68,7 @@ pub fn main() -> Exit {
         None => node(arguments),
         Some(Command::Setup(setup)) => setup::run(arguments.settings, *setup).unwrap_or_else(Failure::tell),
         Some(Command::Doctor(doctor)) => doctor::run(arguments.settings, &doctor).unwrap_or_else(Failure::tell),
-        Some(Command::PamHelper(flags)) => match crate::sources::pam::helper::run(&flags) {
+        Some(Command::PamHelper(flags)) => match node_server::sources::pam::helper::run(&flags) {
             Ok(()) => Exit::Done,
             Err(error) => exit::tell(&error, Exit::NotStarted),
         },

@@ -1,6 +1,6 @@
 //! Asking for a password: from standard input for scripts, from the terminal, without showing it, for people.
 
-use crate::text_file;
+use node_server::text_file;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::io::{self, BufRead, IsTerminal, Write};
 

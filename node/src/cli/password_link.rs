@@ -4,8 +4,8 @@ use super::arguments::PasswordLinkArguments;
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::{done, unexpected};
-use crate::admin::{AdminCommand, AdminReply, Client};
 use mail_api::password_link::LinkCommand;
+use node_server::admin::{AdminCommand, AdminReply, Client};
 
 pub fn run(client: &mut Client, arguments: PasswordLinkArguments) -> Result<Exit, Failure> {
     let PasswordLinkArguments { address, valid, revoke, listing: how } = arguments;

@@ -5,10 +5,10 @@ use super::exit::{Exit, Failure};
 use super::run::{done, unexpected};
 use super::status::count;
 use super::{consent, listing};
-use crate::admin::{
+use cluster::{Clock, SystemClock};
+use node_server::admin::{
     AdminCommand, AdminError, AdminReply, Client, ClientError, QueueChange, QueueFilter, QueueItem, SendingLimitChange,
 };
-use cluster::{Clock, SystemClock};
 
 /// Runs one of them.
 pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> {

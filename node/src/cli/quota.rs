@@ -4,7 +4,7 @@ use super::arguments::{Listing, QuotaCommand};
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::{done, unexpected};
-use crate::admin::{AdminCommand, AdminReply, Client, QuotaChange};
+use node_server::admin::{AdminCommand, AdminReply, Client, QuotaChange};
 
 pub fn run(client: &mut Client, command: QuotaCommand) -> Result<Exit, Failure> {
     match command {

@@ -3,9 +3,9 @@
 use super::consent::is_confirmed;
 use super::exit::{Exit, Failure, tell};
 use super::listing::print;
-use crate::boot::privileges;
 use cluster::scrub::{Rebuild, RebuildError};
 use cluster::{Clock, SystemClock};
+use node_server::boot::privileges;
 use std::path::Path;
 use storage::{IDENTITY_FILE, OpenError};
 

@@ -3,11 +3,11 @@
 use super::consent::is_confirmed;
 use super::exit::{Exit, Failure, tell};
 use super::listing::print;
-use crate::admin::some_of;
-use crate::boot::privileges;
 use chrono::{DateTime, SecondsFormat};
 use cluster::recover::{Copy, Report, examine, probe_peers, recover};
 use cluster::{Clock, SystemClock};
+use node_server::admin::some_of;
+use node_server::boot::privileges;
 use std::path::Path;
 use std::sync::Arc;
 use storage::{OpenError, Options, Store};

@@ -2,9 +2,9 @@
 //! committed pages match. Defaults come from the help texts, so the pages do not depend on the machine.
 
 use super::Arguments;
-use crate::config::{Config, Settings, services};
 use clap::{Arg, ArgAction, Command, CommandFactory};
 use mail::settings::{Kind, TABLE, find};
+use node_server::config::{Config, Settings, services};
 use std::path::Path;
 
 const REGENERATE: &str = "UPDATE_REFERENCE=1 cargo test -p node --lib cli::reference";

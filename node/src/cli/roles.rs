@@ -4,8 +4,8 @@ use super::arguments::{ApiTokenCommand, AuditArguments, RoleArguments};
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, show};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, some_of};
 use mail_api::admin::{self as api, ApiTokenItem, AuditItem, AuditQuery, Role};
+use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
 
 pub fn set(client: &mut Client, arguments: RoleArguments) -> Result<Exit, Failure> {
     let RoleArguments { address, role, domains, remove } = arguments;

@@ -8,10 +8,10 @@ use super::{
     access, address, consent, export, group, identity, import, listing, mail, members, password, queue, quota,
     sieve_global, status, waiting,
 };
-use crate::admin::{AdminCommand, AdminReply, Client, ClientError, some_of};
 use ::mail::auth::passwords::strength::{self, Weak};
 use ::mail::directory::login_name;
 use mail_api::admin::AddressCommand;
+use node_server::admin::{AdminCommand, AdminReply, Client, ClientError, some_of};
 use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;

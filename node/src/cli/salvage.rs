@@ -6,8 +6,8 @@ use super::consent;
 use super::exit::{Exit, Failure, tell};
 use super::listing::{print, show};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client, some_of};
 use mail_api::admin::SetAsideItem;
+use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
 use std::path::Path;
 
 const CONSEQUENCE: &str = "Messages, queued mail and accounts that only this directory has will be added to the \

@@ -4,9 +4,9 @@ use super::arguments::{FromCheckMode, Listing, SendAsCommand};
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::{done, unexpected};
-use crate::admin::{AdminCommand, AdminReply, Client};
-use crate::terminal::table;
 use mail_api::admin::AccountDetails;
+use node_server::admin::{AdminCommand, AdminReply, Client};
+use node_server::terminal::table;
 
 pub fn run(client: &mut Client, command: SendAsCommand) -> Result<Exit, Failure> {
     match command {

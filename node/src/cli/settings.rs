@@ -4,16 +4,16 @@ use super::arguments::{ChangeOptions, Listing, SettingsCommand};
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, print_raw, show};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminReply, Client};
-use crate::config::{login_item, read_logins, read_shared, shared_setting};
-use crate::limits::SMALL_FILE_BYTES_MAX;
-use crate::terminal::table;
-use crate::text_file::{self, Text};
 use mail::settings::Kind;
 use mail_api::admin::{
     self, SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
     SettingsReply,
 };
+use node_server::admin::{AdminCommand, AdminReply, Client};
+use node_server::config::{login_item, read_logins, read_shared, shared_setting};
+use node_server::limits::SMALL_FILE_BYTES_MAX;
+use node_server::terminal::table;
+use node_server::text_file::{self, Text};
 use std::io::{self, IsTerminal};
 use std::path::Path;
 

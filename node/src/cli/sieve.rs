@@ -2,8 +2,8 @@
 
 use super::exit::{Exit, Failure, tell};
 use super::listing::print;
-use crate::limits::SIEVE_MESSAGE_BYTES_MAX;
 use chrono::Local;
+use node_server::limits::SIEVE_MESSAGE_BYTES_MAX;
 use protocols::address::Address;
 use protocols::limits::managesieve::SCRIPT_BYTES_MAX;
 use protocols::mime::{addresses, fields};

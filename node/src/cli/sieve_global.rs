@@ -5,8 +5,8 @@ use super::exit::{Exit, Failure};
 use super::listing::{json, print, print_raw};
 use super::run::{done, unexpected};
 use super::sieve::read;
-use crate::admin::{AdminCommand, AdminReply, Client};
 use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
+use node_server::admin::{AdminCommand, AdminReply, Client};
 use std::collections::BTreeMap;
 use std::io;
 

@@ -4,11 +4,11 @@ use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
 use super::members::{node_rows, shard_rows};
-use crate::admin::StatusReport;
-use crate::terminal::printable::printable;
-use crate::terminal::table;
 use mail_api::admin::BackupStatus;
 use model::Feature;
+use node_server::admin::StatusReport;
+use node_server::terminal::printable::printable;
+use node_server::terminal::table;
 use std::fmt::Write as _;
 
 /// How the node and its cluster stand.
@@ -93,7 +93,7 @@ pub(super) fn duration(seconds: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admin::{NodeItem, ShardItem};
+    use node_server::admin::{NodeItem, ShardItem};
 
     #[test]
     fn the_most_important_stands_first_and_tables_appear_with_the_second_node() {

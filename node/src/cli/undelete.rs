@@ -4,8 +4,8 @@ use super::arguments::UndeleteArguments;
 use super::exit::{Exit, Failure};
 use super::run::unexpected;
 use super::{consent, listing};
-use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError};
 use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
+use node_server::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError};
 use serde_json::json;
 use std::time::Duration;
 

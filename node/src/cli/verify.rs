@@ -5,10 +5,10 @@ use super::exit::{Exit, Failure};
 use super::listing::{json, print};
 use super::run::unexpected;
 use super::waiting::until_done;
-use crate::admin::{AdminCommand, AdminReply, Client};
-use crate::terminal::printable::printable;
 use indicatif::HumanBytes;
 use mail_api::admin::VerifyItem;
+use node_server::admin::{AdminCommand, AdminReply, Client};
+use node_server::terminal::printable::printable;
 
 /// Fails when damage remains, or when something could not be checked.
 pub(super) fn run(client: &mut Client, how: Listing) -> Result<Exit, Failure> {

@@ -2,9 +2,9 @@
 
 use super::exit::{Exit, Failure};
 use super::run::unexpected;
-use crate::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, NodeItem, RemovedAccount};
-use crate::limits::CLI_WAIT_INTERVAL;
 use mail::health::fault_tolerance::{causes, health};
+use node_server::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, NodeItem, RemovedAccount};
+use node_server::limits::CLI_WAIT_INTERVAL;
 
 /// Returns when `look` finds nothing more to wait for; until then it gives what is left.
 #[expect(clippy::disallowed_methods, reason = "an interval between questions, on a thread of its own")]

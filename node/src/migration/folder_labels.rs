@@ -2,8 +2,8 @@
 
 use super::labels;
 use super::report::Report;
-use crate::admin::Labels;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
+use node_server::admin::Labels;
 use std::collections::{BTreeMap, HashSet};
 
 /// See the module.

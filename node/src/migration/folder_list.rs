@@ -1,7 +1,7 @@
 //! The file in which an export records the name of each folder by its path, since a path cannot hold every name.
 
-use crate::limits::FOLDER_LIST_BYTES_MAX;
 use model::mailbox::name::SEPARATOR;
+use node_server::limits::FOLDER_LIST_BYTES_MAX;
 use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::path::{Component, Path};

@@ -4,9 +4,9 @@
 use super::intake::{Intake, Pass};
 use super::known::Known;
 use super::source::{Item, Source, Stop};
-use crate::admin::{AdminError, Adopt, ClientError, FolderItem, MessageItem, TransferRequest};
-use crate::limits::{IMPORT_POP3_IDS_AT_ONCE, IMPORT_POP3_IDS_MAX};
 use model::mailbox::name::INBOX;
+use node_server::admin::{AdminError, Adopt, ClientError, FolderItem, MessageItem, TransferRequest};
+use node_server::limits::{IMPORT_POP3_IDS_AT_ONCE, IMPORT_POP3_IDS_MAX};
 use protocols::pop3::may_keep_id;
 use std::collections::{HashMap, HashSet};
 

@@ -3,8 +3,8 @@
 
 use super::labels;
 use super::source::Item;
-use crate::admin::{Labels, MessageItem};
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
+use node_server::admin::{Labels, MessageItem};
 use std::collections::{HashMap, HashSet};
 
 /// See the module.

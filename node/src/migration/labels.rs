@@ -1,8 +1,8 @@
 //! Flags and keywords as other servers and files have them.
 
-use crate::admin::Labels;
 use model::Flags;
 use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
+use node_server::admin::Labels;
 
 /// System flags by their IMAP names.
 const SYSTEM: [(&str, Flags); 5] = [

@@ -1,5 +1,5 @@
 //! Mail from other servers into a mailbox, and out of it into files. Runs in the command line, beside a node that it speaks to over the
-//! admin socket ([`crate::admin::TransferClient`]).
+//! admin socket ([`node_server::admin::TransferClient`]).
 //!
 //! ```text
 //! Maildir ─┐                          ┌─ names: where folders go

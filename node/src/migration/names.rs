@@ -1,11 +1,11 @@
 //! Where folders of another server go: names that can be here, and one folder for each special use.
 
 use super::source::{Role, SourceFolder};
-use crate::admin::{FolderItem, FolderUse};
 pub use mail::mailbox::foreign_names::decode_level;
 use mail::mailbox::foreign_names::{former_name, plain_name, usual_names};
 use model::mailbox::name::{INBOX, SEPARATOR, is_within};
 use model::mailbox::row::SpecialUse;
+use node_server::admin::{FolderItem, FolderUse};
 use std::collections::BTreeSet;
 
 const USES: [(FolderUse, SpecialUse); 5] = [

@@ -1,7 +1,7 @@
 //! How far a copy is: a line that changes on a terminal, and a line for each folder anywhere.
 
-use crate::terminal::printable::printable;
 use indicatif::{HumanBytes, MultiProgress, ProgressBar, ProgressStyle};
+use node_server::terminal::printable::printable;
 use std::sync::LazyLock;
 
 /// The changing lines on standard error, one for each copy under way.

@@ -1,8 +1,8 @@
 //! What came of an import or export: counts, and what could not be copied with the reasons.
 
-use crate::limits::REPORTED_PROBLEMS_MAX;
-use crate::terminal::printable::printable;
 use indicatif::HumanBytes;
+use node_server::limits::REPORTED_PROBLEMS_MAX;
+use node_server::terminal::printable::printable;
 use serde::Serialize;
 use std::fmt::Write as _;
 

@@ -1,7 +1,7 @@
 //! What an import reads from, whatever it is.
 
 use super::report::Report;
-use crate::admin::{ClientError, FolderUse, Labels};
+use node_server::admin::{ClientError, FolderUse, Labels};
 use std::io::{self, Read};
 
 /// A folder elsewhere.

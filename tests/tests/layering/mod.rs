@@ -51,13 +51,35 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
         &["faults", "model", "protocols", "storage", "cluster", "mail-api", "spam", "words"],
         &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
     ),
+    (
+        "mail-operations",
+        &["faults", "model", "protocols", "storage", "cluster", "mail", "mail-api", "spam", "words"],
+        &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
+    ),
     ("spam", &["protocols-base"], NOT_IN_PROTOCOLS),
     ("mail-api", &[], &["tokio", "openraft", "rocksdb", "ractor", "quinn", "axum"]),
     ("web", &["mail-api", "protocols-base"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
-        "node",
-        &["faults", "model", "protocols", "storage", "cluster", "mail", "mail-api", "search", "web", "libpam"],
+        "node-server",
+        &[
+            "faults",
+            "model",
+            "protocols",
+            "storage",
+            "cluster",
+            "mail",
+            "mail-api",
+            "mail-operations",
+            "search",
+            "web",
+            "libpam",
+        ],
         &["openraft", "rocksdb"],
+    ),
+    (
+        "node",
+        &["faults", "model", "protocols", "storage", "cluster", "mail", "mail-api", "mail-operations", "node-server"],
+        &["openraft", "rocksdb", "ractor"],
     ),
     ("libpam", &[], &["tokio"]),
     ("words", &[], &["tokio", "tantivy", "rocksdb", "openraft", "ractor", "quinn"]),
@@ -66,7 +88,7 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("tests", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
     (
         "sim",
-        &["cluster", "faults", "mail", "mail-api", "model", "protocols", "spam", "storage"],
+        &["cluster", "faults", "mail", "mail-api", "mail-operations", "model", "protocols", "spam", "storage"],
         &["openraft", "rocksdb", "ractor", "quinn"],
     ),
     ("bench", &["clients"], &["openraft", "rocksdb", "ractor", "quinn"]),
@@ -78,11 +100,11 @@ const NAMED_IN: [(&str, &str); 8] = [
     ("openraft", "cluster/src/raft/"),
     ("quinn", "cluster/src/transport/"),
     ("rocksdb", "storage/src/rows/"),
-    ("ractor", "node/src/"),
+    ("ractor", "node/server/src/"),
     ("tantivy", "search/src/"),
-    ("ldap3", "node/src/sources/ldap/"),
-    ("jsonwebtoken", "node/src/sources/oidc/"),
-    ("libpam", "node/src/sources/pam/helper/"),
+    ("ldap3", "node/server/src/sources/ldap/"),
+    ("jsonwebtoken", "node/server/src/sources/oidc/"),
+    ("libpam", "node/server/src/sources/pam/helper/"),
 ];
 
 /// What `mail` must not name outside of its tests: `cluster::runtime` has all of it, and a simulation runs that.
@@ -144,8 +166,10 @@ fn big_libraries_are_named_in_their_folder_only() {
 
 #[test]
 fn mail_runs_on_the_runtime_of_cluster_alone() {
-    let folder = root().join("mail/src");
-    let product = |file: &PathBuf| file.starts_with(&folder) && !file.to_string_lossy().ends_with("tests.rs");
+    let folders = ["mail/src", "mail/operations/src"].map(|folder| root().join(folder));
+    let product = |file: &PathBuf| {
+        folders.iter().any(|folder| file.starts_with(folder)) && !file.to_string_lossy().ends_with("tests.rs")
+    };
     let files: Vec<PathBuf> = sources().into_iter().filter(product).collect();
     assert!(files.len() > 20, "the sources of mail were found");
     for file in files {

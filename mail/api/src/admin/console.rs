@@ -40,7 +40,6 @@ pub enum ConsoleCommand {
 /// The reply to a [`ConsoleCommand`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "described at ConsoleCommand")]
 pub enum ConsoleReply {
     Overview(Overview),
     Cluster(ClusterMap),

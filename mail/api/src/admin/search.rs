@@ -126,7 +126,6 @@ pub enum QueueState {
 
 /// Queued messages by [`QueueState`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[expect(missing_docs, reason = "described at QueueState")]
 pub struct QueueCounts {
     pub waiting: u64,
     pub scheduled: u64,

@@ -15,22 +15,22 @@ use protocols::sasl::Mechanism;
 use std::net::IpAddr;
 
 /// The secret part of a link.
-pub(crate) struct LinkToken {
+pub struct LinkToken {
     account: AccountId,
     secret: [u8; 32],
 }
 
 impl LinkToken {
-    pub(crate) fn new(account: AccountId) -> LinkToken {
+    pub fn new(account: AccountId) -> LinkToken {
         LinkToken { account, secret: ids::random() }
     }
 
-    pub(crate) fn hash(&self) -> [u8; 32] {
+    pub fn hash(&self) -> [u8; 32] {
         blake3::hash(&self.secret).into()
     }
 
     /// Letters and digits only: chat programs take other characters for markup or for the end of a link.
-    pub(crate) fn encode(&self) -> String {
+    pub fn encode(&self) -> String {
         BASE32_NOPAD.encode(&[&self.secret[..], &self.account.0.to_be_bytes()].concat()).to_ascii_lowercase()
     }
 

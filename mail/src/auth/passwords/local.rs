@@ -11,7 +11,7 @@ use protocols::sasl::Password;
 
 impl Passwords {
     /// Whether this is the account's local password. Counts no guess and writes nothing.
-    pub(crate) async fn is_local_password(&self, row: &AccountRow, password: &str) -> Result<bool, AuthError> {
+    pub async fn is_local_password(&self, row: &AccountRow, password: &str) -> Result<bool, AuthError> {
         let Ok(password) = prepared(password) else { return Ok(false) };
         self.check(Queue::Own, row.address.clone(), row.credentials.argon2.clone(), password).await
     }

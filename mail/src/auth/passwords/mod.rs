@@ -40,7 +40,7 @@ mod writer;
 pub use accesses::{Origin, PAGE, app_password};
 pub use credential::Grant;
 pub use derive::{DeriveError, prepared};
-pub(crate) use link::LinkToken;
+pub use link::LinkToken;
 pub use owner::{NewPassword, Owner, OwnerError, Ways};
 pub use scram::ScramStart;
 pub use second_factor::{LogInError, otpauth, second_factor};

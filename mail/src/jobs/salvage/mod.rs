@@ -2,7 +2,7 @@
 
 mod waiting;
 
-pub(crate) use waiting::{QUEUE, assign, waiting};
+pub use waiting::{QUEUE, assign, waiting};
 
 use crate::accounts::{Account, Proposer};
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
@@ -241,7 +241,7 @@ impl Salvage {
             return Err("further replicas are being replaced".into());
         }
         let now = self.0.clock.now();
-        match self.read(GroupId::DIRECTORY, move |rows| crate::backup::next_generation(rows, now)).await? {
+        match self.read(GroupId::DIRECTORY, move |rows| crate::backup_settings::next_generation(rows, now)).await? {
             Some(command) => self.change_directory(command).await.map(drop),
             None => Ok(()),
         }

@@ -11,7 +11,7 @@ use std::io;
 use storage::Store;
 
 /// The owner of queued messages.
-pub(crate) const QUEUE: &str = "queue";
+pub const QUEUE: &str = "queue";
 
 /// How an operator names the owner of an item.
 fn owner_of(lost: &Lost) -> Option<String> {
@@ -24,7 +24,7 @@ fn owner_of(lost: &Lost) -> Option<String> {
 }
 
 /// The messages that are set aside on this node, by owner.
-pub(crate) async fn waiting(proposer: &Proposer) -> Result<Vec<SetAsideItem>> {
+pub async fn waiting(proposer: &Proposer) -> Result<Vec<SetAsideItem>> {
     let list = |store: &Store| -> io::Result<Vec<SetAsideItem>> {
         let mut items = BTreeMap::new();
         for record in store.salvage_records()?.into_iter().filter(|record| record.is_message) {
@@ -41,7 +41,7 @@ pub(crate) async fn waiting(proposer: &Proposer) -> Result<Vec<SetAsideItem>> {
 }
 
 /// Puts the sound messages of `owner` into `account`.
-pub(crate) async fn assign(proposer: &Proposer, owner: &str, account: &Account) -> Result<()> {
+pub async fn assign(proposer: &Proposer, owner: &str, account: &Account) -> Result<()> {
     let salvage = Salvage(proposer.clone());
     let store = proposer.cluster.store();
     let mut left = 0;

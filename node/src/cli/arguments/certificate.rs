@@ -1,8 +1,8 @@
 //! `certificate`
 
 use super::Listing;
-use crate::config::AcmeFlags;
 use clap::Subcommand;
+use node_server::config::AcmeFlags;
 
 /// `certificate …`
 #[derive(Debug, Subcommand)]

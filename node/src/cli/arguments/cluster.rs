@@ -1,9 +1,9 @@
 //! Commands about the cluster: tokens, nodes, shards, disaster recovery.
 
 use super::{Consent, Listing};
-use crate::config::HostPort;
 use clap::Subcommand;
 use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
+use node_server::config::HostPort;
 use std::path::PathBuf;
 
 /// `token …`

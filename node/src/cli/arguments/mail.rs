@@ -1,9 +1,9 @@
 //! What copies mail into and out of a mailbox.
 
 use super::Listing;
-use crate::limits::IMPORT_JOBS_MAX;
 use crate::migration::{ExportFormat, MboxDialect, Tls};
 use clap::{Args, Subcommand};
+use node_server::limits::IMPORT_JOBS_MAX;
 use std::path::PathBuf;
 
 const MAILDIR_HELP: &str = "\

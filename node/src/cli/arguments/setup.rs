@@ -1,8 +1,8 @@
 //! `setup`, `doctor` and `alert`.
 
 use super::{Listing, PasswordSource};
-use crate::config::{AcmeFlags, SetupFile};
 use clap::{Args, Subcommand};
+use node_server::config::{AcmeFlags, SetupFile};
 use std::net::IpAddr;
 
 pub(super) const SETUP_HELP: &str = "\

@@ -3,9 +3,9 @@
 use crate::cli::arguments::auth::ldap::{LdapFlags, Preset};
 use crate::cli::import::about;
 use crate::cli::password;
-use crate::text_file;
 use data_encoding::BASE64;
 use mail_api::admin::{LdapOptions, LdapPreset, SourceSecret};
+use node_server::text_file;
 use std::io;
 use std::path::Path;
 

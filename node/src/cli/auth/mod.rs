@@ -11,8 +11,8 @@ use super::exit::{Exit, Failure, tell};
 use super::listing::{json, print};
 use super::run::unexpected;
 use super::{address, consent, password, waiting};
-use crate::admin::{AdminCommand, AdminReply, Client};
 use mail_api::admin::{AuthCommand, AuthReply, LoginOutcome, Source, SourceChange, SourceItem, SourceOptions, SyncJob};
+use node_server::admin::{AdminCommand, AdminReply, Client};
 use std::io::{self, IsTerminal};
 use std::path::Path;
 

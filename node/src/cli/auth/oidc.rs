@@ -3,8 +3,8 @@
 use super::ldap::certificates;
 use crate::cli::arguments::auth::oidc::OidcFlags;
 use crate::cli::import::about;
-use crate::text_file;
 use mail_api::admin::{OidcOptions, SourceSecret};
+use node_server::text_file;
 use std::io;
 use std::path::Path;
 

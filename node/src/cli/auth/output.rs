@@ -3,9 +3,9 @@
 use crate::cli::arguments::Listing;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::{json, print, show};
-use crate::terminal::printable::printable;
-use crate::terminal::table;
 use mail_api::admin::{AuthStep, Source, SourceItem, SourceStored, SyncReport};
+use node_server::terminal::printable::printable;
+use node_server::terminal::table;
 use serde_json::{Value, json};
 
 const PEM_START: &str = "-----BEGIN CERTIFICATE-----";

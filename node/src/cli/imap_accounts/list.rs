@@ -1,10 +1,10 @@
 //! The list of `import imap-accounts`: which account here gets the mail of which user there.
 
 use super::super::imap_server::Endpoint;
-use crate::limits::IMPORT_FILE_BYTES_MAX;
 use crate::migration::{Credentials, ImapServer, print_line, read_token};
-use crate::table_file::{self, Cells, Columns};
-use crate::text_file::{self, Text};
+use node_server::limits::IMPORT_FILE_BYTES_MAX;
+use node_server::table_file::{self, Cells, Columns};
+use node_server::text_file::{self, Text};
 use std::collections::HashMap;
 use std::fs::File;
 use std::io;

@@ -1,9 +1,9 @@
 //! Imports Sieve scripts as Pigeonhole stores them: `~/sieve/NAME.sieve`, and `~/.dovecot.sieve` for the active one.
 
 use super::{Failure, Report, TransferClient, decode, invalid};
-use crate::admin::{AdminError, ClientError};
-use crate::text_file;
 use mail_api::admin::{TransferReply, TransferRequest};
+use node_server::admin::{AdminError, ClientError};
+use node_server::text_file;
 use protocols::limits::sieve::SCRIPT_BYTES_MAX;
 use std::path::{Path, PathBuf};
 use std::{fs, io};

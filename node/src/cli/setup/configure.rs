@@ -1,12 +1,12 @@
-//! Has the node run the steps that change the cluster (`mail::admin::setup`), and reports them.
+//! Has the node run the steps that change the cluster (`mail_operations::admin::setup`), and reports them.
 
 use super::plan::Plan;
-use crate::admin::AdminCommand;
-use crate::boot::PASSWORD_FILE;
 use crate::cli::exit::Failure;
 use crate::cli::listing::print;
 use crate::cli::run::{unexpected, weakness};
 use mail_api::admin::{SetupCommand, SetupReply};
+use node_server::admin::AdminCommand;
+use node_server::boot::PASSWORD_FILE;
 use std::{fs, io};
 
 /// Returns the domain whose records are to be published.

@@ -14,11 +14,11 @@ use super::arguments::SetupArguments;
 use super::exit::{Exit, Failure};
 use super::run::unexpected;
 use super::{doctor, systemd};
-use crate::admin::{AdminCommand, AdminReply, Client, ClientError, StatusReport};
-use crate::boot::{self, privileges};
-use crate::config::{self, Config, Settings, SetupFile};
-use crate::limits::CLI_WAIT_INTERVAL;
 use mail_api::admin::{SetupCommand, SetupReply};
+use node_server::admin::{AdminCommand, AdminReply, Client, ClientError, StatusReport};
+use node_server::boot::{self, privileges};
+use node_server::config::{self, Config, Settings, SetupFile};
+use node_server::limits::CLI_WAIT_INTERVAL;
 use plan::Plan;
 use std::io;
 use std::path::Path;
@@ -99,7 +99,7 @@ fn refuse_node_flags() -> io::Result<()> {
 fn can_start(config: &Config) -> Result<bool, Failure> {
     boot::check_data_directory(config).map_err(io::Error::other)?;
     let mut problems = doctor::ports(config);
-    problems.push(crate::doctor::disk(&config.data));
+    problems.push(node_server::doctor::disk(&config.data));
     problems.retain(doctor::is_problem);
     doctor::print(&problems)?;
     Ok(problems.is_empty())

@@ -1,18 +1,18 @@
 //! Gathers all that `setup` needs from flags, an earlier run, the running node and the terminal. Changes nothing.
 
 use super::questions::{ask, confirm};
-use crate::admin::StatusReport;
 use crate::cli::arguments::{PasswordSource, SetupArguments};
 use crate::cli::password::MISMATCH;
 use crate::cli::run::given;
-use crate::config::{Config, Settings, SetupFile, default_domain, default_hostname};
-use crate::doctor::local_addresses;
-use mail::admin::setup::full_hostname;
 use mail::directory::{local_domain, normalise_new_address};
-use mail::doctor::{WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
 use mail::ip::is_public;
 use mail_api::admin::AcmeOptions;
+use mail_operations::admin::setup::full_hostname;
+use mail_operations::doctor::{WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
 use model::directory::domain_of;
+use node_server::admin::StatusReport;
+use node_server::config::{Config, Settings, SetupFile, default_domain, default_hostname};
+use node_server::doctor::local_addresses;
 use std::io;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};

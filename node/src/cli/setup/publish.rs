@@ -2,14 +2,14 @@
 
 use super::plan::Plan;
 use super::{pause, status};
-use crate::admin::{AdminCommand, AdminError, Client, ClientError};
 use crate::cli::doctor;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::print;
 use crate::cli::run::unexpected;
-use crate::limits::{CLI_WAIT_INTERVAL, SETUP_POLL_INTERVAL_MAX};
-use mail::doctor::result;
 use mail_api::admin::{CertificateCommand, DoctorRequest, Finding, SetupCommand, SetupProgress, SetupReply};
+use mail_operations::doctor::result;
+use node_server::admin::{AdminCommand, AdminError, Client, ClientError};
+use node_server::limits::{CLI_WAIT_INTERVAL, SETUP_POLL_INTERVAL_MAX};
 use std::net::SocketAddr;
 
 pub fn run(plan: &Plan, domain: &str) -> Result<Exit, Failure> {

@@ -1,6 +1,6 @@
 //! Asks on the terminal until an answer is valid. Without a terminal, nothing is asked.
 
-use crate::terminal::printable::printable;
+use node_server::terminal::printable::printable;
 use std::io::{self, BufRead, IsTerminal};
 
 /// An empty answer, or none, stands for `default`. `flag` is how a script gives the value.

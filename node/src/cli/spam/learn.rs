@@ -2,15 +2,15 @@
 
 use super::messages::Messages;
 use super::{call, output};
-use crate::admin::{AdminCommand, AdminReply, Client};
 use crate::cli::arguments::spam::{Forget, Learn};
 use crate::cli::consent;
 use crate::cli::exit::{Exit, Failure, tell};
 use crate::cli::listing::{json, print};
 use crate::cli::run::unexpected;
 use crate::cli::status::count;
-use crate::limits::SPAM_BATCH_MESSAGES_MAX;
 use mail_api::admin::{SpamCommand, SpamForgotten, SpamLabel, SpamLearned, SpamMessage, SpamReply};
+use node_server::admin::{AdminCommand, AdminReply, Client};
+use node_server::limits::SPAM_BATCH_MESSAGES_MAX;
 use std::path::{Path, PathBuf};
 
 /// So many accounts that fail in a row have a common cause, such as a filter that is off.

@@ -11,8 +11,8 @@ use super::exit::{Exit, Failure};
 use super::listing::{json, print};
 use super::run::unexpected;
 use super::status::count;
-use crate::admin::{AdminCommand, AdminReply, Client};
 use mail_api::admin::{SpamCommand as Request, SpamList, SpamReply, SpamScope};
+use node_server::admin::{AdminCommand, AdminReply, Client};
 use std::path::Path;
 
 pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {

@@ -4,8 +4,8 @@ use crate::cli::arguments::Listing;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::show;
 use crate::cli::status::spam_filter;
-use crate::terminal::table;
 use mail_api::admin::{SpamFigures, SpamHold, SpamLearned, SpamListEntry, SpamReason, SpamStatus, SpamVerdict};
+use node_server::terminal::table;
 
 pub fn status(status: &SpamStatus) -> String {
     let SpamStatus { threshold, samples_needed, spam_samples, ham_samples, digest, .. } = status;

@@ -1,10 +1,10 @@
 //! Writes a folder as Dovecot keeps it in a Maildir: also its UIDs and keywords. Messages that are there from an earlier export stay.
 
 use super::FolderWriter;
-use crate::admin::{FolderItem, Labels, MessageItem};
 use model::Flags;
 use model::mailbox::maildir::flag_letters;
 use model::mailbox::name::INBOX;
+use node_server::admin::{FolderItem, Labels, MessageItem};
 use std::collections::HashMap;
 use std::fmt::Write as _;
 use std::fs::{self, File, FileTimes};

@@ -2,9 +2,9 @@
 
 use super::super::mbox::FLAGS;
 use super::FolderWriter;
-use crate::admin::{Labels, MessageItem};
 use chrono::{DateTime, SecondsFormat};
 use model::Flags;
+use node_server::admin::{Labels, MessageItem};
 use protocols::mbox::{Quoting, separator, status};
 use serde_json::{Map, Value};
 use std::fs::{self, File, OpenOptions};

@@ -8,7 +8,7 @@ use super::folder_list::{self, FOLDER_LIST};
 use super::progress::Progress;
 use super::report::Report;
 use super::source::Stop;
-use crate::admin::{ClientError, FolderItem, Labels, MessageItem, TransferClient};
+use node_server::admin::{ClientError, FolderItem, Labels, MessageItem, TransferClient};
 use std::io::{self, Write};
 use std::path::Path;
 

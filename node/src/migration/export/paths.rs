@@ -3,9 +3,9 @@
 use super::super::folder_list::FolderList;
 use super::super::mbox::decode_name;
 use super::ExportFormat;
-use crate::admin::FolderItem;
-use crate::limits::{EXPORT_NAME_BYTES_MAX, EXPORT_SHORT_NAME_CHARACTERS, MBOX_DEPTH_MAX};
 use model::mailbox::name::{INBOX, SEPARATOR};
+use node_server::admin::FolderItem;
+use node_server::limits::{EXPORT_NAME_BYTES_MAX, EXPORT_SHORT_NAME_CHARACTERS, MBOX_DEPTH_MAX};
 use protocols::imap::mailbox_name;
 use std::collections::{HashMap, HashSet};
 

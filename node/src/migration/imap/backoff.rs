@@ -1,6 +1,6 @@
 //! Which failures of a server pass, and how long to wait for that. The kind of an error holds its class.
 
-use crate::limits::{
+use node_server::limits::{
     IMPORT_RECONNECT_WAIT, IMPORT_RECONNECTS_MAX, IMPORT_RETRY_WAIT, IMPORT_THROTTLE_WAIT_MAX, IMPORT_THROTTLED_MAX,
 };
 use std::io::{self, ErrorKind};

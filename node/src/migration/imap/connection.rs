@@ -4,7 +4,7 @@ use super::ImapServer;
 use super::backoff::classify;
 use super::stream::{Stream, Tls};
 use super::value::{Value, literal_length, parse};
-use crate::limits::IMPORT_RESPONSE_BYTES_MAX;
+use node_server::limits::IMPORT_RESPONSE_BYTES_MAX;
 use std::io::{self, BufRead, BufReader, Read, Write};
 
 /// See the module.

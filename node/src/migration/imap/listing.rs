@@ -7,8 +7,8 @@ use super::super::source::{Item, Role, SourceFolder, Stop};
 use super::connection::{Connection, quoted};
 use super::session::Session;
 use super::value::Value;
-use crate::admin::FolderUse;
 use chrono::DateTime;
+use node_server::admin::FolderUse;
 use std::collections::HashSet;
 use std::io;
 

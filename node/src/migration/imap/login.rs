@@ -3,9 +3,9 @@
 use super::ImapServer;
 use super::connection::{Connection, ending, quoted};
 use super::stream::Tls;
-use crate::text_file;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use node_server::text_file;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 

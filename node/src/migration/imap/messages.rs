@@ -5,7 +5,7 @@ use super::backoff::{REFUSED, THROTTLED, classify};
 use super::connection::{Connection, ending};
 use super::listing::attribute;
 use super::value::{Value, literal_length, parse};
-use crate::limits::IMPORT_REQUESTED_MAX;
+use node_server::limits::IMPORT_REQUESTED_MAX;
 use std::collections::VecDeque;
 use std::io::{self, Read};
 

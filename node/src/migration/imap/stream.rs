@@ -1,8 +1,8 @@
 //! TCP, with TLS or without.
 
 use super::ImapServer;
-use crate::http_client::authorities;
-use crate::limits::{CONNECT_TIMEOUT, IMPORT_SILENCE};
+use node_server::http_client::authorities;
+use node_server::limits::{CONNECT_TIMEOUT, IMPORT_SILENCE};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};

@@ -3,8 +3,8 @@
 mod interruptions;
 
 use super::*;
-use crate::admin::{FolderUse, Labels};
 use crate::migration::source::{Offer, Role, Taken};
+use node_server::admin::{FolderUse, Labels};
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::thread;

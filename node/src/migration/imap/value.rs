@@ -1,6 +1,6 @@
 //! What responses of an IMAP server are made of (RFC 9051 section 4). Lenient: whatever a server sends becomes some value.
 
-use crate::limits::IMPORT_NESTING_MAX;
+use node_server::limits::IMPORT_NESTING_MAX;
 
 /// A part of a response.
 #[derive(Clone, Debug, PartialEq)]

@@ -3,9 +3,9 @@
 use super::super::folder_labels::FolderLabels;
 use super::super::labels;
 use super::keywords::Keywords;
-use crate::admin::Labels;
-use crate::limits::{MAILDIR_DELIVERY_SECONDS_MAX, MAILDIR_NAME_TIME_MIN};
 use model::Flags;
+use node_server::admin::Labels;
+use node_server::limits::{MAILDIR_DELIVERY_SECONDS_MAX, MAILDIR_NAME_TIME_MIN};
 
 /// The colon, and what replaces it where Windows forbids it: in mbsync, OfflineIMAP, archivers, WinSCP, Cygwin and WSL,
 /// SMB mounts, and rclone.

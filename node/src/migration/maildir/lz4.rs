@@ -1,7 +1,7 @@
 //! Dovecot's own framing of LZ4 (its `iostream-lz4.h`): a magic string, the size of the largest block, then blocks,
 //! each behind its compressed length. Numbers have four bytes, big-endian.
 
-use crate::limits::MAILDIR_LZ4_BLOCK_BYTES_MAX;
+use node_server::limits::MAILDIR_LZ4_BLOCK_BYTES_MAX;
 use std::io::{self, BufRead, Cursor, Read};
 
 /// Begins such a file.

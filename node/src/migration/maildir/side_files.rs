@@ -3,8 +3,8 @@
 use super::super::names::decode_level;
 use super::super::report::Report;
 use super::beneath::Beneath;
-use crate::limits::MAILDIR_LINE_BYTES_MAX;
 use model::mailbox::name::INBOX;
+use node_server::limits::MAILDIR_LINE_BYTES_MAX;
 use std::collections::{HashMap, HashSet};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};

@@ -3,7 +3,7 @@
 use super::super::folder_list::FOLDER_LIST;
 use super::beneath::Beneath;
 use super::message::decompress;
-use crate::limits::MAILDIR_SNIFFED_BYTES;
+use node_server::limits::MAILDIR_SNIFFED_BYTES;
 use std::ffi::OsStr;
 use std::io::{self, Read};
 use std::path::Path;

@@ -3,7 +3,7 @@
 mod as_copied;
 
 use super::*;
-use crate::admin::Labels;
+use node_server::admin::Labels;
 use std::fs::{self, Permissions};
 use std::io::{self, Write};
 use std::os::unix::fs::{PermissionsExt, symlink};

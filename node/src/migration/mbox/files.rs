@@ -3,7 +3,7 @@
 use super::super::names::decode_level;
 use super::super::report::Report;
 use super::archive::{self, Format};
-use crate::limits::{MBOX_DEPTH_MAX, MBOX_HEAD_BYTES};
+use node_server::limits::{MBOX_DEPTH_MAX, MBOX_HEAD_BYTES};
 use protocols::mbox::starts_like_mbox;
 use rustix::fs::{Mode, OFlags};
 use std::fs::{self, File};

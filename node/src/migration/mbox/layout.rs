@@ -12,7 +12,7 @@ use super::super::folder_list::{self, FOLDER_LIST};
 use super::super::report::Report;
 use super::super::source::SourceFolder;
 use super::files::{Content, Kind, MailFile, TAKEOUT, decode_name, extension};
-use crate::limits::MBOX_SUBSCRIPTIONS_BYTES_MAX;
+use node_server::limits::MBOX_SUBSCRIPTIONS_BYTES_MAX;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::os::unix::fs::FileExt;

@@ -10,13 +10,13 @@ mod reader;
 
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
-use crate::admin::Labels;
-use crate::limits::MBOX_BATCH_MESSAGES;
 use chrono::{DateTime, Local};
 use files::MailFile;
 pub(super) use files::decode_name;
 use index::{Folder, Index};
 use model::Flags;
+use node_server::admin::Labels;
+use node_server::limits::MBOX_BATCH_MESSAGES;
 use protocols::mbox::{Dialect, Entry};
 use reader::Reader;
 use std::io;
@@ -95,7 +95,7 @@ impl MboxSource {
 }
 
 fn failed(place: impl std::fmt::Display, error: &io::Error) -> Stop {
-    Stop::Source(crate::terminal::printable::printable(&format!("{place}: {error}")).to_string())
+    Stop::Source(node_server::terminal::printable::printable(&format!("{place}: {error}")).to_string())
 }
 
 fn item((at, entry): (usize, &Entry)) -> Item {

@@ -1,7 +1,7 @@
 //! Feeds the scanner and the decoder from a file.
 
 use super::files::{Kind, MailFile};
-use crate::limits::{IMPORT_READ_BYTES, MBOX_SEEK_READ_BYTES};
+use node_server::limits::{IMPORT_READ_BYTES, MBOX_SEEK_READ_BYTES};
 use protocols::mbox::{Decoder, Dialect, Entry, Position, Scanner};
 use std::fs::File;
 use std::io::{self, Read};

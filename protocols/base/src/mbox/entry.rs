@@ -116,7 +116,6 @@ pub enum Severity {
 /// The kinds of findings. Webmail has a translation of each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, thiserror::Error)]
 #[serde(rename_all = "camelCase")]
-#[expect(missing_docs, reason = "the texts describe them")]
 pub enum Cause {
     #[error("deleted in Thunderbird")]
     Expunged,

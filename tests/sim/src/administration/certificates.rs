@@ -4,8 +4,8 @@ use super::{execute, on};
 use crate::world::ca::Ca;
 use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, spawn, timeout};
-use mail::acme::OrderStatus;
 use mail_api::admin::{AcmeOptions, AdminCommand, CertificateCommand};
+use mail_operations::acme::OrderStatus;
 use std::sync::Arc;
 
 /// Validation continues until the run ends.

@@ -1,4 +1,4 @@
-//! Seeds with an administrator. Every node runs `mail::admin` and `mail::jobs` over its own replica of the directory.
+//! Seeds with an administrator. Every node runs `mail_operations::admin` and `mail::jobs` over its own replica of the directory.
 //! These seeds have no other mailbox clients: their accounts are not in the directory, so the jobs would delete them.
 //!
 //! ```text

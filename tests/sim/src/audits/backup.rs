@@ -4,8 +4,8 @@
 use crate::world::bucket::Bucket;
 use crate::world::{World, groups};
 use cluster::runtime::{Instant, sleep};
-use mail::backup::{Key, Repository, RestorePoint, Work, verify};
 use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget, RestoreOptions};
+use mail_operations::backup::{Key, Repository, RestorePoint, Work, verify};
 use model::memory::MemoryTxn;
 use model::{GroupId, Read, Txn};
 use std::ops::ControlFlow;

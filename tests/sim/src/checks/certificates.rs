@@ -33,12 +33,9 @@ async fn is_renewed_everywhere(world: &World, ca: &Ca, name: &'static str) -> bo
     let issued: Vec<_> = ca.state.lock().issued.iter().filter(|(of, ..)| of == name).cloned().collect();
     let [_, .., (_, key, at)] = &issued[..] else { return false };
     for machine in world.machines() {
-        let read =
-            on(
-                world,
-                machine,
-                move |node| async move { node.directory.with_rows(|rows| mail::acme::keys(rows, name)) },
-            );
+        let read = on(world, machine, move |node| async move {
+            node.directory.with_rows(|rows| mail_operations::acme::keys(rows, name))
+        });
         let Some(Ok(keys)) = read.await else { return false };
         if keys.chain != format!("{name} {key} {at}") || keys.current.is_none_or(|stored| stored.private != *key) {
             return false;

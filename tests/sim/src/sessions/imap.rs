@@ -1,5 +1,5 @@
 //! The machine's side of an IMAP connection: feeds `protocols::imap`, does what it wants in order, as
-//! `node/src/servers/imap/driver.rs` does. Nothing is listened for in IDLE: clients here ask for news.
+//! `node/server/src/servers/imap/driver.rs` does. Nothing is listened for in IDLE: clients here ask for news.
 
 use super::line::Line;
 use crate::world::application::Everybody;

@@ -1,4 +1,4 @@
-//! The machine's side of a POP3 connection: feeds `protocols::pop3` and does what it wants, as `node/src/servers/pop3/driver.rs` does. Clients here
+//! The machine's side of a POP3 connection: feeds `protocols::pop3` and does what it wants, as `node/server/src/servers/pop3/driver.rs` does. Clients here
 //! retrieve nothing: they list and delete.
 
 use super::line::Line;

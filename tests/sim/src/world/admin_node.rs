@@ -1,4 +1,4 @@
-//! Administration and the leader's jobs of one simulated node, wired as `node/src/boot` does, with short intervals.
+//! Administration and the leader's jobs of one simulated node, wired as `node/server/src/boot` does, with short intervals.
 
 use super::administration::{Administration, DOMAIN};
 use super::host::true_clock;
@@ -7,11 +7,7 @@ use crate::network::Machine;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;
-use mail::acme::Acme;
-use mail::admin::account_lines::Accounts;
-use mail::admin::{Admin, LocalCommand, LocalNode, Services};
 use mail::auth::passkeys::Passkeys;
-use mail::backup::Backup;
 use mail::delivery::Delivery;
 use mail::directory::{Directory, LocalDirectory};
 use mail::dkim::{KeyGenerator, KeyManager};
@@ -22,6 +18,10 @@ use mail::settings::{Overrides, Settings};
 use mail::sources::Sources;
 use mail::spam::SpamFilter;
 use mail_api::admin::{AdminError, AdminReply, SettingSource};
+use mail_operations::acme::Acme;
+use mail_operations::admin::account_lines::Accounts;
+use mail_operations::admin::{Admin, LocalCommand, LocalNode, Services};
+use mail_operations::backup::Backup;
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
 use std::time::Duration;
@@ -106,7 +106,7 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         intervals: INTERVALS,
     };
     jobs.start(&stop);
-    let alerts = mail::alerts::Alerts {
+    let alerts = mail_operations::alerts::Alerts {
         cluster: cluster.clone(),
         directory: directory.clone(),
         delivery: delivery.clone(),

@@ -2,7 +2,7 @@
 
 use cluster::runtime::{Instant, sleep};
 use futures::future::BoxFuture;
-use mail::alerts::{Alerts, Host, Kind, Observation, Options, Problem, Sensor};
+use mail_operations::alerts::{Alerts, Host, Kind, Observation, Options, Problem, Sensor};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

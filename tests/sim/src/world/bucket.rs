@@ -3,7 +3,7 @@
 use crate::random::Random;
 use cluster::runtime::spawn;
 use mail::accounts::Proposer;
-use mail::backup::{Backup, Listed, Options, Target};
+use mail_operations::backup::{Backup, Listed, Options, Target};
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
 use std::io;

@@ -8,7 +8,6 @@ use utoipa::ToSchema;
 /// A command of the spam filter. Accounts are named by their addresses.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "the fields are described with their commands")]
 pub enum SpamCommand {
     /// Rates and the state of the model.
     Status,

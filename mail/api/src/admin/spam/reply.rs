@@ -8,7 +8,6 @@ use utoipa::ToSchema;
 /// The reply to a [`super::SpamCommand`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[expect(missing_docs, reason = "described at their contents")]
 pub enum SpamReply {
     Status(Box<SpamStatus>),
     Verdict(SpamVerdict),

@@ -1,0 +1,135 @@
+//! Removing an account: first the aliases that lead to it alone, then the account, then its mail, which takes a while.
+
+use super::aliases::removed_with_account;
+use super::arguments::address;
+use super::errors::{about, unreadable};
+use super::{Admin, references};
+use mail::jobs::remove_mailboxes;
+use mail::limits::admin::LEFT_COUNTED_MAX;
+use mail::replication::rules::retains;
+use mail_api::admin::{AdminError, AdminReply, RemovedAccount};
+use model::directory::links::Standing;
+use model::directory::rename::Referrer;
+use model::directory::{DirectoryCommand, view};
+use model::mailbox::row;
+use model::txn::scan_prefix;
+use model::{AccountId, FolderId, GroupId, Read, ReadError, key};
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let address = address(admin, name)?;
+    let found = admin.services.directory.account(&address).map_err(unreadable)?;
+    let Some((account, found)) = found else { return Err(AdminError::NotFound(format!("{name}: no such account"))) };
+    // `ann@` and `"ann"@` can be two accounts: a repeated removal of the first must not remove the second.
+    if found.address.starts_with('"') && !name.trim_start().starts_with('"') {
+        return Err(AdminError::NotFound(format!("{name}: no such account; did you mean '{}'?", found.address)));
+    }
+    let (address, shard) = (found.address, found.shard);
+    let account_address = address.clone();
+    let (aliases, mut still_there) = admin.read_directory(move |rows| leading_to(rows, &account_address)).await?;
+    if let Some(link) =
+        super::auth::links::to_passwords(admin, account)?.filter(|link| link.standing != Standing::Vanished)
+    {
+        still_there.insert(0, format!("the login source {} (its user gets a new, empty account)", link.source));
+    }
+    // Before the account: what is cut short here is finished when the command is repeated.
+    for alias in &aliases {
+        let tombstone =
+            DirectoryCommand::SetSetting { name: removed_with_account(alias), value: Some("yes".to_owned().into()) };
+        admin.change_directory(tombstone).await?;
+        admin.change_directory(DirectoryCommand::RemoveAlias { address: alias.clone() }).await.map_err(about(alias))?;
+    }
+    let services = &admin.services;
+    let command = if retains(&services.cluster, services.cluster.active_format().await) {
+        DirectoryCommand::RetireAccount { address }
+    } else {
+        DirectoryCommand::RemoveAccount { address }
+    };
+    admin.change_directory(command).await.map_err(about(name))?;
+    let (cluster, clock) = (services.cluster.clone(), Arc::clone(&services.clock));
+    let removing = async move {
+        if let Err(error) = remove_mailboxes(&cluster, &*clock, shard, account).await {
+            tracing::warn!(?account, %error, "failed to delete the mail of a removed account, will retry within an hour");
+        }
+    };
+    cluster::runtime::spawn(services.stop.clone().run_until_cancelled_owned(removing));
+    if found.admin && matches!(admin.read_directory(view::first_admin).await, Ok(None)) {
+        still_there
+            .insert(0, "postmaster (needs an alias or a new administrator: mailnode account add --admin)".to_owned());
+    }
+    Ok(AdminReply::Removed(RemovedAccount { id: account.0, shard: shard.0, aliases, still_there }))
+}
+
+/// Counts the messages that are left.
+pub(super) async fn left(admin: &Admin, account: u64, shard: u32) -> Result<AdminReply, AdminError> {
+    if !admin.services.cluster.shards().any(|known| known == GroupId(shard)) {
+        return Err(AdminError::NotFound(format!("{shard}: no such shard, see: mailnode shard list")));
+    }
+    let unavailable = |error: String| AdminError::Unavailable(error);
+    let rows = admin.services.cluster.read(GroupId(shard)).await.map_err(|error| unavailable(error.to_string()))?;
+    let counted = cluster::runtime::blocking(move || count(&rows, AccountId(account))).await;
+    let counted = counted.map_err(|error| unavailable(error.to_string()))?.map_err(unreadable)?;
+    Ok(AdminReply::Left(counted))
+}
+
+fn count(rows: &dyn Read, account: AccountId) -> Result<Option<u64>, ReadError> {
+    if row::account(rows, account)?.is_none() {
+        return Ok(None);
+    }
+    let first = key::in_folder(b'M', account, FolderId(0));
+    // The table's letter and the account's number.
+    let all = first.get(..9).unwrap_or(&first);
+    let mut messages = 0;
+    scan_prefix(rows, all, &mut |_, _| {
+        messages += 1;
+        if messages < LEFT_COUNTED_MAX { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    })?;
+    Ok(Some(messages as u64))
+}
+
+/// Aliases that lead to an account alone, and everything else that leads to it.
+fn leading_to(rows: &dyn Read, address: &str) -> Result<(Vec<String>, Vec<String>), ReadError> {
+    let (mut alone, mut others) = (Vec::new(), Vec::new());
+    for reference in references::to(rows, address)? {
+        match reference.referrer {
+            Referrer::Alias(alias) if reference.is_sole => alone.push(alias),
+            _ => others.push(reference.name),
+        }
+    }
+    Ok((alone, others))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::directory::apply;
+    use model::memory::MemoryTxn;
+    use model::{Outcome, Reply};
+
+    #[test]
+    fn aliases_that_lead_to_the_account_alone_are_told_from_the_others() {
+        let mut rows = MemoryTxn::new();
+        let mut run = |command| {
+            assert!(!matches!(apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap(), Reply::Refused(_)));
+        };
+        run(DirectoryCommand::AddDomain { name: "example.org".into() });
+        let (address, credentials) =
+            ("ann@example.org".into(), model::directory::row::Credentials::foreign(String::new()));
+        run(DirectoryCommand::AddAccount { address, shard: GroupId(1), credentials, admin: false });
+        for (alias, targets) in [
+            ("all", &["ann@example.org", "bob@example.org"][..]),
+            ("sales", &["ann@example.org"]),
+            ("work", &["ann+Work@example.org", "ann@example.org"]),
+            ("bobby", &["bob@example.org"]),
+            ("joann", &["joann@example.net"]),
+        ] {
+            let targets = targets.iter().map(|target| target.to_string()).collect();
+            run(DirectoryCommand::SetAlias { address: format!("{alias}@example.org"), targets });
+        }
+        run(DirectoryCommand::SetCatchAll { domain: "example.org".into(), target: Some("ann@example.org".into()) });
+        let (alone, others) = leading_to(&rows, "ann@example.org").unwrap();
+        assert_eq!(alone, ["sales@example.org", "work@example.org"]);
+        assert_eq!(others, ["all@example.org", "the catch-all address of example.org"]);
+    }
+}

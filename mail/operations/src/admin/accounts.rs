@@ -1,0 +1,160 @@
+//! Accounts: made in the directory first, then in their shard; removed in the same order, then reaped. What a crash
+//! between the two leaves is healed by sessions (which make a missing mailbox) and by `jobs::removed_accounts`.
+
+use super::Admin;
+use super::arguments::{address, new_address};
+use super::auth::links;
+use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, unreadable};
+use mail::accounts::Account;
+use mail::auth::passwords::{Passwords, TooMany, generated};
+use mail::limits::TEMPORARY_PASSWORDS_MAX;
+use mail::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
+use mail::time::rfc3339;
+use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Forwarding, Page};
+use model::directory::links::Standing;
+use model::directory::row::{AccountRow, Credentials};
+use model::directory::{DirectoryCommand, access, forward, send_as, shared, undelete, view};
+use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
+use std::time::Duration;
+
+pub(super) async fn add(
+    admin: &Admin,
+    name: &str,
+    password: Option<String>,
+    may_administer: bool,
+    shard: Option<GroupId>,
+) -> Result<AdminReply, AdminError> {
+    let address = new_address(admin, name)?;
+    let (credentials, generated) = derive(password.clone()).await?;
+    // Retained mail can be restored only within its shard, so an address returns to where it was.
+    let retired = admin.services.directory.with_rows(|rows| undelete::retired(rows, &address)).map_err(unreadable)?;
+    let shard = match shard.or(retired.last().map(|old| old.shard)) {
+        Some(shard) => shard,
+        None => admin.shard_counts.place(&admin.services, 1).await?.first().copied().unwrap_or(GroupId(1)),
+    };
+    let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
+    let reply = admin.try_to_change_directory(add).await?;
+    let is_account = admin.services.directory.account(&address).map_err(unreadable)?.is_some();
+    let taken = if is_account { "already exists" } else { "already exists as an alias, see: mailnode alias list" };
+    let Reply::Account(account) = explained(reply, name, &[(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, taken)])?
+    else {
+        return Err(AdminError::Unavailable("unexpected reply from the directory".to_owned()));
+    };
+    keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
+    admin.make_in_shard(&Account { id: account, shard, address }).await?;
+    Ok(done(generated))
+}
+
+pub(super) async fn set_password(
+    admin: &Admin,
+    name: &str,
+    password: Option<String>,
+) -> Result<AdminReply, AdminError> {
+    links::refuse_if_linked(admin, name, "password")?;
+    let address = address(admin, name)?;
+    let (credentials, generated) = derive(password.clone()).await?;
+    let command = DirectoryCommand::SetCredentials { address: address.clone(), credentials };
+    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, NO_ACCOUNT)])?;
+    keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
+    Ok(done(generated))
+}
+
+async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>) {
+    if let Some(password) = password.and_then(|password| protocols::sasl::prepare_password(password).ok()) {
+        admin.services.passwords.keep_sha1_keys(address, &password).await;
+    }
+}
+
+/// A password that opens the mailbox by IMAP on this node for a while, to copy mail.
+pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminReply, AdminError> {
+    let (id, row) = existing(admin, name)?;
+    let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
+    if !row.enabled {
+        return Err(refused("the account is disabled; enable it first: mailnode account enable"));
+    }
+    let password = generated::password();
+    let valid = Duration::from_secs(valid_seconds.min(TOKEN_VALID_SECONDS_MAX));
+    let added = admin.services.passwords.add_temporary(id, &password, valid);
+    let limit = format!("a node can have {TEMPORARY_PASSWORDS_MAX} temporary passwords; wait for some to expire");
+    added.map_err(|TooMany| refused(&limit))?;
+    tracing::warn!(account = row.address, valid_seconds, "temporary password created by an operator");
+    Ok(AdminReply::Password(password))
+}
+
+pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
+    let address = address(admin, name)?;
+    admin.needs_format(Feature::DisabledAccounts, "disabling accounts").await?;
+    let reply = admin.try_to_change_directory(DirectoryCommand::SetEnabled { address, enabled }).await?;
+    explained(reply, name, &[(Refusal::NotFound, NO_ACCOUNT)])?;
+    let account = super::arguments::account(admin, name)?.filter(|_| enabled);
+    let link = account.map_or(Ok(None), |(account, _)| links::to_passwords(admin, account))?;
+    let barred = link.filter(|link| link.standing != Standing::Active);
+    Ok(links::done_with(barred.map(|link| format!("the user is still disabled or missing in {}", link.source))))
+}
+
+pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<AdminReply, AdminError> {
+    let (id, _) = existing(admin, name)?;
+    let value = shared.then(|| "yes".to_owned().into());
+    admin.change_directory(DirectoryCommand::SetSetting { name: shared::setting(id), value }).await?;
+    Ok(AdminReply::Done)
+}
+
+pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError> {
+    let look = |rows: &dyn Read| {
+        let accounts = view::accounts_by_address(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
+        accounts.map(|(id, row)| item(rows, id, row)).collect()
+    };
+    admin.services.directory.with_rows(look).map(AdminReply::Accounts).map_err(unreadable)
+}
+
+pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let (id, row) = existing(admin, name)?;
+    let read = |rows: &dyn Read| Ok((item(rows, id, row)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
+    let (item, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+    let forward = forward.map(|row| Forwarding { targets: row.targets, keeps_copy: row.keeps_copy });
+    let factor = admin.services.directory.with_rows(|rows| access::second_factor(rows, id)).map_err(unreadable)?;
+    let (send_as, second_factor) = (Vec::from_iter(grants), factor.is_some());
+    let password_source = links::to_passwords(admin, id)?.map(|link| link.source);
+    Ok(AdminReply::Account(AccountDetails { item, send_as, forward, second_factor, password_source }))
+}
+
+pub(super) fn item(rows: &dyn Read, id: AccountId, row: AccountRow) -> Result<AccountItem, ReadError> {
+    Ok(AccountItem {
+        address: row.address,
+        id: id.0,
+        shard: row.shard.0,
+        admin: row.admin,
+        enabled: row.enabled,
+        created: rfc3339(row.created_at),
+        name: row.name,
+        shared: shared::is_shared(rows, id)?,
+        role: super::roles::of(rows, id)?,
+        sources: links::of(rows, id)?.into_iter().map(|(_, link)| link.source).collect(),
+    })
+}
+
+/// An account by its address as typed.
+pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
+    known.ok_or_else(|| AdminError::NotFound(format!("{name}: {NO_ACCOUNT}")))
+}
+
+/// As [`existing`], for work in its shard.
+pub(super) fn owner(admin: &Admin, name: &str) -> Result<Account, AdminError> {
+    existing(admin, name).map(|(id, row)| Account { id, shard: row.shard, address: row.address })
+}
+
+/// What is kept of the password, and the password when it was made here.
+async fn derive(password: Option<String>) -> Result<(Credentials, Option<String>), AdminError> {
+    let generated = password.is_none().then(generated::password);
+    let Some(password) = password.or_else(|| generated.clone()) else {
+        return Err(AdminError::Refused("a password is required".to_owned()));
+    };
+    let derived = cluster::runtime::blocking(move || Passwords::derive(&password)).await;
+    let derived = derived.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    Ok((derived.map_err(|error| AdminError::Refused(error.to_string()))?, generated))
+}
+
+fn done(generated: Option<String>) -> AdminReply {
+    generated.map_or(AdminReply::Done, AdminReply::Password)
+}

@@ -1,0 +1,208 @@
+//! Aliases and lists: their members, and who may write to them.
+
+use super::arguments::{address, member, new_address};
+use super::errors::{NOT_LOCAL, explained, too_many_targets, unreadable};
+use super::paging::fitting;
+use super::send_as::parse_grant;
+use super::{Admin, references};
+use mail::directory::{Directory, login_name};
+use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use mail::recipients::Fanout;
+use mail_api::admin::{AddressChange, AdminError, AdminReply, AliasItem, Page};
+use model::directory::aliases::{self, Senders};
+use model::directory::{DirectoryCommand, groups, view};
+use model::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX, SEND_AS_PER_ACCOUNT_MAX};
+use model::overlay::Overlay;
+use model::{Feature, Outcome, Read, ReadError, Refusal};
+use std::collections::BTreeMap;
+
+const NO_ALIAS: &str = "no such alias, see: mailnode alias list";
+const ANYONE: &str = "anyone";
+const MEMBERS: &str = "members";
+const ACCOUNTS: &str = "accounts";
+
+pub(super) async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AdminReply, AdminError> {
+    let (directory, typed) = (admin.services.directory.clone(), targets.to_vec());
+    let parse =
+        move |_: &dyn Read| Ok(typed.iter().map(|text| member(&directory, text)).collect::<Result<Vec<_>, _>>());
+    let (targets, address) = (admin.read_directory(parse).await??, new_address(admin, alias)?);
+    check_deliverable(admin, &address, targets.clone()).await?;
+    let replaced = members(admin, &address)?.filter(|old| *old != targets).unwrap_or_default();
+    let limits = limits();
+    let wording =
+        [(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, "already exists as an account"), (Refusal::Limit, &limits)];
+    let command = DirectoryCommand::SetAlias { address, targets: targets.clone() };
+    explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
+    redirected(admin, replaced, targets).await
+}
+
+fn limits() -> String {
+    format!("{}, and {ALIAS_BYTES_MAX} bytes in all", too_many_targets("an alias", ALIAS_TARGETS_MAX))
+}
+
+/// Refuses targets with which the alias could take no mail. If a nested list or a group grows later, RCPT is refused.
+async fn check_deliverable(admin: &Admin, alias: &str, targets: Vec<String>) -> Result<(), AdminError> {
+    if targets.len() > ALIAS_TARGETS_MAX || targets.iter().map(String::len).sum::<usize>() > ALIAS_BYTES_MAX {
+        return Err(AdminError::Refused(format!("{alias}: {}", limits())));
+    }
+    if targets.len() > ALIAS_TARGETS_BEFORE_FORMAT_18_MAX || targets.iter().any(|to| groups::of_target(to).is_some()) {
+        let change = format!("giving an alias a group or more than {ALIAS_TARGETS_BEFORE_FORMAT_18_MAX} targets");
+        admin.needs_format(Feature::Conformance, &change).await?;
+    }
+    let address = alias.to_owned();
+    let expand = move |rows: &dyn Read| {
+        let (mut changed, command) =
+            (Overlay::new(rows), DirectoryCommand::SetAlias { address: address.clone(), targets });
+        model::directory::apply(&mut changed, 0, &command, &mut Outcome::default())?;
+        Ok(view::expand(&changed, &address)?.map(|expansion| expansion.targets).unwrap_or_default())
+    };
+    let reached = admin.read_directory(expand).await?;
+    Fanout::check_list(&reached, alias.len()).map_err(|limit| {
+        AdminError::Refused(format!("{alias}: the list would be too large with {} members ({limit})", reached.len()))
+    })
+}
+
+/// The reply to a change that has made mail go to `targets`.
+pub(super) async fn redirected(
+    admin: &Admin,
+    replaced: Vec<String>,
+    targets: Vec<String>,
+) -> Result<AdminReply, AdminError> {
+    let warnings = admin.read_directory(move |rows| references::warnings(rows, &targets)).await?;
+    Ok(AdminReply::Changed(AddressChange { replaced, warnings, ..AddressChange::default() }))
+}
+
+pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AdminReply, AdminError> {
+    let address = address(admin, alias)?;
+    let command = DirectoryCommand::RemoveAlias { address: address.clone() };
+    let left = admin.read_directory(move |rows| references::to(rows, &address)).await?;
+    let reply = admin.try_to_change_directory(command).await?;
+    let name = removed_with_account(alias);
+    if admin.services.directory.setting(&name).map_err(unreadable)?.is_some() {
+        admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+    } else {
+        explained(reply, alias, &[(Refusal::NotFound, NO_ALIAS)])?;
+    }
+    let warnings = fitting(left.iter().map(|by| format!("{alias} is still referenced by {}", by.name)));
+    Ok(AdminReply::Changed(AddressChange { warnings, ..AddressChange::default() }))
+}
+
+/// The name of the setting that is the tombstone of an alias that `account remove` has removed. With it, scripts that
+/// go on with `alias remove` succeed, while a mistyped alias is still an error.
+pub(super) fn removed_with_account(alias: &str) -> String {
+    format!("removed-alias {}", login_name(alias))
+}
+
+pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminError> {
+    let look = move |rows: &dyn Read| {
+        let page = view::aliases_after(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
+        let mut items = Vec::new();
+        for (address, targets) in fitting(page.map(|(address, row)| (address, row.targets))) {
+            items.push(item(rows, address, targets)?);
+        }
+        Ok(fitting(items))
+    };
+    admin.read_directory(look).await.map(AdminReply::Aliases)
+}
+
+pub(super) fn item(rows: &dyn Read, address: String, targets: Vec<String>) -> Result<AliasItem, ReadError> {
+    let senders = words(aliases::senders(rows, &address)?);
+    let dead_ends = references::dead_ends(rows, &targets)?.into_iter().map(|(target, _)| target).collect();
+    Ok(AliasItem { address, targets, senders, dead_ends })
+}
+
+pub(super) async fn change_members(
+    admin: &Admin,
+    alias: &str,
+    typed: &[String],
+    is_adding: bool,
+) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Lists, "changing single members of an alias").await?;
+    let address = address(admin, alias)?;
+    let present = members(admin, &address)?.ok_or_else(|| AdminError::NotFound(format!("{alias}: {NO_ALIAS}")))?;
+    let (directory, listed, typed) = (admin.services.directory.clone(), present.clone(), typed.to_vec());
+    let (known, unknown) = admin.read_directory(move |_| Ok(find_members(&directory, &listed, &typed))).await??;
+    let (add, remove) = if is_adding {
+        check_deliverable(admin, &address, [present, unknown.clone()].concat()).await?;
+        ([known, unknown].concat(), Vec::new())
+    } else if let Some(member) = unknown.first() {
+        return Err(AdminError::Refused(format!("{alias}: {member} is not a member, nothing removed")));
+    } else {
+        (Vec::new(), known)
+    };
+    let command = DirectoryCommand::ChangeMembers { address, add: add.clone(), remove };
+    let wording = [
+        (Refusal::NotFound, NO_ALIAS),
+        (Refusal::Cannot, "an alias needs at least one member; to remove it, use: mailnode alias remove"),
+        (Refusal::Limit, &limits()),
+    ];
+    explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
+    redirected(admin, Vec::new(), add).await
+}
+
+/// Those of `present` that were typed, and the other typed ones. Remote addresses are stored as typed, but compared
+/// case-insensitively.
+fn find_members(
+    directory: &Directory,
+    present: &[String],
+    typed: &[String],
+) -> Result<(Vec<String>, Vec<String>), AdminError> {
+    let mut spellings: BTreeMap<String, Vec<&String>> = BTreeMap::new();
+    for member in present {
+        spellings.entry(member.to_ascii_lowercase()).or_default().push(member);
+    }
+    let (mut known, mut unknown) = (Vec::new(), Vec::new());
+    for typed in typed {
+        let is_stored = spellings.get(&typed.to_ascii_lowercase()).is_some_and(|same| same.contains(&typed));
+        let member = if is_stored { typed.clone() } else { member(directory, typed)? };
+        match spellings.insert(member.to_ascii_lowercase(), Vec::new()) {
+            Some(same) => known.extend(same.into_iter().cloned()),
+            None => unknown.push(member),
+        }
+    }
+    Ok((known, unknown))
+}
+
+fn members(admin: &Admin, address: &str) -> Result<Option<Vec<String>>, AdminError> {
+    let row = admin.services.directory.with_rows(|rows| view::alias(rows, address)).map_err(unreadable)?;
+    Ok(row.map(|row| row.targets))
+}
+
+pub(super) async fn set_senders(admin: &Admin, alias: &str, typed: &[String]) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Lists, "restricting who may write to an alias").await?;
+    let (address, senders) = (address(admin, alias)?, parse_senders(typed).map_err(AdminError::Refused)?);
+    let old = admin.services.directory.with_rows(|rows| aliases::senders(rows, &address)).map_err(unreadable)?;
+    let replaced = if old.is_none() || old == senders { Vec::new() } else { words(old) };
+    let listed = senders.iter().flat_map(|senders| &senders.listed);
+    let addresses = listed.filter(|sender| !sender.starts_with('@')).cloned().collect();
+    let reply = admin.try_to_change_directory(DirectoryCommand::RestrictAlias { address, senders }).await?;
+    let limit = format!("at most {SEND_AS_PER_ACCOUNT_MAX} senders can be listed; name an alias that has them all");
+    explained(reply, alias, &[(Refusal::NotFound, NO_ALIAS), (Refusal::Limit, &limit)])?;
+    redirected(admin, replaced, addresses).await
+}
+
+fn parse_senders(typed: &[String]) -> Result<Option<Senders>, String> {
+    if typed == [ANYONE] {
+        return Ok(None);
+    }
+    let mut senders = Senders::default();
+    for word in typed {
+        match word.as_str() {
+            MEMBERS => senders.members = true,
+            ACCOUNTS => senders.accounts = true,
+            ANYONE => return Err(format!("{ANYONE} cannot be combined with other senders")),
+            _ if word.contains('@') => {
+                senders.listed.insert(parse_grant(word).map_err(|reason| format!("{word:?}: {reason}"))?);
+            }
+            _ => return Err(format!("{word:?}: expected {ANYONE}, {MEMBERS}, {ACCOUNTS}, an address or @DOMAIN")),
+        }
+    }
+    Ok(Some(senders))
+}
+
+/// The reverse of [`parse_senders`].
+fn words(senders: Option<Senders>) -> Vec<String> {
+    let Some(Senders { members, accounts, listed }) = senders else { return vec![ANYONE.to_owned()] };
+    let kinds = [members.then_some(MEMBERS), accounts.then_some(ACCOUNTS)];
+    kinds.into_iter().flatten().map(str::to_owned).chain(listed).collect()
+}

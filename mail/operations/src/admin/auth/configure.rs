@@ -1,0 +1,193 @@
+//! Validates, probes, stores and removes login sources.
+
+use super::{named, redirect_uri, within_time_limit};
+use crate::admin::Admin;
+use crate::admin::arguments::existing_domain;
+use crate::admin::errors::{NO_DOMAIN, unreadable};
+use mail::limits::admin::{
+    SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
+};
+use mail::sources::sync::status_setting;
+use mail::sources::{SETTING_PREFIX, Steps, configured};
+use mail_api::admin::AdminError::{self, Refused};
+use mail_api::admin::{AuthStep, LdapOptions, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored};
+use model::Feature;
+use model::directory::settings::{self, Swap};
+use model::directory::{DirectoryCommand, view};
+use model::limits::SETTING_BYTES_MAX;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Counts the changes, so that two concurrent ones cannot give one domain two sources.
+const REVISION_SETTING: &str = "auth revision";
+
+/// The configuration that a change is checked against.
+struct Snapshot {
+    revision: Option<String>,
+    json: BTreeMap<String, String>,
+    sources: Vec<Source>,
+}
+
+impl Snapshot {
+    async fn read(admin: &Admin) -> Result<Snapshot, AdminError> {
+        admin.needs_format(Feature::LoginSources, "using login sources").await?;
+        let read = admin.read_directory(|rows| {
+            let revision = view::setting(rows, REVISION_SETTING)?;
+            Ok(Snapshot { revision, json: settings::with_prefix(rows, SETTING_PREFIX)?, sources: configured(rows)? })
+        });
+        read.await
+    }
+
+    async fn swap(mut self, admin: &Admin, name: &str, json: Option<String>) -> Result<(), AdminError> {
+        let (old, bytes) = (self.json.remove(name), json.as_ref().map_or(0, String::len));
+        if bytes > SETTING_BYTES_MAX || self.json.values().map(String::len).sum::<usize>() + bytes > SOURCES_BYTES_MAX {
+            return Err(Refused(format!(
+                "a source can have at most {SETTING_BYTES_MAX} bytes of options, and all together {SOURCES_BYTES_MAX}"
+            )));
+        }
+        let next = self.revision.as_ref().and_then(|text| text.parse::<u64>().ok()).unwrap_or(0) + 1;
+        let mut swaps = vec![Swap::new(REVISION_SETTING, self.revision, Some(next.to_string()))];
+        if json.is_none() {
+            let row = status_setting(name);
+            let status = admin.services.directory.with_rows(|rows| view::setting(rows, &row)).map_err(unreadable)?;
+            swaps.push(Swap::new(row, status, None));
+        }
+        swaps.push(Swap::new(format!("{SETTING_PREFIX}{name}"), old, json));
+        admin.change_directory(DirectoryCommand::SwapSettings { swaps }).await?;
+        admin.catch_up().await
+    }
+}
+
+pub async fn add(admin: &Admin, mut change: SourceChange) -> Result<SourceStored, AdminError> {
+    let (snapshot, name) = (Snapshot::read(admin).await?, &change.source.name);
+    let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+    if !(1..=SOURCE_NAME_BYTES_MAX).contains(&name.len()) || name.starts_with('-') || !name.bytes().all(is_allowed) {
+        return Err(Refused(format!(
+            "{name:?}: a name has 1 to {SOURCE_NAME_BYTES_MAX} lower-case letters, digits and inner hyphens"
+        )));
+    }
+    if snapshot.sources.iter().any(|source| source.name == *name) {
+        let reason = "already exists; choose another name, or change it with: mailnode auth set";
+        return Err(AdminError::Exists(format!("the login source {name} {reason}")));
+    }
+    unmask(&mut change.source.options, None)?;
+    store(admin, snapshot, change).await
+}
+
+pub async fn set(admin: &Admin, mut change: SourceChange) -> Result<SourceStored, AdminError> {
+    let snapshot = Snapshot::read(admin).await?;
+    let old = named(admin, &change.source.name)?;
+    if old.options.kind() != change.source.options.kind() {
+        return Err(Refused(format!("{} is of the kind {}, which cannot change", old.name, old.options.kind())));
+    }
+    if let (SourceOptions::Pam(before), SourceOptions::Pam(after)) = (&old.options, &change.source.options)
+        && before.link_by_uid != after.link_by_uid
+    {
+        let advice = "remove the source, and add it under a new name with --adopt";
+        return Err(Refused(format!("link-by-uid cannot change, since no account would match its user; {advice}")));
+    }
+    unmask(&mut change.source.options, Some(old.options))?;
+    store(admin, snapshot, change).await
+}
+
+pub async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> {
+    let snapshot = Snapshot::read(admin).await?;
+    named(admin, name)?;
+    snapshot.swap(admin, name, None).await
+}
+
+async fn store(admin: &Admin, snapshot: Snapshot, change: SourceChange) -> Result<SourceStored, AdminError> {
+    let mut source = change.source;
+    source.domains = local_domains(admin, &source.domains)?;
+    check_overlap(&source, &snapshot.sources)?;
+    check_periods(&source)?;
+    let (client, steps) = (admin.services.sources.new_client(&source).map_err(Refused)?, Steps::default());
+    if change.probe
+        && let Err(error) = within_time_limit(&source, client.probe(&steps)).await
+    {
+        return Err(probe_failure(&steps.into_list(), &error.to_string()));
+    }
+    let json = serde_json::to_string(&source).map_err(|error| Refused(error.to_string()))?;
+    snapshot.swap(admin, &source.name, Some(json)).await?;
+    Ok(SourceStored { steps: steps.into_list(), redirect_uri: redirect_uri(admin, &source) })
+}
+
+/// A refusal, because `Unavailable` would tell a client that the outcome is unknown.
+fn probe_failure(steps: &[AuthStep], cause: &str) -> AdminError {
+    let step = steps.iter().rfind(|step| !step.ok).map_or("probe", |step| &step.name);
+    Refused(format!(
+        "the step \"{step}\" failed: {}.\nNothing was stored. Fix the cause and try again, or store the source \
+         without trying it (--no-probe).",
+        cause.replace('\n', " ").trim_end_matches('.')
+    ))
+}
+
+/// Keeps their order: PAM users have their addresses in the first.
+fn local_domains(admin: &Admin, typed: &[String]) -> Result<Vec<String>, AdminError> {
+    if typed.is_empty() {
+        return Err(Refused("a login source needs at least one domain (--domain)".to_owned()));
+    }
+    let (directory, mut domains) = (&admin.services.directory, Vec::new());
+    for name in typed {
+        let domain = existing_domain(admin, name)?;
+        if !directory.is_local_domain(&domain).map_err(unreadable)? {
+            return Err(Refused(format!("{name}: {NO_DOMAIN}")));
+        }
+        if !domains.contains(&domain) {
+            domains.push(domain);
+        }
+    }
+    Ok(domains)
+}
+
+fn check_overlap(source: &Source, all: &[Source]) -> Result<(), AdminError> {
+    for other in all.iter().filter(|other| other.name != source.name && other.has_passwords() == source.has_passwords())
+    {
+        if let Some(domain) = other.domains.iter().find(|domain| source.domains.contains(domain)) {
+            let rule = "a domain can have one source of passwords and one OpenID provider";
+            return Err(Refused(format!("{domain} already has the login source {}; {rule}", other.name)));
+        }
+    }
+    Ok(())
+}
+
+fn check_periods(source: &Source) -> Result<(), AdminError> {
+    if source.timeout_seconds.is_some_and(|seconds| !(1..=SOURCE_TIMEOUT_SECONDS_MAX).contains(&seconds)) {
+        return Err(Refused(format!("the timeout must be 1 to {SOURCE_TIMEOUT_SECONDS_MAX} seconds")));
+    }
+    let longest = source.outage_grace_seconds.max(source.sync_interval_seconds.unwrap_or(0));
+    if longest > 0 && !source.has_passwords() {
+        return Err(Refused("an OpenID provider has no sync interval and no outage grace".to_owned()));
+    }
+    if longest > SOURCE_PERIOD_SECONDS_MAX {
+        let days = SOURCE_PERIOD_SECONDS_MAX / 86_400;
+        return Err(Refused(format!("the sync interval and the outage grace can be at most {days} days")));
+    }
+    Ok(())
+}
+
+/// Replaces a masked secret by the stored one, unless that would disclose it to a new server (I14).
+fn unmask(new: &mut SourceOptions, old: Option<SourceOptions>) -> Result<(), AdminError> {
+    let mut old = old.filter(|old| has_no_new_recipient(new, old));
+    if let Some(secret) = new.secret().filter(|secret| secret.0 == SECRET_MASK) {
+        let reason = "give the bind password or client secret again (--bind-password-file, --client-secret-file): \
+            a stored one is kept only while the servers, the issuer and the TLS options stay the same";
+        *secret = old.as_mut().and_then(SourceOptions::secret).cloned().ok_or_else(|| Refused(reason.to_owned()))?;
+    }
+    Ok(())
+}
+
+fn has_no_new_recipient(new: &SourceOptions, old: &SourceOptions) -> bool {
+    let servers =
+        |options: &LdapOptions| BTreeSet::from_iter(options.urls.iter().chain(&options.referral_urls).cloned());
+    match (new, old) {
+        (SourceOptions::Ldap(new), SourceOptions::Ldap(old)) => {
+            servers(new).is_subset(&servers(old))
+                && new.ca_certificates == old.ca_certificates
+                && (old.plaintext || !new.plaintext)
+        }
+        (SourceOptions::Oidc(new), SourceOptions::Oidc(old)) => {
+            new.issuer == old.issuer && new.ca_certificates == old.ca_certificates
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,112 @@
+//! Checks or imports a whole file of accounts. It sends the batches that the command line would, as its caller, so they
+//! are checked and audited alike.
+
+use crate::admin::account_lines::{Entry, Line, check_lines, next_batch};
+use crate::admin::{Admin, rights};
+use cluster::runtime::{Instant, blocking};
+use mail::auth::passwords::generated;
+use mail::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
+use mail_api::AdminService;
+use mail_api::admin::{
+    AccountTable, AdminCommand, AdminError, AdminReply, Caller, ImportItem, ImportOutcome, LineOutcome, TableLine,
+    TableReport,
+};
+use std::collections::BTreeSet;
+
+struct Parsed {
+    /// The lines that are valid by themselves.
+    entries: Vec<Entry>,
+    /// Has the other lines.
+    report: TableReport,
+    /// Number and address of the lines without a password. In JSON, accounts can share a line.
+    filled_in: BTreeSet<(u64, String)>,
+}
+
+pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Result<TableReport, AdminError> {
+    // An import can be repeated as it is, and a replayed batch would have no outcomes.
+    let caller = &Caller { idempotency_key: None, ..caller.clone() };
+    let Parsed { entries, mut report, filled_in } = parse(admin, table.bytes, table.without_passwords).await?;
+    let (mut entries, mut fresh) = (entries.into_iter().peekable(), Vec::new());
+    while entries.peek().is_some() {
+        let mut batch = next_batch(&mut entries);
+        batch.retain(|entry| {
+            let allowed =
+                rights::check(admin, caller, &AdminCommand::AccountCheck { accounts: vec![entry.item.clone()] });
+            allowed.map_err(|error| report.lines.push(line(entry, ImportOutcome::Wrong(error.to_string())))).is_ok()
+        });
+        for (entry, outcome) in send(admin, caller, batch, |accounts| AdminCommand::AccountCheck { accounts }).await? {
+            match outcome {
+                ImportOutcome::Made if !table.dry_run => fresh.push(entry),
+                outcome => report.lines.push(line(&entry, outcome)),
+            }
+        }
+    }
+    let (mut fresh, started) = (fresh.into_iter().peekable(), Instant::now());
+    while fresh.peek().is_some() && started.elapsed() < TABLE_IMPORT_TIME {
+        let made =
+            send(admin, caller, next_batch(&mut fresh), |accounts| AdminCommand::AccountImport { accounts }).await?;
+        report.lines.extend(made.into_iter().map(|(entry, outcome)| line(&entry, outcome)));
+    }
+    report
+        .lines
+        .extend(fresh.map(|entry| TableLine { outcome: LineOutcome::Pending, ..line(&entry, ImportOutcome::Made) }));
+    report.lines.sort_by_key(|line| line.line);
+    report
+        .lines
+        .iter_mut()
+        .for_each(|line| line.needs_password = filled_in.contains(&(line.line, line.address.clone())));
+    Ok(report)
+}
+
+async fn parse(admin: &Admin, bytes: Vec<u8>, without_passwords: bool) -> Result<Parsed, AdminError> {
+    let local_node = admin.services.local_node.clone();
+    let parsed = blocking(move || {
+        // Before parsing, which takes memory for each record. A JSON array needs no line ends.
+        if b"\n\r{".iter().any(|mark| bytes.iter().filter(|byte| *byte == mark).count() > TABLE_LINES_MAX) {
+            return Err(format!("more than {TABLE_LINES_MAX} lines; split the file, or use: mailnode account import"));
+        }
+        let mut accounts = local_node.parse_accounts(&bytes)?;
+        let filled_in = accounts.lines.iter_mut().filter(|_| without_passwords).filter_map(fill_in_password).collect();
+        let mut lines = Vec::new();
+        let entries = check_lines(accounts.lines, |line, address, reason| {
+            // With mixed-up columns, what is not an address may be a password.
+            let address = if address.contains('@') { address } else { String::new() };
+            lines.push(TableLine { line: line as u64, address, reason: Some(reason), ..TableLine::default() });
+        });
+        Ok(Parsed { entries, report: TableReport { lines, notes: accounts.notes }, filled_in })
+    });
+    parsed.await.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(AdminError::Refused)
+}
+
+/// Gives a line without a password one that is never shown.
+fn fill_in_password(line: &mut Line) -> Option<(u64, String)> {
+    let item = line.item.as_mut().ok().filter(|item| item.password.is_none() && item.hash.is_none())?;
+    item.password = Some(generated::password());
+    Some((line.number as u64, item.address.clone()))
+}
+
+async fn send(
+    admin: &Admin,
+    caller: &Caller,
+    batch: Vec<Entry>,
+    command: fn(Vec<ImportItem>) -> AdminCommand,
+) -> Result<Vec<(Entry, ImportOutcome)>, AdminError> {
+    let accounts = batch.iter().map(|entry| entry.item.clone()).collect();
+    match admin.handle(caller.clone(), command(accounts)).await? {
+        AdminReply::Imported(outcomes) => Ok(batch.into_iter().zip(outcomes).collect()),
+        _ => Err(AdminError::Unavailable("unexpected reply to an import".to_owned())),
+    }
+}
+
+fn line(entry: &Entry, outcome: ImportOutcome) -> TableLine {
+    let weak_password = entry.weakness.map(|weak| format!("weak password: {weak}"));
+    let weakness = weak_password.or(entry.hash_weakness.map(|weak| format!("weak hash: {weak}")));
+    let (outcome, reason, warning) = match outcome {
+        ImportOutcome::Made => (LineOutcome::Created, None, weakness),
+        ImportOutcome::AlreadyThere => (LineOutcome::Exists, None, None),
+        ImportOutcome::Wrong(reason) => (LineOutcome::Invalid, Some(reason), None),
+    };
+    let ImportItem { address, name, aliases, admin, disabled, .. } = entry.item.clone();
+    let line = entry.line as u64;
+    TableLine { line, address, name, aliases, admin, disabled, needs_password: false, outcome, reason, warning }
+}

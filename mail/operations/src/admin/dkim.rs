@@ -1,0 +1,85 @@
+//! DKIM keys of a domain: listed with the records that publish them, and replaced.
+
+use super::Admin;
+use super::arguments::domain;
+use super::errors::unreadable;
+use mail::dkim::{DomainKey, KeyState, Record, UNPUBLISHED, states};
+use mail::time::rfc3339;
+use mail_api::admin::{AdminError, AdminReply, DkimChange, DkimKeyItem, DnsRecordItem};
+use model::UnixMillis;
+
+pub(super) async fn change(admin: &Admin, name: &str, change: DkimChange) -> Result<AdminReply, AdminError> {
+    let domain = local(admin, name)?;
+    let manager = &admin.services.dkim_keys;
+    let keys = match change {
+        DkimChange::List => manager.ensure(&domain).await,
+        DkimChange::Rotate { overlap_seconds } => manager.rotate(&domain, overlap_seconds).await,
+    };
+    let keys = keys.map_err(AdminError::Unavailable)?;
+    Ok(AdminReply::DkimKeys(items(&domain, &keys, admin.services.clock.now())))
+}
+
+/// A domain as the directory keeps it, which must be local.
+///
+/// # Errors
+/// `Refused` for any other name.
+pub fn local(admin: &Admin, name: &str) -> Result<String, AdminError> {
+    let domain = domain(name)?;
+    if admin.services.directory.is_local_domain(&domain).map_err(unreadable)? {
+        return Ok(domain);
+    }
+    Err(AdminError::Refused(format!("{name}: not a local domain, see: mailnode domain list")))
+}
+
+/// Keys that this release cannot use are left out.
+pub fn items(domain: &str, keys: &[DomainKey], now: UnixMillis) -> Vec<DkimKeyItem> {
+    let with_state = keys.iter().zip(states(keys, now));
+    let item = |(key, state): (&DomainKey, KeyState)| {
+        let (state, until) = match state {
+            KeyState::Waiting if key.signs_from == UNPUBLISHED => ("unpublished", None),
+            KeyState::Waiting => ("waiting", Some(key.signs_from)),
+            KeyState::Signing => ("signing", None),
+            KeyState::Retired(until) => ("retired", Some(until)),
+        };
+        Some(DkimKeyItem {
+            selector: key.selector.clone(),
+            kind: key.kind.clone(),
+            state: state.to_owned(),
+            until: until.map(rfc3339),
+            record: record(domain, key)?,
+        })
+    };
+    with_state.filter_map(item).collect()
+}
+
+fn record(domain: &str, key: &DomainKey) -> Option<DnsRecordItem> {
+    let Record { name, text } = Record::of(domain, key)?;
+    Some(DnsRecordItem {
+        name: format!("{name}."),
+        kind: "TXT".to_owned(),
+        value: strings(&text),
+        comment: String::new(),
+        check: None,
+    })
+}
+
+/// The text of a TXT record in quoted strings of at most 255 octets (RFC 1035 section 3.3.14).
+pub fn strings(text: &str) -> String {
+    let pieces: Vec<String> =
+        text.as_bytes().chunks(255).map(|piece| format!("\"{}\"", piece.escape_ascii())).collect();
+    pieces.join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_records_come_in_several_strings() {
+        let text = strings(&format!("v=DKIM1; p={}", "x".repeat(400)));
+        let lengths: Vec<usize> = text.split(' ').filter(|word| word.ends_with('"')).map(str::len).collect();
+        assert_eq!(text.matches('"').count(), 4, "{text}");
+        assert!(lengths.iter().all(|length| *length <= 257));
+        assert_eq!(text.replace("\" \"", "").len(), 11 + 400 + 2);
+    }
+}

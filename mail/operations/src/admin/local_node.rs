@@ -1,0 +1,64 @@
+//! What administration needs from the machine that it runs on: its configuration, listeners, files and DNS.
+
+use super::Admin;
+use super::account_lines::Accounts;
+use futures::future::BoxFuture;
+use mail::dns::Resolver;
+use mail::health::{Finding, Findings};
+use mail_api::admin::{AdminError, AdminReply, LocalCertificate, VerifyItem};
+
+/// The variants of [`mail_api::admin::AdminCommand`] that are about this machine. Their fields are described there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LocalCommand {
+    Status,
+    DnsRecords { domain: String, check: bool },
+    Trace { about: String },
+    ReportList { domain: Option<String> },
+    Verify { start: bool },
+    Alert(mail_api::admin::AlertCommand),
+    Doctor(mail_api::admin::DoctorRequest),
+    ShardRepair { shard: u32, write: bool, skip_entry: Option<u64> },
+}
+
+/// The machine that [`Admin`] runs on.
+pub trait LocalNode: Send + Sync {
+    /// Executes a command; `admin` provides the cluster's part of the reply.
+    fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
+
+    /// What is wrong with its certificates, listeners, files, milters and relays.
+    fn findings(&self) -> BoxFuture<'_, Findings> {
+        Box::pin(async { Findings::default() })
+    }
+
+    /// The damage that each node has found; a node that does not answer at once lists no groups.
+    fn damage(&self) -> BoxFuture<'_, Vec<VerifyItem>> {
+        Box::pin(async { Vec::new() })
+    }
+
+    /// The open alerts whose checks are too costly to repeat for each survey. Blocks.
+    fn open_alerts(&self) -> Vec<Finding> {
+        Vec::new()
+    }
+
+    /// Parses a file of accounts in any format. Blocks.
+    ///
+    /// # Errors
+    /// When no line can be read.
+    fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String>;
+
+    /// The machine's part of setup; `None` for a simulated one.
+    fn setup_host(&self) -> Option<&dyn super::setup::SetupHost> {
+        None
+    }
+
+    /// A resolver like that of incoming mail; `None` if the machine has none. Blocks.
+    fn resolver(&self) -> Option<Box<dyn Resolver>> {
+        None
+    }
+
+    /// The certificate on this node's disk.
+    fn certificate(&self) -> Option<LocalCertificate>;
+
+    /// Where users reach the webmail, such as `https://mail.example.org`; `None` without an HTTPS listener.
+    fn webmail_origin(&self) -> Option<String>;
+}

@@ -1,0 +1,190 @@
+//! Tokens, nodes and placement. Changes are entries of the directory, which says what shall be; the leaders of the
+//! groups make it so afterwards, and `status` shows how far they are.
+
+use super::Admin;
+use super::errors::{about, accepted, unreadable};
+use cluster::{Step, TokenError};
+use mail::health::ClusterOverview;
+use mail::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
+use mail::time::rfc3339;
+use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, TokenItem};
+use model::directory::members::MemberCommand;
+use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
+use model::directory::{DirectoryCommand, view};
+use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
+use std::time::Duration;
+
+/// A token as a joining node takes it: what names the cluster, what names the token, and its secret.
+pub(super) async fn create_token(admin: &Admin, valid_seconds: u64) -> Result<AdminReply, AdminError> {
+    let services = &admin.services;
+    let valid_seconds = valid_seconds.min(TOKEN_VALID_SECONDS_MAX);
+    let token =
+        services.cluster.create_token(Duration::from_secs(valid_seconds)).await.map_err(|error| match error {
+            TokenError::TooMany => AdminError::Refused(error.to_string()),
+            _ => AdminError::Unavailable(error.to_string()),
+        })?;
+    let own = services.directory.with_rows(|rows| view::node(rows, services.cluster.node())).map_err(unreadable)?;
+    let address = own.map(|row| row.facts.address).unwrap_or_default();
+    Ok(AdminReply::Token(TokenItem { token, address, valid_seconds }))
+}
+
+/// By the time they expire.
+pub(super) async fn list_tokens(admin: &Admin) -> Result<AdminReply, AdminError> {
+    let services = &admin.services;
+    let mut tokens = services.cluster.tokens().await.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    tokens.sort_by_key(|(id, row)| (row.expires_at, *id));
+    let nodes = services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    let name = |node: &NodeId| nodes.get(node).map_or_else(|| format!("node {}", node.0), |row| row.facts.name.clone());
+    let now = services.clock.now();
+    let item = |(id, row): (TokenId, TokenRow)| InvitationItem {
+        id: hex::encode(&id),
+        expires: rfc3339(row.expires_at),
+        state: match row.used_by {
+            Some(_) => "used",
+            None if row.expires_at <= now => "expired",
+            None => "open",
+        }
+        .to_owned(),
+        used_by: row.used_by.as_ref().map(name),
+    };
+    Ok(AdminReply::Invitations(tokens.into_iter().map(item).collect()))
+}
+
+/// Takes the id, or the whole token, whose third part it is.
+pub(super) async fn revoke_token(admin: &Admin, text: &str) -> Result<AdminReply, AdminError> {
+    let id = text.trim().split('.').nth(2).unwrap_or(text.trim());
+    let Some(token) = hex::decode(id) else {
+        return Err(AdminError::Refused(
+            "invalid token ID: expected 16 hexadecimal digits, see: mailnode token list".to_owned(),
+        ));
+    };
+    admin.needs_format(Feature::TokenRevocation, "revoking tokens").await?;
+    let refused = |reason: &str| AdminError::Refused(format!("{id}: {reason}"));
+    match admin.try_to_change_directory(DirectoryCommand::Members(MemberCommand::Revoke { token })).await? {
+        Reply::Refused(Refusal::NotFound) => {
+            Err(AdminError::NotFound(format!("{id}: no such token, see: mailnode token list")))
+        }
+        Reply::Refused(Refusal::Used) => {
+            Err(refused("already used by a node; to remove that node from the cluster: mailnode node remove"))
+        }
+        reply => accepted(reply).map(|_| AdminReply::Done),
+    }
+}
+
+/// Makes this node find another one that has moved, also when too few nodes are connected for the directory to change.
+pub(super) async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<AdminReply, AdminError> {
+    let (node, _) = find(admin, name)?;
+    let cluster = &admin.services.cluster;
+    if node == cluster.node() {
+        let reason = format!(
+            "{name} is this node; its address is detected automatically or set at startup with --advertise \
+                 HOST:PORT"
+        );
+        return Err(AdminError::Refused(reason));
+    }
+    let found = cluster.find_node(node, address).await;
+    found.map_err(|reason| AdminError::Unavailable(format!("{name} was not found at {address}: {reason}")))?;
+    Ok(AdminReply::Done)
+}
+
+pub(super) async fn nodes(admin: &Admin) -> Result<AdminReply, AdminError> {
+    Ok(AdminReply::Nodes(ClusterOverview::poll(&admin.services.cluster).await?.nodes))
+}
+
+pub(super) async fn shards(admin: &Admin) -> Result<AdminReply, AdminError> {
+    Ok(AdminReply::Shards(ClusterOverview::poll(&admin.services.cluster).await?.shards))
+}
+
+/// Draining the last node that serves would be stopping it.
+pub(super) async fn drain(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    let others = |row: &NodeRow| row.state == NodeState::Active && row.facts.name != name;
+    if !nodes.values().any(others) {
+        return Err(AdminError::Refused(format!("{name}: no other active node can take over")));
+    }
+    set_state(admin, name, NodeState::Draining).await
+}
+
+pub(super) async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<AdminReply, AdminError> {
+    let (node, _) = find(admin, name)?;
+    if state == NodeState::Leaving {
+        super::salvage::check_removable(admin, node, name).await?;
+    }
+    let command = MemberCommand::SetState { node, state };
+    let refused = |error| match (error, state) {
+        (AdminError::Refused(_), NodeState::Leaving) => {
+            AdminError::Refused(format!("{name}: no other node can take over its replicas"))
+        }
+        (error, _) => about(name)(error),
+    };
+    admin.change_directory(DirectoryCommand::Members(command)).await.map_err(refused)?;
+    Ok(AdminReply::Done)
+}
+
+/// What `old` holds goes to `new` where that is possible, elsewhere to where the planner puts it.
+pub(super) async fn replace(admin: &Admin, old: &str, new: &str) -> Result<AdminReply, AdminError> {
+    let ((from, _), (to, successor)) = (find(admin, old)?, find(admin, new)?);
+    if from == to {
+        return Err(AdminError::Refused(format!("{old}: a node cannot replace itself")));
+    }
+    if successor.state != NodeState::Active {
+        return Err(AdminError::Refused(format!("{new}: must be active to receive replicas")));
+    }
+    super::salvage::check_removable(admin, from, old).await?;
+    let groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
+    for (group, row) in groups {
+        if row.replica_on(from).is_some() && row.replica_on(to).is_none() {
+            place(admin, group, from, to).await?;
+        }
+    }
+    set_state(admin, old, NodeState::Leaving).await
+}
+
+pub(super) async fn move_shard(admin: &Admin, shard: u32, from: &str, to: &str) -> Result<AdminReply, AdminError> {
+    let ((from, _), (to, _)) = (find(admin, from)?, find(admin, to)?);
+    place(admin, GroupId(shard), from, to).await?;
+    Ok(AdminReply::Done)
+}
+
+/// What the cluster moves next so that nodes hold alike, begun now or only told. It does so by itself after a while.
+pub(super) async fn rebalance(admin: &Admin, dry_run: bool) -> Result<AdminReply, AdminError> {
+    let steps = admin.services.cluster.rebalance(dry_run).await;
+    let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    let name = |node: NodeId| nodes.get(&node).map(|row| row.facts.name.clone());
+    let item = |step: Step| match step {
+        Step::Place { group, add, remove, .. } => {
+            Some(MoveItem { shard: group.0, from: remove.and_then(name), to: add.and_then(name) })
+        }
+        Step::Retire(_) => None,
+    };
+    Ok(AdminReply::Moves(steps.into_iter().filter_map(item).collect()))
+}
+
+/// Plans are made on rows that may be old; one that is refused for that is made again.
+async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Result<(), AdminError> {
+    let name = group.to_string();
+    let refuse = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
+    for _ in 0..STALE_PLANS_MAX {
+        let row = admin.services.directory.with_rows(|rows| view::group(rows, group)).map_err(unreadable)?;
+        let Some(row) = row else { return refuse("no such shard, see: mailnode shard list") };
+        if row.replica_on(from).is_none() {
+            return refuse("the source node has no replica of this shard, see: mailnode shard list");
+        }
+        if row.replica_on(to).is_some() {
+            return refuse("the destination node already has a replica of this shard, see: mailnode shard list");
+        }
+        let command = MemberCommand::Place { group, revision: row.revision, add: Some(to), remove: Some(from) };
+        match admin.try_to_change_directory(DirectoryCommand::Members(command)).await? {
+            Reply::Refused(Refusal::Stale) => {}
+            reply => return accepted(reply).map(drop).map_err(about(&name)),
+        }
+    }
+    Err(AdminError::Unavailable(format!("{name}: too many concurrent changes; try again")))
+}
+
+/// A member of the cluster by its name.
+fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
+    let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    let found = nodes.into_iter().find(|(_, row)| row.is_member() && row.facts.name == name);
+    found.ok_or_else(|| AdminError::NotFound(format!("{name}: no such node, see: mailnode node list")))
+}

@@ -1,0 +1,282 @@
+//! The mail queue for operators: every shard's messages in one listing, and a word on one of them.
+
+use super::Admin;
+use super::arguments::target_address;
+use super::errors::{accepted, unreadable};
+use super::paging::fitting;
+use crate::listing::Pattern;
+use crate::listing::queue::{ids_beginning, state, text};
+use cluster::ReadView;
+use futures::future::join_all;
+use mail::TRACE;
+use mail::directory::Resolution;
+use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use mail::queue::hold_reason::quarantine_reason;
+use mail::queue::relay_fault;
+use mail::retry::Expiry;
+use mail::settings::relay;
+use mail::submissions::SubmissionResults;
+use mail::time::rfc3339;
+use mail_api::admin::{AdminError, AdminReply, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
+use model::directory::view::{NoTarget, Target};
+use model::queue::row::{Progress, QueueRow};
+use model::queue::{HELD, QueueCommand, view};
+use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply, UnixMillis};
+use std::collections::BTreeSet;
+
+pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<AdminReply, AdminError> {
+    let after = page.after.as_deref().map(id).transpose()?;
+    let views = shards(admin).await?;
+    let (values, now) = (admin.services.settings.current(), admin.services.clock.now());
+    let items = blocking(move || {
+        let mut all = Vec::new();
+        for (_, rows) in &views {
+            all.extend(matching(rows, after, &filter, now)?);
+        }
+        // Ids begin with the time of acceptance.
+        all.sort_by_key(|(message, _)| *message);
+        all.truncate(ADMIN_PAGE_ITEMS_MAX);
+        Ok(fitting(all.into_iter().map(|(message, row)| item(message, row, &values.expiry))))
+    });
+    Ok(AdminReply::Queue(items.await?))
+}
+
+/// A page of the messages of a shard that are meant, after `after`.
+fn matching(
+    rows: &ReadView,
+    mut after: Option<MessageId>,
+    filter: &QueueFilter,
+    now: UnixMillis,
+) -> Result<Vec<(MessageId, QueueRow)>, ReadError> {
+    let search = filter.q.as_deref().map(str::trim).map(|q| (Pattern::new(q, &[]), ids_beginning(q)));
+    let is_found = |message: &MessageId, row: &QueueRow| {
+        search.as_ref().is_none_or(|(pattern, ids)| {
+            pattern.matches(&text(row), 0) || ids.as_ref().is_some_and(|ids| ids.contains(message))
+        })
+    };
+    let mut found = Vec::new();
+    loop {
+        let page = view::list(rows, after, ADMIN_PAGE_ITEMS_MAX)?;
+        let is_last = page.len() < ADMIN_PAGE_ITEMS_MAX;
+        after = page.last().map(|(message, _)| *message).or(after);
+        found.extend(page.into_iter().filter(|(message, row)| is_meant(row, filter, now) && is_found(message, row)));
+        if is_last || found.len() >= ADMIN_PAGE_ITEMS_MAX {
+            return Ok(found);
+        }
+    }
+}
+
+fn is_meant(row: &QueueRow, filter: &QueueFilter, now: UnixMillis) -> bool {
+    let pending = || row.recipients.iter().filter(|recipient| recipient.progress.is_pending());
+    filter.from.as_ref().is_none_or(|wanted| is_at(&row.sender, wanted))
+        && filter.to.as_ref().is_none_or(|wanted| pending().any(|recipient| is_at(&recipient.address, wanted)))
+        && filter.held.is_none_or(|wanted| wanted == is_held(row))
+        && filter.state.is_none_or(|wanted| wanted == state(row, now))
+}
+
+/// Whether an address is the wanted one, or in the wanted domain. The null sender is `<>`.
+fn is_at(address: &str, wanted: &str) -> bool {
+    let wanted = if wanted == "<>" { "" } else { wanted };
+    let domain = address.rsplit_once('@').map_or("", |(_, domain)| domain);
+    let compared = if wanted.is_empty() || wanted.contains('@') { address } else { domain };
+    compared.eq_ignore_ascii_case(wanted)
+}
+
+fn is_held(row: &QueueRow) -> bool {
+    row.next_attempt_at == HELD
+}
+
+pub(super) async fn show(admin: &Admin, text: &str) -> Result<AdminReply, AdminError> {
+    let message = id(text)?;
+    let (_, row) = find(admin, message).await?;
+    let mut item = item(message, row, &admin.services.settings.current().expiry);
+    add_relays(admin, &mut item);
+    Ok(AdminReply::Queue(vec![item]))
+}
+
+pub(super) fn add_relays(admin: &Admin, item: &mut QueueItem) {
+    for recipient in &mut item.recipients {
+        recipient.relay = relay_of(admin, &recipient.address);
+    }
+}
+
+/// Where this node's configuration sends mail for an address elsewhere, if it names a host.
+fn relay_of(admin: &Admin, address: &str) -> Option<String> {
+    let (_, domain) = address.rsplit_once('@')?;
+    let relay = relay::find(&admin.services.settings.current().routes, domain)?.to_string();
+    let found = admin.services.directory.resolve(address);
+    matches!(found, Ok(Resolution::Nowhere(NoTarget::NotLocal))).then_some(relay)
+}
+
+/// Changes what becomes of a message that nobody is trying.
+pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<AdminReply, AdminError> {
+    let message = id(text)?;
+    let (shard, row) = find(admin, message).await?;
+    let refused = |reason: &str| Err(AdminError::Refused(format!("{text}: {reason}")));
+    let said = format!("{change:?}");
+    let command = match change {
+        QueueChange::Retry if is_held(&row) => return refused("the message is on hold; see: mailnode queue release"),
+        QueueChange::Release if !is_held(&row) => return refused("the message is not on hold"),
+        QueueChange::Retry | QueueChange::Release => QueueCommand::Retry { message },
+        QueueChange::Remove => QueueCommand::Remove { message },
+        QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
+        QueueChange::Redirect { from, to } => QueueCommand::Redirect { message, from, to: target(admin, &to)? },
+    };
+    if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
+        admin.needs_format(Feature::QueueHolds, "holding or redirecting messages").await?;
+    }
+    let cluster = &admin.services.cluster;
+    let removal = match command {
+        QueueCommand::Remove { .. } => SubmissionResults::of_removal(cluster, shard, message).await,
+        _ => None,
+    };
+    match admin.try_to_propose(shard, Command::Queue(command)).await? {
+        Reply::Refused(Refusal::Cannot) => refused("delivery is in progress; try again in a few minutes"),
+        Reply::Refused(Refusal::NotFound) => refused("no such message or pending recipient"),
+        reply => {
+            accepted(reply)?;
+            if let Some(removal) = removal {
+                removal.store(cluster, admin.services.clock.now()).await;
+            }
+            tracing::debug!(target: TRACE, id = %message, said, "changed by an operator");
+            Ok(AdminReply::Done)
+        }
+    }
+}
+
+/// The address that a recipient is replaced by: a mailbox here or an address elsewhere, but no alias, which is expanded when
+/// mail is accepted.
+fn target(admin: &Admin, text: &str) -> Result<String, AdminError> {
+    let address = target_address(admin, text)?;
+    match admin.services.directory.resolve(&address).map_err(unreadable)? {
+        Resolution::Targets(targets) if targets.iter().any(|target| matches!(target, Target::Outside(_))) => {
+            Err(AdminError::Refused(format!("{address} is an alias: specify one of its targets")))
+        }
+        Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop) => {
+            Err(AdminError::Refused(format!("{address}: no such local user")))
+        }
+        Resolution::Targets(_) | Resolution::Nowhere(NoTarget::NotLocal) => Ok(address),
+    }
+}
+
+/// What `status` shows of the queue.
+#[derive(Default)]
+pub struct QueueSummary {
+    /// Messages.
+    pub count: u64,
+    /// Those in quarantine.
+    pub quarantined: u64,
+    /// Those that wait because of the relay's settings.
+    pub waiting_for_relay: u64,
+    /// Why the newest of them waits.
+    pub relay_fault: Option<(MessageId, String)>,
+    /// The oldest message that has failed repeatedly. Bounces and reports do not count: many can never be delivered.
+    pub oldest_deferred: Option<MessageId>,
+}
+
+/// Summarises all queues that can be read now, up to `most` messages.
+///
+/// # Errors
+/// When rows cannot be read.
+pub async fn queue_summary(admin: &Admin, most: u64) -> Result<QueueSummary, AdminError> {
+    let views: Vec<_> = open_all(admin).await.into_iter().filter_map(Result::ok).collect();
+    blocking(move || {
+        let mut summary = QueueSummary::default();
+        for (_, rows) in &views {
+            let mut after = None;
+            while summary.count < most {
+                let page = view::list(rows, after, ADMIN_PAGE_ITEMS_MAX.min((most - summary.count) as usize))?;
+                let Some((last, _)) = page.last() else { break };
+                after = Some(*last);
+                page.iter().for_each(|(message, row)| summary.add(*message, row));
+            }
+        }
+        Ok(summary)
+    })
+    .await
+}
+
+impl QueueSummary {
+    fn add(&mut self, message: MessageId, row: &QueueRow) {
+        self.count += 1;
+        self.quarantined += u64::from(quarantine_reason(row).is_some());
+        if row.attempts > 1 && !row.sender.is_empty() && !is_held(row) {
+            self.oldest_deferred = Some(self.oldest_deferred.map_or(message, |oldest| oldest.min(message)));
+        }
+        let mut pending = row.recipients.iter().filter(|recipient| recipient.progress.is_pending() && !is_held(row));
+        if let Some(reason) = pending.find_map(|recipient| relay_fault::reason(&recipient.last_text)) {
+            self.waiting_for_relay += 1;
+            self.relay_fault = self.relay_fault.take().max(Some((message, reason.to_owned())));
+        }
+    }
+}
+
+pub(super) async fn find(admin: &Admin, message: MessageId) -> Result<(GroupId, QueueRow), AdminError> {
+    let views = shards(admin).await?;
+    let found = blocking(move || {
+        for (shard, rows) in &views {
+            if let Some(row) = view::message(rows, message)? {
+                return Ok(Some((*shard, row)));
+            }
+        }
+        Ok(None)
+    });
+    found.await?.ok_or_else(|| AdminError::NotFound(format!("{message}: no such message in the queue")))
+}
+
+type Opened = Result<(GroupId, ReadView), AdminError>;
+
+/// The rows of every shard, also of those this node holds no replica of.
+async fn shards(admin: &Admin) -> Result<Vec<(GroupId, ReadView)>, AdminError> {
+    open_all(admin).await.into_iter().collect()
+}
+
+async fn open_all(admin: &Admin) -> Vec<Opened> {
+    let cluster = &admin.services.cluster;
+    let here: BTreeSet<GroupId> = cluster.groups().collect();
+    let open = async |shard: GroupId| {
+        // What is here is good enough for a look, and answers without a quorum too.
+        let rows = if here.contains(&shard) { cluster.read_stale(shard) } else { cluster.read(shard).await };
+        rows.map(|rows| (shard, rows)).map_err(|error| AdminError::Unavailable(format!("{shard}: {error}")))
+    };
+    join_all(cluster.shards().map(open)).await
+}
+
+pub(super) async fn blocking<T: Send + 'static>(
+    read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
+) -> Result<T, AdminError> {
+    let read = cluster::runtime::blocking(read).await;
+    read.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)
+}
+
+pub(super) fn id(text: &str) -> Result<MessageId, AdminError> {
+    OperationId::from_hex(text)
+        .ok_or_else(|| AdminError::Refused(format!("{text:?} is not a message ID: expected 32 hexadecimal digits")))
+}
+
+pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueItem {
+    let recipient = |recipient: model::queue::row::QueueRecipient| RecipientItem {
+        address: recipient.address,
+        state: match recipient.progress {
+            Progress::Pending | Progress::PendingFor(_) => "pending",
+            Progress::Delivered => "delivered",
+            Progress::Failed => "failed",
+        }
+        .to_owned(),
+        said: recipient.last_text,
+        relay: None,
+    };
+    let held = is_held(&row);
+    QueueItem {
+        id: message.to_hex(),
+        sender: row.sender,
+        size: row.size,
+        accepted: rfc3339(row.accepted_at),
+        next_attempt: if held { String::new() } else { rfc3339(row.next_attempt_at) },
+        expires: rfc3339(expiry.of(row.accepted_at, row.expires_at)),
+        attempts: row.attempts,
+        trying: row.lease.is_some(),
+        held,
+        recipients: row.recipients.into_iter().map(recipient).collect(),
+    }
+}

@@ -1,0 +1,122 @@
+//! Quotas of accounts, of domains and the default one.
+
+use super::Admin;
+use super::arguments::domain;
+use super::errors::{about, unreadable};
+use mail::quota::usage_of;
+use mail_api::admin::{AdminError, AdminReply, QuotaChange, QuotaItem};
+use model::directory::DirectoryCommand;
+use model::directory::quota::{Quota, Scope, Usage, visit};
+use model::directory::row::SettingValue;
+use model::directory::view;
+use model::{AccountId, GroupId};
+
+/// What the default is called.
+const DEFAULT: &str = "default";
+
+/// Whom a command is about, as the directory knows them.
+enum Subject {
+    Default,
+    Domain(String),
+    Account { id: AccountId, shard: GroupId, address: String },
+}
+
+impl Subject {
+    fn find(admin: &Admin, name: &str) -> Result<Subject, AdminError> {
+        let directory = &admin.services.directory;
+        let missing = |reason: &str| AdminError::NotFound(format!("{name}: {reason}"));
+        if name == DEFAULT {
+            return Ok(Subject::Default);
+        }
+        if !name.contains('@') {
+            let domain = domain(name)?;
+            let is_local = directory.is_local_domain(&domain).map_err(unreadable)?;
+            return is_local
+                .then_some(Subject::Domain(domain))
+                .ok_or_else(|| missing("no such domain, see: mailnode domain list"));
+        }
+        let known = directory.account(name).map_err(unreadable)?;
+        let (id, row) = known.ok_or_else(|| missing("no such account, see: mailnode account list"))?;
+        Ok(Subject::Account { id, shard: row.shard, address: row.address })
+    }
+
+    fn scope(&self) -> Scope<'_> {
+        match self {
+            Subject::Default => Scope::Default,
+            Subject::Domain(name) => Scope::Domain(name),
+            Subject::Account { id, .. } => Scope::Account(*id),
+        }
+    }
+}
+
+pub(super) async fn change(admin: &Admin, name: &str, change: QuotaChange) -> Result<AdminReply, AdminError> {
+    let subject = Subject::find(admin, name)?;
+    let quota = match change {
+        QuotaChange::Show => return show(admin, &subject).await,
+        QuotaChange::Set { bytes, messages } => Some(Quota { bytes, messages }),
+        QuotaChange::Remove => None,
+    };
+    let has_default =
+        admin.services.directory.with_rows(|rows| Scope::Default.read(rows)).map_err(unreadable)?.is_some();
+    if !has_default && quota.is_some() && subject.scope() != Scope::Default {
+        // Without a default no quota is looked for.
+        set(admin, Scope::Default, Some(Quota::default())).await?;
+    }
+    // For the same reason the default stays, without limits.
+    let quota = if subject.scope() == Scope::Default { Some(quota.unwrap_or_default()) } else { quota };
+    set(admin, subject.scope(), quota).await.map_err(about(name))?;
+    Ok(AdminReply::Done)
+}
+
+async fn set(admin: &Admin, scope: Scope<'_>, quota: Option<Quota>) -> Result<(), AdminError> {
+    let value = quota.map(|quota| SettingValue(quota.to_string()));
+    admin.change_directory(DirectoryCommand::SetSetting { name: scope.setting(), value }).await.map(drop)
+}
+
+/// The quota that counts, and for an account what it stores.
+async fn show(admin: &Admin, subject: &Subject) -> Result<AdminReply, AdminError> {
+    let directory = &admin.services.directory;
+    let set_for = |scope: Scope<'_>| directory.with_rows(|rows| scope.read(rows)).map_err(unreadable);
+    let item = match subject {
+        Subject::Default => item(DEFAULT, set_for(Scope::Default)?.unwrap_or_default(), None),
+        Subject::Domain(name) => {
+            let own = set_for(Scope::Domain(name))?;
+            item(name, own.or(set_for(Scope::Default)?).unwrap_or_default(), None)
+        }
+        Subject::Account { id, shard, address } => {
+            let quota = directory.with_rows(|rows| Quota::of(rows, *id, address)).map_err(unreadable)?;
+            let rows = admin.services.cluster.read(*shard).await;
+            let rows = rows.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+            item(address, quota, Some(usage_of(&rows, *id).map_err(unreadable)?))
+        }
+    };
+    Ok(AdminReply::Quotas(vec![item]))
+}
+
+/// Everything that is set: the default, domains, then accounts.
+pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+    let items = admin.read_directory(|rows| {
+        let (mut items, mut accounts) = (Vec::new(), Vec::new());
+        visit(rows, &mut |scope, quota| match scope {
+            Scope::Default => items.push(item(DEFAULT, quota, None)),
+            Scope::Domain(name) => items.push(item(name, quota, None)),
+            Scope::Account(id) => accounts.push((id, quota)),
+        })?;
+        for (id, quota) in accounts {
+            // A removed account leaves its quota.
+            items.extend(view::account(rows, id)?.map(|row| item(&row.address, quota, None)));
+        }
+        Ok(items)
+    });
+    Ok(AdminReply::Quotas(items.await?))
+}
+
+fn item(of: &str, quota: Quota, used: Option<Usage>) -> QuotaItem {
+    QuotaItem {
+        of: of.to_owned(),
+        bytes: quota.bytes,
+        messages: quota.messages,
+        used_bytes: used.map(|used| used.bytes),
+        used_messages: used.map(|used| used.messages),
+    }
+}

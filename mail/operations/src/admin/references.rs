@@ -1,0 +1,79 @@
+//! Finds what names an address, and targets that lead nowhere.
+
+use super::paging::fitting;
+use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use model::directory::rename::{Referrer, refers_to};
+use model::directory::view::{self, NoTarget};
+use model::directory::{aliases, forward, groups};
+use model::{Read, ReadError};
+
+/// An alias, catch-all or forwarding that names an address.
+pub(super) struct Reference {
+    pub referrer: Referrer,
+    /// What people call it.
+    pub name: String,
+    /// Whether it has no other target.
+    pub is_sole: bool,
+}
+
+/// Reads all aliases, domains and forwardings.
+pub(super) fn to(rows: &dyn Read, address: &str) -> Result<Vec<Reference>, ReadError> {
+    let mut found = Vec::new();
+    let mut check = |referrer, name, targets: &[String]| {
+        let matches: Vec<bool> = targets.iter().map(|to| refers_to(rows, to, address)).collect::<Result<_, _>>()?;
+        if matches.contains(&true) {
+            found.push(Reference { referrer, name, is_sole: !matches.contains(&false) });
+        }
+        Ok::<_, ReadError>(())
+    };
+    let (mut page, mut as_sender) = (view::aliases_after(rows, None, ADMIN_PAGE_ITEMS_MAX)?, Vec::new());
+    while let Some((last, _)) = page.last() {
+        for (alias, row) in &page {
+            check(Referrer::Alias(alias.clone()), alias.clone(), &row.targets)?;
+            if aliases::senders(rows, alias)?.is_some_and(|senders| senders.listed.contains(address)) {
+                let (referrer, name) = (Referrer::Alias(alias.clone()), format!("the senders of {alias}"));
+                as_sender.push(Reference { referrer, name, is_sole: false });
+            }
+        }
+        page = view::aliases_after(rows, Some(last), ADMIN_PAGE_ITEMS_MAX)?;
+    }
+    for (domain, row) in view::domains(rows)? {
+        let name = format!("the catch-all address of {domain}");
+        check(Referrer::CatchAll(domain), name, row.catch_all.as_slice())?;
+    }
+    for (account, row) in forward::all(rows)? {
+        let owner = view::account(rows, account)?.map(|row| row.address).unwrap_or_default();
+        check(Referrer::Forward(account), format!("the forwarding of {owner}"), &row.targets)?;
+    }
+    found.append(&mut as_sender);
+    Ok(found)
+}
+
+/// The targets that reach no one, or only a catch-all, each with the reason.
+pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(String, &'static str)>, ReadError> {
+    let (mut dead, mut memberships) = (Vec::new(), groups::Memberships::default());
+    for target in targets {
+        if let Some(group) = groups::of_target(target) {
+            if memberships.addresses(rows, &group)?.is_empty() {
+                dead.push((target.clone(), "there is no such group"));
+            }
+            continue;
+        }
+        let reason = match view::resolve(rows, target)? {
+            Ok(_) if view::named_by(rows, target)?.is_none() => {
+                "there is no such account or alias, so the catch-all gets its mail"
+            }
+            Ok(_) | Err(NoTarget::NotLocal) => continue,
+            Err(NoTarget::Loop) => "its aliases form a loop or are nested too deeply",
+            Err(NoTarget::Unknown) if view::alias(rows, target)?.is_some() => "none of its targets exists",
+            Err(NoTarget::Unknown) => "there is no such account or alias",
+        };
+        dead.push((target.clone(), reason));
+    }
+    Ok(dead)
+}
+
+/// A sentence for each of the [`dead_ends`], as many as fit into a reply.
+pub(super) fn warnings(rows: &dyn Read, targets: &[String]) -> Result<Vec<String>, ReadError> {
+    Ok(fitting(dead_ends(rows, targets)?.iter().map(|(target, reason)| format!("{target} leads nowhere: {reason}"))))
+}

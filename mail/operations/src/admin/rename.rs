@@ -1,0 +1,91 @@
+//! Changes the address or the display name of an account. The directory changes in one entry; what follows only tidies
+//! up, and is done again when the command is repeated.
+
+use super::accounts::{existing, owner};
+use super::arguments::{address, check_single, new_address};
+use super::auth::links;
+use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, interrupted, unreadable};
+use super::jmap_objects::Object;
+use super::paging::fitting;
+use super::{Admin, references};
+use mail::accounts::{Account, renamed};
+use mail_api::admin::{AddressChange, AdminError, AdminReply};
+use model::directory::quota::Quota;
+use model::directory::{DirectoryCommand, rename, view};
+use model::limits::ACCOUNT_NAME_BYTES_MAX;
+use model::mailbox::journal::Kind;
+use model::{Feature, Read, ReadError, Refusal};
+
+pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Rename, "renaming accounts").await?;
+    check_single(typed_new)?;
+    links::refuse_if_linked(admin, typed_old, "address")?;
+    let (old, new) = (address(admin, typed_old)?, new_address(admin, typed_new)?);
+    let directory = &admin.services.directory;
+    let mut warnings = Vec::from_iter(directory.with_rows(|rows| shadowed(rows, &old, &new)).map_err(unreadable)?);
+    let command = DirectoryCommand::RenameAccount { old: old.clone(), new: new.clone() };
+    let reply = admin.try_to_change_directory(command).await?;
+    admin.catch_up().await?;
+    let owners = |rows: &dyn Read| Ok((rename::former_owner(rows, &old)?, view::account_id(rows, &new)?));
+    let (former, current) = directory.with_rows(owners).map_err(unreadable)?;
+    if former.is_none() || former != current {
+        let wording = [
+            (Refusal::NoAccount, NO_ACCOUNT),
+            (Refusal::NotFound, &format!("cannot become {new}: {NOT_LOCAL}")),
+            (Refusal::Exists, &format!("cannot become {new}, which already exists as an account or alias")),
+        ];
+        explained(reply, typed_old, &wording)?;
+    }
+    let updated = update_referrers(admin, &old).await?;
+    let account = owner(admin, &new)?;
+    let quota = |address| directory.with_rows(|rows| Quota::of(rows, account.id, address)).map_err(unreadable);
+    let warning = format!("the quota of the new domain applies from now on; see: mailnode quota show {new}");
+    warnings.extend((quota(&old)? != quota(&new)?).then_some(warning));
+    renamed::move_subscriptions(admin.services.mailboxes.proposer(), &account, &old).await.map_err(interrupted)?;
+    // An address that the owner has chosen stays.
+    own_identity(admin, account)
+        .edit(|identity| identity.retain(|name, value| name != "email" || *value != old))
+        .await?;
+    Ok(AdminReply::Changed(AddressChange { updated, warnings, ..AddressChange::default() }))
+}
+
+/// A warning if the new address has so far led to someone else, as a sub-address or by a domain alias.
+fn shadowed(rows: &dyn Read, old: &str, new: &str) -> Result<Option<String>, ReadError> {
+    let other = view::named_by(rows, new)?.map(|(name, _)| name).filter(|name| name != old && name != new);
+    Ok(other.map(|other| format!("mail to {new} no longer goes to {other}")))
+}
+
+/// Afterwards the old address can be removed or given to someone else.
+async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<String>, AdminError> {
+    let (address, mut updated) = (old.to_owned(), Vec::new());
+    for reference in admin.read_directory(move |rows| references::to(rows, &address)).await? {
+        let command = DirectoryCommand::UpdateReferrer { referrer: reference.referrer, old: old.to_owned() };
+        explained(admin.try_to_change_directory(command).await?, old, &[])?;
+        updated.push(reference.name);
+    }
+    Ok(fitting(updated))
+}
+
+pub(super) async fn set_display_name(admin: &Admin, address: &str, name: &str) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Rename, "changing display names").await?;
+    check_display_name(name).map_err(AdminError::Refused)?;
+    let (account, _) = existing(admin, address)?;
+    let command = DirectoryCommand::SetDisplayName { account, name: name.trim().to_owned() };
+    explained(admin.try_to_change_directory(command).await?, address, &[])?;
+    own_identity(admin, owner(admin, address)?).edit(|identity| drop(identity.remove("name"))).await?;
+    let link = links::to_passwords(admin, account)?;
+    let warning = link.map(|link| format!("the next synchronisation restores the name that {} has", link.source));
+    Ok(AdminReply::Changed(AddressChange { warnings: Vec::from_iter(warning), ..AddressChange::default() }))
+}
+
+pub(super) fn check_display_name(name: &str) -> Result<(), String> {
+    if name.len() > ACCOUNT_NAME_BYTES_MAX || name.chars().any(char::is_control) {
+        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or contains control characters"));
+    }
+    Ok(())
+}
+
+/// The identity that every account has. Its name and address default to the directory's.
+fn own_identity(admin: &Admin, owner: Account) -> Object<'_> {
+    Object { admin, owner, kind: Kind::IDENTITY, id: "own" }
+}

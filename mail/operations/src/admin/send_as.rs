@@ -1,0 +1,85 @@
+//! Sender addresses of accounts besides their own, and the mode of the `From` check.
+
+use super::Admin;
+use super::accounts::existing;
+use super::errors::{explained, unreadable};
+use mail::directory::{local_domain, normalise_new_address};
+use mail_api::admin::{AdminError, AdminReply};
+use model::directory::DirectoryCommand;
+use model::directory::send_as::{self, FromCheck};
+use model::limits::SEND_AS_PER_ACCOUNT_MAX;
+use model::{Feature, Refusal};
+use std::collections::BTreeSet;
+
+pub(super) async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Result<AdminReply, AdminError> {
+    let grants = Vec::from_iter(parse_grants(senders).map_err(AdminError::Refused)?);
+    let (account, _) = existing(admin, name)?;
+    admin.needs_format(Feature::SendAs, "changing send-as addresses").await?;
+    let listed = admin.read_directory(move |rows| send_as::grants(rows, account)).await?;
+    let missing = grants.iter().find(|grant| !listed.contains(*grant)).map_or("a sender", String::as_str);
+    let unlisted =
+        format!("{missing} is not on the account's list, nothing removed; see: mailnode account send-as list");
+    let (add, remove) = if add { (grants, Vec::new()) } else { (Vec::new(), grants) };
+    let reply = admin.try_to_change_directory(DirectoryCommand::SendAs { account, add, remove }).await?;
+    explained(reply, name, &[(Refusal::Limit, &too_many()), (Refusal::NotFound, &unlisted)]).map(|_| AdminReply::Done)
+}
+
+pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<AdminReply, AdminError> {
+    let mode = match enforce {
+        None => admin.services.directory.with_rows(FromCheck::read).map_err(unreadable)?,
+        Some(enforce) => {
+            admin.needs_format(Feature::SendAs, "changing the mode of the From check").await?;
+            let mode = if enforce { FromCheck::Enforce } else { FromCheck::Log };
+            super::settings::set_row(admin, FromCheck::SETTING, mode.as_str().to_owned()).await?;
+            mode
+        }
+    };
+    Ok(AdminReply::FromCheck(mode.as_str().to_owned()))
+}
+
+/// Addresses and domains as typed, in the form in which the directory stores them.
+pub(super) fn parse_grants(senders: &[String]) -> Result<BTreeSet<String>, String> {
+    let parse = |text: &String| parse_grant(text).map_err(|reason| format!("{text:?}: {reason}"));
+    let grants: BTreeSet<String> = senders.iter().map(parse).collect::<Result<_, _>>()?;
+    if grants.len() > SEND_AS_PER_ACCOUNT_MAX { Err(too_many()) } else { Ok(grants) }
+}
+
+pub(super) fn parse_grant(text: &str) -> Result<String, String> {
+    // Without its `@`, a mistyped address would grant a whole domain.
+    let (local, domain) = text.rsplit_once('@').ok_or("expected an address, or @DOMAIN for a whole domain")?;
+    if local.is_empty() {
+        return local_domain(domain).map(|domain| format!("@{domain}")).map_err(|error| error.to_string());
+    }
+    let address = normalise_new_address(text).map_err(|error| error.to_string())?;
+    // Spaces and semicolons separate the grants in an exported CSV file.
+    if local.contains('@') || address.contains(|letter: char| letter.is_whitespace() || "*;,\"<>".contains(letter)) {
+        return Err(format!("expected one plain address, or @{domain} for the whole domain"));
+    }
+    Ok(address)
+}
+
+fn too_many() -> String {
+    format!("an account can have at most {SEND_AS_PER_ACCOUNT_MAX} send-as entries; use @DOMAIN for a whole domain")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn grants_are_normalised_or_rejected() {
+        for (typed, stored) in [
+            ("Scan@Example.ORG", "scan@example.org"),
+            ("@Example.org", "@example.org"),
+            ("@xn--bcher-kva.example", "@b\u{fc}cher.example"),
+        ] {
+            assert_eq!(parse_grant(typed).as_deref(), Ok(stored));
+        }
+        for typed in ["", "@", "a@", "*@example.org", "*.example.org", "Ann <a@example.org>", "a@x.org,b@x.org"] {
+            assert!(parse_grant(typed).is_err(), "{typed}");
+        }
+        for typed in ["scanner", "example.org", "a@@example.org"] {
+            assert!(parse_grant(typed).is_err(), "{typed}");
+        }
+    }
+}

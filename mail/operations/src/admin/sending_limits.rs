@@ -1,0 +1,82 @@
+//! Limits on mail to destinations and from source addresses, for operators.
+
+use super::Admin;
+use super::arguments::domain;
+use mail::settings::relay::relay_name;
+use mail_api::admin::{AdminError, AdminReply, SendingLimitChange, SendingLimitItem};
+use model::directory::DirectoryCommand;
+use model::directory::row::SettingValue;
+use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, setting, visit};
+
+/// What the default is called.
+const DEFAULT: &str = "default";
+
+pub(super) async fn change(admin: &Admin, name: &str, change: SendingLimitChange) -> Result<AdminReply, AdminError> {
+    let destination = if name == DEFAULT { None } else { Some(destination(name)?) };
+    let limit = match change {
+        SendingLimitChange::Set { connections: Some(0), .. } => {
+            return Err(AdminError::Refused(
+                "the connection limit must be at least 1; to pause delivery, see: mailnode queue hold".into(),
+            ));
+        }
+        SendingLimitChange::Set { connections, per_minute } => Some(SendingLimit { connections, per_minute }),
+        SendingLimitChange::Remove => None,
+    };
+    let value = limit.map(|limit| SettingValue(limit.to_string()));
+    admin.change_directory(DirectoryCommand::SetSetting { name: setting(destination.as_deref()), value }).await?;
+    Ok(AdminReply::Done)
+}
+
+/// As the queue names it: a domain in A-labels, a relay in the form of `--route`, or a source.
+fn destination(name: &str) -> Result<String, AdminError> {
+    if let Some(source) = as_source(name) {
+        return Ok(source);
+    }
+    if name.contains(':') {
+        return relay_name(name).map_err(AdminError::Refused);
+    }
+    let domain = domain(name)?;
+    Ok(idna::domain_to_ascii(&domain).unwrap_or(domain))
+}
+
+/// Everything that is set, and the default always.
+pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+    let items = admin.read_directory(|rows| {
+        let mut default = SendingLimit::default();
+        let mut items = Vec::new();
+        visit(rows, &mut |name, limit| match name {
+            Some(name) if as_source(name).is_some() => {
+                // A source has no default: 0 is listed as unlimited.
+                let (connections, per_minute) = (limit.connections.or(Some(0)), limit.per_minute.or(Some(0)));
+                items.push(item(name, SendingLimit { connections, per_minute }));
+            }
+            Some(name) => items.push(item(name, limit)),
+            None => default = limit,
+        })?;
+        let connections = default.connections.or(Some(CONNECTIONS_DEFAULT));
+        let default = SendingLimit { connections, per_minute: default.per_minute.or(Some(0)) };
+        items.insert(0, item(DEFAULT, default));
+        Ok(items)
+    });
+    Ok(AdminReply::SendingLimits(items.await?))
+}
+
+fn item(of: &str, SendingLimit { connections, per_minute }: SendingLimit) -> SendingLimitItem {
+    SendingLimitItem { of: of.to_owned(), connections, per_minute }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn destinations_are_named_as_the_queue_names_them() {
+        let named = |name| destination(name).ok();
+        assert_eq!(named("Example.NET"), Some("example.net".into()));
+        assert_eq!(named("bücher.example"), Some("xn--bcher-kva.example".into()));
+        assert_eq!(named("mx:25"), Some("mx:25".into()));
+        assert_eq!(named("source:2001:DB8:0::7"), Some("source:2001:db8::7".into()));
+        assert_eq!((named("source:all"), named("source:some")), (Some("source:all".into()), None));
+        assert_eq!((named("bob@example.net"), named("mx:smtp")), (None, None));
+    }
+}

@@ -1,0 +1,125 @@
+//! Lists and changes the cluster's settings. A change is planned from one view of the rows, and stored only if they are
+//! still the same, so two changes that are valid alone cannot add up to a wrong combination.
+
+mod nodes;
+mod plan;
+
+use super::Admin;
+use super::errors::{explained, refusal_words, unavailable};
+use super::paging::fitting;
+use mail::limits::settings::CHANGE_ATTEMPTS_MAX;
+use mail::replication::audit::AuditScope;
+use mail::settings::TABLE;
+use mail::settings::stored::{self, Stored};
+use mail::time::rfc3339;
+use mail_api::admin::{
+    AdminError, SettingItem, SettingSource, SettingsCommand, SettingsEdit, SettingsOutcome, SettingsReply,
+    SettingsRevision,
+};
+use model::directory::DirectoryCommand;
+use model::directory::settings::Swap;
+use model::{Feature, Refusal, Reply};
+use nodes::Nodes;
+
+pub(super) async fn execute(admin: &Admin, command: SettingsCommand) -> Result<SettingsReply, AdminError> {
+    if !command.changes() {
+        // Without a quorum, the copy here is what is in force here.
+        admin.services.directory.catch_up().await;
+    }
+    Ok(match command {
+        SettingsCommand::List => SettingsReply::List(list(admin).await?),
+        SettingsCommand::History => SettingsReply::History(fitting(admin.read_directory(stored::history).await?)),
+        SettingsCommand::Change(edit) => SettingsReply::Changed(change(admin, edit).await?),
+    })
+}
+
+/// A sentence for each node that overrides settings so that it differs from the cluster's value or from another node.
+///
+/// # Errors
+/// `Unavailable` when the rows cannot be read.
+pub async fn differing_settings(admin: &Admin) -> Result<Vec<String>, AdminError> {
+    Ok(Nodes::read(admin).await?.differences(&admin.read_directory(Stored::read).await?))
+}
+
+/// Sets a setting that has a row and a command of its own, which also works before all nodes keep the history.
+pub(super) async fn set_row(admin: &Admin, name: &str, row: String) -> Result<(), AdminError> {
+    if !admin.services.cluster.supports(Feature::SettingSwaps).await {
+        let command = DirectoryCommand::SetSetting { name: name.to_owned(), value: Some(row.into()) };
+        return admin.change_directory(command).await.map(drop);
+    }
+    let values = [(name.to_owned(), vec![stored::from_row(name, row)])].into();
+    change(admin, SettingsEdit { values, confirmed: true, ..SettingsEdit::default() }).await.map(drop)
+}
+
+async fn list(admin: &Admin) -> Result<Vec<SettingItem>, AdminError> {
+    let (stored, nodes) = (admin.read_directory(Stored::read_all).await?, Nodes::read(admin).await?);
+    let overrides = admin.services.settings.overrides();
+    let in_force = overrides.over(&stored.values);
+    let items = TABLE.iter().map(|setting| {
+        let (value, own) = (in_force.get(setting.name), overrides.0.get(setting.name));
+        SettingItem {
+            name: setting.name.to_owned(),
+            section: setting.section.to_owned(),
+            description: setting.help.to_owned(),
+            is_list: setting.is_list(),
+            value: value.map_or_else(|| stored.default_items(setting), |items| setting.shown(items)),
+            source: match (own, value) {
+                (Some((source, _)), _) => *source,
+                (None, Some(_)) => SettingSource::Cluster,
+                (None, None) => SettingSource::Default,
+            },
+            cluster: setting.shown(plan::items(&stored.values, setting.name)),
+            overrides: nodes.overrides(|name| name == setting.name),
+        }
+    });
+    Ok(items.collect())
+}
+
+async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, AdminError> {
+    if !edit.dry_run {
+        admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
+    }
+    if edit.values.get("spam-filter").is_some_and(|value| *value == ["true"]) {
+        admin.needs_format(Feature::SpamFilter, "switching the spam filter on").await?;
+    }
+    for _ in 0..CHANGE_ATTEMPTS_MAX {
+        let (outcome, swaps) = prepare(admin, edit.clone()).await?;
+        if swaps.is_empty() {
+            return Ok(outcome);
+        }
+        let reply = admin.try_to_change_directory(DirectoryCommand::SwapSettings { swaps }).await?;
+        // For the next attempt, or so that the change is in force here when the command returns.
+        let caught_up = admin.services.directory.catch_up_for_change(&admin.services.cluster).await;
+        if reply != Reply::Refused(Refusal::Stale) {
+            let too_long = format!("all values together can have {} KiB", model::limits::SETTING_BYTES_MAX / 1024);
+            return explained(reply, "settings", &[(Refusal::Limit, &too_long)]).map(|_| outcome);
+        }
+        caught_up.map_err(|error| unavailable(&error))?;
+    }
+    Err(AdminError::Unavailable(format!("settings: {}", refusal_words(Refusal::Stale))))
+}
+
+/// The outcome of an edit if its swaps succeed. There are none when nothing is to be written.
+async fn prepare(admin: &Admin, edit: SettingsEdit) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
+    let nodes = Nodes::read(admin).await?;
+    let (time, node) = (rfc3339(admin.services.clock.now()), admin.services.cluster.status().node_name);
+    let actor = AuditScope::current().map(|scope| scope.record.actor.clone());
+    let prepared = admin.read_directory(move |rows| {
+        let old = Stored::read_all(rows)?;
+        let values = match plan::edited(&old, &edit) {
+            Ok(values) => values,
+            Err(reason) => return Ok(Err(AdminError::Refused(reason))),
+        };
+        let changes = plan::changes(&old.values, &values);
+        let overrides =
+            nodes.overrides(|name| edit.values.contains_key(name) || changes.iter().any(|change| change.name == name));
+        let (mut revision, mut swaps) = (old.revision, Vec::new());
+        if !edit.dry_run && !changes.is_empty() {
+            revision += 1;
+            swaps =
+                old.swaps(rows, values, SettingsRevision { revision, time, node, actor, changes: changes.clone() })?;
+        }
+        Ok(Ok((SettingsOutcome { revision, changes, overrides }, swaps)))
+    });
+    prepared.await?
+}

@@ -1,0 +1,62 @@
+//! Global Sieve scripts, and failures of those of accounts.
+
+use super::Admin;
+use super::errors::{about, unreadable};
+use mail::scripts::global::{GLOBAL_SCRIPT_BYTES_MAX, all, setting};
+use mail::time::rfc3339;
+use mail_api::admin::{AdminError, AdminReply, SieveFailureItem};
+use model::directory::DirectoryCommand;
+use model::directory::row::SettingValue;
+use protocols::jmap::{SieveFailure, failures as latest};
+use protocols::sieve::compile_new;
+
+/// The longest name, in bytes.
+const NAME_BYTES_MAX: usize = 100;
+
+pub(super) fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+    admin.services.directory.with_rows(all).map(AdminReply::Scripts).map_err(unreadable)
+}
+
+/// The latest failure of each script of an account.
+pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let known = admin.services.directory.account(name).map_err(unreadable)?;
+    let unknown = || AdminError::NotFound(format!("{name}: no such account, see: mailnode account list"));
+    let (account, row) = known.ok_or_else(unknown)?;
+    let rows =
+        admin.services.cluster.read(row.shard).await.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    let item = |(_, script, failure): (String, String, SieveFailure)| SieveFailureItem {
+        script,
+        failed: rfc3339(failure.failed_at),
+        message: failure.message_id,
+        line: failure.line,
+        error: failure.description,
+    };
+    let all = latest(&rows, account).map_err(unreadable)?;
+    Ok(AdminReply::SieveFailures(all.into_iter().map(item).collect()))
+}
+
+pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Result<AdminReply, AdminError> {
+    let refused = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
+    if name.is_empty() || name.len() > NAME_BYTES_MAX || name.chars().any(char::is_control) {
+        return refused(&format!("invalid script name: use 1 to {NAME_BYTES_MAX} bytes without control characters"));
+    }
+    match &text {
+        Some(text) if text.len() > GLOBAL_SCRIPT_BYTES_MAX => {
+            return refused(&format!("a global script is limited to {GLOBAL_SCRIPT_BYTES_MAX} bytes"));
+        }
+        Some(text) => {
+            if let Err(errors) = compile_new(text.as_bytes()) {
+                let errors: Vec<_> = errors.iter().map(ToString::to_string).collect();
+                return refused(&errors.join("; "));
+            }
+        }
+        None => {
+            if !admin.services.directory.with_rows(all).map_err(unreadable)?.contains_key(name) {
+                return Err(AdminError::NotFound(format!("{name}: no such script, see: mailnode sieve global list")));
+            }
+        }
+    }
+    let command = DirectoryCommand::SetSetting { name: setting(name), value: text.map(SettingValue) };
+    admin.change_directory(command).await.map_err(about(name))?;
+    Ok(AdminReply::Done)
+}

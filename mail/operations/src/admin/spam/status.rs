@@ -1,0 +1,63 @@
+//! Collects the rates of all nodes and the state of this node's model.
+
+use crate::admin::Admin;
+use crate::admin::console::history;
+use mail::spam::origin_name;
+use mail_api::admin::{AdminError, History, HistorySpan, SpamFigures, SpamSamples, SpamStatus};
+use model::directory::spam::{Label, all_learned};
+use model::directory::view;
+use model::{AccountId, Read, ReadError};
+use std::collections::BTreeMap;
+
+pub async fn report(admin: &Admin) -> Result<SpamStatus, AdminError> {
+    let filter = &admin.services.spam;
+    let (model, day, month) = futures::join!(
+        filter.caught_up(),
+        history::of_cluster(admin, HistorySpan::Day),
+        history::of_cluster(admin, HistorySpan::Month),
+    );
+    let (model, day, month) = (model.unwrap_or_else(|_| filter.model()), day?, month?);
+    let (origins, distrusted) = (admin.read_directory(origins).await?, model.distrusted());
+    let distrusted = admin.read_directory(move |rows| addresses(rows, &distrusted)).await?;
+    Ok(SpamStatus {
+        enabled: filter.is_on(),
+        threshold: filter.threshold().as_f64(),
+        ready: model.is_ready(),
+        samples_needed: spam::limits::SAMPLES_MIN as u64,
+        spam_samples: origins.iter().map(|origin| origin.spam).sum(),
+        ham_samples: origins.iter().map(|origin| origin.ham).sum(),
+        origins,
+        distrusted,
+        digest: format!("{:016x}", model.digest()),
+        day: figures(&day),
+        month: figures(&month),
+        missing: day.missing,
+    })
+}
+
+fn origins(rows: &dyn Read) -> Result<Vec<SpamSamples>, ReadError> {
+    let mut origins = BTreeMap::new();
+    for learned in all_learned(rows)? {
+        let empty = || SpamSamples { origin: origin_name(learned.origin).to_owned(), spam: 0, ham: 0 };
+        let samples = origins.entry(learned.origin).or_insert_with(empty);
+        match learned.label {
+            Label::Spam => samples.spam += 1,
+            Label::Ham => samples.ham += 1,
+        }
+    }
+    Ok(origins.into_values().collect())
+}
+
+fn addresses(rows: &dyn Read, accounts: &[u64]) -> Result<Vec<String>, ReadError> {
+    let found = accounts.iter().filter_map(|id| view::account(rows, AccountId(*id)).transpose());
+    found.map(|row| Ok(row?.address)).collect()
+}
+
+fn figures(history: &History) -> SpamFigures {
+    SpamFigures {
+        judged_spam: history.judged_spam.iter().flatten().sum(),
+        judged_ham: history.judged_ham.iter().flatten().sum(),
+        corrected_to_spam: history.corrected_to_spam.iter().flatten().sum(),
+        corrected_to_ham: history.corrected_to_ham.iter().flatten().sum(),
+    }
+}

@@ -1,0 +1,72 @@
+//! Collects the findings that only each node itself can make, by [`Query::Health`].
+
+use crate::admin::Admin;
+use bytes::Bytes;
+use cluster::Cluster;
+use futures::future::join_all;
+use mail::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space};
+use mail::limits::console::ANSWER_TIMEOUT;
+use mail::peer_messages::Query;
+use mail_api::admin::{AdminError, NodeItem, Severity};
+use model::NodeId;
+use serde::{Deserialize, Serialize};
+
+/// As JSON. Before format 19, nodes know only `disk` and `certificates`.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Answer {
+    disk: Option<String>,
+    certificates: Vec<String>,
+    findings: Option<Findings>,
+}
+
+impl Admin {
+    /// The part of a survey that is about nodes and shards.
+    pub(crate) async fn survey_nodes(&self) -> Result<ClusterOverview, AdminError> {
+        let cluster = &self.services.cluster;
+        let others = async {
+            let mut overview = ClusterOverview::poll(cluster).await?;
+            let asked = Vec::from_iter(overview.nodes.iter().filter(|node| !node.here).map(|node| ask(cluster, node)));
+            for findings in join_all(asked).await {
+                overview.findings.merge(findings);
+            }
+            Ok::<_, AdminError>(overview)
+        };
+        let (overview, own) = futures::join!(others, self.services.local_node.findings());
+        let mut overview = overview?;
+        overview.findings.merge(own);
+        Ok(overview)
+    }
+
+    /// Answers a [`Query::Health`] of another node.
+    ///
+    /// # Errors
+    /// Why there is no answer, in words.
+    pub async fn answer_health(&self) -> Result<Bytes, String> {
+        let findings = self.services.local_node.findings().await;
+        let certificates = findings.found.iter().filter(|finding| finding.kind == Kind::Certificate);
+        let low = self.services.cluster.disk().space.map(free_space).filter(|free| free.severity != Severity::Ok);
+        let answer = Answer {
+            disk: low.map(|free| format!("only {}; {}", free.text, free.remedy)),
+            certificates: certificates.map(Finding::detail).collect(),
+            findings: Some(findings),
+        };
+        serde_json::to_vec(&answer).map(Bytes::from).map_err(|error| error.to_string())
+    }
+}
+
+async fn ask(cluster: &Cluster, NodeItem { id, name, reachable, .. }: &NodeItem) -> Findings {
+    let query = Bytes::copy_from_slice(&[Query::Health.tag()]);
+    let answer = if *reachable { cluster.ask(NodeId(*id), query, ANSWER_TIMEOUT).await.ok() } else { None };
+    let mut findings = Findings::default();
+    match answer.and_then(|answer| serde_json::from_slice(&answer).ok()) {
+        Some(Answer { findings: Some(findings), .. }) => return findings,
+        Some(Answer { disk, certificates, .. }) => {
+            let warning = |kind, text| Finding::new(kind, Level::Warning, name, text);
+            findings.found.extend(disk.map(|text| warning(Kind::Disk, format!("on {name}, {text}"))));
+            findings.found.extend(certificates.into_iter().map(|text| warning(Kind::Certificate, text)));
+        }
+        None => findings.skip(&[Kind::Disk, Kind::Certificate, Kind::Milter, Kind::RelayDown], Some(name)),
+    }
+    findings
+}

@@ -1,0 +1,114 @@
+//! Undelete for administrators, who alone can reach the mail of removed accounts.
+
+use super::arguments::address;
+use super::errors::{NO_LEADER, unavailable};
+use super::{Admin, accounts};
+use mail::accounts::{Account, Proposer};
+use mail::limits::undelete::RETENTION_SECONDS_MAX;
+use mail::time::rfc3339;
+use mail::undelete::DeletedMail;
+use mail_api::admin::{AdminError, AdminReply};
+use mail_api::undelete::{AddressOwners, RetainedAccount, Selection, UndeleteAction};
+use model::Feature;
+use model::directory::undelete::{self, RETENTION_SETTING, Retired};
+use model::directory::{DirectoryCommand, view};
+use protocols::imap::store::StoreError;
+
+pub(super) async fn owners(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+    let services = &admin.services;
+    services.directory.catch_up_for_change(&services.cluster).await.map_err(|error| unavailable(&error))?;
+    let address = address(admin, name)?;
+    let owners = admin.read_directory(move |rows| {
+        let removed = undelete::retired(rows, &address)?.iter().map(|old| (old.account.0, rfc3339(old.at))).collect();
+        Ok(AddressOwners { exists: view::account_id(rows, &address)?.is_some(), removed })
+    });
+    Ok(AdminReply::Owners(owners.await?))
+}
+
+pub(super) async fn removed(admin: &Admin) -> Result<AdminReply, AdminError> {
+    let all = admin.read_directory(|rows| undelete::retired_before(rows, u64::MAX)).await?;
+    let item = |old: Retired| RetainedAccount { address: old.address, id: old.account.0, removed: rfc3339(old.at) };
+    Ok(AdminReply::RetainedAccounts(all.into_iter().map(item).collect()))
+}
+
+pub(super) async fn page(
+    admin: &Admin,
+    (name, removed): (&str, Option<u64>),
+    selection: &Selection,
+    action: UndeleteAction,
+) -> Result<AdminReply, AdminError> {
+    admin.needs_format(Feature::Undelete, "using undelete").await?;
+    let proposer = Proposer { cluster: admin.services.cluster.clone(), clock: admin.services.clock.clone() };
+    let (mail, retired) = match removed {
+        None => (DeletedMail::of(proposer, &existing(admin, name)?), None),
+        Some(id) => {
+            let old = retired(admin, name, id).await?;
+            (DeletedMail { proposer, shard: old.shard, account: old.account, is_removed: true }, Some(old))
+        }
+    };
+    let page = match &action {
+        UndeleteAction::List => mail.list(selection).await,
+        UndeleteAction::Purge => mail.purge(selection).await,
+        UndeleteAction::Restore(into) => mail.restore(selection, &target(admin, &mail, into)?).await,
+    };
+    let page = page.map_err(failed)?;
+    if let Some(Retired { address, account, .. }) = retired
+        && action != UndeleteAction::List
+        && page.next.is_none()
+        && mail.is_empty().await.map_err(failed)?
+    {
+        admin.change_directory(DirectoryCommand::ForgetRetired { address, account }).await?;
+    }
+    Ok(AdminReply::Deleted(page))
+}
+
+pub(super) async fn add_account(admin: &Admin, name: &str, removed: u64, new: &str) -> Result<AdminReply, AdminError> {
+    let shard = retired(admin, name, removed).await?.shard;
+    accounts::add(admin, new, None, false, Some(shard)).await
+}
+
+pub(super) async fn retention(admin: &Admin, seconds: Option<u64>) -> Result<AdminReply, AdminError> {
+    let Some(seconds) = seconds else {
+        return admin.read_directory(undelete::retention_seconds).await.map(AdminReply::Retention);
+    };
+    if seconds > RETENTION_SECONDS_MAX {
+        return Err(AdminError::Refused("the retention can be ten years at most".to_owned()));
+    }
+    super::settings::set_row(admin, RETENTION_SETTING, seconds.to_string()).await?;
+    Ok(AdminReply::Retention(seconds))
+}
+
+fn existing(admin: &Admin, name: &str) -> Result<Account, AdminError> {
+    let (id, row) = accounts::existing(admin, name)?;
+    Ok(Account { id, shard: row.shard, address: row.address })
+}
+
+async fn retired(admin: &Admin, name: &str, id: u64) -> Result<Retired, AdminError> {
+    let address = address(admin, name)?;
+    let all = admin.read_directory(move |rows| undelete::retired(rows, &address)).await?;
+    let unknown = || AdminError::NotFound(format!("{name}: no removed account with the ID {id} is retained"));
+    all.into_iter().find(|old| old.account.0 == id).ok_or_else(unknown)
+}
+
+fn target(admin: &Admin, mail: &DeletedMail, name: &str) -> Result<Account, AdminError> {
+    let target = existing(admin, name);
+    let reason = if !mail.is_removed && !target.as_ref().is_ok_and(|target| target.id == mail.account) {
+        "only the mail of a removed account can be restored into another one"
+    } else if target.as_ref().is_ok_and(|target| target.shard != mail.shard) {
+        "this account is in another shard than the deleted mail; name an unused address with --into"
+    } else {
+        return target;
+    };
+    Err(AdminError::Refused(format!("{name}: {reason}")))
+}
+
+fn failed(error: StoreError) -> AdminError {
+    match error {
+        StoreError::OverQuota => {
+            AdminError::Refused("the mail exceeds the quota; select less, or raise it: mailnode quota set".to_owned())
+        }
+        StoreError::Cannot => AdminError::Refused("not a valid folder name or message ID".to_owned()),
+        StoreError::Unavailable => AdminError::Unavailable(NO_LEADER.to_owned()),
+        other => AdminError::Unavailable(other.to_string()),
+    }
+}

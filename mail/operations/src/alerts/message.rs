@@ -1,0 +1,64 @@
+//! Formats a notification as a mail and as the body of a webhook request.
+
+use super::state::{Notification, Problem};
+use data_encoding::BASE64_MIME;
+use mail::time::rfc3339;
+use model::MessageId;
+use protocols::address::Address;
+use protocols::mime::write::{date_time, field, text};
+
+impl Notification {
+    pub(super) fn title(&self) -> String {
+        let Problem { kind, subject, .. } = &self.alert.problem;
+        format!("{}: {kind} ({subject})", if self.ended.is_some() { "Resolved" } else { "Alert" })
+    }
+
+    fn description(&self) -> String {
+        let (detail, since) = (&self.alert.problem.detail, rfc3339(self.alert.since));
+        match self.ended {
+            Some(_) => format!("This problem, reported at {since}, has ended:\n\n{detail}"),
+            None => detail.clone(),
+        }
+    }
+
+    /// In 7 bits. `domain` is the sender's, in A-label form.
+    pub(super) fn mail(&self, id: MessageId, to: &Address, domain: &str, hostname: &str) -> String {
+        let body =
+            format!("{}\n\nSent by {hostname}. To see all open alerts: mailnode alert list\n", self.description());
+        let body = body.replace('\n', "\r\n");
+        let (encoding, body) =
+            if body.is_ascii() { ("7bit", body) } else { ("base64", BASE64_MIME.encode(body.as_bytes())) };
+        let to = if to.is_ascii() { format!("<{to}>") } else { "Administrators:;".to_owned() };
+        let subject = field("Subject", &text(&format!("[mailnode] {}", self.title())));
+        let date = date_time(i64::try_from(self.at() / 1000).unwrap_or_default());
+        format!(
+            "From: Mail system <postmaster@{domain}>\r\n\
+            To: {to}\r\n\
+            {subject}\
+            Date: {date}\r\n\
+            Message-ID: <{id}@{domain}>\r\n\
+            Auto-Submitted: auto-generated\r\n\
+            MIME-Version: 1.0\r\n\
+            Content-Type: text/plain; charset=utf-8\r\n\
+            Content-Transfer-Encoding: {encoding}\r\n\
+            \r\n\
+            {body}"
+        )
+    }
+
+    pub(super) fn json(&self, hostname: &str) -> String {
+        let Problem { kind, subject, detail } = &self.alert.problem;
+        let fields = serde_json::json!({
+            "id": self.id(),
+            "event": self.event(),
+            "kind": kind,
+            "subject": subject,
+            "detail": detail,
+            "since": rfc3339(self.alert.since),
+            "ended": self.ended.map(rfc3339),
+            "host": hostname,
+            "text": format!("{}\n{}", self.title(), self.description()),
+        });
+        fields.to_string()
+    }
+}

@@ -1,0 +1,85 @@
+//! Alerts: the directory's leader reports each lasting problem once when it begins and once when it ends.
+//!
+//! ```text
+//! sensors (health, records) → monitor: debounces → state: one row with an outbox → notify: mail, webhook
+//! blocked: what cannot be written to that row, such as a lost quorum
+//! ```
+
+mod blocked;
+mod commands;
+mod health;
+mod message;
+mod monitor;
+mod notify;
+mod records;
+mod state;
+
+pub use health::HealthSensor;
+pub use monitor::{Observation, Sensor};
+pub use records::{BlockListSensor, RecordSensor};
+pub use state::{Kind, Problem};
+
+use cluster::runtime::spawn;
+use cluster::{Clock, Cluster};
+use futures::future::BoxFuture;
+use mail::delivery::Delivery;
+use mail::directory::Directory;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+
+/// The settings of alerting.
+pub struct Options {
+    /// `None` stands for all administrators.
+    pub to: Option<Vec<String>>,
+    /// A URL; secret.
+    pub webhook: Option<String>,
+    /// How long a problem must last, or be gone, before that is reported.
+    pub delay: Duration,
+    /// Zones of the block lists in which the nodes' addresses are looked up.
+    pub block_lists: Vec<String>,
+}
+
+/// What alerting needs from its machine.
+pub trait Host: Send + Sync {
+    /// The settings in force.
+    fn options(&self) -> Options;
+
+    /// Posts JSON. An error must not contain the URL.
+    fn post<'a>(&'a self, url: &'a str, json: String) -> BoxFuture<'a, Result<(), String>>;
+
+    /// Keeps a text across restarts of this node, if the disk allows it.
+    fn save(&self, text: String) -> BoxFuture<'_, ()>;
+
+    /// The text that was last saved.
+    fn load(&self) -> BoxFuture<'_, Option<String>>;
+}
+
+/// One node's part of alerting.
+#[derive(Clone)]
+pub struct Alerts {
+    /// Takes proposals.
+    pub cluster: Cluster,
+    /// Has the row and the administrators.
+    pub directory: Directory,
+    /// Queues the mail.
+    pub delivery: Delivery,
+    /// Dates notifications; delays use the monotonic clock.
+    pub clock: Arc<dyn Clock>,
+    /// The machine.
+    pub host: Arc<dyn Host>,
+    /// The node's host name.
+    pub hostname: String,
+}
+
+impl Alerts {
+    /// Starts the tasks that act while this node leads the directory. No two sensors may share a kind.
+    pub fn start(&self, sensors: Vec<Box<dyn Sensor>>, stop: &CancellationToken) {
+        for sensor in sensors {
+            spawn(stop.clone().run_until_cancelled_owned(self.clone().monitor(sensor)));
+        }
+        for channel in [notify::Channel::Mail, notify::Channel::Webhook] {
+            spawn(stop.clone().run_until_cancelled_owned(self.clone().notify(channel)));
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! The backup as the last source of a body that is damaged on every node (I15).
+
+use super::error::{Result, unless_damaged};
+use super::format::{Key, PackReader};
+use super::service::Backup;
+use bytes::Bytes;
+use cluster::runtime::{Waiter, blocking, spawn};
+use futures::StreamExt;
+use futures::stream::{BoxStream, poll_fn};
+use model::{BodyHash, GroupId};
+use std::io;
+use std::sync::Weak;
+use tokio::sync::mpsc;
+
+/// Weak, because the cluster keeps it and the backup keeps the cluster.
+pub struct Fallback(pub Weak<Backup>);
+
+impl cluster::BodyFallback for Fallback {
+    fn fetch(&self, group: GroupId, hash: BodyHash, _: u64) -> BoxStream<'static, io::Result<Bytes>> {
+        let (backup, (sender, mut pieces)) = (self.0.upgrade(), mpsc::channel(1));
+        spawn(blocking(move || {
+            let send = |piece| Waiter::here().wait(sender.send(piece))?.map_err(|_| io::Error::other("interrupted"));
+            let write = |piece: &[u8]| Ok(send(Ok(Bytes::copy_from_slice(piece)))?);
+            match backup.map_or(Ok(false), |backup| read(&backup, group, hash, write)) {
+                Ok(true) => Ok(()),
+                Ok(false) => send(Err(io::ErrorKind::NotFound.into())),
+                Err(error) => send(Err(io::Error::other(error))),
+            }
+        }));
+        poll_fn(move |context| pieces.poll_recv(context)).boxed()
+    }
+}
+
+/// Whether the backup has a sound copy.
+fn read(backup: &Backup, group: GroupId, hash: BodyHash, write: impl FnMut(&[u8]) -> Result<()>) -> Result<bool> {
+    let Some(settings) = backup.settings()? else { return Ok(false) };
+    let repository = backup.connect(&settings.target, Key(settings.key), backup.work())?;
+    for objects in repository.generations()?.iter().rev().map(|generation| generation.group(group)) {
+        let mut packs = PackReader::new(&objects);
+        let mut is_sound = |location| unless_damaged(packs.read(location, |_| Ok(()))).map(|read| read.is_some());
+        if let Some(location) = objects.find_location(|location| Ok(location.hash == hash && is_sound(location)?))? {
+            return packs.read(location, write).map(|()| true);
+        }
+    }
+    Ok(false)
+}

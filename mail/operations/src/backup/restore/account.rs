@@ -1,0 +1,184 @@
+//! Puts the missing mail of one account back into the running cluster, under new UIDs. It only adds, and reads
+//! everything once before it changes anything.
+
+use super::account_history::{Folder, Message, Owner, Source};
+use super::account_objects::{recreate, restore_objects};
+use super::account_plan::Plan;
+use super::point::{Findings, RestorePoint};
+use crate::backup::error::{BackupError, Result};
+use crate::backup::format::{PackReader, Repository};
+use cluster::ReadView;
+use cluster::runtime::Waiter;
+use mail::accounts::Account;
+use mail::directory::login_name;
+use mail::limits::ADMIN_PROPOSE_TIMEOUT;
+use mail::mailbox::Mailboxes;
+use mail::replication::propose::propose_until;
+use mail::replication::reading::read_until;
+use mail::time::rfc3339_millis;
+use mail_api::admin::{AccountRestore, RestoreReport};
+use model::directory::DirectoryCommand;
+use model::directory::row::AccountRow;
+use model::mailbox::{MailboxCommand, view};
+use model::{AccountId, Command, Flags, FolderId, GroupId, Reply};
+use protocols::imap::store::{FlagNames, StoreError};
+use std::collections::BTreeSet;
+use storage::Store;
+
+/// The running cluster, for blocking code.
+pub struct Live<'a>(pub &'a Mailboxes);
+
+impl Live<'_> {
+    pub fn wait<T, E: Into<BackupError>>(&self, future: impl Future<Output = Result<T, E>>) -> Result<T> {
+        Waiter::here().wait(future)?.map_err(Into::into)
+    }
+
+    pub fn read(&self, group: GroupId) -> Result<ReadView> {
+        self.wait(read_until(&self.0.proposer().cluster, group, ADMIN_PROPOSE_TIMEOUT))
+    }
+
+    pub fn change_directory(&self, command: DirectoryCommand) -> Result<Reply> {
+        let (proposer, command) = (self.0.proposer(), Command::Directory(command));
+        let operation = proposer.operation();
+        self.wait(propose_until(&proposer.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT))
+    }
+
+    pub fn change(&self, account: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
+        Waiter::here().wait(self.0.change(account, command)).unwrap_or(Err(StoreError::Unavailable))
+    }
+}
+
+pub fn restore_account(
+    repository: &Repository,
+    mailboxes: &Mailboxes,
+    request: &AccountRestore,
+) -> Result<RestoreReport> {
+    let (live, address) = (Live(mailboxes), login_name(&request.address));
+    let point = RestorePoint::find(repository, request.options)?;
+    let mut source = Source::new(repository, point, request.options.at.is_some())?;
+    let existing = current_owner(&live.read(GroupId::DIRECTORY)?, &address)?;
+    let owners = source.owners(&address, existing.as_ref())?;
+    let present = existing.clone().filter(|_| request.options.at.is_none());
+    let Some(owner) = find_owner(&mut source, &address, owners, present)? else {
+        return Ok(source.point.finish(RestoreReport::default()));
+    };
+    let existing = existing.map(|(id, row)| Account { id, shard: row.shard, address: row.address });
+    let mut plan = Plan::new(repository, mailboxes.proposer().cluster.bodies().missing().into_iter().collect());
+    let has_folders = existing.as_ref().map(|account| plan.exclude(&live.read(account.shard)?, account.id));
+    let has_folders = has_folders.transpose()?.unwrap_or_default();
+    source.mail(repository, &owner, |mail, objects, replay| plan.add(&owner, &mail, objects, replay))?;
+    let findings = &mut source.point.findings;
+    let wanted: BTreeSet<String> = plan.folders.iter().map(|(folder, _)| folder.name.clone()).collect();
+    let mut report = RestoreReport {
+        accounts: u64::from(existing.is_none()),
+        folders: wanted.difference(&has_folders).count() as u64,
+        messages: plan.check_bodies(findings)?,
+        ..RestoreReport::default()
+    };
+    if !request.dry_run {
+        repair(&plan, mailboxes.proposer().cluster.store(), findings)?;
+        let account = existing.map_or_else(|| recreate(&live, &owner, findings), Ok)?;
+        live.wait(mailboxes.proposer().create_account(&account))?;
+        (0..plan.folders.len())
+            .try_for_each(|number| restore_folder(&plan, &live, &account, number))
+            .map_err(resumable)?;
+        if let Some(rows) = &plan.last_rows {
+            report.objects = restore_objects(&live, (rows, owner.id), &account, findings)?;
+        }
+        owner.spam.restore(&live, account.id, findings).map_err(resumable)?;
+    }
+    Ok(source.point.finish(report))
+}
+
+/// The account that has the address, or had it until it was renamed.
+fn current_owner(directory: &dyn model::Read, address: &str) -> Result<Option<(AccountId, AccountRow)>> {
+    use model::directory::{rename, view};
+    let Some(id) = view::account_id(directory, address)?.or(rename::former_owner(directory, address)?) else {
+        return Ok(None);
+    };
+    Ok(view::account(directory, id)?.map(|row| (id, row)))
+}
+
+/// `None` when the backup has only other accounts than the `present` one. The mail of an earlier owner of the address
+/// is restored only when the administrator names its time.
+fn find_owner(
+    source: &mut Source,
+    address: &str,
+    owners: Vec<Owner>,
+    present: Option<(AccountId, AccountRow)>,
+) -> Result<Option<Owner>> {
+    let mut owners = owners.into_iter().peekable();
+    let is_saved = |saved: &Owner| {
+        present.as_ref().is_none_or(|(id, row)| (*id, row.created_at) == (saved.id, saved.row.created_at))
+    };
+    let unknown = || BackupError::Refused(format!("{address}: no such account in the backup at that time"));
+    owners.peek().ok_or_else(unknown)?;
+    let owner = owners.next_if(is_saved);
+    for until in owners.map(|earlier| rfc3339_millis(earlier.until)) {
+        source.point.findings.notes.add(format!("an earlier account had this address; for its mail, add --at {until}"));
+    }
+    Ok(owner)
+}
+
+fn resumable(error: BackupError) -> BackupError {
+    BackupError::Unavailable(format!(
+        "the restore is incomplete: {error}; fix that, then run the command again to continue"
+    ))
+}
+
+/// Replaces bodies that the account still names, but that are damaged here.
+fn repair(plan: &Plan, store: &Store, findings: &mut Findings) -> Result<()> {
+    let mut staged = Vec::new();
+    for repairs in plan.repairs.chunk_by(|(_, one), (_, next)| one.generation == next.generation) {
+        let mut packs = PackReader::new(&repairs[0].1);
+        for (location, _) in repairs {
+            let mut body = store.bodies().stage();
+            if findings.survive(packs.read(*location, |piece| Ok(body.write(piece)?)))?.is_some() {
+                staged.push(body.finish_as_file()?);
+            }
+        }
+    }
+    if !staged.is_empty() {
+        store.repair_bodies(&staged)?;
+        findings.notes.add(format!("damaged messages repaired: {}", staged.len()));
+    }
+    Ok(())
+}
+
+fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize) -> Result<()> {
+    let (folder, objects) = &plan.folders[number];
+    let mut filling = live.0.fill(account, ensure_folder(live, account, folder)?);
+    let mut packs = PackReader::new(objects);
+    let sent = plan.each_message(number, |Message { flags, keywords, internal_date, .. }, location| {
+        // With `\Deleted` the next EXPUNGE would remove it again.
+        let system = Flags(flags.0 & Flags::SYSTEM.0 & !Flags::DELETED.0);
+        filling.start(FlagNames { system, keywords }, Some(internal_date), None)?;
+        packs.read(location, |piece| Ok(Waiter::here().wait(filling.chunk(piece))?))?;
+        live.wait(filling.end())
+    });
+    // Also after an error, so that the next restore sees all that this one added.
+    sent.and(live.wait(filling.settle()).map(drop))
+}
+
+fn ensure_folder(live: &Live<'_>, owner: &Account, folder: &Folder) -> Result<FolderId> {
+    let (account, name, sort_order) = (owner.id, folder.name.clone(), folder.sort_order);
+    if let Some(id) = view::folder_id(&live.read(owner.shard)?, account, &name)? {
+        return Ok(id);
+    }
+    let create =
+        |special_use| live.change(owner, MailboxCommand::CreateFolder { account, name: name.clone(), special_use });
+    let created = match create(folder.special_use) {
+        // Another folder has the special use by now.
+        Err(StoreError::Cannot | StoreError::UseAttribute) => create(None),
+        created => created,
+    };
+    let Reply::Folder { folder, .. } = created? else { return Err(StoreError::Internal.into()) };
+    if sort_order.is_some() {
+        live.change(
+            owner,
+            MailboxCommand::ConfigureFolder { account, name: name.clone(), special_use: None, sort_order },
+        )?;
+    }
+    live.change(owner, MailboxCommand::Subscribe { account, name, on: true })?;
+    Ok(folder)
+}

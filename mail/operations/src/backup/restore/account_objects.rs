@@ -1,0 +1,86 @@
+//! Restores what an account has beside its mail: its login, contacts, identities and filters.
+
+use super::account::Live;
+use super::account_history::Owner;
+use super::point::Findings;
+use crate::backup::error::{BackupError, Result};
+use mail::accounts::Account;
+use model::directory::DirectoryCommand;
+use model::directory::import::NewAccount;
+use model::directory::row::AccountRow;
+use model::mailbox::MailboxCommand;
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
+use model::{AccountId, Imported, Read, Refusal, Reply};
+
+/// Credentials and shares are not among them (I18), nor is anything that names a folder or UID.
+const KINDS: [(Kind, &str); 7] = [
+    (Kind::ADDRESS_BOOK, "address books"),
+    (Kind::CONTACT_CARD, "contacts"),
+    (Kind::IDENTITY, "identities"),
+    (Kind::SEARCH, "saved searches"),
+    (Kind::SETTINGS, "webmail settings"),
+    (Kind::SIEVE_SCRIPT, "filters"),
+    (Kind::VACATION, "vacation responses"),
+];
+
+/// Creates a removed account again, with its name and password.
+pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Result<Account> {
+    let AccountRow { address, name, shard, credentials, admin, enabled, .. } = owner.row.clone();
+    let accounts = vec![NewAccount { address: address.clone(), name, shard, credentials, admin, aliases: Vec::new() }];
+    findings.notes.add(if owner.row.credentials.is_external() {
+        format!(
+            "the account has no link to its login source, app passwords or shares; see: mailnode auth link {address}"
+        )
+    } else {
+        "the account has its password again, but no aliases, app passwords, shares or own quota".into()
+    });
+    // The password alone must not open what it did not open before.
+    let command = if enabled && !owner.has_second_factor {
+        DirectoryCommand::ImportAccounts { accounts }
+    } else {
+        let why = if enabled { "because its second factor is not restored" } else { "as it was" };
+        findings.notes.add(format!("it is disabled, {why}; see: mailnode account enable {address}"));
+        DirectoryCommand::ImportDisabledAccounts { accounts }
+    };
+    let result = if let Reply::Imported(mut results) = live.change_directory(command)? { results.pop() } else { None };
+    let reason = match result {
+        Some(Imported::Made(id)) => return Ok(Account { id, shard, address }),
+        Some(Imported::Refused(Refusal::NotFound)) => "its domain is not local; add it with: mailnode domain add",
+        Some(Imported::Refused(Refusal::Exists)) => "the address is an alias now; remove that first",
+        _ => "the account cannot be created",
+    };
+    Err(BackupError::Refused(format!("{address}: {reason}")))
+}
+
+/// Creates the objects of a saved account that `account` lacks, and returns their number.
+pub fn restore_objects(
+    live: &Live<'_>,
+    (saved, former): (&dyn Read, AccountId),
+    account: &Account,
+    findings: &mut Findings,
+) -> Result<u64> {
+    let (current, mut restored) = (live.read(account.shard)?, 0);
+    for (kind, name) in KINDS {
+        // Only one script may be active.
+        let is_in_use = kind == Kind::SIEVE_SCRIPT && !object::objects(&current, account.id, kind, None, 1)?.is_empty();
+        let mut after = None::<Vec<u8>>;
+        while let Some((id, row)) = object::objects(saved, former, kind, after.as_deref(), 1)?.pop() {
+            after = Some(id.clone());
+            if object::object(&current, account.id, kind, &id)?.is_some() {
+                continue;
+            }
+            if is_in_use {
+                findings.notes.add(format!("the saved {name} were not restored, because the account has others"));
+                break;
+            }
+            let changes = vec![ObjectChange { id, action: ObjectAction::Create(row.value) }];
+            let changes = ObjectChanges { kind, if_in_state: None, changes };
+            match live.change(account, MailboxCommand::Objects { account: account.id, changes })? {
+                Reply::Objects { results, .. } if results == [ObjectResult::Done] => restored += 1,
+                _ => findings.problems.add(format!("some {name} exceed the account's limits")),
+            }
+        }
+    }
+    Ok(restored)
+}

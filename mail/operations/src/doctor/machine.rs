@@ -1,0 +1,57 @@
+//! Judges the clock, and shows the findings of a survey as checks. Pure.
+
+use mail::health::{self, Kind, Level};
+use mail_api::admin::Severity::{Problem, Skipped, Warning};
+use mail_api::admin::{Finding, ListenerItem};
+
+/// `is_synchronized` is `None` when the system does not say.
+pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
+    let now = mail::time::rfc3339(now);
+    match is_synchronized {
+        Some(true) => Finding::ok("clock", format!("{now}, synchronized")),
+        Some(false) => {
+            let remedy = "certificates and signatures need the right time: timedatectl set-ntp true";
+            Warning.finding("clock", format!("{now}, not synchronized"), remedy)
+        }
+        None => {
+            let text = format!("{now}; timedatectl does not say whether it is synchronized");
+            Skipped.finding("clock", text, "compare it with another clock, and make sure that NTP runs")
+        }
+    }
+}
+
+/// Whether other servers can deliver to these listeners.
+pub fn smtp_port(listeners: &[ListenerItem]) -> Option<Finding> {
+    let is_standard = listeners.iter().any(|listener| listener.name == "smtp" && listener.address.ends_with(":25"));
+    let remedy = "forward ports 25, 80 and 443 to the node's, or start it as root without --port-offset";
+    (!is_standard)
+        .then(|| Warning.finding("ports", "the node is not on port 25, to which other servers deliver", remedy))
+}
+
+/// A finding as `doctor` shows it on the node `here`; `None` for a notice and for what `doctor` measures itself.
+pub fn of_survey(finding: &health::Finding, here: &str) -> Option<Finding> {
+    let subject = finding.subject.as_str();
+    let check = match finding.kind {
+        _ if finding.level == Level::Notice => return None,
+        Kind::Dns | Kind::BlockList => return None,
+        Kind::Disk if subject == here => return None,
+        Kind::Disk | Kind::DiskFault => "disk",
+        Kind::Clock => "clock",
+        Kind::Listener => "ports",
+        Kind::Certificate => "certificate",
+        Kind::LoginSource => "login",
+        Kind::AccountHeld => "spam",
+        Kind::Milter => "milter",
+        Kind::Backup => "backup",
+        Kind::Queue | Kind::Relay | Kind::RelayDown => "outgoing",
+        _ => "node",
+    };
+    let remedy = finding.remedy.clone().unwrap_or_else(|| match finding.kind {
+        Kind::Certificate => "see: mailnode certificate list".to_owned(),
+        Kind::LoginSource => format!("see: mailnode auth show {subject}"),
+        _ => "see: mailnode status".to_owned(),
+    });
+    let stops_mail_here = finding.level == Level::Critical && (subject.is_empty() || subject == here);
+    let severity = if stops_mail_here || finding.kind == Kind::LoginSource { Problem } else { Warning };
+    Some(severity.finding(check, &finding.text, remedy))
+}

@@ -1,0 +1,77 @@
+//! The backup's settings: one setting of the directory. It has the key and the target's credentials, so its row and
+//! the entries that change it are left out of the backup.
+
+use mail_api::admin::BackupTarget;
+use model::directory::{DirectoryCommand, row, view};
+use model::{Command, Entry, Read, ReadError, UnixMillis};
+use serde::{Deserialize, Serialize};
+
+const NAME: &str = "backup";
+
+/// Stored as JSON; a new field needs a default.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Settings {
+    /// The id in the header of every target of this cluster.
+    pub id: String,
+    pub target: BackupTarget,
+    pub key: [u8; 32],
+    pub state: State,
+    /// The generation that is written.
+    pub generation: UnixMillis,
+    pub every_s: u64,
+    pub keep_s: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum State {
+    On,
+    Off,
+    /// After a restore, which may be a trial beside the cluster that still writes to the target.
+    Paused,
+}
+
+/// The settings, with the time of the last recovery before they were written.
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    settings: Settings,
+    recovered_at: UnixMillis,
+}
+
+impl Settings {
+    /// A recovery since they were written has forked the logs, and so starts a generation.
+    pub fn read(directory: &dyn Read) -> Result<Option<Settings>, ReadError> {
+        let Some(json) = view::setting(directory, NAME)? else { return Ok(None) };
+        let stored = serde_json::from_str(&json).map_err(|_| ReadError("invalid backup settings".into()))?;
+        let (Stored { mut settings, recovered_at }, latest) = (stored, last_recovery(directory)?);
+        if latest != recovered_at {
+            settings.generation = latest.max(settings.generation + 1);
+        }
+        Ok(Some(settings))
+    }
+
+    /// The command that stores them in `directory`.
+    pub fn command(&self, directory: &dyn Read) -> Result<DirectoryCommand, ReadError> {
+        let stored = Stored { settings: self.clone(), recovered_at: last_recovery(directory)? };
+        let json = serde_json::to_string(&stored).map_err(|error| ReadError(error.to_string()))?;
+        Ok(DirectoryCommand::SetSetting { name: NAME.into(), value: Some(json.into()) })
+    }
+
+    pub fn row_key() -> Vec<u8> {
+        row::key::setting(NAME)
+    }
+
+    pub fn are_in(entry: &Entry) -> bool {
+        matches!(entry.command.inner(), Command::Directory(DirectoryCommand::SetSetting { name, .. }) if name == NAME)
+    }
+}
+
+/// The command that starts a new generation; `None` without a backup.
+pub(crate) fn next_generation(directory: &dyn Read, now: UnixMillis) -> Result<Option<DirectoryCommand>, ReadError> {
+    let next = |settings: Settings| Settings { generation: now.max(settings.generation + 1), ..settings };
+    Settings::read(directory)?.map(|settings| next(settings).command(directory)).transpose()
+}
+
+fn last_recovery(directory: &dyn Read) -> Result<UnixMillis, ReadError> {
+    Ok(view::recovery(directory)?.map_or(0, |recovery| recovery.at))
+}

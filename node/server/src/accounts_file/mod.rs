@@ -1,0 +1,78 @@
+//! Files of accounts: tables, JSON, and Dovecot's passwd-file. Reads and writes them; what an address
+//! or hash must be is checked elsewhere. A wrong line spoils no other.
+
+mod csv;
+mod fields;
+mod jsonl;
+mod passwd;
+mod suspect;
+#[cfg(test)]
+mod tests;
+
+use crate::table_file::encoding_note;
+use crate::text_file::Text;
+use mail_api::admin::ImportItem;
+use mail_operations::admin::account_lines::{Accounts, Line, Wrong};
+use std::path::Path;
+
+/// The form of a file of accounts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum FileFormat {
+    /// RFC 4180, with a header line
+    Csv,
+    /// One JSON object per line
+    Jsonl,
+}
+
+/// The format to write, by the extension of the file.
+pub fn format_of(path: &Path) -> FileFormat {
+    match path.extension().and_then(|end| end.to_str()).map(str::to_ascii_lowercase).as_deref() {
+        Some("jsonl" | "ndjson" | "json") => FileFormat::Jsonl,
+        _ => FileFormat::Csv,
+    }
+}
+
+/// Reads a file. Without `format`, its content decides.
+///
+/// # Errors
+/// When no line can be read, as in an empty file or a table without a header.
+pub fn parse(bytes: &[u8], format: Option<FileFormat>) -> Result<Accounts, String> {
+    let text = Text::decode(bytes).map_err(|error| error.to_string())?;
+    let content = text.as_str();
+    let mut accounts = match format {
+        _ if content.trim().is_empty() => return Err("the file is empty".to_owned()),
+        Some(FileFormat::Jsonl) => jsonl::parse(content)?,
+        None if jsonl::is_json(content) => jsonl::parse(content)?,
+        None if passwd::is_passwd_file(content) => passwd::parse(content),
+        Some(FileFormat::Csv) | None => return csv::parse(&text).map(with_hash_note),
+    };
+    accounts.notes.extend(encoding_note(&text));
+    Ok(with_hash_note(accounts))
+}
+
+fn with_hash_note(mut accounts: Accounts) -> Accounts {
+    let is_suspect = |item: &ImportItem| item.password.as_deref().is_some_and(suspect::resembles_hash);
+    if let Some(Line { number, .. }) = accounts.lines.iter().find(|line| line.item.as_ref().is_ok_and(is_suspect)) {
+        accounts.notes.push(format!(
+            "values that look like hashes were taken as plain passwords, first on line {number}; \
+             a hash needs its scheme, such as {{PLAIN-MD5}}"
+        ));
+    }
+    accounts
+}
+
+/// What a file of this form begins with.
+pub fn header(format: FileFormat) -> &'static str {
+    match format {
+        FileFormat::Csv => csv::HEADER,
+        FileFormat::Jsonl => "",
+    }
+}
+
+/// The line of an account, with its end.
+pub fn write(item: &ImportItem, format: FileFormat) -> String {
+    match format {
+        FileFormat::Csv => csv::write(item),
+        FileFormat::Jsonl => jsonl::write(item),
+    }
+}

@@ -1,0 +1,31 @@
+//! The I/O behind [`mail_operations::acme`]: the client of the CA, the DNS, and the responses to challenges.
+
+mod authority;
+mod challenges;
+mod name_service;
+mod session;
+mod transport;
+
+pub use challenges::Responder;
+pub use {authority::Client, name_service::Names};
+
+use crate::limits::acme::CONFIGURE_RETRY_INTERVAL;
+use mail_api::admin::{AcmeOptions, AdminError, CertificateCommand, CertificateReply};
+use mail_operations::acme::Acme;
+
+/// Stores the options of `--acme`, as soon as the cluster has a quorum and is upgraded.
+pub async fn turn_on(acme: Acme, options: AcmeOptions) {
+    loop {
+        if acme.is_supported().await {
+            match acme.execute(CertificateCommand::On { options: Box::new(options.clone()), reset: false }, None).await
+            {
+                Ok(CertificateReply::Acme(Some(status))) => {
+                    return tracing::info!(directory = status.directory, "ACME is on");
+                }
+                Err(AdminError::Refused(error)) => return tracing::error!(error, "the ACME options were rejected"),
+                _ => {}
+            }
+        }
+        tokio::time::sleep(CONFIGURE_RETRY_INTERVAL).await;
+    }
+}

@@ -1,0 +1,121 @@
+//! Executes the admin commands about this machine, for [`mail_operations::admin::Admin`].
+
+use super::{AdminError, AdminReply, ListenerItem, dns, repair, reports, status, trace, verify};
+use crate::context::Services;
+use crate::discovery::servers;
+use crate::net::Permits;
+use crate::search::SearchIndex;
+use cluster::limits::{QUESTION_TIMEOUT, STATUS_TIMEOUT};
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail::auth::passkeys::Passkeys;
+use mail::health::{Finding, Findings};
+use mail::mailbox::Mailboxes;
+use mail_api::admin::VerifyItem;
+use mail_operations::admin::account_lines::Accounts;
+use mail_operations::admin::{Admin, LocalCommand, LocalNode};
+use std::sync::Arc;
+use std::time::Instant;
+
+/// What `status` tells of this process.
+pub struct NodeFacts {
+    /// When it started.
+    pub started: Instant,
+    /// Cancelled to restart it.
+    pub restart: tokio_util::sync::CancellationToken,
+    /// Where it listens.
+    pub listeners: Vec<ListenerItem>,
+    /// Optional listeners that it runs without.
+    pub unavailable_listeners: Vec<mail_api::admin::UnavailableListener>,
+    /// Counts sessions.
+    pub permits: Permits,
+    /// Knows how much is still to be indexed.
+    pub search: SearchIndex,
+    /// Lists and tests alerts.
+    pub alerts: mail_operations::alerts::Alerts,
+}
+
+/// The admin commands about this machine.
+pub(super) struct NodeAdmin {
+    pub(super) services: Services,
+    pub(super) facts: NodeFacts,
+}
+
+/// All admin commands of this node.
+pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailboxes: Mailboxes) -> Admin {
+    Admin::new(mail_operations::admin::Services {
+        cluster: services.cluster.clone(),
+        directory: services.directory.clone(),
+        settings: services.settings.clone(),
+        passwords: services.passwords.clone(),
+        sources: services.sources.clone(),
+        spam: services.spam.clone(),
+        passkeys,
+        mailboxes,
+        backup: services.backup.clone(),
+        dkim_keys: crate::dkim::key_manager(services),
+        acme: services.acme.clone(),
+        clock: Arc::clone(&services.clock),
+        hostname: services.config.hostname.clone(),
+        processors: crate::runtime::processors(),
+        stop: services.stop.clone(),
+        local_node: Arc::new(NodeAdmin { services: services.clone(), facts }),
+    })
+}
+
+impl LocalNode for NodeAdmin {
+    fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
+        async move {
+            match command {
+                LocalCommand::Status => status::report(self, admin).await,
+                LocalCommand::DnsRecords { domain, check } => {
+                    let domain = mail_operations::admin::dkim::local(admin, &domain)?;
+                    dns::records(self, &domain, check).await
+                }
+                LocalCommand::Trace { about } => trace::show(self, &about).await,
+                LocalCommand::ReportList { domain } => reports::list(self, domain.as_deref()).await,
+                LocalCommand::Verify { start } => {
+                    Ok(AdminReply::Verify(verify::verify(self, start, QUESTION_TIMEOUT).await))
+                }
+                LocalCommand::Alert(command) => self.facts.alerts.execute(command).await.map(AdminReply::Alert),
+                LocalCommand::Doctor(request) => super::doctor::check(self, admin, request).await,
+                LocalCommand::ShardRepair { shard, write, skip_entry } => {
+                    repair::repair(self, shard, write, skip_entry).await
+                }
+            }
+        }
+        .boxed()
+    }
+
+    fn findings(&self) -> BoxFuture<'_, Findings> {
+        super::findings::of_machine(self).boxed()
+    }
+
+    fn damage(&self) -> BoxFuture<'_, Vec<VerifyItem>> {
+        verify::damage(self, STATUS_TIMEOUT).boxed()
+    }
+
+    fn open_alerts(&self) -> Vec<Finding> {
+        self.facts.alerts.for_survey()
+    }
+
+    fn parse_accounts(&self, bytes: &[u8]) -> Result<Accounts, String> {
+        crate::accounts_file::parse(bytes, None)
+    }
+
+    fn setup_host(&self) -> Option<&dyn mail_operations::admin::setup::SetupHost> {
+        Some(self)
+    }
+
+    fn resolver(&self) -> Option<Box<dyn mail::dns::Resolver>> {
+        Some(Box::new(crate::dns::Dns::configured(self.services.config.dns).ok()?))
+    }
+
+    fn certificate(&self) -> Option<mail_api::admin::LocalCertificate> {
+        Some(self.services.tls.local())
+    }
+
+    fn webmail_origin(&self) -> Option<String> {
+        servers::of(&self.services, &self.facts.listeners).https
+    }
+}

@@ -1,0 +1,268 @@
+//! The node's side of a transfer: one request after the other, until the client closes the connection.
+
+use super::super::{AdminError, AdminReply, frame};
+use super::{END, GIVEN_UP, personal, rows};
+use crate::admin::protocol::{Response, VERSION};
+use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
+use mail::accounts::Account;
+use mail::directory::Directory;
+use mail::jmap::Outbox;
+use mail::mailbox::{Filling, Mailboxes};
+use mail::scripts::AccountScripts;
+use mail_api::admin::{Adopt, FolderUse, Labels, TransferReply, TransferRequest};
+use mail_operations::admin::unreadable;
+use model::mailbox::kept_uids::Adoption;
+use model::mailbox::{MailboxCommand, StoreMode};
+use model::{BodyHash, Flags, FolderId, Read, Uid, UidSet};
+use protocols::imap::store::{FlagNames, StoreError};
+use std::io;
+use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::UnixStream;
+use tokio::net::unix::OwnedWriteHalf;
+use tokio_util::sync::CancellationToken;
+
+/// Takes over connections on which mail is copied.
+#[derive(Clone)]
+pub struct Transfers {
+    /// Finds accounts.
+    pub directory: Directory,
+    /// Has their mail.
+    pub mailboxes: Mailboxes,
+    /// Knows the addresses that an identity may have.
+    pub outbox: Outbox,
+}
+
+impl Transfers {
+    /// Serves a connection for one mailbox, from the reply to [`crate::admin::AdminCommand::Transfer`] on.
+    ///
+    /// # Errors
+    /// When the connection ends early or carries something else than requests.
+    pub async fn serve(&self, address: &str, mut stream: UnixStream, stop: &CancellationToken) -> io::Result<()> {
+        let opened = self.open(address).await;
+        let result = opened.as_ref().map(|_| AdminReply::Done).map_err(Clone::clone);
+        stream.write_all(&frame::encode(&Response { version: VERSION, result })?).await?;
+        let Ok(owner) = opened else { return Ok(()) };
+        tracing::info!(account = owner.address, "mailbox import or export started by an operator");
+        let (from, to) = stream.into_split();
+        let from = BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, from);
+        let session =
+            Session { mailboxes: self.mailboxes.clone(), owner, from, to, filling: None, stored: 0, failed: None };
+        tokio::select! {
+            () = stop.cancelled() => Ok(()),
+            served = session.run(&self.outbox) => served,
+        }
+    }
+
+    async fn open(&self, name: &str) -> Result<Account, AdminError> {
+        let known = self.directory.account(name).map_err(unreadable)?;
+        let missing = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
+        let (id, row) = known.ok_or_else(missing)?;
+        let owner = Account { id, shard: row.shard, address: row.address };
+        // Its shard knows it only since its first mail or login.
+        self.mailboxes.proposer().create_account(&owner).await.map_err(in_words)?;
+        Ok(owner)
+    }
+}
+
+/// INTERNALDATE and kept UID of a message.
+type Dated = (Option<i64>, Option<Uid>);
+
+struct Session {
+    mailboxes: Mailboxes,
+    owner: Account,
+    from: BufReader<tokio::net::unix::OwnedReadHalf>,
+    to: OwnedWriteHalf,
+    filling: Option<Filling>,
+    /// Messages stored in other folders since the client settled.
+    stored: u64,
+    /// Why messages could not be stored; the client hears of it when it settles.
+    failed: Option<StoreError>,
+}
+
+impl Session {
+    async fn run(mut self, outbox: &Outbox) -> io::Result<()> {
+        loop {
+            let next = tokio::time::timeout(TRANSFER_IDLE_TIMEOUT, frame::read::<TransferRequest>(&mut self.from));
+            let Some(request) = next.await?? else { return Ok(()) };
+            match request {
+                TransferRequest::Append { folder, labels, internal_date, uid } => {
+                    self.append(FolderId(folder), labels, (internal_date, uid)).await?;
+                }
+                TransferRequest::Read { hash, size } => self.read_body(&hash, size).await?,
+                TransferRequest::Jmap { method, arguments } => {
+                    let result = personal::call(&self.mailboxes, &self.owner, outbox, &method, &arguments).await;
+                    self.reply(result).await?;
+                }
+                TransferRequest::AddScript { name, text } => {
+                    let result = personal::add_script(self.scripts(), name, text).await;
+                    self.reply(result).await?;
+                }
+                TransferRequest::ActivateScript { name } => {
+                    let result = personal::activate_script(self.scripts(), name).await;
+                    self.reply(result).await?;
+                }
+                request => {
+                    let result = self.answer(request).await.map_err(in_words);
+                    self.reply(result).await?;
+                }
+            }
+        }
+    }
+
+    fn scripts(&self) -> AccountScripts {
+        AccountScripts::new(self.mailboxes.clone(), self.owner.clone())
+    }
+
+    async fn reply(&mut self, result: Result<TransferReply, AdminError>) -> io::Result<()> {
+        self.to.write_all(&frame::encode(&result)?).await
+    }
+
+    async fn answer(&mut self, request: TransferRequest) -> Result<TransferReply, StoreError> {
+        let account = self.owner.id;
+        match request {
+            TransferRequest::Folders => self
+                .mailboxes
+                .read(self.owner.shard, move |from| rows::folders(from, account))
+                .await
+                .map(TransferReply::Folders),
+            TransferRequest::Messages { folder, after } => {
+                let page = move |from: &dyn Read| rows::messages(from, account, FolderId(folder), after);
+                self.mailboxes.read(self.owner.shard, page).await
+            }
+            TransferRequest::Create { name, special_use } => self.create(name, special_use).await,
+            TransferRequest::Subscribe { name } => {
+                self.change(MailboxCommand::Subscribe { account, name, on: true }).await
+            }
+            TransferRequest::AddFlags { folder, uids, labels } => {
+                let (folder, uids, labels) = (FolderId(folder), UidSet::from_ranges(uids), names(labels));
+                let (flags, keywords, mode) = (labels.system, labels.keywords, StoreMode::Add);
+                let unchanged_since = None;
+                self.change(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since })
+                    .await
+            }
+            TransferRequest::Adopt(Adopt { folder, messages, uidnext, uidvalidity, uidnext_there }) => {
+                let adoption = Adoption { folder: FolderId(folder), messages, uidnext, uidvalidity, uidnext_there };
+                self.change(MailboxCommand::Adopt { account, adoption }).await
+            }
+            TransferRequest::KeepPop3Ids { folder, uidvalidity, ids } => {
+                let kept = self.mailboxes.keep_pop3_ids(&self.owner, (FolderId(folder), uidvalidity), &ids).await;
+                kept.map(|()| TransferReply::Done)
+            }
+            TransferRequest::Settle => {
+                let settled = match self.filling.take() {
+                    Some(mut filling) => filling.settle().await,
+                    None => Ok(0),
+                };
+                let before = std::mem::take(&mut self.stored);
+                self.failed.take().map_or(settled, Err).map(|stored| TransferReply::Settled(before + stored))
+            }
+            // They have replies of their own.
+            TransferRequest::Append { .. }
+            | TransferRequest::Read { .. }
+            | TransferRequest::Jmap { .. }
+            | TransferRequest::AddScript { .. }
+            | TransferRequest::ActivateScript { .. } => Err(StoreError::Internal),
+        }
+    }
+
+    async fn change(&self, command: MailboxCommand) -> Result<TransferReply, StoreError> {
+        self.mailboxes.change(&self.owner, command).await.map(|_| TransferReply::Done)
+    }
+
+    /// A special use that another folder has is left out.
+    async fn create(&self, name: String, special_use: Option<FolderUse>) -> Result<TransferReply, StoreError> {
+        let account = self.owner.id;
+        let create = |special_use| MailboxCommand::CreateFolder { account, name: name.clone(), special_use };
+        let made = match self.change(create(special_use.map(rows::special))).await {
+            Err(StoreError::Cannot) if special_use.is_some() => self.change(create(None)).await,
+            made => made,
+        };
+        if made == Err(StoreError::AlreadyExists) { Ok(TransferReply::Done) } else { made }
+    }
+
+    /// Reads a message to its end whatever happens to it: the client sends on until it settles.
+    async fn append(&mut self, folder: FolderId, labels: Labels, place: Dated) -> io::Result<()> {
+        if self.failed.is_none()
+            && let Err(error) = self.start(folder, labels, place).await
+        {
+            self.failed = Some(error);
+        }
+        let mut piece = Vec::new();
+        loop {
+            let length = self.from.read_u32().await?;
+            let filling = self.filling.as_mut().filter(|_| self.failed.is_none());
+            match (length, filling) {
+                (END, Some(filling)) => {
+                    self.failed = filling.end().await.err();
+                    return Ok(());
+                }
+                (GIVEN_UP, Some(filling)) => {
+                    filling.discard();
+                    return Ok(());
+                }
+                (END | GIVEN_UP, None) => return Ok(()),
+                (length, _) if length as usize > TRANSFER_PIECE_BYTES_MAX => {
+                    return Err(io::Error::new(io::ErrorKind::InvalidData, "message chunk exceeds the size limit"));
+                }
+                (length, filling) => {
+                    piece.resize(length as usize, 0);
+                    self.from.read_exact(&mut piece).await?;
+                    if let Some(filling) = filling {
+                        filling.chunk(&piece).await;
+                    }
+                }
+            }
+        }
+    }
+
+    async fn start(&mut self, folder: FolderId, labels: Labels, (date, uid): Dated) -> Result<(), StoreError> {
+        if let Some(other) = self.filling.as_mut().filter(|filling| filling.folder() != folder) {
+            self.stored += other.settle().await?;
+            self.filling = None;
+        }
+        let filling = self.filling.get_or_insert_with(|| self.mailboxes.fill(&self.owner, folder));
+        filling.start(names(labels), date, uid)
+    }
+
+    async fn read_body(&mut self, hash: &str, size: u64) -> io::Result<()> {
+        let hash = data_encoding::HEXLOWER.decode(hash.as_bytes()).ok().and_then(|hash| hash.try_into().ok());
+        let opened = match hash {
+            Some(hash) => self.mailboxes.body(BodyHash(hash), size).await,
+            None => Err(StoreError::Internal),
+        };
+        let mut body = match opened {
+            Ok(body) => body,
+            Err(StoreError::Unavailable) => {
+                let reason = "the message is damaged, or no reachable node has it; see: mailnode verify";
+                return self.reply(Err(AdminError::Unavailable(reason.to_owned()))).await;
+            }
+            Err(error) => return self.reply(Err(in_words(error))).await,
+        };
+        self.reply(Ok(TransferReply::Done)).await?;
+        while let Some((bytes, rest)) = body.next().await? {
+            for piece in bytes.chunks(TRANSFER_PIECE_BYTES_MAX) {
+                self.to.write_u32(piece.len() as u32).await?;
+                self.to.write_all(piece).await?;
+            }
+            body = rest;
+        }
+        self.to.write_u32(END).await
+    }
+}
+
+fn names(labels: Labels) -> FlagNames {
+    FlagNames { system: Flags(labels.flags.into()) & Flags::SYSTEM, keywords: labels.keywords }
+}
+
+/// What prevents a transfer, for the operator.
+pub(super) fn in_words(error: StoreError) -> AdminError {
+    match error {
+        StoreError::Unavailable | StoreError::NoQuorum => AdminError::Unavailable(
+            "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume"
+                .to_owned(),
+        ),
+        StoreError::DiskFull => AdminError::Unavailable("a node's disk is nearly full".to_owned()),
+        StoreError::Internal => AdminError::Unavailable("internal error; see the node's log".to_owned()),
+        error => AdminError::Refused(error.to_string()),
+    }
+}

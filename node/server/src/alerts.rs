@@ -1,0 +1,86 @@
+//! Connects [`mail_operations::alerts`] to this machine: its settings, disk, resolver and HTTP client.
+
+use crate::context::Services;
+use crate::dns::{Dns, DnsError};
+use crate::{doctor, http_client, state_file};
+use cluster::Cluster;
+use futures::future::BoxFuture;
+use mail::delivery::Delivery;
+use mail::health::is_disk_hung;
+use mail::settings::{AlertTo, Settings};
+use mail_operations::admin::Admin;
+use mail_operations::alerts::{Alerts, BlockListSensor, HealthSensor, Host, Options, RecordSensor};
+use std::path::PathBuf;
+use std::sync::Arc;
+use tokio::task::spawn_blocking;
+
+/// In the data directory: the alert for blocked writes.
+const FILE: &str = "alerts.json";
+
+struct Machine {
+    cluster: Cluster,
+    settings: Settings,
+    dns: Dns,
+    file: PathBuf,
+}
+
+/// This node's part of alerting, not started yet.
+pub fn new(services: &Services, delivery: Delivery, dns: Dns) -> Alerts {
+    Alerts {
+        cluster: services.cluster.clone(),
+        directory: services.directory.clone(),
+        delivery,
+        clock: Arc::clone(&services.clock),
+        host: Arc::new(Machine {
+            cluster: services.cluster.clone(),
+            settings: services.settings.clone(),
+            dns,
+            file: services.config.data.join(FILE),
+        }),
+        hostname: services.config.hostname.clone(),
+    }
+}
+
+/// The tasks run until the node stops.
+pub fn start(alerts: Alerts, services: &Services, admin: Arc<Admin>) -> Result<(), DnsError> {
+    let dns = Dns::without_hosts_file(services.config.dns)?;
+    let health = HealthSensor(Arc::clone(&admin));
+    let (records, lists) = (RecordSensor::new(admin), BlockListSensor(Arc::new(dns)));
+    alerts.start(vec![Box::new(health), Box::new(records), Box::new(lists)], &services.stop);
+    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(alerts.watch_blocked_writes()));
+    Ok(())
+}
+
+impl Host for Machine {
+    fn options(&self) -> Options {
+        let values = if is_disk_hung(&self.cluster) { self.settings.last() } else { self.settings.current() };
+        let has_relay = values.routes.iter().any(|route| route.domains == "*");
+        Options {
+            to: match &values.alert_to {
+                AlertTo::Administrators => None,
+                AlertTo::Addresses(addresses) => Some(addresses.clone()),
+            },
+            webhook: values.alert_webhook.clone(),
+            delay: values.alert_delay,
+            block_lists: if has_relay { Vec::new() } else { doctor::block_lists(&values) },
+        }
+    }
+
+    fn post<'a>(&'a self, url: &'a str, json: String) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move { http_client::post_json(&self.dns, url, json).await.map_err(|error| error.to_string()) })
+    }
+
+    fn save(&self, text: String) -> BoxFuture<'_, ()> {
+        let file = self.file.clone();
+        Box::pin(async move {
+            if let Ok(Err(error)) = spawn_blocking(move || state_file::replace(file, text.as_bytes())).await {
+                tracing::warn!(%error, "failed to write {FILE}; a restart may repeat an alert");
+            }
+        })
+    }
+
+    fn load(&self) -> BoxFuture<'_, Option<String>> {
+        let file = self.file.clone();
+        Box::pin(async move { spawn_blocking(move || std::fs::read_to_string(file)).await.ok()?.ok() })
+    }
+}

@@ -1,0 +1,116 @@
+//! A directory as the target of a backup. An object is a file that is synced before it gets its name.
+
+use super::is_absent;
+use crate::limits::ABANDONED_UPLOAD_AGE;
+use mail::limits::backup::OBJECT_BYTES_MAX;
+use mail_operations::backup::{HEADER, Listed, Target};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+
+/// Holds files while they are written.
+const INCOMING: &str = "incoming";
+
+pub struct DirectoryTarget {
+    root: PathBuf,
+}
+
+impl DirectoryTarget {
+    pub fn new(root: &Path) -> Self {
+        DirectoryTarget { root: root.to_owned() }
+    }
+
+    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
+        let (incoming, directory) = (self.root.join(INCOMING), path.parent().unwrap_or(&self.root));
+        [&incoming, directory].into_iter().try_for_each(create_durably)?;
+        let temporary = incoming.join(model::hex::encode(&mail::ids::random::<16>()));
+        let mut file = File::create_new(&temporary)?;
+        let written = file.write_all(bytes).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&temporary, path));
+        written.inspect_err(|_| drop(fs::remove_file(&temporary)))?;
+        // Only a hint: objects are rarely read, and would evict mail from the page cache.
+        let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
+        File::open(directory)?.sync_all()
+    }
+
+    /// Removes what killed nodes were writing, as far as possible.
+    fn remove_abandoned(&self) {
+        let incoming = self.root.join(INCOMING);
+        // The time of the latest upload, by the clock that has dated the files. This node's may differ.
+        let Ok(now) = fs::metadata(&incoming).and_then(|directory| directory.modified()) else { return };
+        for entry in fs::read_dir(incoming).into_iter().flatten().flatten() {
+            let age = entry.metadata().and_then(|file| file.modified()).ok().and_then(|at| now.duration_since(at).ok());
+            let is_ours = entry.file_name().to_str().and_then(model::hex::decode::<16>).is_some();
+            if is_ours && age > Some(ABANDONED_UPLOAD_AGE) {
+                let _ = fs::remove_file(entry.path());
+            }
+        }
+    }
+}
+
+impl Target for DirectoryTarget {
+    fn put(&self, name: &str, bytes: Vec<u8>) -> io::Result<()> {
+        // Otherwise the backup would fill the disk below a mount point.
+        if name != HEADER && !self.root.join(HEADER).try_exists()? {
+            return Err(io::Error::other(format!("{HEADER} is gone; check that the directory is mounted")));
+        }
+        self.write(&self.root.join(name), &bytes).map_err(with_advice)
+    }
+
+    fn get(&self, name: &str) -> io::Result<Vec<u8>> {
+        let path = self.root.join(name);
+        match fs::metadata(&path).map_err(with_advice)? {
+            file if file.is_file() && file.len() <= OBJECT_BYTES_MAX as u64 => fs::read(path).map_err(with_advice),
+            _ => Err(ErrorKind::InvalidData.into()),
+        }
+    }
+
+    fn list(&self, directory: &str) -> io::Result<Vec<Listed>> {
+        let entries = match fs::read_dir(self.root.join(directory)) {
+            Err(error) if is_absent(&error) => return Ok(Vec::new()),
+            entries => entries.map_err(with_advice)?,
+        };
+        let listed = entries.map(|entry| {
+            let entry = entry?;
+            Ok(Listed { name: entry.file_name().to_string_lossy().into_owned(), bytes: entry.metadata()?.len() })
+        });
+        listed.filter(|listed| !listed.as_ref().is_err_and(is_absent)).collect()
+    }
+
+    fn delete(&self, names: &[String]) -> io::Result<()> {
+        for path in names.iter().map(|name| self.root.join(name)) {
+            fs::remove_file(path).or_else(|error| if is_absent(&error) { Ok(()) } else { Err(error) })?;
+        }
+        self.remove_abandoned();
+        Ok(())
+    }
+
+    fn remove_empty(&self, directory: &str) {
+        remove_empty(&self.root.join(directory));
+    }
+}
+
+fn remove_empty(directory: &Path) {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    let below = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+    below.for_each(|entry| remove_empty(&entry.path()));
+    // It fails where somebody has put other files.
+    let _ = fs::remove_dir(directory);
+}
+
+fn create_durably(directory: &Path) -> io::Result<()> {
+    let Some(parent) = directory.parent().filter(|_| !directory.is_dir()) else { return Ok(()) };
+    create_durably(parent)?;
+    fs::create_dir_all(directory)?;
+    File::open(parent)?.sync_all()
+}
+
+fn with_advice(error: io::Error) -> io::Error {
+    let advice = match error.kind() {
+        ErrorKind::PermissionDenied => {
+            format!("the node's user (uid {}) needs access", rustix::process::geteuid().as_raw())
+        }
+        ErrorKind::ReadOnlyFilesystem => "under systemd, add the directory to ReadWritePaths=".to_owned(),
+        _ => return error,
+    };
+    io::Error::new(error.kind(), format!("{error}; {advice}"))
+}

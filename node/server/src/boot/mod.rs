@@ -1,0 +1,493 @@
+//! Wires the node: opens what it stands on, starts what serves, waits, and stops in the opposite order.
+//! The only place that knows every part.
+
+mod banner;
+mod certificates;
+mod damage;
+mod error;
+pub mod exclusion;
+mod first_start;
+mod founding;
+mod health;
+mod history;
+mod https;
+mod jobs;
+mod listeners;
+pub mod privileges;
+mod protocols;
+mod push;
+mod reports;
+mod signals;
+mod sockets;
+
+pub use banner::SETUP_LINK_HINT;
+pub use error::BootError;
+pub use first_start::PASSWORD_FILE;
+pub use founding::check as check_data_directory;
+pub use sockets::Sockets;
+
+use crate::acme::{self, Responder};
+use crate::admin::{self, NodeFacts, Transfers};
+use crate::config::{Config, LogFormat, Service};
+use crate::context::Services;
+use crate::discovery::Documents;
+use crate::discovery::mta_sts::OwnPolicy;
+use crate::gossip::{abuse_sync, broadcast, mta_sts_sync, peer_rpc};
+use crate::limits::{RESTART_DELAY, STOP_TIMEOUT};
+use crate::metrics::Page;
+use crate::net::{Balancers, BoundListener, Gate, Network, NetworkError, NetworkOptions, Permits};
+use crate::observe::trace;
+use crate::outbound::queue::Queue;
+use crate::reports::{Received, Reports};
+use crate::sources::NodeConnector;
+use crate::tls::{self, CertificateFiles, Tls, TlsError};
+use crate::watchers::{node_state, replication_progress, revocation};
+use crate::{http_client, net, runtime};
+use cluster::{Clock, Cluster, StartOptions, SystemClock};
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use mail::auth::ByProposal;
+use mail::auth::logins::Logins;
+use mail::auth::passkeys::Passkeys;
+use mail::auth::passwords::Passwords;
+use mail::directory::{Directory, LocalDirectory};
+use mail::inbound::Greylist;
+use mail::jmap::Outbox;
+use mail::metrics::Metrics;
+use mail::reports::Counts;
+use mail::sending_rate::SendingRate;
+use mail::settings::Settings;
+use mail::sources::Sources;
+use mail::spam::SpamFilter;
+use mail_api::admin::UnavailableListener;
+use model::directory::view;
+use rustls::RootCertStore;
+use std::io::{self, IsTerminal};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Instant;
+use storage::Store;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// What the process does once its node has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AfterStop {
+    /// It ends.
+    Exit,
+    /// It executes its program again, which reads the new host name.
+    Restart,
+}
+
+/// Runs a node on its sockets until a signal stops it. Under `setup`, which reports by itself, it prints nothing.
+///
+/// # Errors
+/// When it cannot start; says what to do where something can be done.
+pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<AfterStop, BootError> {
+    let config = Arc::new(config);
+    let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
+    let started = tokio::select! {
+        started = start(&config, sockets, is_setup) => {
+            started.map_err(|error| damage::with_remedy(error, &config.data))?
+        }
+        reason = signals.next() => {
+            // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
+            tracing::info!(reason, "shutdown requested during startup");
+            return Ok(AfterStop::Exit);
+        }
+    };
+    let cluster = started.services.cluster.clone();
+    let restart = started.running.restart.cancelled().then(|()| tokio::time::sleep(RESTART_DELAY));
+    let (reason, outcome) = tokio::select! {
+        reason = signals.next() => (reason, Ok(AfterStop::Exit)),
+        () = restart => ("restart with a new host name", Ok(AfterStop::Restart)),
+        why = cluster.evicted() => {
+            // Sessions are not waited for: what they ask is the other process's to answer.
+            return Err(BootError::Displaced(why));
+        }
+        damage = cluster.rebuild_scheduled() => ("damaged database", Err(BootError::Damaged(damage))),
+        () = cluster.removed() => ("removed from the cluster", Err(BootError::Removed(config.data.clone()))),
+    };
+    tracing::info!(reason, "stopping");
+    signals.end_at_once_when_told_again();
+    let stopped = stop(started).await;
+    outcome.and_then(|after| stopped.map(|()| after))
+}
+
+/// Everything that runs, in the order it was started.
+struct Node {
+    store: Store,
+    services: Services,
+    running: Running,
+}
+
+async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Result<Node, BootError> {
+    let started = Instant::now();
+    // First of all: nothing may be written to a directory over which a disk is still to be mounted.
+    founding::check(config)?;
+    make_data_directory(&config.data)?;
+    raise_file_limit();
+    damage::rebuild_if_scheduled(&config.data).await?;
+    let store = open_store(&config.data, config.block_cache_bytes).await?;
+    let files = certificate_files(config)?;
+    let tls = Tls::load(&files)?;
+    let socket = admin::bind(&config.data)
+        .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
+    let was_member = config.data.join(storage::IDENTITY_FILE).exists();
+    let cluster = start_cluster(config, &store, &mut sockets).await?;
+    founding::note(config, &cluster).await;
+    let serving = async {
+        let authorities = Arc::new(http_client::authorities());
+        let services = start_services(config, cluster.clone(), tls, authorities.clone()).await?;
+        services.settings.catch_up(was_member).await;
+        let first = first_start::prepare(&services, &config.domain, shown(config.log_format, is_setup))
+            .await
+            .map_err(BootError::FirstStart)?;
+        let running = serve(&services, &files, authorities, Bound { sockets, admin: socket }, started).await?;
+        Ok::<_, BootError>((services, first, running))
+    };
+    let (services, mut first, running) = tokio::select! {
+        biased;
+        why = cluster.evicted() => return Err(BootError::Displaced(why)),
+        () = cluster.removed() => return Err(BootError::Removed(config.data.clone())),
+        serving = serving => serving?,
+    };
+    let domain = local_domain(&services.directory, &config.domain);
+    if !is_setup {
+        if let Some(first) = &mut first {
+            first.add_setup_link(&running.admin).await;
+        }
+        banner::print(config, &domain, &running.listeners, &running.unavailable, first.as_ref());
+    }
+    Ok(Node { store, services, running })
+}
+
+/// How the first password is given: on a terminal, else in a file, since what a service prints is kept in journals that
+/// others read.
+fn shown(format: LogFormat, is_setup: bool) -> first_start::Shown {
+    let is_read_now = io::stdout().is_terminal() && format == LogFormat::Text && !is_setup;
+    if is_read_now { first_start::Shown::Printed } else { first_start::Shown::InFile }
+}
+
+/// The domain this node was given when it is local, else the cluster's first: who joins need not name one.
+fn local_domain(directory: &Directory, configured: &str) -> String {
+    let names = directory.with_rows(|rows| view::domains(rows)).unwrap_or_default().into_iter().map(|(name, _)| name);
+    let names: Vec<String> = names.collect();
+    let first = || names.first().cloned().unwrap_or_else(|| configured.to_owned());
+    if names.iter().any(|name| name == configured) { configured.to_owned() } else { first() }
+}
+
+fn make_data_directory(data: &Path) -> Result<(), BootError> {
+    use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+    let failed = |path: &Path, error| BootError::File { path: path.to_owned(), error };
+    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(data).map_err(|error| failed(data, error))?;
+    // Earlier releases left RocksDB's files readable by every user; closing their directory protects them.
+    let rows = data.join("rows");
+    match std::fs::set_permissions(&rows, std::fs::Permissions::from_mode(0o700)) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(failed(&rows, error)),
+        _ => Ok(()),
+    }
+}
+
+/// Each session and each body being read holds a descriptor; the soft limit of 1024 is from other times.
+fn raise_file_limit() {
+    use rustix::process::{Resource, getrlimit, setrlimit};
+    let mut limit = getrlimit(Resource::Nofile);
+    limit.current = limit.maximum;
+    if let Err(error) = setrlimit(Resource::Nofile, limit) {
+        tracing::warn!(%error, "failed to raise the open file limit");
+    }
+}
+
+/// Opens the data directory of a node; fails when one runs there.
+pub(crate) async fn open_store(data: &Path, block_cache_bytes: Option<usize>) -> Result<Store, BootError> {
+    let options = storage::Options {
+        data: data.to_owned(),
+        block_cache_bytes,
+        decode: Arc::new(|record: &[u8]| cluster::decode_record(record)),
+        progress: Box::new(|done, of| match of {
+            0 => {}
+            _ if done == of => tracing::info!(groups = of, "groups opened"),
+            _ => tracing::debug!(done, of, "groups opened"),
+        }),
+    };
+    let opened = tokio::task::spawn_blocking(move || Store::open(options)).await;
+    Ok(opened.map_err(|error| BootError::Other(error.to_string()))??)
+}
+
+/// The operator's certificate, else the one in the data directory, made at the first start.
+fn certificate_files(config: &Config) -> Result<CertificateFiles, TlsError> {
+    if let Some(files) = &config.certificate {
+        return Ok(files.clone());
+    }
+    let directory = config.data.join("tls");
+    let files = CertificateFiles {
+        certificate: directory.join("self-signed.pem"),
+        private_key: directory.join("self-signed.key"),
+    };
+    if files.modified().contains(&None) {
+        tls::write_self_signed(&files, &self_signed_names(config))?;
+    }
+    Ok(files)
+}
+
+fn self_signed_names(config: &Config) -> Vec<String> {
+    let mut names = vec![config.hostname.clone()];
+    if config.hostname != "localhost" {
+        names.push("localhost".to_owned());
+    }
+    names
+}
+
+async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) -> Result<Cluster, BootError> {
+    let options = StartOptions {
+        store: store.clone(),
+        node_name: config.name.clone(),
+        hostname: config.hostname.clone(),
+        release: env!("CARGO_PKG_VERSION").to_owned(),
+        bind: config.cluster_bind(),
+        socket: sockets.cluster.take(),
+        advertise: config.advertise.as_ref().map(ToString::to_string),
+        join: config
+            .join
+            .as_ref()
+            .map(|join| cluster::Join { address: join.address.to_string(), token: join.token.0.clone() }),
+        clock: Arc::new(SystemClock),
+        catch_up_bytes_per_second: config.catch_up_bytes_per_second,
+        shards: model::limits::SHARDS,
+        format: model::FORMAT,
+        log_bounds: cluster::LogBounds::default(),
+        busy_proposals: cluster::limits::BUSY_PROPOSALS,
+        network: None,
+        progress: Arc::new(|done, of| tracing::info!("replaying the log: {done} of {of} entries")),
+    };
+    Cluster::start(options).await.map_err(|error| match error {
+        cluster::StartError::Removed => BootError::Removed(config.data.clone()),
+        error => BootError::Cluster(error),
+    })
+}
+
+async fn start_services(
+    config: &Arc<Config>,
+    cluster: Cluster,
+    mut tls: Tls,
+    authorities: Arc<RootCertStore>,
+) -> Result<Services, BootError> {
+    let clock: Arc<dyn Clock> = cluster.clock();
+    crate::observe::clock::set(clock.clone());
+    let directory = Directory::new(LocalDirectory(cluster.clone()));
+    let fake_salt_key =
+        first_start::fake_salt_key(&cluster, &*clock, &directory).await.map_err(BootError::FirstStart)?;
+    let settings = Settings::new(directory.clone(), config.overrides.clone());
+    tls.offers_channel_binding = settings.live(|values| values.channel_binding);
+    let metrics = Arc::new(Metrics::default());
+    let writer = Arc::new(ByProposal { cluster: cluster.clone(), clock: Arc::clone(&clock) });
+    // Half of the processors for passwords: the other half carries mail while somebody guesses.
+    let at_once = (runtime::processors() / 2).max(1);
+    let logins = Logins::new(fake_salt_key, at_once, Arc::clone(&clock), Arc::clone(&metrics));
+    let passwords = Passwords::counted(directory.clone(), fake_salt_key, logins, Arc::clone(&metrics), writer);
+    let passwords = passwords.map_err(|error| BootError::Other(error.to_string()))?;
+    let connector = Arc::new(NodeConnector {
+        dns: protocols::resolver(config)?,
+        authorities,
+        clock: clock.clone(),
+        pam_socket: config.pam_socket.clone(),
+    });
+    let sources = Sources::new(cluster.clone(), directory.clone(), clock.clone(), metrics.clone(), connector);
+    let passwords = passwords.with_sources(sources.clone()).offering_sha1(settings.live(|values| values.scram_sha1));
+    let greylist = Greylist::new(&passwords.derived_key(b"greylist"));
+    let report_address = settings.live(|values| values.report_address.clone());
+    let reports = Reports {
+        counts: Counts::new(Arc::clone(&clock)),
+        received: Received::new(report_address, config.data.join("received-reports")),
+    };
+    let acme = certificates::service(config, &cluster, &directory, &settings)?;
+    tls.serve_replicated(acme.clone(), &config.hostname, config.certificate.is_some());
+    let stop = CancellationToken::new();
+    Ok(Services {
+        backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
+        spam: SpamFilter::new(cluster.clone(), directory.clone(), settings.clone(), clock.clone(), metrics.clone()),
+        cluster,
+        directory,
+        passwords,
+        sources,
+        greylist,
+        sending: SendingRate::following(settings.live(|values| values.recipients_per_hour)),
+        settings,
+        reports,
+        tls,
+        acme,
+        config: Arc::clone(config),
+        clock,
+        metrics,
+        outages: mail::health::Outages::default(),
+        gate: Gate::new(stop.clone()),
+        stop,
+        tasks: TaskTracker::new(),
+    })
+}
+
+struct Running {
+    network: Network,
+    queue: Queue,
+    admin: Arc<mail_operations::admin::Admin>,
+    /// Cancelled when the node is to restart.
+    restart: CancellationToken,
+    listeners: Vec<admin::ListenerItem>,
+    unavailable: Vec<UnavailableListener>,
+    /// Serves to the very end, so that `status` and `/healthz` answer while sessions say goodbye.
+    last: CancellationToken,
+}
+
+/// Where the node is to be reached.
+struct Bound {
+    sockets: Sockets,
+    admin: tokio::net::UnixListener,
+}
+
+async fn serve(
+    services: &Services,
+    files: &CertificateFiles,
+    authorities: Arc<RootCertStore>,
+    bound: Bound,
+    started: Instant,
+) -> Result<Running, BootError> {
+    let Bound { mut sockets, admin } = bound;
+    // First, because mail that arrives before the model is trained is judged without it.
+    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(services.spam.clone().follow_samples()));
+    sockets.listen_optional(&services.config);
+    let permits = permits_for_this_system();
+    let options = NetworkOptions {
+        tls: services.tls.clone(),
+        permits: permits.clone(),
+        metrics: Arc::clone(&services.metrics),
+        gate: services.gate.clone(),
+    };
+    let web = web_listeners(&sockets)?;
+    let protocols::Started { specs, delivery, mailboxes, search } = protocols::start(services, &sockets).await?;
+    let network = Network::start(specs, options).await?;
+    if let Err(error) = trace::start(&services.config.data) {
+        tracing::warn!(%error, "message tracing is unavailable");
+    }
+    services.tasks.spawn(reports::keep(services.clone()));
+    jobs::start(services, mailboxes.clone(), delivery.clone())?;
+    let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
+    let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
+    let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
+    let policies = protocols::mta_sts_policies(services, &authorities).await?;
+    broadcast::hear(services, policies.clone());
+    let own_policy = OwnPolicy {
+        directory: services.directory.clone(),
+        tls: services.tls.clone(),
+        hostname: services.config.hostname.clone(),
+        authorities: authorities.clone(),
+    };
+    let queue = protocols::start_queue(services, delivery, network.bound(), (authorities, policies.clone())).await?;
+    let listeners = listeners::table(&network, &web, services.cluster.cluster_address());
+    listeners::write(&services.config.data, &listeners)
+        .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
+    let documents = Documents { policy: own_policy, services: services.clone(), listeners: listeners.clone() };
+    let (last, restart) = (CancellationToken::new(), CancellationToken::new());
+    let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
+    let facts = NodeFacts {
+        started,
+        restart: restart.clone(),
+        listeners: listeners.clone(),
+        unavailable_listeners: sockets.unavailable.clone(),
+        permits: permits.clone(),
+        search,
+        alerts: alerts.clone(),
+    };
+    let transfers =
+        Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
+    let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
+    history::start(services, Arc::clone(&commands)).await;
+    peer_rpc::answer(services, Arc::downgrade(&commands));
+    crate::alerts::start(alerts, services, Arc::clone(&commands)).map_err(protocols::not_started)?;
+    tokio::spawn(admin::serve(admin, commands.clone(), Some(transfers), last.clone()));
+    let page = Page::new(services.clone(), permits, started);
+    let health = Arc::new(health::NodeHealth { services: services.clone(), page });
+    let mail = https::start(services, mailboxes, outbox, documents, commands.clone())?;
+    let challenges = Arc::new(Responder { acme: services.acme.clone(), webroot: services.config.acme_webroot.clone() });
+    let handshake = web::Handshake { acceptor: services.tls.speaking(&web::SPOKEN).acceptor(), challenges };
+    for (service, listener) in web {
+        // A scraper asks itself; no balancer stands in front of it.
+        let balancers = if service == Service::Metrics { &[][..] } else { &services.config.proxy_protocol_from[..] };
+        let incoming = net::Incoming::new(listener, Balancers::new(balancers));
+        let endpoints = if service == Service::Metrics { web::Endpoints::Metrics } else { web::Endpoints::Health };
+        if service == Service::Https {
+            let stop = services.stop.clone().cancelled_owned();
+            let proxies = web::Proxies::new(&services.config.forwarded_from);
+            tokio::spawn(web::serve_mail(incoming, handshake.clone(), mail.clone(), proxies, stop));
+        } else {
+            let challenges = (service == Service::Http).then(|| handshake.challenges.clone());
+            tokio::spawn(web::serve(incoming, endpoints, health.clone(), challenges, last.clone().cancelled_owned()));
+        }
+    }
+    let relays = crate::probes::watch_relays(services.clone(), protocols::resolver(&services.config)?);
+    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(relays));
+    services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
+    start_background(services, files);
+    Ok(Running { network, queue, admin: commands, restart, listeners, unavailable: sockets.unavailable, last })
+}
+
+/// Sessions by the limit of open files, which [`raise_file_limit`] has raised.
+fn permits_for_this_system() -> Permits {
+    let files_max = rustix::process::getrlimit(rustix::process::Resource::Nofile).current.unwrap_or(u64::MAX);
+    let (permits, percent) = Permits::for_open_files(files_max);
+    if percent < 100 {
+        tracing::warn!(
+            files_max,
+            percent,
+            "open file limit is low, so session limits are reduced to {percent}%; raise LimitNOFILE or ulimit -Hn"
+        );
+    }
+    permits
+}
+
+fn web_listeners(sockets: &Sockets) -> Result<Vec<(Service, BoundListener)>, NetworkError> {
+    let of = |service| sockets.of(service).iter().map(move |socket| Ok((service, socket.listen()?)));
+    of(Service::Http).chain(of(Service::Https)).chain(of(Service::Metrics)).collect()
+}
+
+/// Work that belongs to no session. Each ends with `services.stop`.
+fn start_background(services: &Services, files: &CertificateFiles) {
+    let (tls, files, stop) = (services.tls.clone(), files.clone(), services.stop.clone());
+    services.tasks.spawn(tls::reload_when_changed(tls, files, stop));
+    let in_background = |work: BoxFuture<'static, ()>| {
+        services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(work));
+    };
+    services.cluster.start_scrubbing(services.config.scrub_interval);
+    in_background(
+        services.settings.clone().publish_overrides(services.cluster.clone(), services.clock.clone()).boxed(),
+    );
+    in_background(revocation::watch(services.clone()).boxed());
+    in_background(services.acme.clone().run().boxed());
+    if let Some(options) = services.config.acme.clone() {
+        in_background(acme::turn_on(services.acme.clone(), options).boxed());
+    }
+    in_background(node_state::watch(services.clone()).boxed());
+    in_background(node_state::watch_quorums(services.clone()).boxed());
+    in_background(crate::probes::watch_milters(services.clone()).boxed());
+    in_background(replication_progress::tell(services.clone()).boxed());
+    services.tasks.spawn(abuse_sync::run(services.clone()));
+}
+
+/// Sessions are told and awaited, background work ends, groups drain, the store is synced and closed.
+async fn stop(node: Node) -> Result<(), BootError> {
+    let Node { store, services, running } = node;
+    tokio::join!(running.network.stop(), running.queue.stop());
+    services.backup.stop().await;
+    services.tasks.close();
+    if tokio::time::timeout(STOP_TIMEOUT, services.tasks.wait()).await.is_err() {
+        tracing::warn!(tasks = services.tasks.len(), "background tasks did not stop in time, aborting them");
+    }
+    services.spam.drain_backlog().await;
+    services.cluster.shutdown().await;
+    running.last.cancel();
+    let closed = tokio::task::spawn_blocking(move || store.close()).await;
+    let path = services.config.data.clone();
+    closed.map_err(|error| BootError::Other(error.to_string()))?.map_err(|error| BootError::File { path, error })?;
+    tracing::info!("stopped");
+    Ok(())
+}

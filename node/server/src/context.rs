@@ -1,0 +1,65 @@
+//! The handles that drivers and actors are given when `boot` makes them. A bundle, not a service: it has no methods,
+//! and whoever needs one handle takes that handle, not the bundle.
+
+use crate::config::Config;
+use crate::net::Gate;
+use crate::reports::Reports;
+use crate::tls::Tls;
+use cluster::{Clock, Cluster};
+use mail::auth::passwords::Passwords;
+use mail::directory::Directory;
+use mail::health::Outages;
+use mail::inbound::Greylist;
+use mail::metrics::Metrics;
+use mail::sending_rate::SendingRate;
+use mail::settings::Settings;
+use mail::sources::Sources;
+use mail::spam::SpamFilter;
+use mail_operations::acme::Acme;
+use mail_operations::backup::Backup;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// What there is to work with. Each handle is cheap to clone.
+#[derive(Clone)]
+pub struct Services {
+    /// Agreement, rows and bodies.
+    pub cluster: Cluster,
+    /// Where addresses lead.
+    pub directory: Directory,
+    /// Who may log in.
+    pub passwords: Passwords,
+    /// PAM, LDAP and OpenID providers.
+    pub sources: Sources,
+    /// The built-in spam filter.
+    pub spam: SpamFilter,
+    /// For STARTTLS.
+    pub tls: Tls,
+    /// Orders certificates.
+    pub acme: Acme,
+    /// This machine's settings.
+    pub config: Arc<Config>,
+    /// The cluster's settings, as they are in force here.
+    pub settings: Settings,
+    /// The time.
+    pub clock: Arc<dyn Clock>,
+    /// Hosts that are known, when others are delayed.
+    pub greylist: Greylist,
+    /// Bounds what users send.
+    pub sending: SendingRate,
+    /// What is counted for reports to other hosts, and what those report.
+    pub reports: Reports,
+    /// This node's part of the backup.
+    pub backup: Backup,
+    /// Counters.
+    pub metrics: Arc<Metrics>,
+    /// The milters and relays that do not answer.
+    pub outages: Outages,
+    /// Whether sessions are taken.
+    pub gate: Gate,
+    /// Cancelled when the node stops: background work ends.
+    pub stop: CancellationToken,
+    /// Background work that `boot` waits for when it stops.
+    pub tasks: TaskTracker,
+}
