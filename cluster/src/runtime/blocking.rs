@@ -1,14 +1,11 @@
 //! Blocking work, and waiting for futures in code that cannot await.
 
 use super::simulation::{self, Killed};
-use super::task::{JoinError, JoinHandle, spawn};
-use futures::future::BoxFuture;
-use std::any::Any;
+use super::task::{AnyOutput, JoinError, spawn, unboxed};
+use futures::FutureExt;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::pin;
 use tokio::runtime::{Handle, RuntimeFlavor};
-
-type AnyOutput = Box<dyn Any + Send>;
 
 /// Runs work that may block on the disk on a thread for it; in a simulation immediately, unless the disk is slow.
 pub async fn blocking<T, W>(work: W) -> Result<T, JoinError>
@@ -16,25 +13,21 @@ where
     T: Send + 'static,
     W: FnOnce() -> T + Send + 'static,
 {
+    unboxed(blocking_boxed(Box::new(|| Box::new(work()))).await?)
+}
+
+async fn blocking_boxed(work: Box<dyn FnOnce() -> AnyOutput + Send>) -> Result<AnyOutput, JoinError> {
     if simulation::current().is_none() {
         return Ok(tokio::task::spawn_blocking(work).await?);
     }
     if let Some(delay) = simulation::disk_delay() {
-        let output = delayed(delay, Box::new(|| Box::new(work()))).await?;
-        return output.downcast().map(|output| *output).map_err(|other| JoinError::of_panic(&*other));
+        // In a task, because blocking work goes on when its caller gives up.
+        return spawn(delay.map(|()| work())).await;
     }
     match catch_unwind(AssertUnwindSafe(work)) {
         Err(payload) if payload.is::<Killed>() => resume_unwind(payload),
         done => done.map_err(|payload| JoinError::of_panic(&*payload)),
     }
-}
-
-/// In a task, because blocking work goes on when its caller gives up. Not generic, so that it is compiled only once.
-fn delayed(delay: BoxFuture<'static, ()>, work: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
-    spawn(async move {
-        delay.await;
-        work()
-    })
 }
 
 /// Runs fallible work on a clone of `resource`, as [`blocking`] does. Interrupted work is an error as well.
@@ -54,6 +47,7 @@ where
 
 /// Starts work that may block and that nothing waits for, such as removing a file on drop; without a runtime it runs here.
 pub fn blocking_detached(work: impl FnOnce() + Send + 'static) {
+    let work: Box<dyn FnOnce() + Send> = Box::new(work);
     match Handle::try_current() {
         Ok(runtime) if simulation::current().is_none() => drop(runtime.spawn_blocking(work)),
         _ => work(),

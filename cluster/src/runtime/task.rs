@@ -2,11 +2,16 @@
 
 use super::simulation::{self, Killed};
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use std::any::Any;
+use std::marker::PhantomData;
 use std::panic::AssertUnwindSafe;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio::sync::oneshot;
+
+/// Tasks and their outputs are boxed, so that tokio's machinery is compiled once instead of for every caller.
+pub(super) type AnyOutput = Box<dyn Any + Send>;
 
 /// Runs a task. It continues when the handle is dropped.
 pub fn spawn<F>(task: F) -> JoinHandle<F::Output>
@@ -14,26 +19,34 @@ where
     F: Future + Send + 'static,
     F::Output: Send + 'static,
 {
-    let Some(simulation) = simulation::current() else {
-        return JoinHandle { inner: Inner::Tokio(tokio::spawn(task)) };
-    };
+    let task = task.map(|output| Box::new(output) as AnyOutput);
+    JoinHandle { inner: spawn_boxed(Box::pin(task)), output: PhantomData }
+}
+
+fn spawn_boxed(task: BoxFuture<'static, AnyOutput>) -> Inner {
+    let Some(simulation) = simulation::current() else { return Inner::Tokio(tokio::spawn(task)) };
     let (told, outcome) = oneshot::channel();
     let number = simulation.spawn(Box::pin(async move {
         let done = AssertUnwindSafe(task).catch_unwind().await;
         // The receiver is gone when the handle was dropped.
         let _ = told.send(done.map_err(|payload| JoinError::of_panic(&*payload)));
     }));
-    JoinHandle { inner: Inner::Simulated { number, outcome } }
+    Inner::Simulated { number, outcome }
+}
+
+pub(super) fn unboxed<T: 'static>(output: AnyOutput) -> Result<T, JoinError> {
+    output.downcast().map(|output| *output).map_err(|other| JoinError::of_panic(&*other))
 }
 
 /// The output of a task, once it is done.
 pub struct JoinHandle<T> {
-    inner: Inner<T>,
+    inner: Inner,
+    output: PhantomData<fn() -> T>,
 }
 
-enum Inner<T> {
-    Tokio(tokio::task::JoinHandle<T>),
-    Simulated { number: u64, outcome: oneshot::Receiver<Result<T, JoinError>> },
+enum Inner {
+    Tokio(tokio::task::JoinHandle<AnyOutput>),
+    Simulated { number: u64, outcome: oneshot::Receiver<Result<AnyOutput, JoinError>> },
 }
 
 impl<T> JoinHandle<T> {
@@ -50,17 +63,18 @@ impl<T> JoinHandle<T> {
     }
 }
 
-impl<T> Future for JoinHandle<T> {
+impl<T: 'static> Future for JoinHandle<T> {
     type Output = Result<T, JoinError>;
 
     fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
-        match &mut self.get_mut().inner {
+        let polled = match &mut self.get_mut().inner {
             Inner::Tokio(handle) => Pin::new(handle).poll(context).map_err(JoinError::from),
             Inner::Simulated { outcome, .. } => {
                 let dropped = || Err(JoinError { has_panicked: false, reason: "the task was dropped".into() });
                 Pin::new(outcome).poll(context).map(|outcome| outcome.unwrap_or_else(|_| dropped()))
             }
-        }
+        };
+        polled.map(|output| unboxed(output?))
     }
 }
 
