@@ -114,31 +114,37 @@ fn the_release_of_format_11_opens_whole() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_12_opens_whole() {
     check_release(12);
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_13_opens_whole() {
     check_release(13);
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_14_opens_whole() {
     check_release(14);
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_15_opens_whole() {
     check_release(15);
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_16_opens_whole() {
     check_release(16);
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_17_opens_whole() {
     check_release(17);
 }

@@ -127,6 +127,7 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_node_that_is_killed_on_a_full_disk_starts_when_there_is_space() {
     let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
     let mut node = Node::start(&disk.data()).unwrap();

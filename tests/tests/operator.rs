@@ -54,6 +54,7 @@ fn an_empty_directory_becomes_a_new_cluster_once() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_command_to_a_stopped_process_ends_and_says_how_it_goes_on() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();

@@ -91,12 +91,14 @@ fn three_nodes_get_certificates_by_http_01_and_resume_the_order_of_a_killed_lead
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn three_nodes_get_certificates_by_tls_alpn_01() {
     let Some(site) = Balanced::start("tls-alpn-01", "https", 86_400) else { return };
     site.certify_all();
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn three_nodes_get_certificates_by_dns_01_and_leave_no_record() {
     let Some(site) = Balanced::start("dns-01", "imaps", 86_400) else { return };
     // Hosts need no address. Nothing is in progress when the zone is reloaded, which drops updates.

@@ -17,6 +17,7 @@ fn time(value: &Value) -> DateTime<Utc> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_ca_that_is_down_or_limits_the_rate_is_asked_with_back_off_and_the_old_certificate_stays() {
     let Some(mut site) = Site::start(Options::default(), &[]) else { return };
     let proxy = Proxy::start(&site.pebble);

@@ -13,6 +13,7 @@ use tests::sink::Sink;
 const MILTER_OPTIONS: &[u8; 17] = b"\0\0\0\x0dO\0\0\0\x06\0\0\0\0\0\0\0\0";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_dead_milter_and_relay_are_named_until_they_answer() {
     let home = tempfile::tempdir().unwrap();
     let socket = home.path().join("milter");

@@ -9,6 +9,7 @@ use tests::node::{Node, command};
 use tests::scrape::Scrape;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_drain_waits_until_the_others_could_commit() {
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
     cluster.kill(2);

@@ -86,6 +86,7 @@ fn start(shell: &Shell, days_ahead: i64) -> Node {
 
 /// It cannot be told from a long stop, so the node writes wrong times.
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_single_node_starts_two_months_ahead() {
     let mut site = Site::new();
     site.node.kill();

@@ -83,6 +83,7 @@ fn on_seaweedfs() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_recovery_starts_a_generation_that_follows_by_itself() {
     let shell = Shell::new(None);
     let (node, _) = shell.start_live();

@@ -13,6 +13,7 @@ use tests::cluster::{PATIENCE, wait_until};
 const BEFORE_THE_KILL: usize = 4;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn every_message_is_accepted_once_read_found_answered_and_forwarded() {
     let Some(Company { mut cluster, scripts, _rspamd }) = Company::start() else { return };
     scripts.python("prepare.py", &[]);

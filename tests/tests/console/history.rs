@@ -14,6 +14,7 @@ fn wait_for_totals(site: &Site, span: &str, expected: [u64; 4]) -> Value {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn history_is_merged_and_survives_a_restart_but_not_damage() {
     let mut site = Site::start(2);
     site.run("settings set junk-score 1");

@@ -147,6 +147,7 @@ fn the_scheduled_scrub_finds_damage_of_a_deleted_message() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_leaving_node_hands_over_the_last_sound_copy() {
     let mut cluster = start(2, &[]);
     let [(text, file)] = store(&cluster, 0, [LARGE]);

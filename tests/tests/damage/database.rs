@@ -46,6 +46,7 @@ fn assert_rebuilt(mut cluster: Cluster) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_node_with_a_damaged_table_rebuilds_itself_once_its_peers_are_a_majority() {
     let mut cluster = with_tables(3);
     cluster.kill(2);

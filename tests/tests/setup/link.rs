@@ -58,6 +58,7 @@ fn the_founder_s_link_works_once_until_it_expires() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn there_is_no_link_after_setup_or_a_restore() {
     if !installed(&["curl"]) {
         return;

@@ -106,6 +106,7 @@ fn an_upload_to_an_ordinary_folder_only_takes_a_correction_back() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_waiting_correction_can_be_taken_back_through_another_node() {
     let mut cluster = Cluster::first(Shape { relays: false });
     cluster.add_account(ANN);

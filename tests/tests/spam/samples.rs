@@ -40,6 +40,7 @@ fn common_model(cluster: &Cluster) -> (u64, String) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn nodes_agree_after_a_join_a_restart_and_the_removal_of_an_account() {
     let mut cluster = Cluster::first(Shape { relays: false });
     cluster.add_account(ANN);

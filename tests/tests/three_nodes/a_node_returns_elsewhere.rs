@@ -47,6 +47,7 @@ fn the_others_reach_a_node_at_its_new_address_and_count_on_it() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn of_two_nodes_each_may_return_elsewhere() {
     let mut cluster = whole_of(2);
     for node in [1, 0] {

@@ -42,6 +42,7 @@ fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_en
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_new_script_sorts_the_next_large_message_on_every_node() {
     a_new_script_sorts(6_000);
 }
@@ -79,6 +80,7 @@ fn a_new_script_sorts(lines: usize) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_largest_script_finds_duplicates_that_reach_all_nodes_at_once() {
     let cluster = Cluster::start(3);
     cluster.add_account(USER);

@@ -193,6 +193,7 @@ fn senders(cluster: &Cluster, node: usize) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_copy_from_before_the_first_join_is_salvaged() {
     const NEW: &str = "dee@example.org";
     const NEWER: &str = "fay@example.org";
@@ -299,6 +300,7 @@ fn cancel(cluster: &Cluster, user: &str, id: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn removed_accounts_and_scheduled_mail_of_a_diverged_history_are_salvaged() {
     const BRIEF: &str = "dee@example.org";
     if !installed(&["curl"]) {

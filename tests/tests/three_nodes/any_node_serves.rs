@@ -82,6 +82,7 @@ fn the_same_conversation_on_each_node_gives_the_same_answers() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn pop3_shows_the_same_ids_on_each_node_and_deletes_for_all() {
     let cluster = Cluster::start(3);
     cluster.add_account(USER);

@@ -11,6 +11,7 @@ fn two_nodes_open_no_more_connections_than_one_destination_may_have() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn two_nodes_open_no_more_connections_than_all_sources_may_have() {
     two_nodes_share_four_connections(|_| "source:all".to_owned());
 }

@@ -75,6 +75,7 @@ fn a_shard_whose_quorum_hangs_stores_nothing_that_it_rejects() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_full_disk_on_one_node_stops_nobody_else() {
     let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
     let (mut loaded, third) = with_third_on(&disk);
@@ -94,6 +95,7 @@ fn a_full_disk_on_one_node_stops_nobody_else() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_slow_disk_on_one_node_stops_nobody_else() {
     let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
     let (loaded, third) = with_third_on(&disk);

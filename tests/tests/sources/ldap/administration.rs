@@ -117,6 +117,7 @@ fn account_commands_respect_a_link() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_slow_failing_or_stopped_run_is_reported() {
     let Some(mut slapd) = Slapd::start(&["ann"]) else { return };
     let (_directory, node) = start_node(&[]);

@@ -147,6 +147,7 @@ fn only_a_new_source_changes_how_accounts_are_linked() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn three_nodes_with_different_uids_share_the_accounts() {
     let Some(machines) = (0..3).map(|_| Machine::new()).collect::<Option<Vec<_>>>() else { return };
     machines[1].replace("ann:x:1000", "ann:x:1001");
