@@ -18,7 +18,7 @@ if [ ! -x "$binary" ]; then
   sed -n '/^\[profile.release/,$p' Cargo.toml >> "$source/Cargo.toml"
   # Our crates get a profile that no other build has, or cargo would take them for today's if the version is the same.
   CXX=${CXX:-$PWD/.cargo/c++} cargo build --release --locked --manifest-path "$source/Cargo.toml" --target-dir "$target" \
-    --config profile.release.debug=false --config profile.release.codegen-units=8 --package node >&2
+    --config profile.release.codegen-units=8 --package node >&2
   # Moved, so that nobody takes it for today's binary. The next build links that one again.
   mkdir -p "${binary%/*}"
   mv "$target/release/mailnode" "$binary"

@@ -5,10 +5,10 @@
 # tried first: UPDATE_SEEDS=1 writes those to tests/planted-seeds.txt.
 set -u
 cd "$(dirname "$0")/.." || exit 2
-# Without line tables it compiles faster, and cargo keeps it beside the ordinary build. Naming `node` selects the
-# features of that one, so that they share the dependencies.
+# With another profile for `faults`, cargo keeps it beside the ordinary build. Naming `node` selects the features of
+# that one, so that they share the dependencies.
 MAILNODE_FAULTS=1 cargo build --release --locked -p node -p sim --bin sim \
-    --config profile.release.debug=false || exit 2
+    --config profile.release.package.faults.opt-level=3 || exit 2
 sim="${CARGO_TARGET_DIR:-target}/release/sim"
 seeds="${SEEDS:-1000}"
 control="${CONTROL:-200}"
