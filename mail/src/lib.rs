@@ -19,6 +19,7 @@ pub mod dkim;
 pub mod dns;
 pub mod health;
 pub mod history;
+pub mod hold_reason;
 pub mod ids;
 pub mod imap;
 pub mod inbound;

@@ -1,6 +1,7 @@
 //! The queue rows of an accepted message: a local part and an outside part, each with the bytes made for it. Pure.
 
 use super::{Message, Withheld};
+use crate::hold_reason::HoldReason;
 use crate::recipients::Resolved;
 use crate::retry::Retry;
 use model::directory::view::Target;
@@ -28,10 +29,11 @@ pub(super) fn rows_withholding(
         message.recipients.iter().enumerate().filter(|(place, _)| wanted(*place)).map(|(_, to)| to).collect();
     let is_withheld = |target: &Target| withheld.is_some_and(|withheld| withheld.targets.contains(target));
     let outside = |held: bool| recipients(&chosen, |target| outside(target).filter(|_| is_withheld(target) == held));
+    let quarantine = message.quarantine.as_deref().map(HoldReason::Quarantine);
     let parts = [
-        (&message.outside_body, outside(false), message.quarantine.as_deref()),
-        (&message.local_body, local_recipients(&chosen), message.quarantine.as_deref()),
-        (&message.outside_body, outside(true), withheld.map(|withheld| withheld.reason.as_str())),
+        (&message.outside_body, outside(false), quarantine),
+        (&message.local_body, local_recipients(&chosen), quarantine),
+        (&message.outside_body, outside(true), withheld.map(|withheld| HoldReason::WithheldSpam(&withheld.summary))),
     ];
     let parts = parts.into_iter().filter_map(|(body, recipients, hold)| Some((body.as_ref()?, recipients, hold)));
     parts
@@ -66,13 +68,13 @@ fn part(
     id: MessageId,
     body: &BodyRef,
     mut recipients: Vec<QueueRecipient>,
-    quarantine: Option<&str>,
+    hold: Option<HoldReason<'_>>,
     retry: &Retry,
 ) -> NewQueued {
     let mail = &message.mail;
     // Said of one recipient: thousands of copies would not fit into an entry.
-    if let (Some(reason), Some(first)) = (quarantine, recipients.first_mut()) {
-        first.last_text = bounded(Reply::plain(250, format!("{} {reason}", super::QUARANTINED))).text().to_owned();
+    if let (Some(reason), Some(first)) = (hold, recipients.first_mut()) {
+        first.last_text = bounded(Reply::plain(250, reason.last_text())).text().to_owned();
     }
     let returned_at = mail.deliver_by.and_then(|by| by.returned_at());
     let row = QueueRow {
@@ -88,7 +90,7 @@ fn part(
         },
         accepted_at: message.accepted_at,
         expires_at: returned_at.unwrap_or(UnixMillis::MAX).min(message.accepted_at.saturating_add(retry.lifetime_ms)),
-        next_attempt_at: if quarantine.is_some() { HELD } else { message.accepted_at },
+        next_attempt_at: if hold.is_some() { HELD } else { message.accepted_at },
         attempts: 0,
         delay_told: false,
         hash: body.hash,
@@ -298,6 +300,17 @@ mod tests {
         message.quarantine = Some("Eicar".to_owned());
         let row = rows(&message, |_| true, &Retry::default()).remove(0).row;
         assert_eq!((row.next_attempt_at, row.recipients[0].last_text.as_str()), (HELD, "quarantined: Eicar"));
+    }
+
+    #[test]
+    fn only_the_withheld_part_of_a_quarantined_message_expires() {
+        let forward = Target::Outside("bob@example.net".into());
+        let mut message = message(vec![resolved("list@example.org", vec![ann(None), forward.clone()])]);
+        message.quarantine = Some("spam is not forwarded, says a milter".to_owned());
+        let withheld = Withheld { targets: BTreeSet::from([forward]), summary: "junk score 9".to_owned() };
+        let rows = rows_withholding(&message, |_| true, Some(&withheld), &Retry::default());
+        let reasons = Vec::from_iter(rows.iter().filter_map(|new| HoldReason::of(&new.row)));
+        assert!(matches!(reasons[..], [HoldReason::Quarantine(_), HoldReason::WithheldSpam("junk score 9")]));
     }
 
     #[test]

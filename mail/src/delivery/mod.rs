@@ -43,11 +43,6 @@ use protocols::smtp::{EnhancedCode, Mail, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// In the queue, the text of a quarantined message's first recipient: this, then the reason.
-pub(crate) const QUARANTINED: &str = "quarantined:";
-/// How that reason begins for spam that no mailbox would keep. It is stored and compared, so it never changes.
-pub(crate) const NOT_FORWARDED: &str = "spam is not forwarded,";
-
 /// A message that is complete and staged.
 #[derive(Clone)]
 pub struct Message {
@@ -89,8 +84,8 @@ struct Route {
 pub struct Withheld {
     /// Among those of the message's recipients.
     pub targets: BTreeSet<Target>,
-    /// For the queue listing.
-    pub reason: String,
+    /// The summary of the verdict, for the queue listing.
+    pub summary: String,
 }
 
 /// Who wants to know what became of a message.

@@ -3,7 +3,7 @@
 use super::Inbound;
 use super::forwarding::withhold;
 use super::spool::{Spool, is_local};
-use crate::delivery::{NOT_FORWARDED, Withheld};
+use crate::delivery::Withheld;
 use crate::spam::SpamFilter;
 use crate::spam::judge::Assessment;
 use crate::spam::sender::Sender;
@@ -58,8 +58,7 @@ pub async fn judge(
         let general = filter.verdict(&assessment, None).await;
         let targets =
             withhold((filter, &services.directory), &assessment, general.is_spam, &mut spool.recipients).await;
-        let reason = format!("{NOT_FORWARDED} {}", general.summary());
-        withheld = (!targets.is_empty()).then_some(Withheld { targets, reason });
+        withheld = (!targets.is_empty()).then(|| Withheld { targets, summary: general.summary() });
     }
     let verdict = filter.verdict(&assessment, spool.only_account()).await;
     spool.add_score(verdict.field());

@@ -1,10 +1,9 @@
 //! Removes expired spam that is held in the queue because no mailbox would keep it. Its sender is probably forged, so
 //! there is no bounce.
 
-use crate::delivery::NOT_FORWARDED;
+use crate::hold_reason::HoldReason;
 use crate::ids;
 use crate::limits::spam::outgoing::{EXPIRY_BATCH, PROPOSE_TIMEOUT};
-use crate::queue::hold_reason::quarantine_reason;
 use crate::replication::propose::propose_until;
 use crate::spam::SpamFilter;
 use futures::future::join_all;
@@ -22,7 +21,7 @@ pub(super) async fn expire(filter: &SpamFilter, shard: GroupId, before: i64) -> 
         page.retain(|(_, row)| seconds(row.accepted_at) < before);
         let Some(&(last, _)) = page.last() else { return Ok(()) };
         after = Some(last);
-        page.retain(|(_, row)| quarantine_reason(row).is_some_and(|reason| reason.starts_with(NOT_FORWARDED)));
+        page.retain(|(_, row)| matches!(HoldReason::of(row), Some(HoldReason::WithheldSpam(_))));
         let removals: Vec<_> = page.into_iter().map(|(message, _)| remove(filter, shard, message)).collect();
         join_all(removals).await.into_iter().collect::<Result<(), _>>()?;
     }

@@ -1,9 +1,9 @@
 //! The queue's part in holding an account's outgoing mail. [`crate::spam::outgoing`] decides.
 
 use super::worker::{Job, Worker};
+use crate::hold_reason::HoldReason;
 use crate::ids;
 use crate::spam::SpamFilter;
-use crate::spam::outgoing::HELD_TEXT;
 use model::queue::row::Progress;
 use model::queue::{Attempt, HELD, QueueCommand};
 use model::{AccountId, Command, Reply, UnixMillis};
@@ -39,8 +39,8 @@ impl Worker {
     pub(super) async fn hold(&self, job: &Job) {
         let message = job.message;
         let first = (0..).zip(&job.row.recipients).find(|(_, to)| to.progress.is_pending());
-        let attempt =
-            first.map(|(recipient, _)| Attempt { recipient, progress: Progress::Pending, text: HELD_TEXT.to_owned() });
+        let text = HoldReason::Account.last_text();
+        let attempt = first.map(|(recipient, _)| Attempt { recipient, progress: Progress::Pending, text });
         let report = QueueCommand::Report {
             message,
             holder: self.cluster.node(),

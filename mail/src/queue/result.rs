@@ -120,7 +120,11 @@ pub struct Obstacle {
 impl Obstacle {
     /// Something that may go away. `subject` and `detail` are those of RFC 3463.
     pub fn later(subject: u16, detail: u16, text: impl Into<String>) -> Self {
-        let reply = Reply::new(451, EnhancedCode::new(4, subject, detail), text.into());
+        Obstacle::deferred(Reply::new(451, EnhancedCode::new(4, subject, detail), text.into()))
+    }
+
+    /// As [`Self::later`], with a reply of this node.
+    pub fn deferred(reply: Reply) -> Self {
         Obstacle { verdict: Verdict::Later, reply, host: None }
     }
 
@@ -145,6 +149,20 @@ impl Obstacle {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_trace_has_words_for_each_verdict() {
+        for (verdict, words) in [
+            (Verdict::Delivered, "succeeded"),
+            (Verdict::Relayed { reports: true }, "succeeded"),
+            (Verdict::Refused, "failed permanently"),
+            (Verdict::Later, "failed temporarily"),
+            (Verdict::Soon, "failed temporarily"),
+        ] {
+            let details = [("verdict".to_owned(), verdict.name().to_owned())].into();
+            assert_eq!(crate::trace::sentence("delivery attempt", &details), format!("delivery attempt {words}"));
+        }
+    }
 
     #[test]
     fn a_reply_without_a_fitting_enhanced_code_gets_the_general_one() {

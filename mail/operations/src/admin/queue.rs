@@ -10,9 +10,8 @@ use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;
 use mail::directory::Resolution;
+use mail::hold_reason::{HoldReason, RelayFault};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
-use mail::queue::hold_reason::quarantine_reason;
-use mail::queue::relay_fault;
 use mail::retry::Expiry;
 use mail::settings::relay;
 use mail::submissions::SubmissionResults;
@@ -199,12 +198,11 @@ pub async fn queue_summary(admin: &Admin, most: u64) -> Result<QueueSummary, Adm
 impl QueueSummary {
     fn add(&mut self, message: MessageId, row: &QueueRow) {
         self.count += 1;
-        self.quarantined += u64::from(quarantine_reason(row).is_some());
+        self.quarantined += u64::from(HoldReason::of(row).and_then(HoldReason::quarantine_text).is_some());
         if row.attempts > 1 && !row.sender.is_empty() && !is_held(row) {
             self.oldest_deferred = Some(self.oldest_deferred.map_or(message, |oldest| oldest.min(message)));
         }
-        let mut pending = row.recipients.iter().filter(|recipient| recipient.progress.is_pending() && !is_held(row));
-        if let Some(reason) = pending.find_map(|recipient| relay_fault::reason(&recipient.last_text)) {
+        if let Some(reason) = RelayFault::text_of(row) {
             self.waiting_for_relay += 1;
             self.relay_fault = self.relay_fault.take().max(Some((message, reason.to_owned())));
         }

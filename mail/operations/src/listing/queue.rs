@@ -1,10 +1,9 @@
 //! The index of one shard's queue.
 
 use super::TextIndex;
+use mail::hold_reason::{HoldReason, RelayFault};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::limits::console::ID_DIGITS_MIN;
-use mail::queue::hold_reason::quarantine_reason;
-use mail::queue::relay_fault;
 use mail::replication::index::Index;
 use mail_api::admin::QueueState;
 use model::mailbox::MailboxCommand;
@@ -23,7 +22,7 @@ pub const WAITING_FOR_RELAY: u8 = 7;
 /// Why a message is in the queue at `now`.
 pub fn state(row: &QueueRow, now: UnixMillis) -> QueueState {
     match row.next_attempt_at {
-        HELD if quarantine_reason(row).is_some() => QueueState::Quarantined,
+        HELD if HoldReason::of(row).and_then(HoldReason::quarantine_text).is_some() => QueueState::Quarantined,
         HELD => QueueState::Held,
         at if row.attempts == 0 && row.lease.is_none() && at > now.max(row.accepted_at) => QueueState::Scheduled,
         _ => QueueState::Waiting,
@@ -43,10 +42,8 @@ pub fn ids_beginning(text: &str) -> Option<RangeInclusive<MessageId>> {
 }
 
 fn value(row: &QueueRow, now: UnixMillis) -> (String, u8) {
-    let mut pending = row.recipients.iter().filter(|recipient| recipient.progress.is_pending());
-    let is_relay_at_fault = pending.any(|recipient| relay_fault::reason(&recipient.last_text).is_some());
     match state(row, now) {
-        QueueState::Waiting if is_relay_at_fault => (text(row), WAITING_FOR_RELAY),
+        QueueState::Waiting if RelayFault::text_of(row).is_some() => (text(row), WAITING_FOR_RELAY),
         state => (text(row), state as u8),
     }
 }

@@ -14,12 +14,3 @@ mod tally;
 pub use hold::{Cause, HeldAccount};
 pub use release::HeldMail;
 pub use tally::Tallies;
-
-use model::queue::row::QueueRow;
-
-pub(crate) const HELD_TEXT: &str = mail_api::admin::QueueItem::HELD_TEXT;
-
-/// Whether the latest attempt at a message ended in a hold.
-fn has_held_text(row: &QueueRow) -> bool {
-    row.recipients.iter().any(|to| to.progress.is_pending() && to.last_text == HELD_TEXT)
-}

@@ -1,7 +1,7 @@
 //! Ends a hold, and sends or discards the account's mail in the queues of all shards.
 
-use super::has_held_text;
 use crate::directory::Resolution;
+use crate::hold_reason::HoldReason;
 use crate::ids;
 use crate::limits::spam::outgoing::{PROPOSE_TIMEOUT, RELEASE_BATCH};
 use crate::replication::propose::propose_until;
@@ -95,7 +95,7 @@ impl SpamFilter {
         selection: Selection,
     ) -> Result<Vec<MessageId>, ReadError> {
         let is_selected = |row: &QueueRow| match row.next_attempt_at {
-            HELD => has_held_text(row),
+            HELD => HoldReason::of(row) == Some(HoldReason::Account),
             _ => selection == Selection::Outgoing && self.leads_only_outside(row),
         };
         let (mut selected, mut after) = (Vec::new(), None);

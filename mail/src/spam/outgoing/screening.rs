@@ -1,10 +1,10 @@
 //! Judges and counts a user's message in the queue, where mail from every protocol passes at the time of sending.
 //! When that fails, the message is sent (I16).
 
-use super::has_held_text;
 use super::hold::HoldRow;
 use super::tally::{Tallies, Tally};
 use crate::dkim::Source;
+use crate::hold_reason::was_held_with_account;
 use crate::limits::spam::outgoing::MARGIN_TENTHS;
 use crate::optional::Step;
 use crate::spam::{SpamFilter, address_hash};
@@ -37,7 +37,7 @@ impl SpamFilter {
         queued: &QueueRow,
         body: impl Future<Output = io::Result<Arc<BodyReader>>>,
     ) -> bool {
-        let is_released = has_held_text(queued) && queued.next_attempt_at != HELD;
+        let is_released = was_held_with_account(queued) && queued.next_attempt_at != HELD;
         if is_released || !self.holds_outgoing() {
             return false;
         }

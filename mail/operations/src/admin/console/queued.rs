@@ -7,10 +7,10 @@ use crate::listing::queue::state;
 use cluster::Cluster;
 use cluster::runtime::blocking;
 use mail::body::beginning;
+use mail::hold_reason::HoldReason;
 use mail::limits::THREAD_HEADER_BYTES_MAX;
 use mail::limits::console::HEADER_CHARACTERS_MAX;
 use mail::optional::Step;
-use mail::queue::hold_reason::quarantine_reason;
 use mail::retry::Expiry;
 use mail_api::admin::{AdminError, Caller, QueueDetails, QueueEntry, QueueState, RoleName};
 use model::queue::row::QueueRow;
@@ -21,7 +21,8 @@ use protocols::mime::{Envelope, header_in_utf8};
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
 pub fn entry(message: MessageId, row: QueueRow, state: QueueState, expiry: &Expiry) -> QueueEntry {
-    QueueEntry { state, reason: quarantine_reason(&row).map(str::to_owned), item: item(message, row, expiry) }
+    let reason = HoldReason::of(&row).and_then(HoldReason::quarantine_text);
+    QueueEntry { state, reason, item: item(message, row, expiry) }
 }
 
 pub async fn show(admin: &Admin, caller: &Caller, text: &str) -> Result<QueueDetails, AdminError> {

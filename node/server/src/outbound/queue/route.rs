@@ -6,6 +6,7 @@ use super::tls_policy::{Demand, Records};
 use crate::config::relay::{self, Relay, Route};
 use crate::dns::{Dns, DnsError, Exchange};
 use crate::limits::HOST_ADDRESSES_MAX;
+use mail::hold_reason::RelayFault;
 use mail::ids;
 use mail::queue::result::Obstacle;
 use protocols::authentication::{Answer, Question};
@@ -192,7 +193,7 @@ pub fn no_records(host: &str, error: &DnsError) -> Obstacle {
 /// A relay without an address is a wrong setting here (RFC 3463 X.3.5), no fault of the recipient.
 fn no_address(host: &str, error: &DnsError, is_relay: bool) -> Obstacle {
     match error {
-        _ if is_relay => Obstacle::later(3, 5, format!("relay {host}: {error}")),
+        _ if is_relay => Obstacle::deferred(RelayFault::Address.reply(format!("relay {host}: {error}"))),
         DnsError::Bogus | DnsError::Trouble(_) => Obstacle::later(4, 3, format!("{host}: {error}")),
         _ => Obstacle::refused(1, 2, format!("{host}: {error}")),
     }

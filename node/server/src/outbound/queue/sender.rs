@@ -19,10 +19,10 @@ use crate::limits::{CONTENT_RATE_MIN, DESTINATION_TIMEOUT, MX_HOSTS_MAX, SESSION
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::delivery::bounded;
+use mail::hold_reason::RelayFault;
 use mail::limits::queue::SLOW_AFTER;
 use mail::queue::Outside;
 use mail::queue::parcel::Parcel;
-use mail::queue::relay_fault::defer_failed_login;
 use mail::queue::result::{Obstacle, RecipientResult, Verdict};
 use mail::queue::shares::Shares;
 use mail::reports::Counts;
@@ -335,6 +335,15 @@ impl Sender {
             deadline: errand.deadline,
         };
         Ok((converse(&self.connector, stream, introduction, errand.parcel).boxed().await, own_address))
+    }
+}
+
+/// Defers a recipient when the relay refused the login or demands one (RFC 4954 section 6).
+fn defer_failed_login(relay: &str, outcome: &mut Outcome) {
+    let (Outcome::Refused(report) | Outcome::TryLater(report)) = &*outcome else { return };
+    if report.stage == Stage::Auth || matches!(report.reply.code(), 530 | 534 | 535 | 538) {
+        let reply = RelayFault::Login.reply(format!("authentication at the relay {relay} failed: {}", report.reply));
+        *outcome = Outcome::TryLater(Report { stage: report.stage, reply: bounded(reply), from_remote: false });
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::smtp_client::Conversation;
 use mail::delivery::bounded;
-use mail::queue::relay_fault;
+use mail::hold_reason::RelayFault;
 use mail::queue::result::{Obstacle, Protection};
 use protocols::smtp::client::{Report, TlsPolicy};
 use protocols::smtp::{EnhancedCode, Reply};
@@ -77,17 +77,16 @@ impl Demand {
 
     /// As [`Self::obstacle`], for what went wrong in these words.
     pub fn unmet(&self, enhanced: Option<EnhancedCode>, text: &str) -> Obstacle {
+        // RFC 3463 X.7.5: cryptographic failure.
+        let enhanced = enhanced.filter(|enhanced| enhanced.class == 4).unwrap_or(EnhancedCode::new(4, 7, 5));
         let by = match self {
             Demand::Opportunistic | Demand::Observed => String::new(),
-            Demand::Relay => relay_fault::TLS_REQUIRED.to_owned(),
+            Demand::Relay => return Obstacle::deferred(bounded(RelayFault::Tls(enhanced).reply(text.to_owned()))),
             Demand::Message => " (TLS is required by the sender of the message)".to_owned(),
             Demand::Records(records) => format!(" (TLS is required by the TLSA records of {})", records.host),
             Demand::Encryption(host) => format!(" (TLS is required by the TLSA records of {host})"),
             Demand::Policy(domain) => format!(" (TLS is required by the MTA-STS policy of {domain})"),
         };
-        // RFC 3463 X.7.5: cryptographic failure.
-        let enhanced = enhanced.filter(|enhanced| enhanced.class == 4).unwrap_or(EnhancedCode::new(4, 7, 5));
-        let reply = bounded(Reply::new(451, enhanced, format!("{text}{by}")));
-        Obstacle { reply, ..Obstacle::later(7, 5, "") }
+        Obstacle::deferred(bounded(Reply::new(451, enhanced, format!("{text}{by}"))))
     }
 }
