@@ -4,6 +4,7 @@ use super::{Delivery, listed};
 use crate::TRACE;
 use crate::recipients::LocalTarget;
 use crate::scripts::{JUNK, is_spam};
+use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
 use model::mailbox::name::INBOX;
 use model::mailbox::view::folder_id;
@@ -46,7 +47,7 @@ impl Delivery {
             tracing::debug!(
                 target: TRACE,
                 %id, shard, to, folder, reason,
-                "in the mailbox, on a majority of its replicas"
+                "{}", TraceEvent::Filed
             );
         }
     }

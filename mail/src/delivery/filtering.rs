@@ -16,6 +16,7 @@ use crate::replication::rules::{by_latest_rules, confirmed_format};
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
 use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted, is_spam, refusal};
+use crate::trace::TraceEvent;
 use crate::{TRACE, ids};
 use cluster::ReadView;
 use cluster::runtime::blocking;
@@ -117,7 +118,9 @@ impl Delivery {
         for (target, decision) in targets.iter().zip(decisions) {
             results.push(match decision {
                 Decision::Refused(reply) => {
-                    tracing::debug!(target: TRACE, id = %arrival.id, to = target.address, "rejected by a Sieve script");
+                    tracing::debug!(
+                        target: TRACE, id = %arrival.id, to = target.address, "{}", TraceEvent::RejectedByScript
+                    );
                     Err(reply)
                 }
                 Decision::AsAddressed => {
@@ -170,7 +173,7 @@ impl Filing<'_> {
             match Sent::redirect(self.delivery, self.filters, &arrival, target, redirect).await {
                 Ok(sent) if is_spam(target) && sent.leads_outside() => {
                     let alias = &target.address;
-                    tracing::info!(id = %arrival.id, alias, "junk not forwarded to external recipients");
+                    tracing::info!(id = %arrival.id, alias, "{}", TraceEvent::JunkNotForwarded);
                     if copies.is_empty() {
                         copies.push(Copy::of(fallback));
                     }
@@ -187,7 +190,7 @@ impl Filing<'_> {
         }
         let is_rejected = mails.iter().any(|(mail, _)| mail.purpose == Purpose::Rejection);
         if is_rejected {
-            tracing::debug!(target: TRACE, id = %arrival.id, to = target.address, "rejected by a Sieve script");
+            tracing::debug!(target: TRACE, id = %arrival.id, to = target.address, "{}", TraceEvent::RejectedByScript);
         }
         taker.is_discarded = copies.is_empty() && taker.sent.is_empty() && !is_rejected;
         let mut chosen = Vec::new();
@@ -379,7 +382,7 @@ impl Filing<'_> {
         for (taker, _) in self.takers.iter().zip(&results).filter(|(_, result)| result.is_ok()) {
             if taker.is_discarded {
                 let from = self.arrival.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
-                tracing::info!(id = %message, from, to = taker.target.address, "message discarded by a Sieve script");
+                tracing::info!(id = %message, from, to = taker.target.address, "{}", TraceEvent::DiscardedByScript);
             }
             self.delivery.send(self.arrival, taker.target.account, &taker.sent).await?;
             for entry in &taker.seen {

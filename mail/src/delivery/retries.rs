@@ -8,6 +8,7 @@ use crate::ids;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::inbound::{RESUME_TRIES_MAX, STALLED_AFTER};
 use crate::replication::propose::propose_until;
+use crate::trace::TraceEvent;
 use cluster::runtime::timeout;
 use cluster::{Abandoned, ProposeError};
 use faults::Fault;
@@ -98,7 +99,7 @@ impl Delivery {
             earlier.retain(|record| record.message == last.message);
             let next = Abandoned { attempt, ..last };
             if self.take_over(&earlier, next).boxed().await? {
-                tracing::info!(id = %attempt, earlier = %last.message, "retry recognised");
+                tracing::info!(id = %attempt, earlier = %last.message, "{}", TraceEvent::RetryRecognised);
                 return Ok(Some(next));
             }
         }

@@ -10,6 +10,7 @@ use crate::optional::Step;
 use crate::recipients::{Fanout, LocalTarget, Resolved, Sender};
 use crate::replication::propose::propose_until;
 use crate::scripts::{Arrival, Filters};
+use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
 use model::directory::view::Target;
 use model::queue::QueueCommand;
@@ -153,7 +154,9 @@ impl Delivery {
             let refusal = match propose_until(&self.cluster, shard, message.id, command, ACCEPT_PATIENCE).await {
                 Ok(Applied::Done) => {
                     let to = listed(recipients.iter().map(|to| to.recipient.address.to_string()));
-                    tracing::debug!(target: TRACE, id = %cause.id, sent = %message.id, to, "a script sends a message");
+                    tracing::debug!(
+                        target: TRACE, id = %cause.id, sent = %message.id, to, "{}", TraceEvent::SentByScript
+                    );
                     continue;
                 }
                 Ok(_) => unavailable(),

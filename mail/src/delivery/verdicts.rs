@@ -10,6 +10,7 @@ use crate::recipients::LocalTarget;
 use crate::scripts::{Arrival, JUNK, is_spam};
 use crate::spam::judge::Assessment;
 use crate::spam::sender::Sender;
+use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
 use futures::{FutureExt as _, StreamExt as _, stream};
 use model::mailbox::row::SpecialUse;
@@ -84,7 +85,7 @@ impl Delivery {
             let (to, verdict) = (listed(addresses.iter()), if *is_spam { "spam" } else { "not spam" });
             let explained = |reason: &Reason| format!("{} ({reason})", reason.sentence().trim_end_matches('.'));
             let reasons = reasons.iter().map(explained).collect::<Vec<_>>().join(". ");
-            tracing::debug!(target: TRACE, %id, to, verdict, %score, %threshold, reasons, "judged by the spam filter");
+            tracing::debug!(target: TRACE, %id, to, verdict, %score, %threshold, reasons, "{}", TraceEvent::Judged);
         }
     }
 }

@@ -8,6 +8,7 @@ use super::{ContentFilter, Findings};
 use crate::TRACE;
 use crate::metrics::Refusal;
 use crate::optional::Step;
+use crate::trace::TraceEvent;
 use protocols::authentication::Policy;
 use protocols::smtp::{EnhancedCode, Reply};
 use spam::Verdict;
@@ -59,7 +60,9 @@ impl<F: ContentFilter> InboundSession<F> {
         let dkim: Vec<&str> = results.dkim.iter().map(|signature| signature.verdict.word.name()).collect();
         let (author, policy) = (&results.dmarc.domain, by.policy(results));
         let voucher = results.voucher();
-        tracing::info!(%id, %session, spf, dkim = dkim.join(" "), dmarc, author, voucher, ?policy, "sender checked");
+        tracing::info!(
+            %id, %session, spf, dkim = dkim.join(" "), dmarc, author, voucher, ?policy, "{}", TraceEvent::SenderChecked
+        );
         self.services.counts.iter().for_each(|counts| counts.add_message(self.peer, results, policy));
         if policy != Policy::Reject {
             return Ok(policy);
@@ -79,7 +82,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let Some(score) = score.flatten() else { return Ok(None) };
         let score = score.verdict(thresholds.junk);
         let (id, points) = (spool.id(), score.score.0.unsigned_abs() / 10);
-        tracing::info!(%id, session = %self.id, points, junk_from = thresholds.junk, "message scored");
+        tracing::info!(%id, session = %self.id, points, junk_from = thresholds.junk, "{}", TraceEvent::Scored);
         if thresholds.reject.is_some_and(|from| points >= from) {
             let reply = Reply::new(550, EnhancedCode::new(5, 7, 1), format!("Rejected with {}", score.summary()));
             return self.services.metrics.count(Refusal::Score, Err(reply));

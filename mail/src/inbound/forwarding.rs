@@ -5,6 +5,7 @@ use crate::directory::{Directory, Resolution};
 use crate::recipients::{Resolved, as_written};
 use crate::spam::SpamFilter;
 use crate::spam::judge::Assessment;
+use crate::trace::TraceEvent;
 use model::directory::view::Target;
 use std::collections::BTreeSet;
 
@@ -46,10 +47,10 @@ pub async fn withhold(
         }
         let (id, alias) = (assessment.id, &to.recipient.address);
         if to.targets.iter().any(is_local) {
-            tracing::info!(%id, %alias, "junk not forwarded to external recipients");
+            tracing::info!(%id, %alias, "{}", TraceEvent::JunkNotForwarded);
             to.targets.retain(|target| !withheld.contains(target));
         } else {
-            tracing::info!(%id, %alias, "junk held in the queue");
+            tracing::info!(%id, %alias, "{}", TraceEvent::JunkHeld);
             held.extend(withheld);
         }
     }

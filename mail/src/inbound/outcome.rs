@@ -4,7 +4,7 @@ use super::InboundSession;
 use super::spool::Spool;
 use crate::accounts::Account;
 use crate::delivery::{Message, listed};
-use crate::trace::{ACCEPTED, REFUSED};
+use crate::trace::{ACCEPTED, REFUSED, TraceEvent};
 use crate::{TRACE, ids};
 use protocols::smtp::server::{Abort, Refusal, Service, Stage};
 use protocols::smtp::{Mail, Reply};
@@ -17,11 +17,11 @@ impl<F> InboundSession<F> {
         let message = self.message.filter(|_| *stage == Stage::Message);
         self.is_refusal_logged |= message.is_some();
         let id = message.unwrap_or_else(|| ids::operation(self.services.clock.now()));
-        let what = match stage {
-            Stage::Connection => "connection",
-            Stage::Sender => "sender",
-            Stage::Recipient => "recipient",
-            Stage::Message => "message",
+        let event = match stage {
+            Stage::Connection => TraceEvent::ConnectionRefused,
+            Stage::Sender => TraceEvent::SenderRefused,
+            Stage::Recipient => TraceEvent::RecipientRefused,
+            Stage::Message => TraceEvent::MessageRefused,
         };
         let service = match self.service {
             Service::Mx => "smtp",
@@ -35,7 +35,7 @@ impl<F> InboundSession<F> {
         tracing::info!(
             target: REFUSED,
             %id, %session, service, %peer, helo, account, from, to, recipients, bytes, header_from, message_id, %reply,
-            "{what} refused"
+            "{event}"
         );
     }
 
@@ -47,12 +47,12 @@ impl<F> InboundSession<F> {
             _ => return,
         };
         if let Some(spool) = self.spool.as_ref().filter(|_| !self.is_refusal_logged) {
-            self.log_dropped(spool, "message aborted", Some(reason));
+            self.log_dropped(spool, TraceEvent::Aborted, Some(reason));
         }
     }
 
     /// Logs a message that is dropped without a negative reply.
-    pub(super) fn log_dropped(&self, spool: &Spool, event: &str, reason: Option<&str>) {
+    pub(super) fn log_dropped(&self, spool: &Spool, event: TraceEvent, reason: Option<&str>) {
         let (id, session, peer, envelope) = (spool.id(), self.id, self.peer, spool.envelope());
         let (helo, from) = (&envelope.helo, sender(&envelope.mail));
         let to = listed(envelope.recipients.iter().map(|to| to.address.to_string()));
@@ -74,10 +74,10 @@ impl<F> InboundSession<F> {
         tracing::info!(
             target: ACCEPTED,
             %id, %session, from, to, recipients, bytes, %peer, helo, header_from, message_id,
-            "message accepted"
+            "{}", TraceEvent::Accepted
         );
         if let Some(reason) = &message.quarantine {
-            tracing::debug!(target: TRACE, %id, reason, "held in quarantine");
+            tracing::debug!(target: TRACE, %id, reason, "{}", TraceEvent::Quarantined);
         }
     }
 

@@ -11,7 +11,7 @@ use crate::accounts::Account;
 use crate::delivery::{Answers, Handling, Message, Transmitted};
 use crate::ids::{self, SessionId};
 use crate::recipients::{Fanout, Resolved};
-use crate::trace::RECEIVING;
+use crate::trace::{RECEIVING, TraceEvent};
 use model::limits::RECIPIENTS_MAX;
 use model::{AccountId, MessageId};
 use protocols::smtp::header_peek::HeaderFacts;
@@ -166,7 +166,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let replies = if answers == Answers::Each { spool.envelope().recipients.len() } else { 1 };
         let (findings, judged) = match self.judge(&mut spool).await {
             Ok((findings, _)) if findings.is_discarded => {
-                self.log_dropped(&spool, "message discarded by a milter", None);
+                self.log_dropped(&spool, TraceEvent::DiscardedByMilter, None);
                 return vec![accepted(id)];
             }
             Ok(checked) => checked,
@@ -176,7 +176,7 @@ impl<F: ContentFilter> InboundSession<F> {
             }
         };
         if spool.recipients.is_empty() && !self.traps.is_empty() {
-            self.log_dropped(&spool, "message caught by a spam trap", None);
+            self.log_dropped(&spool, TraceEvent::Trapped, None);
             self.learn_if_trapped(judged.excerpt.as_ref());
             return vec![accepted(id); replies];
         }

@@ -13,6 +13,7 @@ use crate::recipients::Resolved;
 use crate::scripts::JUNK;
 use crate::spam::SpamFilter;
 use crate::spam::judge::Parsed;
+use crate::trace::TraceEvent;
 use cluster::{Bodies, Push};
 use model::directory::view::Target;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
@@ -166,10 +167,10 @@ impl Spool {
     /// members: that would cost this host its reputation. One without members here does, as no mailbox would keep the
     /// message; so does any for a user's mail. `reason` follows "because" in the trace.
     pub fn deliver_to_junk(&mut self, reason: &str) {
-        tracing::debug!(target: TRACE, id = %self.id, reason, "classified as junk");
+        tracing::debug!(target: TRACE, id = %self.id, reason, "{}", TraceEvent::ClassifiedAsJunk);
         for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
             if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
-                tracing::info!(id = %self.id, alias = %to.recipient.address, "junk not forwarded to external recipients");
+                tracing::info!(id = %self.id, alias = %to.recipient.address, "{}", TraceEvent::JunkNotForwarded);
                 to.targets.retain(is_local);
             }
             for target in &mut to.targets {

@@ -4,6 +4,7 @@
 use crate::accounts::Account;
 use crate::delivery::listed;
 use crate::spam::SpamFilter;
+use crate::trace::TraceEvent;
 use cluster::Cluster;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
@@ -56,7 +57,7 @@ impl Submitted {
             let waits_seconds = row.next_attempt_at.saturating_sub(row.accepted_at) / 1000;
             tracing::info!(
                 %id, account, from, to, expanded, recipients, bytes = row.size, waits_seconds,
-                "message accepted via JMAP"
+                "{}", TraceEvent::AcceptedViaJmap
             );
         }
     }

@@ -21,6 +21,7 @@ use crate::metrics::Metrics;
 use crate::recipients::{LocalTarget, outgoing_sender};
 use crate::retry::{Expiry, Retry};
 use crate::scripts::Arrival;
+use crate::trace::TraceEvent;
 use cluster::runtime::{blocking, sleep, timeout};
 use cluster::{BodyReader, Clock, Cluster};
 use futures::FutureExt as _;
@@ -341,6 +342,8 @@ pub(super) fn log(job: &Job, results: &[RecipientResult]) {
         let host = result.host.as_deref().unwrap_or("");
         let tls = result.protection.map_or("", Protection::name);
         let (from, attempt) = (&job.row.sender, job.row.attempts + 1);
-        tracing::info!(id = %message, from, to, %verdict, host, tls, %reply, attempt, "delivery attempt");
+        tracing::info!(
+            id = %message, from, to, %verdict, host, tls, %reply, attempt, "{}", TraceEvent::DeliveryAttempt
+        );
     }
 }

@@ -3,6 +3,7 @@
 use super::compiled::Active;
 use crate::limits::{SIEVE_FAILURE_INTERVAL_MS, SIEVE_FAILURE_TEXT_BYTES_MAX};
 use crate::optional::Step;
+use crate::trace::TraceEvent;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, object, objects};
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis};
@@ -47,7 +48,7 @@ impl OwnScript {
 /// Logs and counts an error of a script. Most are their authors' mistakes, so it is no warning.
 pub fn report(message: MessageId, account: AccountId, error: &RunError) {
     Step::Script.count_failure();
-    tracing::info!(id = %message, account = account.0, %error, "Sieve script failed, keeping the message");
+    tracing::info!(id = %message, account = account.0, %error, "{}", TraceEvent::ScriptFailed);
 }
 
 /// The changes that remember a failure; those of scripts that are gone are forgotten. `None` when the same one was noted a short time

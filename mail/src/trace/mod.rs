@@ -1,8 +1,10 @@
 //! The log events from which `mailnode trace` builds a message's history, and their wording. The node stores them.
 
+mod event;
 mod sentence;
 mod subject;
 
+pub use event::TraceEvent;
 pub use sentence::sentence;
 pub use subject::Subject;
 

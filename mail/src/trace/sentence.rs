@@ -1,6 +1,7 @@
 //! Words a traced event for operators. Events may come from nodes of other releases: any field may be missing, and an
 //! unknown event is shown with all its fields.
 
+use super::TraceEvent;
 use std::collections::BTreeMap;
 
 /// The text around a field's value; it is left out when the field is.
@@ -43,8 +44,14 @@ const REMARK: &[Clause] = &[(" for ", "to", ""), (" because ", "reason", ""), ("
 /// Fields for developers, which only the JSON output has.
 const INTERNAL: [&str; 3] = ["session", "shard", "other"];
 
-/// One line that says what happened. `event` is the message of the log event, and `details` are its non-empty fields.
-pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
+/// One line that says what happened. `message` is that of the log event, and `details` are its non-empty fields.
+pub fn sentence(message: &str, details: &BTreeMap<String, String>) -> String {
+    use TraceEvent::*;
+    let Some(event) = TraceEvent::parse(message) else {
+        let shown = details.iter().filter(|(name, _)| !INTERNAL.contains(&name.as_str()));
+        let add = |text, (name, value): (&String, _)| format!("{text}; {}: {value}", name.replace('_', " "));
+        return shown.fold(message.to_owned(), add);
+    };
     let say = |start: &str, clauses: &[Clause]| {
         clauses.iter().fold(start.to_owned(), |text, (before, field, after)| match details.get(*field) {
             value if *field == "header_from" && value == details.get("from") => text,
@@ -54,34 +61,26 @@ pub fn sentence(event: &str, details: &BTreeMap<String, String>) -> String {
     };
     let is_temporary = details.get("reply").is_some_and(|reply| reply.starts_with('4'));
     let refused = if is_temporary { "refused temporarily" } else { "refused" };
+    let name = event.to_string();
     match event {
-        "connection refused" => say(event, CONNECTION),
-        "sender refused" => say(&format!("{refused} at MAIL: mail"), ENVELOPE),
-        "recipient refused" => say(&format!("{refused} at RCPT: mail"), ENVELOPE),
-        "message refused" => say(&format!("{refused} at DATA: mail"), ENVELOPE),
-        "message accepted" | "message accepted via JMAP" | "message aborted" => say(event, ENVELOPE),
-        "message discarded by a milter" | "message discarded by a Sieve script" | "message caught by a spam trap" => {
-            say(&format!("{event}: mail"), ENVELOPE)
-        }
-        "in the mailbox, on a majority of its replicas" => say("in the mailbox", FILED),
-        "test message created" => say(event, REMARK),
-        "retry recognised" => say(event, &[(": the message is stored once, under the ID ", "earlier", "")]),
-        "sender checked" => say(event, CHECKED),
-        "message scored" => say(event, SCORED),
-        "judged by the spam filter" => say(event, JUDGED),
-        "junk not forwarded to external recipients" => say(event, &[(" of ", "alias", "")]),
-        "junk held in the queue" => {
-            say(event, &[(" until it is released or expires, as ", "alias", " has no mailbox here")])
-        }
-        "delivery attempt" => say(&(say(event, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),
-        "classified as junk" | "rejected by a Sieve script" | "changed by an operator" => say(event, REMARK),
-        "Sieve script failed, keeping the message" => say(event, &[(": ", "error", "")]),
-        "held in quarantine" => say(event, &[(" until an operator releases it: ", "reason", "")]),
-        "a script sends a message" => say(event, &[(" to ", "to", ""), (", with the ID ", "sent", "")]),
-        _ => {
-            let shown = details.iter().filter(|(name, _)| !INTERNAL.contains(&name.as_str()));
-            shown.fold(event.to_owned(), |text, (name, value)| format!("{text}; {}: {value}", name.replace('_', " ")))
-        }
+        ConnectionRefused => say(&name, CONNECTION),
+        SenderRefused => say(&format!("{refused} at MAIL: mail"), ENVELOPE),
+        RecipientRefused => say(&format!("{refused} at RCPT: mail"), ENVELOPE),
+        MessageRefused => say(&format!("{refused} at DATA: mail"), ENVELOPE),
+        Accepted | AcceptedViaJmap | Aborted => say(&name, ENVELOPE),
+        DiscardedByMilter | DiscardedByScript | Trapped => say(&format!("{name}: mail"), ENVELOPE),
+        Filed => say("in the mailbox", FILED),
+        RetryRecognised => say(&name, &[(": the message is stored once, under the ID ", "earlier", "")]),
+        SenderChecked => say(&name, CHECKED),
+        Scored => say(&name, SCORED),
+        Judged => say(&name, JUDGED),
+        JunkNotForwarded => say(&name, &[(" of ", "alias", "")]),
+        JunkHeld => say(&name, &[(" until it is released or expires, as ", "alias", " has no mailbox here")]),
+        DeliveryAttempt => say(&(say(&name, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),
+        TestMessageCreated | ClassifiedAsJunk | RejectedByScript | ChangedByOperator => say(&name, REMARK),
+        ScriptFailed => say(&name, &[(": ", "error", "")]),
+        Quarantined => say(&name, &[(" until an operator releases it: ", "reason", "")]),
+        SentByScript => say(&name, &[(" to ", "to", ""), (", with the ID ", "sent", "")]),
     }
 }
 
@@ -92,5 +91,50 @@ fn outcome(details: &BTreeMap<String, String>) -> &'static str {
         Some("Refused") => " failed permanently",
         Some("Later" | "Soon") => " failed temporarily",
         _ => "",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_messages_that_earlier_releases_recorded_keep_their_sentences() {
+        let fields = [("to", "b"), ("alias", "a"), ("shard", "1")];
+        let details = BTreeMap::from(fields.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        for (message, expected) in [
+            ("connection refused", "connection refused"),
+            ("sender refused", "refused at MAIL: mail to b"),
+            ("recipient refused", "refused at RCPT: mail to b"),
+            ("message refused", "refused at DATA: mail to b"),
+            ("message accepted", "message accepted to b"),
+            ("message accepted via JMAP", "message accepted via JMAP to b"),
+            ("message accepted by JMAP", "message accepted via JMAP to b"),
+            ("message aborted", "message aborted to b"),
+            ("message discarded by a milter", "message discarded by a milter: mail to b"),
+            ("message discarded by a Sieve script", "message discarded by a Sieve script: mail to b"),
+            ("message caught by a spam trap", "message caught by a spam trap: mail to b"),
+            ("in the mailbox, on a majority of its replicas", "in the mailbox of b"),
+            ("test message created", "test message created for b"),
+            ("retry recognised", "retry recognised"),
+            ("sender checked", "sender checked"),
+            ("message scored", "message scored"),
+            ("judged by the spam filter", "judged by the spam filter for b"),
+            ("junk not forwarded to external recipients", "junk not forwarded to external recipients of a"),
+            (
+                "junk held in the queue",
+                "junk held in the queue until it is released or expires, as a has no mailbox here",
+            ),
+            ("delivery attempt", "delivery attempt to b"),
+            ("classified as junk", "classified as junk for b"),
+            ("rejected by a Sieve script", "rejected by a Sieve script for b"),
+            ("changed by an operator", "changed by an operator for b"),
+            ("Sieve script failed, keeping the message", "Sieve script failed, keeping the message"),
+            ("held in quarantine", "held in quarantine"),
+            ("a script sends a message", "a script sends a message to b"),
+            ("of a later release", "of a later release; alias: a; to: b"),
+        ] {
+            assert_eq!(sentence(message, &details), expected);
+        }
     }
 }

@@ -16,6 +16,7 @@ use mail::retry::Expiry;
 use mail::settings::relay;
 use mail::submissions::SubmissionResults;
 use mail::time::rfc3339;
+use mail::trace::TraceEvent;
 use mail_api::admin::{AdminError, AdminReply, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::{Progress, QueueRow};
@@ -137,7 +138,7 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
             if let Some(removal) = removal {
                 removal.store(cluster, admin.services.clock.now()).await;
             }
-            tracing::debug!(target: TRACE, id = %message, said, "changed by an operator");
+            tracing::debug!(target: TRACE, id = %message, said, "{}", TraceEvent::ChangedByOperator);
             Ok(AdminReply::Done)
         }
     }

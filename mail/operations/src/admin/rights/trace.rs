@@ -1,7 +1,7 @@
 //! Confines a trace to the mail of a domain administrator's domains.
 
 use super::redaction::{Tenant, words};
-use mail::trace::{Subject, sentence};
+use mail::trace::{Subject, TraceEvent, sentence};
 use mail_api::admin::TraceItem;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -77,9 +77,8 @@ fn message_id(id: &str) -> Option<&str> {
     id.get(..31)
 }
 
-/// Whether its addresses are those that the client gave, except for those in `expanded`.
 fn is_envelope(event: &TraceItem) -> bool {
-    event.details.contains_key("peer") || event.event.starts_with("message accepted")
+    TraceEvent::parse(&event.event).is_some_and(|known| known.is_envelope(&event.details))
 }
 
 fn field<'a>(event: &'a TraceItem, name: &'static str) -> impl Iterator<Item = &'a str> {

@@ -5,6 +5,7 @@ use crate::admin::Admin;
 use mail::delivery::OwnMail;
 use mail::limits::admin::TEST_MESSAGE_LIFETIME_MS;
 use mail::recipients::Policy;
+use mail::trace::TraceEvent;
 use mail::{TRACE, ids};
 use mail_api::admin::{AdminError, TestMessage};
 use protocols::address::Address;
@@ -32,7 +33,7 @@ pub(super) async fn send(admin: &Admin, typed: &str) -> Result<TestMessage, Admi
         An administrator of {hostname} has sent this message as a test.\r\n\
         Reply to it to test incoming mail.\r\n"
     );
-    tracing::debug!(target: TRACE, %id, %to, "test message created");
+    tracing::debug!(target: TRACE, %id, %to, "{}", TraceEvent::TestMessageCreated);
     let mail = OwnMail { id, to, text, lifetime_ms: TEST_MESSAGE_LIFETIME_MS };
     let queued = host::of(admin)?.delivery().queue_own(policy, mail).await;
     queued.map_err(|error| AdminError::Unavailable(error.to_string()))?;

@@ -12,7 +12,7 @@ use mail::auth::passwords::Passwords;
 use mail::ids;
 use mail::inbound::Inbound;
 use mail::live::Live;
-use mail::trace::REFUSED;
+use mail::trace::{REFUSED, TraceEvent};
 use protocols::Limit;
 use protocols::smtp::server::Service;
 use std::net::IpAddr;
@@ -89,7 +89,9 @@ impl Protocol for Smtp {
             Refused::Closed => "the node is out of service",
         };
         let id = ids::operation(self.shared.get().inbound.clock.now());
-        tracing::debug!(target: REFUSED, %id, service = self.name(), %peer, reason, "connection refused");
+        tracing::debug!(
+            target: REFUSED, %id, service = self.name(), %peer, reason, "{}", TraceEvent::ConnectionRefused
+        );
     }
 
     fn serve(&self, connection: Connection, context: SessionContext) -> BoxFuture<'static, SessionSummary> {
