@@ -20,7 +20,7 @@ use std::io;
 use std::ops::{ControlFlow, Range};
 
 /// How the text of every error begins that is caused by a damaged file of the database.
-pub const DAMAGED: &str = "the database is damaged";
+const DAMAGED: &str = "the database is damaged";
 
 /// A set of rows with a purpose and a life of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

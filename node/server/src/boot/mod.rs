@@ -87,9 +87,7 @@ pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<Aft
     let config = Arc::new(config);
     let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
     let started = tokio::select! {
-        started = start(&config, sockets, is_setup) => {
-            started.map_err(|error| damage::with_remedy(error, &config.data))?
-        }
+        started = start(&config, sockets, is_setup) => started?,
         reason = signals.next() => {
             // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
             tracing::info!(reason, "shutdown requested during startup");
@@ -128,13 +126,15 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     make_data_directory(&config.data)?;
     raise_file_limit();
     damage::rebuild_if_scheduled(&config.data).await?;
-    let store = open_store(&config.data, config.block_cache_bytes).await?;
+    let store = open_store(&config.data, config.block_cache_bytes).await;
+    let store = store.map_err(|error| damage::with_remedy(error, false, &config.data))?;
+    let with_remedy = |error| damage::with_remedy(error, store.database_damage().is_some(), &config.data);
     let files = certificate_files(config)?;
     let tls = Tls::load(&files)?;
     let socket = admin::bind(&config.data)
         .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
     let was_member = config.data.join(storage::IDENTITY_FILE).exists();
-    let cluster = start_cluster(config, &store, &mut sockets).await?;
+    let cluster = start_cluster(config, &store, &mut sockets).await.map_err(with_remedy)?;
     founding::note(config, &cluster).await;
     let serving = async {
         let authorities = Arc::new(http_client::authorities());
@@ -150,7 +150,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
         biased;
         why = cluster.evicted() => return Err(BootError::Displaced(why)),
         () = cluster.removed() => return Err(BootError::Removed(config.data.clone())),
-        serving = serving => serving?,
+        serving = serving => serving.map_err(with_remedy)?,
     };
     let domain = local_domain(&services.directory, &config.domain);
     if !is_setup {
