@@ -12,6 +12,9 @@ const QUIET_LIBRARIES: &str =
 /// Below `info` the resolver logs each query, and those to DNS lists contain subscribers' keys (I14).
 const QUIET_RESOLVER: &str = "hickory=info";
 
+/// Released module names, and where a part of what they name is now.
+const MOVED: [(&str, &str); 2] = [("mail::", "mail_operations::"), ("node::", "node_server::")];
+
 /// The filter, and a warning for the operator. Directives without an overall level are added to the default.
 pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
     let directives = Vec::from_iter(text.split(',').map(str::trim).filter(|directive| !directive.is_empty()));
@@ -22,12 +25,28 @@ pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
         Some(level) if level >= LevelFilter::WARN => &[QUIET_LIBRARIES],
         Some(_) => &[],
     };
-    match EnvFilter::try_new([defaults, &directives].concat().join(",")) {
+    let moved =
+        |directive: &str| MOVED.iter().find_map(|(old, new)| Some(format!("{new}{}", directive.strip_prefix(old)?)));
+    let given = [defaults, &directives].concat();
+    let all = given.iter().flat_map(|directive| [Some((*directive).to_owned()), moved(directive)]).flatten();
+    match EnvFilter::try_new(Vec::from_iter(all).join(",")) {
         Ok(filter) => {
             let word = directives.iter().find(|word| word.chars().all(char::is_alphabetic) && !is_level(word));
             let warning = "is not a level (error, warn, info, debug, trace), so it is taken as a module name";
             (filter, word.map(|word| format!("MAILNODE_LOG: {word} {warning}")))
         }
         Err(error) => (parse("").0, Some(format!("MAILNODE_LOG is ignored: {error}"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_module_is_selected_by_its_released_name() {
+        let filter = parse("node::outbound=debug, mail::backup=trace").0.to_string();
+        assert!(filter.contains("node_server::outbound=debug"), "{filter}");
+        assert!(filter.contains("mail_operations::backup=trace"), "{filter}");
     }
 }
