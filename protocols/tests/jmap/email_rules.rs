@@ -156,7 +156,7 @@ fn the_emails_of_a_call_share_the_limit_of_texts() {
 }
 
 #[test]
-fn a_long_field_of_a_part_is_not_read_again_for_each_other_field() {
+fn a_repeated_field_of_a_part_is_found_among_many_others() {
     let mut part = json!({ "partId": "1", "location": "abcdefg ".repeat(500_000), "header:content-location": "a" });
     for number in 0..100_000 {
         part[format!("header:A{number}")] = json!("a");

@@ -4,11 +4,12 @@ use super::error::SetError;
 use super::object::Members;
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::ops::Deref;
 
 /// The object with a patch applied. `null` removes a member.
 pub fn apply(mut object: Members, patch: Members) -> Result<Members, SetError> {
-    if let Some(path) = covered_path(&patch) {
-        return Err(invalid(&path, "overlaps another patch"));
+    if let Some(path) = covered_path::<String>(&patch.keys().cloned().collect()) {
+        return Err(invalid(path, "overlaps another patch"));
     }
     for (path, value) in patch {
         let (parents, name) = path.rsplit_once('/').map_or((None, path.as_str()), |(above, name)| (Some(above), name));
@@ -24,12 +25,11 @@ pub fn apply(mut object: Members, patch: Members) -> Result<Members, SetError> {
     Ok(object)
 }
 
-/// A path that lies within another one.
-fn covered_path(patch: &Members) -> Option<String> {
-    let paths: BTreeSet<String> = patch.keys().cloned().collect();
-    patch.keys().find_map(|outer| {
-        let prefix = format!("{outer}/");
-        paths.range(prefix.clone()..).next().filter(|path| path.starts_with(&prefix)).cloned()
+/// A path that lies within another one. Takes one lookup for each path, however deep it is.
+fn covered_path<P: Ord + From<String> + Deref<Target = str>>(paths: &BTreeSet<P>) -> Option<&P> {
+    paths.iter().find_map(|outer| {
+        let prefix = format!("{}/", &**outer);
+        paths.range(P::from(prefix.clone())..).next().filter(|path| path.starts_with(&prefix))
     })
 }
 
@@ -52,6 +52,43 @@ pub fn unescape(token: &str) -> String {
 mod tests {
     use super::*;
     use serde_json::json;
+    use std::cell::Cell;
+    use std::cmp::Ordering;
+
+    thread_local! {
+        static COMPARISONS: Cell<usize> = const { Cell::new(0) };
+    }
+
+    /// A path that counts its comparisons.
+    #[derive(PartialEq, Eq)]
+    struct Counted(String);
+
+    impl Ord for Counted {
+        fn cmp(&self, other: &Self) -> Ordering {
+            COMPARISONS.set(COMPARISONS.get() + 1);
+            self.0.cmp(&other.0)
+        }
+    }
+
+    impl PartialOrd for Counted {
+        fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+            Some(self.cmp(other))
+        }
+    }
+
+    impl From<String> for Counted {
+        fn from(path: String) -> Self {
+            Counted(path)
+        }
+    }
+
+    impl Deref for Counted {
+        type Target = str;
+
+        fn deref(&self) -> &str {
+            &self.0
+        }
+    }
 
     fn patched(patch: Value) -> Result<Value, &'static str> {
         let object = json!({ "a": { "b": 1, "c/d": { "e": [1] } }, "f": 2 });
@@ -68,6 +105,14 @@ mod tests {
     #[test]
     fn overlaps_are_found_without_comparing_every_prefix() {
         assert_eq!(patched(json!({ "a": {}, "a-b": 1, "a/b": 3 })), Err("invalidPatch"));
+        let comparisons = |depth: usize| {
+            let paths = BTreeSet::from(["a", "b", "c"].map(|name| Counted(name.to_owned() + &"/x".repeat(depth))));
+            COMPARISONS.set(0);
+            assert!(covered_path(&paths).is_none());
+            COMPARISONS.get()
+        };
+        assert_ne!(comparisons(1), 0);
+        assert_eq!(comparisons(1_000), comparisons(1));
         let long = "/".repeat(9_000_000);
         assert_eq!(patched(json!({ long: 1 })), Err("invalidPatch"));
     }

@@ -151,19 +151,24 @@ fn with_other_fields(mut fields: String, mut part: Members, of: &str) -> Result<
         let tags = Vec::from_iter(tags.iter().filter_map(Value::as_str).filter(|tag| is_token(tag))).join(", ");
         fields.extend((!tags.is_empty()).then(|| field("Content-Language", &text(&tags))));
     }
-    let starts = fields.lines().filter(|line| !line.starts_with([' ', '\t']));
-    let mut written = vec!["Content-Type", "Content-Transfer-Encoding"];
-    written.extend(starts.filter_map(|line| line.split(':').next()));
+    let header = header_fields(fields.lines(), part, of)?;
+    Ok(fields + &header)
+}
+
+/// The fields of a part's header properties. None may repeat a field in the `lines` of its other properties.
+fn header_fields<'a>(lines: impl Iterator<Item = &'a str>, part: Members, of: &str) -> Result<String, SetError> {
+    let names = lines.filter_map(|line| line.split(':').next()).chain(["Content-Type", "Content-Transfer-Encoding"]);
+    let written: BTreeSet<String> = names.filter(|name| is_token(name)).map(str::to_ascii_lowercase).collect();
     let mut header = Header::default();
     for (name, value) in part {
         let property = HeaderProperty::parse(&name).filter(|_| name.starts_with("header:"));
         let Some(Ok(property)) = property else { return Err(invalid(of, &format!("a part's {name} cannot be set"))) };
-        if written.iter().any(|own| own.eq_ignore_ascii_case(&property.field)) {
+        if written.contains(&property.field.to_ascii_lowercase()) {
             return Err(invalid(of, "this field is already set by other properties"));
         }
         header.add_field(of, &property, &value)?;
     }
-    Ok(fields + &header.text())
+    Ok(header.text())
 }
 
 /// The method of an iCalendar object, which its type must name as well (RFC 6047 section 2.4).
@@ -180,4 +185,20 @@ pub fn is_media_type(text: &str) -> bool {
 pub fn is_token(text: &str) -> bool {
     let is_allowed = |octet: u8| octet.is_ascii_graphic() && !b"()<>@,;:\\\"/[]?=".contains(&octet);
     !text.is_empty() && text.len() <= 127 && text.bytes().all(is_allowed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    #[test]
+    fn a_long_field_of_a_part_is_not_read_again_for_each_other_field() {
+        let location = format!("Content-Location: a\r\n{}", " b\r\n".repeat(99));
+        let read = Cell::new(0);
+        let lines = location.lines().inspect(|_| read.set(read.get() + 1));
+        let part = (0..50).map(|number| (format!("header:A{number}"), json!("a"))).collect();
+        assert_eq!(header_fields(lines, part, "bodyStructure").unwrap().lines().count(), 50);
+        assert_eq!(read.get(), 100);
+    }
 }
