@@ -10,7 +10,7 @@ export default [
   ...svelte.configs.recommended,
   { languageOptions: { globals: globals.browser } },
   // Tests and tools run in Node, and pass functions to the browser.
-  { files: ["web/ui/{browser,dev}/**", "web/ui/*"], languageOptions: { globals: globals.node } },
+  { files: ["web/ui/{browser,dev}/**", "web/ui/*", "{bench,tests}/**"], languageOptions: { globals: globals.node } },
   {
     files: ["**/*.svelte", "**/*.svelte.ts", "**/*.svelte.js"],
     languageOptions: { parserOptions: { parser: typescript.parser } },

@@ -60,7 +60,7 @@ function backPicture(image, colour) {
 }
 
 export function darken() {
-  const backdrops = new Map([[document.body, { before: WHITE, after: DARK }]]);
+  const backdrops = new Map().set(document.body, { before: WHITE, after: DARK });
   // Everything is read before anything is written, because colours are inherited.
   const changes = [];
   for (const element of document.body.querySelectorAll(":not(br, wbr, script)")) {

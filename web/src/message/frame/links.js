@@ -10,7 +10,8 @@ const WARNING_STYLE =
 /** @returns {Set<HTMLElement>} The elements around the warnings. */
 export function markLinks() {
   const around = new Set();
-  for (const link of document.querySelectorAll('a[href^="http"]')) {
+  const links = /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll('a[href^="http"]'));
+  for (const link of links) {
     const shown = namedHost(link.textContent);
     link.title ||= link.href;
     if (!shown || bareHost(shown) === bareHost(link.hostname)) continue;
@@ -19,7 +20,9 @@ export function markLinks() {
     warning.textContent = ` [${link.hostname}]`;
     link.append(warning);
     link.title = link.href;
-    for (let outer = link; outer.parentElement !== document.body; outer = outer.parentElement)
+    /** @type {HTMLElement} */
+    let outer = link;
+    for (; outer.parentElement && outer.parentElement !== document.body; outer = outer.parentElement)
       around.add(outer);
   }
   return around;

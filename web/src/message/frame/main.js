@@ -3,7 +3,7 @@
 /* global arrangeText, darken, fit, isVisible, markLinks, markQuote, sizeImages, uncoverWarnings */
 
 const root = document.documentElement;
-const parts = [...document.querySelectorAll("body > div")];
+const parts = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("body > div")]);
 const post = (message) => parent.postMessage(message, "*");
 
 /** A node as data, from which the page builds what it prints. */
@@ -41,7 +41,7 @@ function measure() {
 function reportImages() {
   const isAlone = (image) =>
     image.matches("body > div > p:only-child > img:only-child") && !image.parentNode.textContent;
-  const images = [...document.querySelectorAll('img[src*="/inline/"]')];
+  const images = /** @type {HTMLImageElement[]} */ ([...document.querySelectorAll('img[src*="/inline/"]')]);
   const isFolded = root.classList.contains("folded");
   root.classList.remove("folded");
   const shown = images.filter((image) => image.naturalWidth > 0 && isVisible(image) && !isAlone(image));
@@ -73,7 +73,7 @@ document.addEventListener("click", (event) => {
   const link = event.target instanceof Element && event.target.closest('a[href^="mailto:"]');
   if (!link) return;
   event.preventDefault();
-  post({ type: "mailto", href: link.href });
+  post({ type: "mailto", href: /** @type {HTMLAnchorElement} */ (link).href });
 });
 document.addEventListener("keydown", (event) => {
   const { key, shiftKey, ctrlKey, altKey, metaKey } = event;

@@ -71,7 +71,7 @@ export function markQuote(part) {
   // A message that is only a quote would look empty.
   if (gap < 0) return false;
   for (const node of [...before.slice(0, gap), ...quote]) {
-    if (node instanceof Element) node.dataset.quote = "";
+    if (node instanceof Element) node.setAttribute("data-quote", "");
     else if (/[^ \t\r\n]/.test(node.data)) {
       const span = document.createElement("span");
       span.dataset.quote = "";
