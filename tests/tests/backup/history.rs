@@ -2,6 +2,7 @@
 
 use super::*;
 use tests::cluster::wait_until;
+use tests::programs::installed;
 use tests::real_mail::real_mail;
 
 const LARGE_BYTES: usize = 9_000_000;
@@ -106,6 +107,9 @@ fn a_recovery_starts_a_generation_that_follows_by_itself() {
 /// `tests/formats/backup.sh` has made it.
 #[test]
 fn a_backup_of_version_1_is_restored() {
+    if !installed(&["xz"]) {
+        return;
+    }
     let shell = Shell::new(None);
     let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/formats/backup-1.tar.xz");
     Program::new("tar", shell.home.path()).args(["-xf", archive]).run().ok();
