@@ -2,6 +2,10 @@
 //! constantly false and costs nothing; the `mailnode` binary does not compile in the other.
 #![forbid(unsafe_code)]
 
+mod marks;
+
+pub use marks::{RECORDS_MARKS, mark, mark_if, marks};
+
 use std::sync::atomic::{AtomicU8, AtomicU32, Ordering::Relaxed};
 
 /// Whether faults can be planted in this build.

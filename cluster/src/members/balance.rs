@@ -86,6 +86,7 @@ async fn transfer_leaderships(
         let id = group.context().group;
         let Some(node) = preferred.get(&id).filter(|node| **node != context.node) else { continue };
         let Some(replica) = group.replica().filter(|replica| replica.leadership().here) else { continue };
+        faults::mark_if("leadership kept after a transfer", || transferred.contains_key(&id));
         let Some(target) = transfer_target(context, &replica, *node).filter(|_| !transferred.contains_key(&id)) else {
             continue;
         };

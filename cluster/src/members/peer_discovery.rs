@@ -37,6 +37,8 @@ pub async fn discover_peers(context: &NodeContext, rows: Option<&DirectoryRows>,
     // Rows of nodes are never deleted: a node with a row is what the row says, or is no member any more.
     let is_new = |node: &NodeId| *node != context.node && rows.is_none_or(|rows| !rows.nodes.contains_key(node));
     let mut all: Peers = known.into_iter().filter(|(node, _)| is_new(node)).collect();
+    let is_unknown = |node: &NodeId| !peers.contains_key(node);
+    faults::mark_if("member discovered through another", || rows.is_some() && all.keys().any(is_unknown));
     all.extend(peers);
     all
 }

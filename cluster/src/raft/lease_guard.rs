@@ -53,6 +53,7 @@ impl LeaseGuard {
         state.ends.pop_front();
         let is_repeated = |end: &Option<LogId>| answer.as_ref().is_ok_and(|matching| end <= matching);
         state.is_delivering = !state.ends.front().is_some_and(is_repeated);
+        faults::mark_if("response withheld from the lease", || !state.is_delivering);
         state.is_delivering
     }
 }

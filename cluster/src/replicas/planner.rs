@@ -195,6 +195,9 @@ impl<'a> Planner<'a> {
     fn may_hold_shards(&self, node: NodeId) -> bool {
         let PlacementInput { groups, settled, .. } = self.input;
         let mut shards = groups.iter().filter(|(group, _)| !group.is_directory());
-        shards.any(|(group, row)| row.replica_on(node).is_some() || !settled.contains(group))
+        let is_listed = shards.clone().any(|(_, row)| row.replica_on(node).is_some());
+        let may_count = !is_listed && shards.any(|(group, _)| !settled.contains(group));
+        faults::mark_if("leaving node keeps the directory for a shard", || may_count);
+        is_listed || may_count
     }
 }

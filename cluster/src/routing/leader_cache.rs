@@ -176,6 +176,7 @@ impl Router {
             let leads = async {
                 // A stopped replica reports no more changes: without the backoff the next attempt would follow at once.
                 if replica.leadership_after(replica.leadership()).await.is_none() {
+                    faults::mark("request waits for a stopped replica");
                     std::future::pending::<()>().await;
                 }
             };

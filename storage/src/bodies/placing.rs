@@ -41,6 +41,7 @@ impl Bodies {
             (false, None) => self.is_placed(hash)?,
             (true, _) => self.is_whole(&path, hash)?,
         };
+        faults::mark_if("body torn or lost by a crash", || verify && !there);
         let placed = self.place_from(hash, there, inline, verify)?;
         if verify && placed == Placed::Yes {
             self.mend_copies(hash)?;
@@ -84,6 +85,7 @@ impl Bodies {
     /// After a crash: as [`Self::restore`] where a file is there. A body that nothing needs yet is not made.
     pub(crate) fn mend(&self, hash: &BodyHash, inline: Option<&[u8]>) -> io::Result<()> {
         if self.disk.stat(&place(hash))?.is_some() {
+            faults::mark("body of an unapplied entry verified");
             self.restore(hash, inline)?;
         }
         Ok(())

@@ -76,6 +76,7 @@ impl Simulated {
         let mut requests: Vec<Request> =
             state.waiting.extract_if(.., |other| other.log.shared.group == group).collect();
         drop(state);
+        faults::mark_if("blocking write behind waiting ones", || !requests.is_empty());
         requests.push(request);
         self.batches.carry_out(requests);
     }
