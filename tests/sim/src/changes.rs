@@ -1,14 +1,16 @@
 //! Machines that come and go for good while things go wrong: an operator invites a new one, takes an old one out, and
 //! tries again until it is done, as an operator does. Ends with as many machines as there were.
 
+use super::checks::outside::leader;
 use super::network::{Machine, address_of};
 use super::random::Random;
-use super::world::{LOOK, World};
+use super::world::{LOOK, World, groups};
 use cluster::runtime::{sleep, spawn, timeout};
 use cluster::{Cluster, Join};
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeState;
+use model::directory::view;
 use model::{Command, GroupId, NodeId, OperationId, Reply};
 use parking_lot::Mutex;
 use std::collections::BTreeSet;
@@ -142,6 +144,7 @@ async fn remove(world: &Arc<World>, machine: Machine) {
         }
     }
     loop {
+        mark_outdated_directory(world, machine, node);
         let through = world.any_machine();
         let state = world.ask(through, move |cluster| async move {
             cluster.nodes().await.ok().and_then(|nodes| nodes.get(&node).map(|row| row.state))
@@ -153,6 +156,21 @@ async fn remove(world: &Arc<World>, machine: Machine) {
     }
     world.retire(machine);
     world.happened("removal");
+}
+
+/// Marks what a leaving node does not know when all groups have released it, so that its directory stays as it is.
+fn mark_outdated_directory(world: &World, machine: Machine, node: NodeId) -> Option<()> {
+    let directory = |machine| world.cluster(machine)?.read_stale(GroupId::DIRECTORY).ok();
+    let placed = view::groups(&directory(leader(world, GroupId::DIRECTORY)?)?).ok()?;
+    if placed.values().all(|row| row.replica_on(node).is_none()) {
+        let known = view::nodes(&directory(machine)?).ok()?;
+        let is_active = || known.get(&node).is_some_and(|row| row.state == NodeState::Active);
+        faults::mark_if("released node does not know that it leaves", is_active);
+        let mut leaders = groups().filter_map(|group| world.cluster(leader(world, group)?));
+        let lacks_leader = || leaders.any(|leader| !known.contains_key(&leader.node()));
+        faults::mark_if("released node does not know a leader", lacks_leader);
+    }
+    Some(())
 }
 
 /// Says that a node leaves; `Some(false)` when that is refused.

@@ -37,6 +37,7 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
         }
         let Ok(name) = damage(&store, &hash, random.below(3), &mut random) else { continue };
         world.happened(name);
+        faults::mark("body damaged");
         if random.chance(50) {
             read(&world, machine, hash).await;
         }

@@ -26,10 +26,12 @@ pub mod random;
 mod run;
 mod scenarios;
 pub mod sessions;
+mod settings;
 mod sickness;
 mod turns;
 mod upgrade;
 mod world;
 
-pub use run::{Outcome, Settings, run};
+pub use run::{Outcome, run};
+pub use settings::Settings;
 pub use turns::take_turns;

@@ -14,13 +14,22 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 /// A long campaign is done in processes of so many seeds: what killed nodes leave in memory goes with each.
 const SEEDS_PER_PROCESS: u64 = 1_000;
 
-const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--sessions PERCENT] [--jmap PERCENT] [--admin PERCENT] [--backup PERCENT] [--disk-errors PERCENT] [--damage PERCENT] [--sickness PERCENT] [--divergence PERCENT]; RUST_LOG=info tells more";
+/// The exit code when no seed reaches the marks of `--find`.
+const NOT_FOUND: u8 = 3;
 
+const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on]
+    [--find MARK,...] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--KIND PERCENT]...
+KIND: sessions, jmap, admin, mixed, backup, changes, upgrade, disk-errors, damage, sickness, divergence
+RUST_LOG=info logs what happens";
+
+#[derive(Default)]
 struct Arguments {
     seeds: std::ops::Range<u64>,
     is_one: bool,
     twice: bool,
     goes_on: bool,
+    /// The run ends at the first seed that reaches all of these marks.
+    wanted: Vec<String>,
     settings: Settings,
     /// What each process of a long campaign is given besides its seeds.
     rest: Vec<String>,
@@ -60,6 +69,11 @@ fn main() -> ExitCode {
         if failed > 0 && !arguments.goes_on {
             return ExitCode::FAILURE;
         }
+        let is_reached = |mark: &String| outcome.marks.contains(mark.as_str());
+        if !arguments.wanted.is_empty() && outcome.violations.is_empty() && arguments.wanted.iter().all(is_reached) {
+            println!("seed {seed} reaches {}", arguments.wanted.join(", "));
+            return ExitCode::SUCCESS;
+        }
         (done, unknown) = (done + outcome.done, unknown + outcome.unknown);
         let count = seed + 1 - first;
         if !arguments.is_one && (count.is_multiple_of(50) || seed + 1 == arguments.seeds.end) {
@@ -67,7 +81,16 @@ fn main() -> ExitCode {
             println!("{count} seeds, {rate:.1} per second, {done} operations answered, {unknown} tries unknown");
         }
     }
-    if failed > 0 { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+    exit_code(&arguments, failed > 0)
+}
+
+/// After the last seed.
+fn exit_code(arguments: &Arguments, has_failed: bool) -> ExitCode {
+    match (has_failed, arguments.wanted.is_empty()) {
+        (true, _) => ExitCode::FAILURE,
+        (false, true) => ExitCode::SUCCESS,
+        (false, false) => ExitCode::from(NOT_FOUND),
+    }
 }
 
 /// Runs a process for each thousand seeds; failure when one failed, at once unless `--go-on` is given.
@@ -79,7 +102,11 @@ fn in_parts(arguments: &Arguments) -> ExitCode {
         let end = next.saturating_add(SEEDS_PER_PROCESS).min(arguments.seeds.end);
         let mut part = Command::new("/proc/self/exe");
         part.args(["--seeds", &format!("{next}..{end}")]).args(&arguments.rest);
-        failed |= !part.status().is_ok_and(|status| status.success());
+        match part.status().ok().and_then(|status| status.code()) {
+            Some(0) if !arguments.wanted.is_empty() => return ExitCode::SUCCESS,
+            Some(code) if code == 0 || code == i32::from(NOT_FOUND) => {}
+            _ => failed = true,
+        }
         if failed && !arguments.goes_on {
             return ExitCode::FAILURE;
         }
@@ -87,21 +114,21 @@ fn in_parts(arguments: &Arguments) -> ExitCode {
         let count = next - arguments.seeds.start;
         println!("{count} seeds in all, {:.1} per second", count as f64 / started.elapsed().as_secs_f64());
     }
-    if failed { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+    exit_code(arguments, failed)
 }
 
 fn tell(outcome: &Outcome) {
-    let Outcome { done, unknown, reads, commands, polls, length, faults, .. } = outcome;
+    let Outcome { done, unknown, reads, commands, polls, length, faults, marks, .. } = outcome;
     println!(
         "{done} operations answered, {unknown} tries unknown, {reads} reads, {commands} commands of sessions, {polls} task runs, {length:?} simulated"
     );
     println!("{faults:?}");
+    println!("marks: {}", Vec::from_iter(marks.iter().copied()).join(", "));
 }
 
 fn parse() -> Option<Arguments> {
     let mut given = std::env::args().skip(1).peekable();
-    let (seeds, settings) = (0..0, Settings::default());
-    let mut arguments = Arguments { seeds, is_one: false, twice: false, goes_on: false, settings, rest: Vec::new() };
+    let mut arguments = Arguments::default();
     while let Some(argument) = given.next() {
         match argument.as_str() {
             "--seed" => {
@@ -125,55 +152,16 @@ fn parse() -> Option<Arguments> {
                 arguments.twice = true;
                 arguments.rest.push(argument);
             }
-            "--sessions" => {
-                let percent = given.next()?;
-                arguments.settings.sessions_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--machines" => {
-                let count = given.next()?;
-                arguments.settings.machines = count.parse().ok()?;
-                arguments.rest.extend([argument, count]);
-            }
-            "--domains" => {
-                let count = given.next()?;
-                arguments.settings.domains = count.parse().ok()?;
-                arguments.rest.extend([argument, count]);
-            }
-            "--admin" => {
-                let percent = given.next()?;
-                arguments.settings.admin_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--damage" => {
-                let percent = given.next()?;
-                arguments.settings.damage_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--sickness" => {
-                let percent = given.next()?;
-                arguments.settings.sickness_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--divergence" => {
-                let percent = given.next()?;
-                arguments.settings.divergence_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--backup" => {
-                let percent = given.next()?;
-                arguments.settings.backup_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--jmap" => {
-                let percent = given.next()?;
-                arguments.settings.jmap_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
-            }
-            "--disk-errors" => {
-                let percent = given.next()?;
-                arguments.settings.disk_errors_percent = percent.parse().ok()?;
-                arguments.rest.extend([argument, percent]);
+            "--find" => {
+                if !faults::RECORDS_MARKS {
+                    eprintln!(
+                        "this build records no marks: leave out --release, or set MAILNODE_FAULTS=1 while building"
+                    );
+                    return None;
+                }
+                let marks = given.next()?;
+                arguments.wanted.extend(marks.split(',').map(|mark| mark.trim().to_owned()));
+                arguments.rest.extend([argument, marks]);
             }
             "--faults" => {
                 faults::ALL.iter().for_each(|fault| println!("{}", fault.name()));
@@ -189,7 +177,11 @@ fn parse() -> Option<Arguments> {
                 }
                 faults::plant(Some(fault));
             }
-            _ => return None,
+            _ => {
+                let value = given.next()?;
+                arguments.settings.set(&argument, &value)?;
+                arguments.rest.extend([argument, value]);
+            }
         }
     }
     (!arguments.seeds.is_empty()).then_some(arguments)

@@ -11,80 +11,29 @@ use super::executor::{Executor, Stuck};
 use super::network::{Machine, address_of};
 use super::random::Random;
 use super::sessions::{self, JmapUser, filed_mail, guest, organiser, pop3_user, sharer, snoozer};
+use super::settings::Settings;
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, scenarios, sickness, upgrade};
+use crate::administration::users;
 use crate::audits::{backup, same_mail, send_as, sequential, spam_hold, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
 use cluster::Join;
 use cluster::runtime::{Instant, sleep, spawn};
+use mail::accounts::Account;
 use model::directory::DirectoryCommand;
 use model::reply::Delivered;
 use model::{AccountId, Command, FORMAT, GroupId, OperationId, Reply};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
 /// Domains that are proposed together.
 const DOMAINS_AT_ONCE: u32 = 100;
-
-/// How long and how much.
-#[derive(Clone, Copy, Debug)]
-pub struct Settings {
-    /// Machines of the cluster.
-    pub machines: Machine,
-    /// Local domains that no client uses: they make the directory large.
-    pub domains: u32,
-    /// How long things go wrong, in simulated time.
-    pub length: Duration,
-    /// Steps of each client.
-    pub steps: u64,
-    /// How many seeds in a hundred exchange machines; they last twice as long.
-    pub changes_percent: u64,
-    /// How many seeds in a hundred have clients that speak IMAP and SMTP as well. Those that have none are as they are
-    /// with 0.
-    pub sessions_percent: u64,
-    /// How many seeds in a hundred have clients that speak JMAP, POP3 and more. Those that have none are as they are with 0.
-    pub jmap_percent: u64,
-    /// How many seeds in a hundred have disks that fail. Those that have none are as they are with 0.
-    pub disk_errors_percent: u64,
-    /// How many seeds in a hundred have damaged files and a scrub. Those that have none are as they are with 0.
-    pub damage_percent: u64,
-    /// How many seeds in a hundred run a backup to a target that fails. The others are as they are with 0.
-    pub backup_percent: u64,
-    /// How many seeds in a hundred have an administrator instead of mailbox clients. The others are as they are with 0.
-    pub admin_percent: u64,
-    /// How many seeds in a hundred, of those without an administrator, start at the format of an earlier release and
-    /// are upgraded during the faults.
-    pub upgrade_percent: u64,
-    /// How many seeds in a hundred have nodes that are alive and wrong. The others are as they are with 0.
-    pub sickness_percent: u64,
-    /// How many seeds in a hundred, with three machines, run only the scenario of diverged histories.
-    pub divergence_percent: u64,
-}
-
-impl Default for Settings {
-    fn default() -> Self {
-        Settings {
-            machines: 3,
-            domains: 0,
-            length: Duration::from_secs(8),
-            steps: 12,
-            changes_percent: 40,
-            sessions_percent: 50,
-            jmap_percent: 50,
-            disk_errors_percent: 50,
-            damage_percent: 20,
-            backup_percent: 20,
-            admin_percent: 15,
-            upgrade_percent: 30,
-            sickness_percent: 35,
-            divergence_percent: 8,
-        }
-    }
-}
+/// A simulated task that blocks runs the others on its own stack, and without optimisation each level takes 500 kB.
+const STACK_BYTES: usize = 64 * 1024 * 1024;
 
 /// What became of a seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -107,10 +56,25 @@ pub struct Outcome {
     pub length: Duration,
     /// Faults that happened, by name.
     pub faults: BTreeMap<&'static str, u64>,
+    /// The names of those faults, and the [`faults::mark`]s that were reached.
+    pub marks: BTreeSet<&'static str>,
 }
 
-/// Runs a seed.
+/// The clients that a seed has besides an administrator.
+#[derive(Clone, Copy)]
+struct Clients {
+    has_mailboxes: bool,
+    has_sessions: bool,
+    has_jmap: bool,
+}
+
+/// Runs a seed, on a thread of its own.
 pub fn run(seed: u64, settings: Settings) -> Outcome {
+    let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || simulate(seed, settings));
+    thread.expect("a thread").join().expect("the seed ends")
+}
+
+fn simulate(seed: u64, settings: Settings) -> Outcome {
     let executor = Executor::new(seed);
     let mut random = Random::new(seed ^ 0x006d_6169_6c6e_6f64);
     let plan = random.fork();
@@ -119,8 +83,10 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
     let mut sick = Random::new(seed ^ 0x7369_636b);
     let sick = sick.chance(settings.sickness_percent).then_some(sick);
     let has_admin = !diverges && Random::new(seed ^ 0x0061_646d_696e).chance(settings.admin_percent);
-    let has_sessions = !has_admin && Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
-    let has_jmap = !has_admin && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
+    let has_mailboxes = !has_admin || Random::new(seed ^ 0x626f_7468).chance(settings.mixed_percent);
+    let has_sessions = has_mailboxes && Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
+    let has_jmap = has_mailboxes && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
+    let clients = Clients { has_mailboxes, has_sessions, has_jmap };
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
     let mut damage = Random::new(seed ^ 0x6461_6d61_6765);
@@ -137,7 +103,7 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
             world.bucket.get_or_init(|| Bucket::new(bucket));
         }
         if !diverges {
-            live(&world, plan, settings, (has_sessions, has_jmap), (disks, damage), upgrade, sick).await;
+            live(&world, plan, settings, clients, (disks, damage), upgrade, sick).await;
         } else if form(&world, settings.machines, FORMAT).await {
             scenarios::divergence::run(&world, plan, settings.length).await;
         } else {
@@ -160,14 +126,15 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
     };
     violations.extend(executor.panics().into_iter().map(|panic| format!("a panic: {panic}")));
     let (trace, polls) = (executor.trace(), executor.polls());
-    Outcome { trace, violations, done, unknown, reads, commands, polls, length, faults }
+    let marks = faults::marks().into_iter().chain(faults.keys().copied()).collect();
+    Outcome { trace, violations, done, unknown, reads, commands, polls, length, faults, marks }
 }
 
 async fn live(
     world: &Arc<World>,
     mut plan: Random,
     settings: Settings,
-    (has_sessions, has_jmap): (bool, bool),
+    Clients { has_mailboxes, has_sessions, has_jmap }: Clients,
     (disks, mut damage): (Option<Random>, Option<Random>),
     mut upgrade: Option<Random>,
     mut sick: Option<Random>,
@@ -180,24 +147,26 @@ async fn live(
     }
     add_domains(world, settings.domains).await;
     let administration = world.administration.get();
+    let shards_with_accounts = if has_mailboxes { u64::from(SHARDS) } else { 0 };
+    // The directory has no id 0.
+    let first = u64::from(administration.is_some());
+    let accounts: Vec<AccountId> = (first..first + 2 * shards_with_accounts).map(AccountId).collect();
+    let mut owners = if has_mailboxes { owners_of(&accounts) } else { Vec::new() };
     if administration.is_some() {
         administration::prepare(world).await;
+        users::register(world, &owners).await;
     }
-    // These accounts are not in the directory, so the jobs of a seed with an administrator would delete them.
-    let shards_with_accounts = if administration.is_some() { 0 } else { u64::from(SHARDS) };
     world.book.lock().has_jmap = has_jmap;
     let exchanges = plan.chance(settings.changes_percent);
     let times = if exchanges || sick.is_some() { 2 } else { 1 };
     let steps = settings.steps * u64::from(times);
     let running = Arc::new(AtomicUsize::new(0));
-    let accounts: Vec<AccountId> = (0..2 * shards_with_accounts).map(AccountId).collect();
     let mut number = 0;
     let mut clients = Vec::new();
     for account in &accounts {
         number += 1;
         let mut client = Client::new(world, number);
-        let address = format!("a{}@example.org", account.0);
-        client.create_old_account(*account, address).await;
+        client.create_old_account(*account, correspondent(*account).address).await;
         clients.push((client, *account));
     }
     if let Some(random) = &mut sick {
@@ -213,8 +182,7 @@ async fn live(
     }
     for shard in 0..shards_with_accounts {
         number += 1;
-        let account = AccountId(1_000 + shard);
-        begin(&running, sequential::run(Client::new(world, number), account, steps));
+        begin(&running, sequential::run(Client::new(world, number), sequential::owner(shard), steps));
     }
     for shard in (1..=SHARDS).map(GroupId) {
         number += 1;
@@ -225,7 +193,13 @@ async fn live(
             .into_iter()
             .for_each(|client| begin(&running, client));
         begin(&running, spam_hold::run(world.clone()));
-    } else {
+    }
+    if administration.is_some() && has_mailboxes {
+        // Its client relies on a quota of its own.
+        owners.retain(|owner| owner.id != filed::SMALL);
+        begin(&running, users::run(world.clone(), owners, steps / 2));
+    }
+    if has_mailboxes {
         number += 1;
         begin(&running, send_as::run(Client::new(world, number), steps / 2));
         number += 1;
@@ -297,7 +271,7 @@ async fn live(
     liveness::check(world).await;
     upgrade::check(world, format).await;
     liveness::clients_end(world, || running.load(Relaxed)).await;
-    // Damaged bodies are only repaired at the end, and an administrator's jobs would delete the accounts.
+    // Damaged bodies are only repaired at the end, and an administrator's directory lacks the scenarios' accounts.
     if let Some(random) = sick.filter(|_| administration.is_none() && damage.is_none()) {
         scenarios::run(world, random, has_sessions).await;
     }
@@ -310,6 +284,7 @@ async fn live(
         same_mail::check(world, shared).await;
     }
     spam_hold::check(world).await;
+    let cancelled = submissions::cancelled_by_deletion(world, shared);
     let is_drained = tokio::select! {
         biased;
         is_drained = outside::drain(world) => is_drained,
@@ -319,6 +294,8 @@ async fn live(
         // A deleted message is cancelled when it falls due, which a clock that jumped can put off until now.
         if has_jmap {
             submissions::check(world, shared);
+            let is_late = || cancelled.is_some() && submissions::cancelled_by_deletion(world, shared) > cancelled;
+            faults::mark_if("deleted message cancelled during the drain", is_late);
         }
         outside::check(world);
     }
@@ -349,6 +326,19 @@ async fn live(
         filed::check(world);
     }
     bodies::check(world);
+}
+
+/// Every account whose mailboxes a client may use, but for those of the scenarios.
+fn owners_of(correspondents: &[AccountId]) -> Vec<Account> {
+    let others = [snoozer::ACCOUNT, pop3_user::ACCOUNT, filed::SORTED, filed::SMALL];
+    let in_sessions = application::accounts().into_iter().chain(application::SHARING).chain(others);
+    let correspondents = correspondents.iter().copied().map(correspondent);
+    let sequential = (0..u64::from(SHARDS)).map(sequential::owner);
+    correspondents.chain(sequential).chain(in_sessions.map(application::owner)).chain([undelete::owner()]).collect()
+}
+
+fn correspondent(id: AccountId) -> Account {
+    Account { id, shard: shard_of(id), address: format!("a{}@example.org", id.0) }
 }
 
 fn begin(running: &Arc<AtomicUsize>, client: impl Future<Output = ()> + Send + 'static) {

@@ -1,5 +1,5 @@
 //! Seeds with an administrator. Every node runs `mail_operations::admin` and `mail::jobs` over its own replica of the directory.
-//! These seeds have no other mailbox clients: their accounts are not in the directory, so the jobs would delete them.
+//! Some of these seeds have mail clients too, whose accounts `users` adds to the directory.
 //!
 //! ```text
 //! accounts, dkim, settings → execute → world::admin_node (Admin, Jobs) → cluster
@@ -16,6 +16,7 @@ mod login_source;
 mod password_link;
 pub mod settings;
 mod spam;
+pub mod users;
 
 use crate::executor;
 use crate::network::Machine;

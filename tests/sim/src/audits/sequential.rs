@@ -5,7 +5,9 @@
 use crate::book::Mail;
 use crate::checks::uids::Seen;
 use crate::client::{Client, hash_of};
+use crate::world::shard_of;
 use cluster::runtime::sleep;
+use mail::accounts::Account;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, StoreMode};
@@ -22,9 +24,14 @@ struct Expected {
     archive: (FolderId, Folder),
 }
 
+/// The account of such a client. Consecutive numbers are in different shards.
+pub fn owner(number: u64) -> Account {
+    let id = AccountId(1_000 + number);
+    Account { id, shard: shard_of(id), address: format!("s{}@example.org", id.0) }
+}
+
 /// Uses an account of its own for so many steps.
-pub async fn run(mut client: Client, account: AccountId, steps: u64) {
-    let address = format!("s{}@example.org", account.0);
+pub async fn run(mut client: Client, Account { id: account, address, .. }: Account, steps: u64) {
     client.command(account, MailboxCommand::CreateAccount { account, address }).await;
     let (Some(inbox), Some(archive)) = (client.read(account, "INBOX").await, client.read(account, "Archive").await)
     else {

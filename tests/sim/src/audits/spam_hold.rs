@@ -5,6 +5,7 @@ use crate::administration::accounts::{import, pause};
 use crate::administration::{execute, on};
 use crate::client::Client;
 use crate::world::administration::DOMAIN;
+use crate::world::application::accounts;
 use crate::world::{SHARDS, World};
 use cluster::runtime::sleep;
 use mail::spam::outgoing::HeldMail;
@@ -72,15 +73,25 @@ async fn is_held_everywhere(world: &World, account: AccountId) -> bool {
 
 /// Runs while the queues drain: a message that has not been tried yet can cause another hold.
 pub async fn keep_releasing(world: &World) -> Infallible {
+    let has_jmap = world.book.lock().has_jmap;
     while world.administration.get().is_some() {
         release(world).await;
+        // The model is trained on random labels, so it may take the JMAP clients' mail for spam.
+        if has_jmap {
+            release_account(world, accounts()[0]).await;
+        }
         sleep(Duration::from_secs(2)).await;
     }
     std::future::pending().await
 }
 
 async fn release(world: &World) {
-    let Some(account) = spammer(world).await else { return };
+    if let Some(account) = spammer(world).await {
+        release_account(world, account).await;
+    }
+}
+
+async fn release_account(world: &World, account: AccountId) {
     let released =
         on(world, world.any_machine(), |node| async move { node.spam.release(account, HeldMail::Send).await });
     if matches!(released.await, Some(Ok(Some(1..)))) {

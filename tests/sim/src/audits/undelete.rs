@@ -84,7 +84,8 @@ async fn act(world: &Arc<World>, action: Action, ids: Option<Vec<String>>) -> De
     until_done(world, attempt).await
 }
 
-fn owner() -> Account {
+/// The client's account.
+pub fn owner() -> Account {
     Account { id: ACCOUNT, shard: shard_of(ACCOUNT), address: ADDRESS.into() }
 }
 

@@ -131,6 +131,7 @@ async fn diverge_with_joins(stage: &mut Stage) -> Option<[History; 2]> {
     images.into_iter().for_each(|(machine, image)| world.roll_back(machine, image));
     world.happened("divergence");
     world.happened("join in a lost history");
+    faults::mark_if("two joins in a lost history", || newcomers.clone().count() == 2);
     world.start(other);
     world.start(stage.sick);
     let second = live(stage, "second").await;

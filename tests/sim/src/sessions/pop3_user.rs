@@ -14,7 +14,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-const ACCOUNT: AccountId = AccountId(5_003);
+/// The account.
+pub const ACCOUNT: AccountId = AccountId(5_003);
 /// How long an answer is waited for.
 const PATIENCE: Duration = Duration::from_secs(5);
 

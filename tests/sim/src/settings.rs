@@ -1,0 +1,87 @@
+//! The size of a run, and the share of seeds that has each kind of client and fault.
+
+use crate::network::Machine;
+use std::time::Duration;
+
+/// How long and how much.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings {
+    /// Machines of the cluster.
+    pub machines: Machine,
+    /// Local domains that no client uses: they make the directory large.
+    pub domains: u32,
+    /// How long things go wrong, in simulated time.
+    pub length: Duration,
+    /// Steps of each client.
+    pub steps: u64,
+    /// How many seeds in a hundred exchange machines; they last twice as long.
+    pub changes_percent: u64,
+    /// How many seeds in a hundred have clients that speak IMAP and SMTP as well. Those that have none are as they are
+    /// with 0.
+    pub sessions_percent: u64,
+    /// How many seeds in a hundred have clients that speak JMAP, POP3 and more. The others are as they are with 0.
+    pub jmap_percent: u64,
+    /// How many seeds in a hundred have disks that fail. Those that have none are as they are with 0.
+    pub disk_errors_percent: u64,
+    /// How many seeds in a hundred have damaged files and a scrub. Those that have none are as they are with 0.
+    pub damage_percent: u64,
+    /// How many seeds in a hundred run a backup to a target that fails. The others are as they are with 0.
+    pub backup_percent: u64,
+    /// How many seeds in a hundred have an administrator. The others are as they are with 0.
+    pub admin_percent: u64,
+    /// How many seeds in a hundred, of those with an administrator, have mail clients too. The others are as with 0.
+    pub mixed_percent: u64,
+    /// How many seeds in a hundred, of those without an administrator, start at the format of an earlier release and
+    /// are upgraded during the faults.
+    pub upgrade_percent: u64,
+    /// How many seeds in a hundred have nodes that are alive and wrong. The others are as they are with 0.
+    pub sickness_percent: u64,
+    /// How many seeds in a hundred, with three machines, run only the scenario of diverged histories.
+    pub divergence_percent: u64,
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        Settings {
+            machines: 3,
+            domains: 0,
+            length: Duration::from_secs(8),
+            steps: 12,
+            changes_percent: 40,
+            sessions_percent: 50,
+            jmap_percent: 50,
+            disk_errors_percent: 50,
+            damage_percent: 20,
+            backup_percent: 20,
+            admin_percent: 15,
+            mixed_percent: 50,
+            upgrade_percent: 30,
+            sickness_percent: 35,
+            divergence_percent: 8,
+        }
+    }
+}
+
+impl Settings {
+    /// Applies an option of `sim`; `None` when it or its value is invalid.
+    pub fn set(&mut self, option: &str, value: &str) -> Option<()> {
+        let percent = || value.parse::<u64>().ok();
+        match option {
+            "--machines" => self.machines = value.parse().ok()?,
+            "--domains" => self.domains = value.parse().ok()?,
+            "--changes" => self.changes_percent = percent()?,
+            "--sessions" => self.sessions_percent = percent()?,
+            "--jmap" => self.jmap_percent = percent()?,
+            "--disk-errors" => self.disk_errors_percent = percent()?,
+            "--damage" => self.damage_percent = percent()?,
+            "--backup" => self.backup_percent = percent()?,
+            "--admin" => self.admin_percent = percent()?,
+            "--mixed" => self.mixed_percent = percent()?,
+            "--upgrade" => self.upgrade_percent = percent()?,
+            "--sickness" => self.sickness_percent = percent()?,
+            "--divergence" => self.divergence_percent = percent()?,
+            _ => return None,
+        }
+        Some(())
+    }
+}
