@@ -2,10 +2,7 @@
 
 use super::limits::{HOST_BYTES_MAX, LINK_DOMAINS_MAX};
 use crate::Excerpt;
-
-/// Labels below a country code under which domains are registered, as in `co.uk`.
-const REGISTRIES: [&str; 17] =
-    ["ac", "biz", "co", "com", "edu", "go", "gob", "gouv", "gov", "gv", "ltd", "me", "mil", "ne", "net", "or", "org"];
+use psl::{Suffix, Type};
 
 /// A host name in A-labels and lower case. `None` for IP addresses, single labels and invalid names.
 pub(super) fn host_name(text: &str) -> Option<String> {
@@ -22,13 +19,33 @@ pub fn with_parents(domain: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(domain), |domain| domain.split_once('.').map(|(_, parent)| parent))
 }
 
-/// The registered domain of a host. An estimate, because a copy of the Public Suffix List would age.
+/// The domain that a registry has delegated, by the ICANN section of the Public Suffix List: `github.io` for
+/// `www.shop.github.io`. DNS lists have these names, and a service spreads one customer's links over its hosts.
 pub(super) fn registered_domain(host: &str) -> &str {
-    let is_suffix = |name: &str| match name.split_once('.') {
-        Some((second, top)) => top.len() == 2 && REGISTRIES.contains(&second),
-        None => true,
-    };
-    with_parents(host).take_while(|name| !is_suffix(name)).last().unwrap_or(host)
+    let mut suffixes = with_parents(host).filter_map(public_suffix);
+    one_label_below(suffixes.find(|suffix| suffix.typ() != Some(Type::Private)), host)
+}
+
+/// The domain that its owner has named, by the whole list: `shop.github.io` for `www.shop.github.io`.
+pub(super) fn owned_domain(host: &str) -> &str {
+    one_label_below(public_suffix(host), host)
+}
+
+fn one_label_below<'h>(suffix: Option<Suffix<'_>>, host: &'h str) -> &'h str {
+    let suffix_bytes = suffix.map_or(0, |suffix| suffix.as_bytes().len());
+    with_parents(host).take_while(|name| name.len() > suffix_bytes).last().unwrap_or(host)
+}
+
+/// The list is generated inline code, and each copy of it takes seconds to compile.
+#[inline(never)]
+fn public_suffix(host: &str) -> Option<Suffix<'_>> {
+    psl::suffix(host.as_bytes())
+}
+
+/// Whether two hosts belong to one site. That of a public suffix, such as `www.nhs.uk`, includes the hosts below it.
+pub(super) fn is_same_site(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|host| registered_domain(host).trim_start_matches("www."));
+    with_parents(one).any(|name| name == other) || with_parents(other).any(|name| name == one)
 }
 
 /// Hosts without a scheme, which mail programs turn into links.

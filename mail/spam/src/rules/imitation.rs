@@ -1,6 +1,6 @@
 //! Names and domains that a reader takes for others. Domains are in Unicode form and lower case.
 
-use super::hosts::{registered_domain, with_parents};
+use super::hosts::{owned_domain, with_parents};
 use super::limits::{NAME_CHARACTERS_MAX, TYPO_CHARACTERS_MIN};
 use std::sync::LazyLock;
 use unicode_normalization::UnicodeNormalization;
@@ -15,56 +15,34 @@ static ROLE_WORDS: LazyLock<String> = LazyLock::new(|| {
 /// Parts of the addresses from which services write in their users' names.
 const NOTIFIERS: [&str; 7] = ["confluence", "gitlab", "invit", "jira", "noreply", "notif", "notreply"];
 
-/// A form that is equal for texts that look alike: without case, accents and invisible characters, and with one letter
-/// for each set of common homoglyphs.
+/// A form that is equal for texts that look alike: without case, accents and invisible characters, and with Latin
+/// letters in the place of their homoglyphs.
 pub fn skeleton(text: &str) -> String {
     let letters = text.chars().filter(|letter| !is_ignored(*letter)).take(NAME_CHARACTERS_MAX).nfkd();
-    let letters = letters.map(capital_prototype).flat_map(char::to_lowercase).filter(|letter| !is_ignored(*letter));
-    letters.map(prototype).collect::<String>().replace("rn", "m").replace("vv", "w")
+    let letters = letters.filter(|letter| !is_ignored(*letter)).map(prototype).flat_map(char::to_lowercase);
+    // Without case, `i` is `I`, which looks like `l`.
+    letters.collect::<String>().replace('i', "l").replace("rn", "m").replace("vv", "w")
 }
 
-/// Accents, and characters without width.
+/// Accents, and the characters without width, which UTS 39 drops.
 fn is_ignored(letter: char) -> bool {
-    matches!(letter, '\u{ad}' | '\u{300}'..='\u{36f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}'
-        | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}')
+    let is_invisible = || unicode_security::skeleton(letter.encode_utf8(&mut [0; 4])).next().is_none();
+    !letter.is_ascii() && (matches!(letter, '\u{300}'..='\u{36f}') || is_invisible())
 }
 
-/// Greek capitals that resemble another Latin letter than their small forms do.
-fn capital_prototype(letter: char) -> char {
-    match letter {
-        'Ζ' => 'Z',
-        'Η' => 'H',
-        'Ν' => 'N',
-        'Υ' => 'Y',
-        other => other,
-    }
-}
-
-/// The Latin letter that a digit or a Cyrillic, Greek or phonetic letter resembles in either case.
+/// The Latin letter that a letter or digit resembles by UTS 39: as it is written, or else in the other case. The rest
+/// of that table would merge honest names (`末` and `未`, `Б` and `В`) and turn separators into letters (`|`).
 fn prototype(letter: char) -> char {
-    match letter {
-        'а' | 'α' | 'ɑ' => 'a',
-        'в' | 'β' => 'b',
-        'с' => 'c',
-        'ԁ' => 'd',
-        'е' | 'ε' => 'e',
-        'ɡ' => 'g',
-        'һ' | 'н' => 'h',
-        'ј' => 'j',
-        'к' | 'κ' => 'k',
-        '1' | 'i' | 'ı' | 'і' | 'ι' | 'ӏ' | 'ł' => 'l',
-        'м' | 'μ' => 'm',
-        '0' | 'о' | 'ο' | 'ø' => 'o',
-        'р' | 'ρ' => 'p',
-        'ԛ' => 'q',
-        'ѕ' => 's',
-        'т' | 'τ' => 't',
-        'ν' => 'v',
-        'ԝ' => 'w',
-        'х' | 'χ' => 'x',
-        'у' => 'y',
-        other => other,
+    if letter.is_ascii_alphabetic() || !letter.is_alphanumeric() {
+        return letter;
     }
+    // The stroke is that of `ø` and `ł`.
+    let latin = |form: &String| {
+        let shape: String = unicode_security::skeleton(form).filter(|part| *part != '\u{338}').collect();
+        shape.parse().ok().filter(char::is_ascii_alphabetic)
+    };
+    let forms = [letter.to_string(), letter.to_uppercase().to_string(), letter.to_lowercase().to_string()];
+    forms.iter().find_map(latin).unwrap_or(letter)
 }
 
 /// What is compared of a display name: its words in any order, without initials and comments around it. `None` for
@@ -113,10 +91,10 @@ pub fn shows_address_in(name: &str, domain: &str) -> bool {
     name.split('@').skip(1).any(|rest| rest.split(ends_domain).next() == Some(domain.as_str()))
 }
 
-/// Whether `host` has one typo in the first label of `local`'s registered domain, or has that domain in front of
+/// Whether `host` has one typo in the first label of `local`'s owned domain, or has that domain in front of
 /// another. The same name under another top-level domain often has the same owner, and does not count.
 pub fn is_variation(host: &str, local: &str) -> bool {
-    let (foreign, local) = (registered_domain(host), registered_domain(local));
+    let (foreign, local) = (owned_domain(host), owned_domain(local));
     let (Some((name, suffix)), Some((own, own_suffix))) = (foreign.split_once('.'), local.split_once('.')) else {
         return false;
     };

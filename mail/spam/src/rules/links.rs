@@ -1,6 +1,6 @@
 //! Links whose text names one host and whose target is another. Click tracking does the same, and is spared.
 
-use super::hosts::{host_name, registered_domain};
+use super::hosts::{host_name, is_same_site, registered_domain};
 use super::limits::TRACKED_LINKS_MIN;
 use crate::{Author, Link};
 
@@ -22,10 +22,9 @@ fn is_deceptive(link: &Link, links: &[Link], authors: &[Author]) -> bool {
     let Some(target) = host_name(&link.host) else {
         return link.host.starts_with(|first: char| first.is_ascii_digit() || first == '[');
     };
-    let is_shown = |host: &str| registered_domain(host) == registered_domain(&shown);
     let mut authors = authors.iter().filter_map(|author| host_name(author.address.rsplit_once('@')?.1));
-    !is_shown(&target)
-        && !authors.any(|domain| is_shown(&domain))
+    !is_same_site(&target, &shown)
+        && !authors.any(|domain| is_same_site(&domain, &shown))
         && !link.is_redirect
         && !is_tracker(&link.host, links)
 }

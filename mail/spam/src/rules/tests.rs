@@ -97,6 +97,57 @@ fn domains_look_alike_by_homoglyphs_typos_and_prefixes() {
 }
 
 #[test]
+fn homoglyphs_of_any_script_read_as_latin_letters() {
+    for (odd, latin) in [
+        ("аαɑвβсԁеεɡһнјкκ1ıіιӏłмμ0оοøрρԛѕтτνԝхχу", "aaabbcdeeghhjkkllllllmmooooppqsttvwxxy"),
+        ("АΑВΒСԀЕΕҺНЈКΚІΙӀŁМΜОΟØРΡԚЅТΤԜХΧУΖΗΝΥ", "aabbcdeehhjkkllllmmoooppqsttwxxyzhny"),
+        // Armenian, Cherokee and Lisu.
+        ("օսᎪᏚꓮꓠ", "ouasan"),
+        ("a\u{ad}\u{202e}\u{2060}\u{fe0f}\u{feff}\u{e0041}b", "ab"),
+    ] {
+        assert_eq!(skeleton(odd), latin);
+    }
+    assert_eq!(skeleton("БОРИС ШУГАЕВ"), skeleton("Борис Шугаев"));
+}
+
+#[test]
+fn honest_names_and_separators_stay_distinct() {
+    for (one, other) in [("Вера", "Бера"), ("末子", "未子"), ("ดา", "ตา"), ("Weiß", "Weis"), ("kjær", "kjaer")]
+    {
+        assert_ne!(skeleton(one), skeleton(other));
+    }
+    for name in ["Zoe|Miller", "Zoe — Miller", "Zoe│Miller", "Zoe Miller %"] {
+        assert_eq!(name_key(name), name_key("Zoe Miller"), "{name}");
+    }
+}
+
+#[test]
+fn domains_end_where_the_public_suffix_list_says() {
+    for (host, registered, owned) in [
+        ("www.shop.co.uk", "shop.co.uk", "shop.co.uk"),
+        ("www.school.k12.ca.us", "school.k12.ca.us", "school.k12.ca.us"),
+        ("www.go.de", "go.de", "go.de"),
+        ("www.city.kobe.jp", "city.kobe.jp", "city.kobe.jp"),
+        ("www.shop.公司.cn", "shop.公司.cn", "shop.公司.cn"),
+        ("www.shop.xn--55qx5d.cn", "shop.xn--55qx5d.cn", "shop.xn--55qx5d.cn"),
+        ("www.shop.github.io", "github.io", "shop.github.io"),
+        ("a.b.unlisted", "b.unlisted", "b.unlisted"),
+        ("co.uk", "co.uk", "co.uk"),
+        ("", "", ""),
+    ] {
+        assert_eq!((hosts::registered_domain(host), hosts::owned_domain(host)), (registered, owned));
+    }
+    assert!(!is_variation("example.com.ru", "example.com"));
+}
+
+#[test]
+fn a_site_on_a_public_suffix_includes_the_hosts_below_it() {
+    let is_deceptive = |host, label| has(Cause::DeceptiveLink, "text/html", &anchor(host, label));
+    assert!(!is_deceptive("111.nhs.uk", "www.nhs.uk") && !is_deceptive("www.nhs.uk", "https://111.nhs.uk"));
+    assert!(is_deceptive("other.com.au", "www.bank.com.au") && is_deceptive("other.example", "www.nhs.uk"));
+}
+
+#[test]
 fn link_domains_are_unique_and_bounded() {
     let domains = |html: String| link_domains(&excerpt("text/html", &html), |host| host == "own.example");
     let hosts = ["a.b.pages.example", "www.shop.co.uk", "shop.co.uk", "192.0.2.1", "own.example", "intranet"];
