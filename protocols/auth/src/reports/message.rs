@@ -1,13 +1,9 @@
 //! The mail that carries a report: a line for people and the packed file (RFC 8460 section 5.3, RFC 9990 section 3.5.2).
 
 use super::{Author, Kind};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use protocols_base::address::Address;
-use protocols_base::mime::write::{date_time, field, parameter, text, with_parameters};
-
-/// Octets of the file in one line of base64 (RFC 2045 section 6.8).
-const LINE_OCTETS: usize = 57;
+use protocols_base::mime::automatic::Automatic;
+use protocols_base::mime::write::{base64_lines, field, parameter, with_parameters};
 
 /// What the mail needs beside the report.
 #[derive(Clone, Copy, Debug)]
@@ -29,22 +25,24 @@ pub fn compose(kind: Kind, author: &Author<'_>, envelope: &Envelope<'_>, file: &
         Kind::Tls => (format!("<{unique}@{submitter}>"), "application/tlsrpt+gzip", author.file_name("json.gz")),
         _ => (format!("<{unique}>"), "application/gzip", author.file_name("xml.gz")),
     };
-    // DKIM signs mail of ours that begins with its author.
-    let mut mail = field("From", &[author.contact()]);
-    let to = if envelope.to.is_ascii() { envelope.to.to_string() } else { "undisclosed-recipients:;".to_owned() };
-    mail += &field("To", &[to]);
-    mail += &field("Subject", &text(&format!("Report Domain: {domain} Submitter: {submitter} Report-ID: {report_id}")));
-    mail += &field("Date", &[date_time(envelope.time)]);
-    mail += &field("Message-ID", &[format!("<{}@{submitter}>", envelope.id)]);
-    // RFC 3834 section 5.
-    mail += "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n";
+    let report = Automatic {
+        from: &author.contact(),
+        to: Some(&envelope.to.to_string()),
+        smtputf8: false,
+        subject: &format!("Report Domain: {domain} Submitter: {submitter} Report-ID: {report_id}"),
+        time: envelope.time,
+        id: (envelope.id, submitter),
+        fields: "",
+        is_reply: false,
+    };
+    let mut mail = report.header();
     let with_boundary = |value: &str| with_parameters(value, [parameter("boundary", &boundary)]);
     match kind {
         Kind::Tls => {
             // RFC 8460 section 3: reports arrive whatever is wrong with the TLS of their addressee.
             mail += "TLS-Required: No\r\n";
-            mail += &field("TLS-Report-Domain", &[(*domain).to_owned()]);
-            mail += &field("TLS-Report-Submitter", &[(*submitter).to_owned()]);
+            mail += &field("TLS-Report-Domain", &[domain]);
+            mail += &field("TLS-Report-Submitter", &[submitter]);
             mail += &field("Content-Type", &with_boundary("multipart/report; report-type=\"tlsrpt\""));
         }
         _ => mail += &field("Content-Type", &with_boundary("multipart/mixed")),
@@ -55,10 +53,7 @@ pub fn compose(kind: Kind, author: &Author<'_>, envelope: &Envelope<'_>, file: &
     mail += &format!("\r\n--{boundary}\r\nContent-Type: {attachment}\r\nContent-Transfer-Encoding: base64\r\n");
     mail += &field("Content-Disposition", &[format!("attachment; filename=\"{name}\"")]);
     mail += "\r\n";
-    for line in file.chunks(LINE_OCTETS) {
-        STANDARD.encode_string(line, &mut mail);
-        mail += "\r\n";
-    }
+    mail += &base64_lines(file);
     mail + &format!("\r\n--{boundary}--\r\n")
 }
 

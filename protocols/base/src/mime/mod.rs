@@ -6,6 +6,7 @@
 //! message. Everything IMAP asks later is made from the digest alone, or from it and the file by ranges.
 
 mod address;
+pub mod automatic;
 mod base_subject;
 mod charset;
 mod content;

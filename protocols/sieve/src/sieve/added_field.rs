@@ -2,13 +2,9 @@
 //! section 5 allows them, and a value that is valid as it is written is only folded.
 
 use super::new_mail::LINE_BYTES_MAX;
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use protocols_base::address::Address;
 use protocols_base::mime::{RawText, addresses, decode_text, parse_structured, write};
 
-/// Of a line with an encoded word (RFC 2047 section 2).
-const LINE_COLUMNS: usize = 76;
 /// Also with `Resent-` before them.
 const ADDRESS_FIELDS: [&str; 12] = [
     "from",
@@ -29,7 +25,7 @@ const ADDRESS_FIELDS: [&str; 12] = [
 pub(super) fn added_field(name: &str, value: &str) -> String {
     let unfolded = value.trim().replace("\r\n ", " ").replace("\r\n\t", "\t").replace("\r\n", " ");
     let value = unfolded.replace(|character: char| character.is_control() && character != '\t', " ");
-    let plain = folded(name, value.trim());
+    let plain = write::folded_field(name, value.trim());
     if plain.is_ascii() && plain.lines().all(|line| line.len() <= LINE_BYTES_MAX) {
         return plain;
     }
@@ -39,38 +35,10 @@ pub(super) fn added_field(name: &str, value: &str) -> String {
         name if ADDRESS_FIELDS.contains(&name) => address_list(&value),
         _ => None,
     };
-    let words = words.unwrap_or_else(|| encoded(&decode_text(value.as_bytes()), name.len() + 1));
-    folded(name, &words.join(" "))
-}
-
-/// Folds before white space, all of which stays.
-fn folded(name: &str, value: &str) -> String {
-    let value = format!(" {value}");
-    let (mut field, mut column, mut rest) = (format!("{name}:"), name.len() + 1, value.as_str());
-    while !rest.is_empty() {
-        let word = rest.trim_start_matches([' ', '\t']);
-        let (piece, behind) = rest.split_at(rest.len() - word.len() + word.find([' ', '\t']).unwrap_or(word.len()));
-        let may_fold = rest.len() < value.len() || word.starts_with("=?");
-        if may_fold && column + piece.len() > LINE_COLUMNS {
-            field.push_str("\r\n");
-            column = 0;
-        }
-        field.push_str(piece);
-        (column, rest) = (column + piece.len(), behind);
+    match words {
+        Some(words) => write::field(name, &words),
+        None => write::encoded_field(name, &decode_text(value.as_bytes())),
     }
-    field + "\r\n"
-}
-
-/// Encoded words that fill their lines, the first from `column` on.
-fn encoded(mut text: &str, mut column: usize) -> Vec<String> {
-    let mut words = Vec::new();
-    while !text.is_empty() {
-        let room = LINE_COLUMNS.saturating_sub(column + " =?utf-8?B??=".len()) / 4 * 3;
-        let (word, behind) = text.split_at(text.floor_char_boundary(room.max(size_of::<char>())));
-        words.push(format!("=?utf-8?B?{}?=", STANDARD.encode(word)));
-        (text, column) = (behind, 0);
-    }
-    words
 }
 
 fn with_parameters(value: &str) -> Option<Vec<String>> {
@@ -122,7 +90,7 @@ mod tests {
         for name in ["Subject", "X-A-Name-That-Is-So-Long-That-It-Leaves-No-Room-For-An-Encoded-Word"] {
             for value in ["a  b\tc ".repeat(40), "Grüße 📧 ".repeat(40), "x".repeat(2_000), String::new()] {
                 let written = added_field(name, &value);
-                assert!(written.is_ascii() && written.lines().all(|line| line.len() <= LINE_COLUMNS), "{written}");
+                assert!(written.is_ascii() && written.lines().all(|line| line.len() <= 76), "{written}");
                 let read = fields(written.as_bytes()).map(|field| decode_text(&unfold(field.value)).trim().to_owned());
                 assert_eq!(read.collect::<Vec<_>>(), [value.trim()]);
             }

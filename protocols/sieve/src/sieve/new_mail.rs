@@ -3,18 +3,14 @@
 use super::account::Occasion;
 use super::outcome::{Origin, Store};
 use crate::sieve::error::quoted;
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use protocols_base::address::Address;
 use protocols_base::mime::seven_bit::{Content, survey};
-use protocols_base::mime::write::{date_time, field, mailbox, text};
+use protocols_base::mime::write::{base64_lines, date_field, field, mailbox, message_id_field, text_field};
 use protocols_base::mime::{self, fields};
 use std::{fmt, io};
 
 /// Octets of a line without its CRLF (RFC 5322 section 2.1.1).
 pub(super) const LINE_BYTES_MAX: usize = 998;
-/// Octets in a line of base64 (RFC 2045 section 6.8).
-const BASE64_LINE_BYTES: usize = 57;
 /// Message ids in References: the first one and the latest (RFC 5322 section 3.6.4 lets long lists be cut).
 const REFERENCES_MAX: usize = 20;
 
@@ -59,8 +55,8 @@ pub(super) struct Draft<'d> {
     /// Header fields with their CRLF: From, To and others.
     pub(super) fields: String,
     pub(super) subject: &'d str,
-    /// `auto-replied` or `auto-notified` with its parameters (RFC 3834 section 5).
-    pub(super) auto_submitted: &'d str,
+    /// The words of `auto-replied` or `auto-notified` with its parameters (RFC 3834 section 5).
+    pub(super) auto_submitted: Vec<String>,
     pub(super) body: &'d str,
     /// Whether the body is a MIME entity with its header.
     pub(super) is_mime: bool,
@@ -71,10 +67,11 @@ pub(super) struct Draft<'d> {
 impl Draft<'_> {
     pub(super) fn write(&self, occasion: &Occasion) -> Result<Vec<u8>, String> {
         let Occasion { id, hostname, now, .. } = occasion;
-        let mut written = format!("Auto-Submitted: {}\r\n", self.auto_submitted);
-        written.push_str(&format!("Date: {}\r\nMessage-ID: <{id}.{}@{hostname}>\r\n", date_time(*now), self.number));
+        let mut written = field("Auto-Submitted", &self.auto_submitted);
+        written.push_str(&date_field(*now));
+        written.push_str(&message_id_field(format_args!("{id}.{}", self.number), hostname));
         written.push_str(&self.fields);
-        written.push_str(&field("Subject", &text(self.subject)));
+        written.push_str(&text_field("Subject", self.subject));
         written.push_str("MIME-Version: 1.0\r\n");
         if self.is_mime {
             entity(self.body, &mut written)?
@@ -100,10 +97,7 @@ pub(super) fn plain_text(body: &str, into: &mut String) {
 /// A body of plain text in base64.
 pub(super) fn base64_text(body: &str, into: &mut String) {
     into.push_str(&text_header("base64"));
-    for line in body.as_bytes().chunks(BASE64_LINE_BYTES) {
-        into.push_str(&STANDARD.encode(line));
-        into.push_str("\r\n");
-    }
+    into.push_str(&base64_lines(body.as_bytes()));
 }
 
 fn text_header(encoding: &str) -> String {

@@ -3,7 +3,7 @@
 
 use super::header_peek::HeaderFacts;
 use protocols_base::address::Address as EnvelopeAddress;
-use protocols_base::mime::write::date_time;
+use protocols_base::mime::write::{date_field, field, message_id_field};
 use protocols_base::mime::{Address, addresses, fields};
 
 /// The addresses in the From fields of a header section, as they are written.
@@ -41,13 +41,13 @@ pub fn missing_fields(
     let mut fields = String::new();
     // Large providers refuse a message without an author.
     if let Some(sender) = sender.filter(|_| !facts.has_from) {
-        fields.push_str(&format!("From: <{sender}>\r\n"));
+        fields.push_str(&field("From", &[format!("<{sender}>")]));
     }
     if !facts.has_date {
-        fields.push_str(&format!("Date: {}\r\n", date_time(time)));
+        fields.push_str(&date_field(time));
     }
     if facts.message_id.is_none() {
-        fields.push_str(&format!("Message-ID: <{unique}@{hostname}>\r\n"));
+        fields.push_str(&message_id_field(unique, hostname));
     }
     // A field cannot follow a line that has no end.
     if facts.line_open && !fields.is_empty() { format!("\r\n{fields}") } else { fields }

@@ -8,7 +8,7 @@ use crate::sieve::extension::Extension;
 use crate::sieve::new_mail::{Draft, NewMail, Purpose, address_field, outbound_address};
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
 use protocols_base::address::Address;
-use protocols_base::mime::write::{field, parameter};
+use protocols_base::mime::write::{field, parameter, with_parameters};
 use protocols_base::mime::{addresses, decode_text, unescape};
 
 pub(super) const NOTIFY: Entry<dyn Command> = Entry {
@@ -124,11 +124,11 @@ impl Command for Notify {
         let mut to: Vec<String> = recipients.iter().map(|recipient| format!("{recipient},")).collect();
         to.last_mut().into_iter().for_each(|last| last.truncate(last.len() - 1));
         let fields = address_field("From", name.as_deref(), &sender) + &field("To", &to);
-        let owner = parameter("owner-email", &run.personal_address()?.to_string()).join("; ");
+        let owner = parameter("owner-email", &run.personal_address()?.to_string());
         let draft = Draft {
             fields,
             subject: &subject,
-            auto_submitted: &format!("auto-notified; {owner}"),
+            auto_submitted: with_parameters("auto-notified", [owner]),
             body: &body.unwrap_or_default(),
             is_mime: false,
             number: run.sent_count(),

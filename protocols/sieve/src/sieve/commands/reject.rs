@@ -56,7 +56,7 @@ fn notice(run: &Run<'_>, sender: &Address, reason: &str) -> Result<Box<NewMail>,
             + &address_field("To", None, sender)
             + &relations(raw("Message-ID"), raw("References")),
         subject,
-        auto_submitted: "auto-replied",
+        auto_submitted: vec!["auto-replied".to_owned()],
         body: &seven_bit(body)?,
         is_mime: true,
         // Above that of any notification.

@@ -10,7 +10,6 @@ use crate::sieve::new_mail::{
     address_field, base64_text, check_entity, entity, outbound_address, plain_text, seven_bit,
 };
 use crate::sieve::run::{Command, Halt, HeaderField, Next, Run};
-use protocols_base::mime::write::date_time;
 use protocols_base::mime::{addresses, decode_text, write};
 use protocols_smtp::smtp::received::RECIPIENT_FIELDS;
 
@@ -147,12 +146,12 @@ impl Command for Enclose {
             top.push_str(&address_field("From", None, &occasion.recipient));
         }
         if !has("Date") {
-            top.push_str(&format!("Date: {}\r\n", date_time(occasion.now)));
+            top.push_str(&write::date_field(occasion.now));
         }
         if !has("Message-ID") {
-            top.push_str(&format!("Message-ID: <{}.e{number}@{}>\r\n", occasion.id, occasion.hostname));
+            top.push_str(&write::message_id_field(format_args!("{}.e{number}", occasion.id), &occasion.hostname));
         }
-        top.push_str(&write::field("Subject", &write::text(&subject)));
+        top.push_str(&write::text_field("Subject", &subject));
         let boundary = format!("enclosed-{number}-{}", occasion.id);
         top.push_str("MIME-Version: 1.0\r\nContent-Transfer-Encoding: 8bit\r\n");
         top.push_str(&format!("Content-Type: multipart/mixed;\r\n boundary=\"{boundary}\"\r\n\r\n--{boundary}\r\n"));

@@ -131,7 +131,7 @@ impl Vacation {
         let draft = Draft {
             fields: format!("{from}{to}{relations}"),
             subject: &subject,
-            auto_submitted: "auto-replied",
+            auto_submitted: vec!["auto-replied".to_owned()],
             body: &reason,
             is_mime: self.is_mime,
             number: run.sent_count(),

@@ -9,7 +9,7 @@ use super::envelope::{Body, Notify, Recipient};
 use super::received::REQUIRES_TLS;
 use super::reply::{EnhancedCode, Reply};
 use protocols_base::address::Address;
-use protocols_base::mime::write::date_time;
+use protocols_base::mime::automatic::Automatic;
 
 /// What became of a recipient (RFC 3464 section 2.3.3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -144,21 +144,17 @@ pub fn compose(report: &Report<'_>) -> Bounce {
 
 fn header(report: &Report<'_>) -> String {
     let Report { hostname, domain, to, boundary, unique, .. } = report;
-    let mut header = format!("From: Mail Delivery System <MAILER-DAEMON@{domain}>\r\n");
-    // A UTF-8 address cannot stand in the header of a report that goes without SMTPUTF8; the envelope has it.
-    if report.smtputf8 || to.is_ascii() {
-        header.push_str(&format!("To: <{to}>\r\n"));
-    } else {
-        header.push_str("To: undisclosed-recipients:;\r\n");
-    }
-    header.push_str(&format!("Subject: {}\r\n", text::subject(report)));
-    header.push_str(&format!("Date: {}\r\n", date_time(report.time)));
-    header.push_str(&format!("Message-ID: <{unique}@{hostname}>\r\n"));
-    if report.requires_tls {
-        header.push_str(REQUIRES_TLS);
-    }
-    // RFC 3834 section 5: nobody answers this automatically.
-    header.push_str("Auto-Submitted: auto-replied\r\nMIME-Version: 1.0\r\n");
+    let bounce = Automatic {
+        from: &format!("Mail Delivery System <MAILER-DAEMON@{domain}>"),
+        to: Some(&format!("<{to}>")),
+        smtputf8: report.smtputf8,
+        subject: text::subject(report),
+        time: report.time,
+        id: (unique, hostname),
+        fields: if report.requires_tls { REQUIRES_TLS } else { "" },
+        is_reply: true,
+    };
+    let mut header = bounce.header();
     header.push_str("Content-Type: multipart/report; report-type=delivery-status;\r\n");
     header.push_str(&format!("\tboundary=\"{boundary}\"\r\n"));
     header
