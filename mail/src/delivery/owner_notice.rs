@@ -4,7 +4,7 @@ use crate::limits::queue::QUOTA_WARNING_PERCENT;
 use model::directory::domain_of;
 use model::directory::quota::Quota;
 use model::{MessageId, UnixMillis};
-use protocols::mime::write::date_time;
+use protocols::mime::automatic::notice_header;
 
 /// The mailbox is nearly full. `mail` is the id and the time of the notice.
 pub(super) fn warning(address: &str, quota: Quota, mail: (MessageId, UnixMillis)) -> String {
@@ -31,18 +31,7 @@ pub(super) fn vacation_failure(address: &str, cause: MessageId, mail: (MessageId
 
 fn header(address: &str, subject: &str, (id, now): (MessageId, UnixMillis)) -> String {
     let domain = idna::domain_to_ascii(domain_of(address)).unwrap_or_default();
-    let date = date_time(i64::try_from(now / 1000).unwrap_or_default());
-    // The address is in no header field: it may need SMTPUTF8, and a message to oneself needs no To (RFC 5322 section 3.6).
-    format!(
-        "From: Mail system <postmaster@{domain}>\r\n\
-        Subject: {subject}\r\n\
-        Date: {date}\r\n\
-        Message-ID: <{id}@{domain}>\r\n\
-        Auto-Submitted: auto-generated\r\n\
-        MIME-Version: 1.0\r\n\
-        Content-Type: text/plain; charset=us-ascii\r\n\
-        \r\n"
-    )
+    notice_header(&domain, None, subject, id, now) + "Content-Type: text/plain; charset=us-ascii\r\n\r\n"
 }
 
 /// Bytes in the largest unit that shows them without a fraction of more than one digit.

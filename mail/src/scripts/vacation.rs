@@ -1,16 +1,12 @@
 //! The vacation response of an account (RFC 8621 section 8) as a script: one that answers, and decides nothing else.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use chrono::DateTime;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
 use model::{AccountId, Read, ReadError, UnixMillis};
+use protocols::mime::write::base64_lines;
 use protocols::sieve::{Script, ScriptError, compile};
 use serde::Deserialize;
-
-/// Octets in a line of base64 (RFC 2045 section 6.8).
-const BASE64_LINE_BYTES: usize = 57;
 
 /// What JMAP keeps of it.
 #[derive(Debug, Default, Deserialize)]
@@ -66,9 +62,8 @@ impl Response {
 
 /// In base64: editors write HTML as one long line.
 fn html_entity(html: &str) -> String {
-    let lines = html.as_bytes().chunks(BASE64_LINE_BYTES).map(|line| STANDARD.encode(line) + "\r\n");
     let header = "Content-Type: text/html; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n";
-    lines.fold(header.to_owned(), |entity, line| entity + &line)
+    header.to_owned() + &base64_lines(html.as_bytes())
 }
 
 /// A quoted string (RFC 5228 section 2.4.2), which can hold neither NUL nor a lone CR.

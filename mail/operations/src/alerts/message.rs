@@ -1,11 +1,11 @@
 //! Formats a notification as a mail and as the body of a webhook request.
 
 use super::state::{Notification, Problem};
-use data_encoding::BASE64_MIME;
 use mail::time::rfc3339;
 use model::MessageId;
 use protocols::address::Address;
-use protocols::mime::write::{date_time, field, text};
+use protocols::mime::automatic::notice_header;
+use protocols::mime::write::base64_lines;
 
 impl Notification {
     pub(super) fn title(&self) -> String {
@@ -26,23 +26,10 @@ impl Notification {
         let body =
             format!("{}\n\nSent by {hostname}. To see all open alerts: mailnode alert list\n", self.description());
         let body = body.replace('\n', "\r\n");
-        let (encoding, body) =
-            if body.is_ascii() { ("7bit", body) } else { ("base64", BASE64_MIME.encode(body.as_bytes())) };
-        let to = if to.is_ascii() { format!("<{to}>") } else { "Administrators:;".to_owned() };
-        let subject = field("Subject", &text(&format!("[mailnode] {}", self.title())));
-        let date = date_time(i64::try_from(self.at() / 1000).unwrap_or_default());
+        let (encoding, body) = if body.is_ascii() { ("7bit", body) } else { ("base64", base64_lines(body.as_bytes())) };
+        let header = notice_header(domain, Some(to), &format!("[mailnode] {}", self.title()), id, self.at());
         format!(
-            "From: Mail system <postmaster@{domain}>\r\n\
-            To: {to}\r\n\
-            {subject}\
-            Date: {date}\r\n\
-            Message-ID: <{id}@{domain}>\r\n\
-            Auto-Submitted: auto-generated\r\n\
-            MIME-Version: 1.0\r\n\
-            Content-Type: text/plain; charset=utf-8\r\n\
-            Content-Transfer-Encoding: {encoding}\r\n\
-            \r\n\
-            {body}"
+            "{header}Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n{body}"
         )
     }
 

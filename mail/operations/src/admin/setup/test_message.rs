@@ -9,7 +9,7 @@ use mail::trace::TraceEvent;
 use mail::{TRACE, ids};
 use mail_api::admin::{AdminError, TestMessage};
 use protocols::address::Address;
-use protocols::mime::write::date_time;
+use protocols::mime::automatic::notice_header;
 
 pub(super) async fn send(admin: &Admin, typed: &str) -> Result<TestMessage, AdminError> {
     let refused = |reason: &str| AdminError::Refused(format!("{typed:?}: {reason}"));
@@ -20,16 +20,10 @@ pub(super) async fn send(admin: &Admin, typed: &str) -> Result<TestMessage, Admi
         return Err(refused("no such local address"));
     }
     let domain = idna::domain_to_ascii(&progress::status(admin).await?.domain).unwrap_or_else(|_| hostname.clone());
-    let (id, date) = (ids::operation(now), date_time(i64::try_from(now / 1000).unwrap_or_default()));
-    let recipient = if to.is_ascii() { format!("<{to}>") } else { "Test:;".to_owned() };
+    let id = ids::operation(now);
+    let header = notice_header(&domain, Some(&to), &format!("Test message from {hostname}"), id, now);
     let text = format!(
-        "From: Mail system <postmaster@{domain}>\r\n\
-        To: {recipient}\r\n\
-        Subject: Test message from {hostname}\r\n\
-        Date: {date}\r\n\
-        Message-ID: <{id}@{domain}>\r\n\
-        Auto-Submitted: auto-generated\r\n\
-        \r\n\
+        "{header}\r\n\
         An administrator of {hostname} has sent this message as a test.\r\n\
         Reply to it to test incoming mail.\r\n"
     );

@@ -13,7 +13,7 @@ use crate::limits::jmap::{NEW_FIELD_BYTES_MAX, PROPERTIES_MAX};
 use chrono::DateTime;
 use model::mailbox::NewMessage;
 use model::{BodyRef, Flags, FolderId, hex};
-use protocols_base::mime::write::{date_time, field};
+use protocols_base::mime::write::{date_field, message_id_field};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
@@ -166,10 +166,10 @@ impl Header {
     fn finish(mut self, store: &dyn Store, unique: &str) -> String {
         let time = i64::try_from(store.now() / 1000).unwrap_or_default();
         if !self.names.contains("date") {
-            self.fields.push((0, field("Date", &[date_time(time)])));
+            self.fields.push((0, date_field(time)));
         }
         if !self.names.contains("message-id") {
-            self.fields.push((8, field("Message-ID", &[format!("<{unique}@{}>", store.owner().hostname)])));
+            self.fields.push((8, message_id_field(unique, &store.owner().hostname)));
         }
         self.text()
     }

@@ -2,7 +2,7 @@
 
 use super::header::{Form, HeaderProperty};
 use chrono::DateTime;
-use protocols_base::mime::write::{field, mailbox, phrase, text};
+use protocols_base::mime::write::{field, mailbox, phrase, text_field, zoned_date_time};
 use serde_json::Value;
 
 /// The fields that a property stands for, each with its CRLF; none for null. `None` when the value has another form.
@@ -20,7 +20,7 @@ pub fn fields(property: &HeaderProperty, value: &Value) -> Option<String> {
 fn one(property: &HeaderProperty, value: &Value) -> Option<String> {
     let words = match property.form {
         Form::Raw => return raw(&property.field, value.as_str()?),
-        Form::Text => text(value.as_str()?),
+        Form::Text => return Some(text_field(&property.field, value.as_str()?)),
         Form::Addresses => addresses(value.as_array()?)?,
         Form::GroupedAddresses => {
             list(value.as_array()?.iter().map(|group| match group.get("name").and_then(Value::as_str) {
@@ -36,10 +36,7 @@ fn one(property: &HeaderProperty, value: &Value) -> Option<String> {
         }
         Form::MessageIds => value.as_array()?.iter().map(|id| bracketed(id.as_str()?)).collect::<Option<_>>()?,
         Form::Urls => list(value.as_array()?.iter().map(|url| Some(vec![bracketed(url.as_str()?)?])))?,
-        Form::Date => {
-            let date = DateTime::parse_from_rfc3339(value.as_str()?).ok()?;
-            vec![date.format("%a, %d %b %Y %H:%M:%S %z").to_string()]
-        }
+        Form::Date => vec![zoned_date_time(DateTime::parse_from_rfc3339(value.as_str()?).ok()?)],
     };
     // An empty list of people is no field at all.
     Some(if words.is_empty() { String::new() } else { field(&property.field, &words) })

@@ -9,7 +9,7 @@ use crate::jmap::ids::BlobId;
 use crate::jmap::object::Members;
 use crate::jmap::store::Store;
 use crate::limits::jmap::{CONTENT_ID_BYTES_MAX, NEW_PARTS_DEPTH_MAX, NEW_PARTS_MAX, NEW_TEXT_BYTES_MAX};
-use protocols_base::mime::write::{field, parameter, text, with_parameters};
+use protocols_base::mime::write::{field, parameter, text_field, with_parameters};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -146,10 +146,10 @@ fn with_other_fields(mut fields: String, mut part: Members, of: &str) -> Result<
         }
         fields.push_str(&format!("Content-ID: <{cid}>\r\n"));
     }
-    fields.extend(take_string(&mut part, "location", of)?.map(|location| field("Content-Location", &text(&location))));
+    fields.extend(take_string(&mut part, "location", of)?.map(|location| text_field("Content-Location", &location)));
     if let Some(Value::Array(tags)) = part.remove("language") {
         let tags = Vec::from_iter(tags.iter().filter_map(Value::as_str).filter(|tag| is_token(tag))).join(", ");
-        fields.extend((!tags.is_empty()).then(|| field("Content-Language", &text(&tags))));
+        fields.extend((!tags.is_empty()).then(|| text_field("Content-Language", &tags)));
     }
     let header = header_fields(fields.lines(), part, of)?;
     Ok(fields + &header)

@@ -20,7 +20,7 @@ use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::{MailboxCommand, lookup, view};
 use model::{AccountId, Flags, MessageId, Read, ReadError, UnixMillis};
-use protocols_base::mime::{FilterMode, SentDate, fields, filter_fields};
+use protocols_base::mime::{FilterMode, SentDate, fields, filter_fields, write};
 use serde_json::Value;
 
 /// Property of a stored submission: true until the decision is made.
@@ -122,7 +122,7 @@ pub(super) fn with_date(header: Vec<u8>, send_at: UnixMillis) -> Vec<u8> {
     let zone = FixedOffset::east_opt(written.map_or(0, |date| i32::from(date.zone_minutes) * 60));
     let time = i64::try_from(send_at).ok().and_then(DateTime::from_timestamp_millis);
     let Some((time, zone)) = time.zip(zone) else { return header };
-    let date = time.with_timezone(&zone).format("Date: %a, %d %b %Y %H:%M:%S %z\r\n").to_string();
+    let date = write::field("Date", &[write::zoned_date_time(time.with_timezone(&zone))]);
     let others = filter_fields(&header, &["Date"], FilterMode::Drop);
     [date.into_bytes(), others].concat()
 }

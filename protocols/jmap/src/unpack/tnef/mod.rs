@@ -127,14 +127,14 @@ impl Converter<'_> {
     fn attached_message(&mut self, stream: View, depth: usize) -> io::Result<View> {
         let message = self.read(stream)?;
         let mut string = |ids: &[u16]| self.string(&message, &message.properties, ids);
-        let mut header = write::field("Subject", &write::text(&string(&[id::SUBJECT])?));
+        let mut header = write::text_field("Subject", &string(&[id::SUBJECT])?);
         let (name, address) = (string(&[id::SENDER_NAME])?, string(&[id::SENDER_SMTP_ADDRESS, id::SENDER_ADDRESS])?);
         // Within Exchange an address is an X.500 name.
         let from = write::mailbox(Some(&name), if address.contains('@') { &address } else { "" });
         header.extend(from.map(|from| write::field("From", &from)));
         if let Some(ticks) = self.fixed(&message, id::SUBMIT_TIME)?.map(i64::from_le_bytes) {
             let seconds = ticks / FILETIME_TICKS_PER_SECOND - FILETIME_SECONDS_TO_1970;
-            header += &write::field("Date", &[write::date_time(seconds)]);
+            header += &write::date_field(seconds);
         }
         let parts = self.parts(&message, None, depth)?;
         let content = if parts.is_empty() { View::bytes("\r\n") } else { self.boundaries.multipart("mixed", parts) };
