@@ -45,7 +45,8 @@
 //! | `%` and the other lower-case letters | see [`crate::directory::row`] | directory rows |
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, OperationId, Uid, UnixMillis};
-use crate::mailbox_ids::{EmailId, Kind, Location, ThreadId, ThreadKey};
+use crate::kinds::Kind;
+use crate::mailbox_ids::{EmailId, Location, ThreadId, ThreadKey};
 
 /// A key under construction.
 #[derive(Clone)]

@@ -18,6 +18,7 @@ pub mod held_body;
 pub mod hex;
 pub mod ids;
 pub mod key;
+mod kinds;
 pub mod limits;
 pub mod mailbox;
 mod mailbox_ids;

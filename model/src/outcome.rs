@@ -1,7 +1,7 @@
 //! What applying one entry yields besides its rows: the reply, the files to update, and the notifications to send.
 
 use crate::ids::{AccountId, FolderId, MessageId, ModSeq, Uid, UnixMillis};
-use crate::mailbox_ids::Kind;
+use crate::kinds::Kind;
 use crate::reply::Reply;
 use serde::{Deserialize, Serialize};
 

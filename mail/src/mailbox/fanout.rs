@@ -21,7 +21,7 @@ const NAMES: FolderId = FolderId(u64::MAX - 1);
 
 /// Stands for objects of a type.
 fn objects(kind: Kind) -> FolderId {
-    FolderId(NAMES.0 - 1 - u64::from(kind.0))
+    FolderId(NAMES.0 - 1 - u64::from(kind.number()))
 }
 
 type Listened = HashMap<AccountId, HashMap<FolderId, watch::Sender<()>>>;
@@ -177,7 +177,7 @@ mod tests {
     #[test]
     fn what_a_guest_has_read_wakes_the_guest_alone() {
         let fanout = Fanout::default();
-        let (guest, other) = (Kind::FIRST_SEEN, Kind(Kind::FIRST_SEEN.0 + 1));
+        let (guest, other) = (Kind::FIRST_SEEN, model::mailbox::seen::kind(AccountId(1)));
         let (mut all, mut seen) = (fanout.listen_to_all(ANN), fanout.listen_to_objects(ANN, guest));
         fanout.tell(&Change::Objects(ANN, other));
         assert!(!all.take_news() && !seen.take_news());

@@ -1,7 +1,7 @@
 //! The change log of one type of objects in an account: the latest change of each object, by MODSEQ. It is bounded, and a floor
 //! says up to where changes may have been forgotten.
 
-pub use crate::mailbox_ids::Kind;
+pub use crate::kinds::Kind;
 
 use crate::codec;
 use crate::ids::{AccountId, ModSeq};

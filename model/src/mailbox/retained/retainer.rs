@@ -14,17 +14,6 @@ use crate::outcome::{Outcome, Touch};
 use crate::txn::{Read, ReadError, Txn};
 use faults::Fault;
 
-/// The objects that a user wrote. Credentials, rights and whatever refers to folders end with their account.
-const KINDS: [Kind; 7] = [
-    Kind::IDENTITY,
-    Kind::SIEVE_SCRIPT,
-    Kind::VACATION,
-    Kind::SEARCH,
-    Kind::SETTINGS,
-    Kind::ADDRESS_BOOK,
-    Kind::CONTACT_CARD,
-];
-
 /// One for each entry, since it numbers the entry's items.
 pub struct Retainer {
     place: Place,
@@ -83,11 +72,11 @@ impl Retainer {
         Ok(())
     }
 
-    /// Retains the row of a removed account under `key`, if it is an object of one of the [`KINDS`].
+    /// Retains the row of a removed account under `key`, if it is an object of a kind in [`Kind::content`].
     pub fn object(&mut self, txn: &mut dyn Txn, key: &[u8]) -> Result<(), ReadError> {
         let id_of = |kind| Some((kind, key.strip_prefix(key::object(self.account, kind, &[]).as_slice())?.to_vec()));
         if self.is_on()
-            && let Some((kind, id)) = KINDS.into_iter().find_map(id_of)
+            && let Some((kind, id)) = Kind::content().find_map(|(kind, _)| id_of(kind))
             && let Some(row) = txn.get(key)?
         {
             let item = Item::Object { kind, id, value: codec::decode::<ObjectRow>(&row)?.value };

@@ -2,11 +2,12 @@
 //! is handed out as work, and the exchange goes on with what became of it.
 
 use super::arguments::copy_target;
+use super::capability::Capability;
 use super::compose::Composition;
 use super::email::create::NewEmail;
 use super::error::MethodError;
 use super::reference::{Response, check_twice, resolve, resolve_targets};
-use super::request::{Call, Capability, Request};
+use super::request::{Call, Request};
 use super::store::Store;
 use super::submission::Outgoing;
 use super::{

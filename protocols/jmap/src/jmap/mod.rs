@@ -9,6 +9,7 @@
 mod arguments;
 pub mod blob;
 mod blob_methods;
+mod capability;
 pub mod compose;
 pub mod contacts;
 mod derived;
@@ -39,12 +40,13 @@ mod vacation;
 pub mod websocket;
 
 pub use blob_methods::upload_quota_text;
+pub use capability::Capability;
 pub use email::create::NewEmail;
 pub use email::index::EmailIndex;
 pub use email::set::show_outcome;
 pub use error::RequestError;
 pub use exchange::{Done, Exchange, Outcome, SeenChange, Share, Want, Work};
-pub use request::{Capability, Request};
+pub use request::Request;
 pub use sieve_script::failure::{SieveFailure, failures, text_id};
 pub use store::{Owner, Store};
 pub use submission::{Outgoing, Prepared, Refused, delivery_status, scheduled};

@@ -13,16 +13,6 @@ use std::fmt;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct States(BTreeMap<&'static str, u64>);
 
-/// Types of objects, with their names.
-const OBJECTS: [(&str, Kind); 6] = [
-    ("AddressBook", Kind::ADDRESS_BOOK),
-    ("ContactCard", Kind::CONTACT_CARD),
-    ("EmailSubmission", Kind::SUBMISSION),
-    ("Identity", Kind::IDENTITY),
-    ("SieveScript", Kind::SIEVE_SCRIPT),
-    ("VacationResponse", Kind::VACATION),
-];
-
 impl States {
     /// Reads them; empty while the account is not indexed.
     ///
@@ -37,7 +27,7 @@ impl States {
             // RFC 8621 section 1.5: changes when Emails arrive, and not when they are read.
             ("EmailDelivery", index.threads),
         ]);
-        for (name, kind) in OBJECTS {
+        for (kind, name) in Kind::pushed() {
             states.insert(name, journal::kind(from, account, kind)?.state);
         }
         states.insert("Quota", Usage::read(from, account)?.state());

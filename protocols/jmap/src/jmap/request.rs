@@ -1,72 +1,11 @@
 //! A request as it comes (RFC 8620 section 3.3), and what the core capability promises of it.
 
+use super::capability::Capability;
 use super::error::RequestError;
 use crate::limits::jmap::{CALLS_IN_REQUEST_MAX, REQUEST_BYTES_MAX};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
-
-/// What a client may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Capability {
-    /// RFC 8620.
-    Core,
-    /// RFC 8621 section 1.3.1.
-    Mail,
-    /// RFC 8621 section 1.3.2.
-    Submission,
-    /// RFC 8621 section 1.3.3.
-    Vacation,
-    /// RFC 8887 section 3.
-    WebSocket,
-    /// RFC 9425 section 2.1.
-    Quota,
-    /// RFC 9749 section 3.
-    WebPushVapid,
-    /// RFC 9610 section 1.4.
-    Contacts,
-    /// RFC 9661 section 1.2.1.
-    Sieve,
-    /// RFC 9404 section 3.1.
-    Blob,
-}
-
-impl Capability {
-    /// All that are offered.
-    pub const ALL: [Capability; 10] = [
-        Capability::Core,
-        Capability::Mail,
-        Capability::Submission,
-        Capability::Vacation,
-        Capability::WebSocket,
-        Capability::Quota,
-        Capability::WebPushVapid,
-        Capability::Contacts,
-        Capability::Sieve,
-        Capability::Blob,
-    ];
-
-    /// Whether other users' accounts have it. Guests get at mail only, as in IMAP.
-    pub fn is_shared(self) -> bool {
-        matches!(self, Capability::Core | Capability::Mail | Capability::Blob)
-    }
-
-    /// Its name.
-    pub fn uri(self) -> &'static str {
-        match self {
-            Capability::Core => "urn:ietf:params:jmap:core",
-            Capability::Mail => "urn:ietf:params:jmap:mail",
-            Capability::Submission => "urn:ietf:params:jmap:submission",
-            Capability::Vacation => "urn:ietf:params:jmap:vacationresponse",
-            Capability::WebSocket => "urn:ietf:params:jmap:websocket",
-            Capability::Quota => "urn:ietf:params:jmap:quota",
-            Capability::WebPushVapid => "urn:ietf:params:jmap:webpush-vapid",
-            Capability::Contacts => "urn:ietf:params:jmap:contacts",
-            Capability::Sieve => "urn:ietf:params:jmap:sieve",
-            Capability::Blob => "urn:ietf:params:jmap:blob",
-        }
-    }
-}
 
 /// A method call.
 #[derive(Clone, Debug, PartialEq)]

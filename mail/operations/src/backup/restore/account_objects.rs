@@ -13,17 +13,6 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::{AccountId, Imported, Read, Refusal, Reply};
 
-/// Credentials and shares are not among them (I18), nor is anything that names a folder or UID.
-const KINDS: [(Kind, &str); 7] = [
-    (Kind::ADDRESS_BOOK, "address books"),
-    (Kind::CONTACT_CARD, "contacts"),
-    (Kind::IDENTITY, "identities"),
-    (Kind::SEARCH, "saved searches"),
-    (Kind::SETTINGS, "webmail settings"),
-    (Kind::SIEVE_SCRIPT, "filters"),
-    (Kind::VACATION, "vacation responses"),
-];
-
 /// Creates a removed account again, with its name and password.
 pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Result<Account> {
     let AccountRow { address, name, shard, credentials, admin, enabled, .. } = owner.row.clone();
@@ -61,7 +50,7 @@ pub fn restore_objects(
     findings: &mut Findings,
 ) -> Result<u64> {
     let (current, mut restored) = (live.read(account.shard)?, 0);
-    for (kind, name) in KINDS {
+    for (kind, name) in Kind::content() {
         // Only one script may be active.
         let is_in_use = kind == Kind::SIEVE_SCRIPT && !object::objects(&current, account.id, kind, None, 1)?.is_empty();
         let mut after = None::<Vec<u8>>;

@@ -1,10 +1,10 @@
 //! Blob/lookup (RFC 9404 section 4.3): the Email that a blob is part of, with its thread and mailboxes.
 
 use crate::jmap::arguments::{check_account, read};
+use crate::jmap::capability::Capability;
 use crate::jmap::email::facts;
 use crate::jmap::error::MethodError;
 use crate::jmap::ids::{self, BlobId, BlobOf};
-use crate::jmap::request::Capability;
 use crate::jmap::store::Store;
 use crate::jmap::{blob, standard};
 use serde::Deserialize;

@@ -2,8 +2,9 @@
 //! changes nothing, and one without gets the same `uid` each time.
 
 use super::check;
+use crate::jmap::capability::Capability;
 use crate::jmap::ids;
-use crate::jmap::request::{Call, Capability, Request};
+use crate::jmap::request::{Call, Request};
 use crate::limits::jmap::OBJECTS_IN_SET_MAX;
 use crate::vcard::{self, Entry, Remarks, Unreadable};
 use model::AccountId;

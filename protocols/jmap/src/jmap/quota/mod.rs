@@ -4,8 +4,8 @@
 pub mod query;
 
 use super::arguments::{check_account, read};
+use super::capability::Capability;
 use super::error::MethodError;
-use super::request::Capability;
 use super::standard::{self, Get, GetChanges, Wanted};
 use super::store::Store;
 use model::limits::{FOLDERS_PER_ACCOUNT_MAX, OBJECTS_PER_KIND_MAX};

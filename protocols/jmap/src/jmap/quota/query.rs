@@ -2,9 +2,9 @@
 
 use super::{Quota, Usage, changed, known, parts_of, unknown_state};
 use crate::jmap::arguments::{check_account, read};
+use crate::jmap::capability::Capability;
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
-use crate::jmap::request::Capability;
 use crate::jmap::standard::{Comparator, Query, QueryChanges, check_sort_size};
 use crate::jmap::store::Store;
 use serde::Deserialize;
