@@ -59,7 +59,7 @@ impl Command {
         match Rules::of_format(format) {
             Rules::First => Command::Mailbox(command),
             Rules::Format4 if !command.depends_on_rules() => Command::Mailbox(command),
-            rules if keys.is_empty() || rules == Rules::Format4 => Command::MailboxBy(rules, command),
+            rules if keys.is_empty() || rules < Rules::Format5 => Command::MailboxBy(rules, command),
             rules => Command::Threaded(rules, keys, command),
         }
     }

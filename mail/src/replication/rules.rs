@@ -37,7 +37,7 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         Vec::new()
     };
     if command.deletes() && retains(cluster, format) {
-        return Ok(Command::Threaded(Rules::Retaining, keys, command));
+        return Ok(Command::Threaded(Rules::of_format(format).retaining(), keys, command));
     }
     Ok(Command::mailbox(format, keys, command))
 }

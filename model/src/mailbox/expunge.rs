@@ -3,7 +3,7 @@
 use super::email::{self, EmailId};
 use super::owner::Owner;
 use super::retained::Retainer;
-use super::{Place, Rules, view};
+use super::{Place, view};
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId};
 use crate::outcome::Outcome;
@@ -32,7 +32,7 @@ pub fn expunge(
         for was in view::selected(txn, account, folder, uids)? {
             if was.flags.contains(Flags::DELETED) || takes_all {
                 let message = writer.remove(txn, &mut owner, was, outcome)?;
-                deleted.extend(message.filter(|_| place.rules == Rules::Retaining).map(|message| (message, was)));
+                deleted.extend(message.filter(|_| place.rules.retains()).map(|message| (message, was)));
                 gone.push(was.uid);
             }
         }

@@ -174,7 +174,7 @@ pub fn rename(
         return Ok(Reply::Refused(Refusal::Cannot));
     }
     if let Some(refusal) = moved.iter().find_map(|(name, _)| name::canonical_by(place.rules, &renamed(name)).err()) {
-        return Ok(Reply::Refused(if place.rules == Rules::First { Refusal::Cannot } else { refusal }));
+        return Ok(Reply::Refused(if place.rules < Rules::Format4 { Refusal::Cannot } else { refusal }));
     }
     for (old, _) in &moved {
         txn.delete(&key::folder_name(account, old));

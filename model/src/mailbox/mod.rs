@@ -50,6 +50,8 @@ pub use command::MailboxCommand;
 
 /// By which rules a command is carried out. Replicas of an earlier release carry out the commands they know in their way,
 /// so what a later release does otherwise is asked for by name (docs/internals/formats.md).
+///
+/// Their order is that of the formats. Compare them with `<` and `>=` only, so that later rules keep earlier changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Rules {
     /// Those of the first release.
@@ -80,6 +82,21 @@ impl Rules {
             Rules::Format4
         } else {
             Rules::First
+        }
+    }
+
+    /// Whether what a command deletes is [`retained`].
+    pub const fn retains(self) -> bool {
+        match self {
+            Rules::First | Rules::Format4 | Rules::Format5 | Rules::Format9 => false,
+            Rules::Retaining => true,
+        }
+    }
+
+    /// The rules that are named instead of these while undelete is on.
+    pub const fn retaining(self) -> Rules {
+        match self {
+            Rules::First | Rules::Format4 | Rules::Format5 | Rules::Format9 | Rules::Retaining => Rules::Retaining,
         }
     }
 }

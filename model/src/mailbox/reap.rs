@@ -3,7 +3,7 @@
 use super::email::{self, Location};
 use super::owner::Owner;
 use super::retained::Retainer;
-use super::{Place, Rules, row, writer};
+use super::{Place, row, writer};
 use crate::codec;
 use crate::ids::{AccountId, FolderId, Uid};
 use crate::key;
@@ -22,7 +22,7 @@ const TABLES_OF_REST: [u8; 11] = [b'E', b'L', b'T', b'J', b'W', b'V', b'S', b'H'
 
 /// Removes up to a bound of rows of one garbage folder, then the folder, then a removed account.
 pub fn reap(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
-    if place.rules == Rules::Retaining || row::account(txn, account)?.is_some_and(|row| row.index.is_some()) {
+    if place.rules.retains() || row::account(txn, account)?.is_some_and(|row| row.index.is_some()) {
         return reap_part(txn, place, account, INDEXED_PER_ENTRY_MAX as u32, outcome);
     }
     reap_rows(txn, place, account, outcome)

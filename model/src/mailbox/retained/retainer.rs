@@ -1,4 +1,4 @@
-//! Retains what one entry deletes. Does nothing unless the entry names [`Rules::Retaining`].
+//! Retains what one entry deletes. Does nothing unless the entry's rules retain.
 
 use super::{Cause, Item, Origin, Retained};
 use crate::codec;
@@ -6,10 +6,10 @@ use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId, MessageId, OperationId, Uid};
 use crate::key;
 use crate::limits::DRAFT_SUPERSEDED_SECONDS;
+use crate::mailbox::Place;
 use crate::mailbox::journal::Kind;
 use crate::mailbox::object::ObjectRow;
 use crate::mailbox::row::{self, FolderRow, MessageRow, MessageState, SpecialUse};
-use crate::mailbox::{Place, Rules};
 use crate::outcome::{Outcome, Touch};
 use crate::txn::{Read, ReadError, Txn};
 use faults::Fault;
@@ -28,7 +28,7 @@ impl Retainer {
     }
 
     fn is_on(&self) -> bool {
-        self.place.rules == Rules::Retaining
+        self.place.rules.retains()
     }
 
     /// Retains a message that was expunged.
