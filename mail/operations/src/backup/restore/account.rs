@@ -147,7 +147,8 @@ fn repair(plan: &Plan, store: &Store, findings: &mut Findings) -> Result<()> {
 
 fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize) -> Result<()> {
     let (folder, objects) = &plan.folders[number];
-    let mut filling = live.0.fill(account, ensure_folder(live, account, folder)?);
+    let id = ensure_folder(&live.read(account.shard)?, account.id, folder, |command| live.change(account, command))?;
+    let mut filling = live.0.fill(account, id);
     let mut packs = PackReader::new(objects);
     let sent = plan.each_message(number, |Message { flags, keywords, internal_date, .. }, location| {
         // With `\Deleted` the next EXPUNGE would remove it again.
@@ -160,25 +161,66 @@ fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize
     sent.and(live.wait(filling.settle()).map(drop))
 }
 
-fn ensure_folder(live: &Live<'_>, owner: &Account, folder: &Folder) -> Result<FolderId> {
-    let (account, name, sort_order) = (owner.id, folder.name.clone(), folder.sort_order);
-    if let Some(id) = view::folder_id(&live.read(owner.shard)?, account, &name)? {
+fn ensure_folder(
+    rows: &dyn model::Read,
+    account: AccountId,
+    folder: &Folder,
+    mut change: impl FnMut(MailboxCommand) -> Result<Reply, StoreError>,
+) -> Result<FolderId> {
+    let Folder { name, special_use, sort_order, .. } = folder;
+    if let Some(id) = view::folder_id(rows, account, name)? {
         return Ok(id);
     }
-    let create =
-        |special_use| live.change(owner, MailboxCommand::CreateFolder { account, name: name.clone(), special_use });
-    let created = match create(folder.special_use) {
+    let mut create = |special_use| change(MailboxCommand::CreateFolder { account, name: name.clone(), special_use });
+    let created = match create(*special_use) {
         // Another folder has the special use by now.
         Err(StoreError::Cannot | StoreError::UseAttribute) => create(None),
         created => created,
     };
     let Reply::Folder { folder, .. } = created? else { return Err(StoreError::Internal.into()) };
     if sort_order.is_some() {
-        live.change(
-            owner,
-            MailboxCommand::ConfigureFolder { account, name: name.clone(), special_use: None, sort_order },
-        )?;
+        let sort_order = *sort_order;
+        change(MailboxCommand::ConfigureFolder { account, name: name.clone(), special_use: None, sort_order })?;
     }
-    live.change(owner, MailboxCommand::Subscribe { account, name, on: true })?;
+    change(MailboxCommand::Subscribe { account, name: name.clone(), on: true })?;
     Ok(folder)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::mailbox::row::SpecialUse;
+    use model::memory::MemoryTxn;
+
+    const SENT: Option<SpecialUse> = Some(SpecialUse::Sent);
+
+    /// Restores Sent while the first command fails. Returns the outcome, and the role of each folder asked for.
+    fn restore_sent(error: StoreError) -> (Result<FolderId>, Vec<Option<SpecialUse>>) {
+        let folder = Folder { name: "Sent".into(), special_use: SENT, sort_order: None, is_deleted: false };
+        let mut error = Some(error);
+        let mut roles = Vec::new();
+        let outcome = ensure_folder(&MemoryTxn::new(), AccountId(1), &folder, |command| {
+            if let MailboxCommand::CreateFolder { special_use, .. } = command {
+                roles.push(special_use);
+            }
+            error.take().map_or(Ok(Reply::Folder { folder: FolderId(7), uidvalidity: 1 }), Err)
+        });
+        (outcome, roles)
+    }
+
+    #[test]
+    fn a_timeout_does_not_restore_sent_as_a_plain_folder() {
+        let (outcome, roles) = restore_sent(StoreError::Unavailable);
+        assert!(matches!(outcome, Err(BackupError::Unavailable(_))));
+        assert_eq!(roles, [SENT]);
+    }
+
+    #[test]
+    fn a_folder_whose_role_is_refused_is_restored_without_it() {
+        for refusal in [StoreError::Cannot, StoreError::UseAttribute] {
+            let (outcome, roles) = restore_sent(refusal);
+            assert_eq!(outcome.unwrap(), FolderId(7));
+            assert_eq!(roles, [SENT, None]);
+        }
+    }
 }
