@@ -70,7 +70,7 @@ mod tests {
     async fn a_new_cluster_starts_at_the_current_format() {
         let data = tempfile::tempdir().unwrap();
         let cluster = Cluster::start(StartOptions::alone(open_store(data.path()), "one")).await.unwrap();
-        assert_eq!(cluster.active_format().await, FORMAT);
+        assert_eq!(cluster.active_format_stale(), FORMAT);
         let rows = cluster.read_stale(GroupId::DIRECTORY).unwrap();
         assert_eq!(FromCheck::read(&rows).unwrap(), FromCheck::Enforce);
         cluster.shutdown().await;
@@ -101,7 +101,7 @@ mod tests {
         let announce = MemberCommand::Announce { node: cluster.node(), facts };
         assert_eq!(propose(&cluster, 1, announce).await, Reply::Done);
         let mut watch = cluster.context().directory.watch();
-        while cluster.active_format().await <= FORMAT {
+        while cluster.context().directory.active_format().await <= FORMAT {
             watch.changed(FORMAT_CHECK_INTERVAL).await;
         }
         let store = cluster.store().clone();

@@ -108,13 +108,15 @@ impl Cluster {
         self.context().directory.recent_rows().await
     }
 
-    /// The format that is active in the local copy of the directory. Features of a later one must not be proposed.
-    pub async fn active_format(&self) -> u32 {
-        self.context().directory.active_format().await
+    /// The active format in the local copy of the directory, which may lag or be rebuilding. Reads memory only.
+    ///
+    /// It follows that copy instead of only rising: a copy that was outvoted is replaced, perhaps by a lower format.
+    pub fn active_format_stale(&self) -> u32 {
+        self.context().directory.last_rows().map_or(1, |rows| rows.active_format)
     }
 
-    /// Whether the active format has a feature, which means that every node supports it.
-    pub async fn supports(&self, feature: Feature) -> bool {
-        feature.is_in(self.active_format().await)
+    /// Whether that format has a feature. `false` may be wrong, so this is only for optimisations and polling.
+    pub fn supports_stale(&self, feature: Feature) -> bool {
+        feature.is_in(self.active_format_stale())
     }
 }

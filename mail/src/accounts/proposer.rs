@@ -4,6 +4,7 @@
 use crate::accounts::{Account, propose_for};
 use crate::ids;
 use crate::limits::PROPOSAL_DEADLINE;
+use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::replication::rules::by_latest_rules;
 use cluster::{Clock, Cluster, ProposeError};
@@ -40,12 +41,10 @@ impl Proposer {
         operation: OperationId,
         command: MailboxCommand,
     ) -> Result<Reply, StoreError> {
-        if let Some(refusal) = refusal_before_upgrade(&command) {
-            let format = self.cluster.active_format().await;
-            // A node that cannot read the directory reports format 1, which is a temporary failure.
-            if format > 1 && !Feature::Conformance.is_in(format) {
-                return Err(refusal);
-            }
+        if let Some(refusal) = refusal_before_upgrade(&command)
+            && !supports(&self.cluster, Feature::Conformance).await.map_err(|_| StoreError::Unavailable)?
+        {
+            return Err(refusal);
         }
         let command = match by_latest_rules(&self.cluster, command).await {
             Ok(command) => command,

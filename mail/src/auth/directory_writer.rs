@@ -3,6 +3,7 @@
 use crate::auth::passwords::Writer;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use cluster::{Clock, Cluster};
 use futures::FutureExt;
@@ -23,8 +24,9 @@ impl Writer for ByProposal {
     fn write(&self, command: DirectoryCommand) -> BoxFuture<'static, Result<Reply, String>> {
         let (cluster, operation) = (self.cluster.clone(), ids::operation(self.clock.now()));
         async move {
-            let format = cluster.active_format().await;
-            if command.feature().is_some_and(|feature| !feature.is_in(format)) {
+            if let Some(feature) = command.feature()
+                && !supports(&cluster, feature).await.map_err(|error| error.to_string())?
+            {
                 return Err("not supported until all nodes are upgraded; see: mailnode node list".into());
             }
             let command = Command::Directory(command);

@@ -8,6 +8,7 @@ use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
+use crate::replication::format::supports_if_known;
 use crate::scripts::Arrival;
 use cluster::Bodies;
 use cluster::runtime::blocking;
@@ -33,7 +34,7 @@ impl Delivery {
         let Some(top) = self.top(&arrival.body).await? else { return Ok(()) };
         self.judge(arrival, &top, targets).await;
         // Only a filing entry carries several bodies.
-        if top.is_addressed || self.filters.is_none() || !self.cluster.supports(Feature::Filing).await {
+        if top.is_addressed || self.filters.is_none() || !supports_if_known(&self.cluster, Feature::Filing).await {
             return Ok(());
         }
         let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));

@@ -9,7 +9,7 @@ use model::limits::RECIPIENTS_MAX;
 use model::limits::REPLY_TEXT_BYTES_MAX;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{HELD, NewQueued};
-use model::{BodyRef, Feature, MessageId, UnixMillis};
+use model::{BodyRef, MessageId, UnixMillis};
 use protocols::smtp::{Body, Recipient, Reply, Return};
 use std::collections::BTreeSet;
 
@@ -181,9 +181,9 @@ fn pending(target: &Target) -> Progress {
     }
 }
 
-/// Before format 19 a row cannot name the accounts of its recipients.
-pub fn to_format(row: &mut QueueRow, format: u32) {
-    if !Feature::SickNodes.is_in(format) {
+/// Without [`model::Feature::SickNodes`] a row cannot name the accounts of its recipients.
+pub fn to_format(row: &mut QueueRow, names_accounts: bool) {
+    if !names_accounts {
         row.recipients.iter_mut().for_each(|recipient| recipient.progress = Progress::Pending);
     }
 }
@@ -261,9 +261,9 @@ mod tests {
         assert_eq!(addresses, ["ann@example.org", "ann+x@example.org"]);
         assert_eq!(rows[0].row.recipients[0].original.as_deref(), Some("rfc822;list@example.org"));
         assert_eq!(rows[0].row.sender, "zoe@example.org");
-        for (format, progress) in [(19, Progress::PendingFor(AccountId(1))), (18, Progress::Pending)] {
+        for (names_accounts, progress) in [(true, Progress::PendingFor(AccountId(1))), (false, Progress::Pending)] {
             let mut row = rows[1].row.clone();
-            to_format(&mut row, format);
+            to_format(&mut row, names_accounts);
             assert_eq!(row.recipients[1].progress, progress);
         }
     }

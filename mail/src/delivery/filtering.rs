@@ -10,9 +10,10 @@ use crate::accounts::Account;
 use crate::limits::{ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX, VACATION_NOTICE_INTERVAL_MS};
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
+use crate::replication::format::{supports, supports_if_known};
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
-use crate::replication::rules::{by_latest_rules, confirmed_format};
+use crate::replication::rules::by_latest_rules;
 use crate::scripts::failures::{self, Failure};
 use crate::scripts::memory::{self, Entry};
 use crate::scripts::{Arrival, Copy, Decision, Filters, Sorted, is_spam, refusal};
@@ -84,8 +85,7 @@ impl Delivery {
         targets: &[LocalTarget],
     ) -> Result<Option<Vec<Decision>>, Reply> {
         let Some(filters) = &self.filters else { return Ok(None) };
-        let format = confirmed_format(&self.cluster, Feature::Filing).await.map_err(|_| unavailable())?;
-        if !Feature::Filing.is_in(format) {
+        if !supports(&self.cluster, Feature::Filing).await.map_err(|_| unavailable())? {
             return Ok(None);
         }
         let rows = self.rows(shard).await?;
@@ -98,7 +98,7 @@ impl Delivery {
     /// Whether to try the message without asking for scripts first, which takes a round trip to the leader.
     pub(super) async fn expects_no_scripts(&self, targets: &[LocalTarget]) -> Result<bool, Reply> {
         let Some(filters) = &self.filters else { return Ok(false) };
-        if !self.cluster.supports(Feature::UnfilteredDelivery).await {
+        if !self.cluster.supports_stale(Feature::UnfilteredDelivery) {
             return Ok(false);
         }
         Ok(!filters.expects_scripts(targets).map_err(|error| unread(&error))?)
@@ -286,7 +286,7 @@ impl Filing<'_> {
         let made = account.make(cluster, ids::operation(now), ACCEPT_PATIENCE).await;
         made.map_err(|error| self.delivery.refusal(self.shard, &error))?;
         if let Some(feature) = role.and_then(SpecialUse::feature)
-            && !cluster.supports(feature).await
+            && !supports_if_known(cluster, feature).await
         {
             role = None;
         }

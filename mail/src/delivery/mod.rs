@@ -28,6 +28,7 @@ use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::quota::Unlimited;
 use crate::recipients::{LocalTarget, Resolved, local_targets};
+use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
@@ -288,8 +289,8 @@ impl Delivery {
     /// # Errors
     /// The reply when they cannot be staged.
     pub async fn prepare_rows(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
-        let format = self.cluster.active_format().await;
-        queued.iter_mut().for_each(|new| to_format(&mut new.row, format));
+        let names_accounts = supports_if_known(&self.cluster, Feature::SickNodes).await;
+        queued.iter_mut().for_each(|new| to_format(&mut new.row, names_accounts));
         if queued.len() <= INLINE_ROWS_MAX {
             return Ok(queued);
         }
@@ -322,7 +323,7 @@ impl Delivery {
     ) -> Result<(), Reply> {
         let queued = enqueue::rows_withholding(message, wanted, handling.withheld.as_ref(), &self.retry.get());
         let queued = self.prepare_rows(queued).await?;
-        let is_small = small_body::fit(&queued) && self.cluster.supports(Feature::SmallQueueBodies).await;
+        let is_small = small_body::fit(&queued) && self.cluster.supports_stale(Feature::SmallQueueBodies);
         let command = if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) };
         let command = Command::Queue(match (handling.submitter, self.spam()) {
             (Some(account), Some(spam)) => spam.with_submitter(account, command).await,

@@ -3,6 +3,7 @@
 
 use crate::accounts::Account;
 use crate::delivery::listed;
+use crate::replication::format::supports_if_known;
 use crate::spam::SpamFilter;
 use crate::trace::TraceEvent;
 use cluster::Cluster;
@@ -15,7 +16,7 @@ use model::{Feature, Reply};
 /// Makes a command record the account of the messages that it queues, by which the queue finds their submissions.
 pub(super) async fn record_submitter(cluster: &Cluster, command: &mut MailboxCommand) {
     if let MailboxCommand::Submissions { changes, .. } = command
-        && cluster.supports(Feature::SpamFilter).await
+        && supports_if_known(cluster, Feature::SpamFilter).await
     {
         for change in &mut changes.changes {
             if let Effect::Send(new) = &mut change.effect {

@@ -4,6 +4,7 @@
 use crate::accounts::Account;
 use crate::body::BodyWriter;
 use crate::mailbox::Mailboxes;
+use crate::replication::format::supports_if_known;
 use model::format::Feature;
 use model::mailbox::MailboxCommand;
 use model::mailbox::email::EmailId;
@@ -32,7 +33,7 @@ impl Mailboxes {
     /// Makes a staged body an upload; its id and size.
     pub(super) async fn keep_upload(&self, owner: &Account, body: BodyRef) -> Result<(OperationId, u64), StoreError> {
         let (account, id, size) = (owner.id, self.proposer.operation(), body.size);
-        let command = if self.proposer.cluster.supports(Feature::Conformance).await {
+        let command = if supports_if_known(&self.proposer.cluster, Feature::Conformance).await {
             MailboxCommand::UploadEvicting { account, id, body, quota: Quota::CURRENT }
         } else {
             MailboxCommand::Upload { account, id, body }

@@ -21,7 +21,7 @@ use std::io;
 /// made accounts by the rules before when the format rose, and whenever this node begins to lead a shard. Never ends.
 pub async fn run(proposer: Proposer) {
     let mut looks: BTreeMap<GroupId, u32> = BTreeMap::new();
-    while !proposer.cluster.supports(Feature::AccountIndex).await {
+    while !proposer.cluster.supports_stale(Feature::AccountIndex) {
         sleep(FORMAT_LOOK_INTERVAL).await;
     }
     loop {

@@ -8,6 +8,7 @@ use super::throttle::Pace;
 use super::{Mailboxes, reaper};
 use crate::accounts::{Account, Proposer};
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
+use crate::replication::format::supports;
 use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, NewMessage, view};
@@ -95,7 +96,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
     let Transfer { source, destination, remove } = transfer;
     let account = owner.id;
     let copy = (!remove && parts.len() > 1).then(|| proposer.operation());
-    if copy.is_some() && !proposer.cluster.supports(Feature::CopyParts).await {
+    if copy.is_some() && !supports(&proposer.cluster, Feature::CopyParts).await.map_err(|_| StoreError::Unavailable)? {
         // A node of the release before does not know parts of a COPY: one entry, as there.
         let uids = UidSet::from_ranges(parts.iter().flat_map(|part| part.ranges().iter().copied()));
         return copied(change(MailboxCommand::Copy { account, source, destination, uids, remove }).await?);
@@ -144,7 +145,7 @@ pub async fn append(
             mailboxes.change_unordered(owner, MailboxCommand::Append { account, folder, messages }).await?,
         );
     }
-    if !proposer.cluster.supports(Feature::AppendParts).await {
+    if !supports(&proposer.cluster, Feature::AppendParts).await.map_err(|_| StoreError::Unavailable)? {
         return Err(Limit::new(APPENDED_AT_ONCE_MAX, "messages in one APPEND until all nodes are upgraded").into());
     }
     let more = Usage { bytes: messages.iter().map(|new| new.body.size).sum(), messages: messages.len() as u64 };

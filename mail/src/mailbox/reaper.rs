@@ -4,6 +4,7 @@
 use super::throttle::Pace;
 use crate::accounts::Proposer;
 use crate::limits::{FILES_PER_ENTRY, REAP_RETRY_WAIT};
+use crate::replication::format::supports_if_known;
 use crate::replication::rules::by_latest_rules;
 use model::mailbox::MailboxCommand;
 use model::{AccountId, Feature, GroupId, OperationId, Reply};
@@ -14,7 +15,7 @@ pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
 }
 
 pub async fn reap(proposer: &Proposer, shard: GroupId, account: AccountId) {
-    let command = if !proposer.cluster.supports(Feature::CopyParts).await {
+    let command = if !supports_if_known(&proposer.cluster, Feature::CopyParts).await {
         MailboxCommand::Reap { account }
     } else {
         MailboxCommand::ReapPart { account, count: FILES_PER_ENTRY as u32 }

@@ -20,6 +20,7 @@ use crate::limits::queue::{
     CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, FAILURE_NOTE_AFTER, NOTE_AFTER, QUEUE_TROUBLE_WAIT,
     REPORT_PATIENCE, SORTED_INLINE_MAX,
 };
+use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_through;
 use crate::submissions::SubmissionResults;
 use cluster::ProposeError;
@@ -212,7 +213,7 @@ impl Worker {
         }
         let at_once = Semaphore::new(DESTINATIONS_AT_ONCE);
         let mut sending = self.begin(job, turn, &at_once, cut, known).boxed().await;
-        let notes = self.cluster.supports(Feature::PartialResults).boxed().await;
+        let notes = supports_if_known(&self.cluster, Feature::PartialResults).boxed().await;
         loop {
             let note_at = known.note_at().filter(|_| notes && noting.is_none() && !sending.is_empty());
             tokio::select! {

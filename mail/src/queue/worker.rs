@@ -19,6 +19,7 @@ use crate::limits::queue::{QUEUE_TROUBLE_WAIT, SLOW_AFTER, TURN_PATIENCE};
 use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::recipients::{LocalTarget, outgoing_sender};
+use crate::replication::format::supports_if_known;
 use crate::retry::{Expiry, Retry};
 use crate::scripts::Arrival;
 use crate::trace::TraceEvent;
@@ -28,7 +29,7 @@ use futures::FutureExt as _;
 use model::queue::QueueCommand;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
-use model::{AccountId, BodyRef, Command, GroupId, MessageId, ReadError, Reply as Applied};
+use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, ReadError, Reply as Applied};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Mail, Reply, Return};
 use std::future::Future;
@@ -257,7 +258,7 @@ impl Worker {
         let mut composed = composed.await??;
         if let (Some(new), Some(expansion)) = (&mut composed, expansion) {
             crate::delivery::address_to(&mut new.row, &expansion.targets);
-            crate::delivery::to_format(&mut new.row, self.cluster.active_format().await);
+            crate::delivery::to_format(&mut new.row, supports_if_known(&self.cluster, Feature::SickNodes).await);
         }
         Ok(composed)
     }

@@ -2,6 +2,7 @@
 
 pub mod audit;
 pub mod following;
+pub mod format;
 pub mod index;
 pub mod leadership;
 pub mod object_news;

@@ -1,14 +1,10 @@
 //! By which rules a mailbox command is carried out: the latest that every node knows, as the active format says
 //! (docs/internals/formats.md).
 
-use super::reading::read_until;
-use crate::limits::READ_PATIENCE;
+use super::format::active_format;
 use crate::threads;
-use cluster::runtime::blocking;
 use cluster::{Cluster, ProposeError};
-use faults::Fault;
 use model::directory::undelete::retention_seconds;
-use model::directory::view;
 use model::mailbox::{MailboxCommand, Rules};
 use model::{Command, Feature, GroupId};
 
@@ -24,8 +20,9 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         }
         other => other,
     };
-    let format = confirmed_format(cluster, Rules::LATEST_FEATURE).await?;
-    if command.feature().is_some_and(|feature| !feature.is_in(format)) {
+    let needed = command.feature().map_or(1, Feature::since);
+    let format = active_format(cluster, needed.max(Rules::LATEST_FEATURE.since())).await?;
+    if format < needed {
         return Err(ProposeError::Unavailable);
     }
     let keys = if Feature::AccountIndex.is_in(format) {
@@ -40,21 +37,6 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         return Ok(Command::Threaded(Rules::of_format(format).retaining(), keys, command));
     }
     Ok(Command::mailbox(format, keys, command))
-}
-
-/// The active format, for a caller that would silently do without `feature`. The local directory may lag or be
-/// rebuilding, so a format that lacks the feature is confirmed by a linearizable read.
-///
-/// # Errors
-/// `Unavailable` when that read fails.
-pub async fn confirmed_format(cluster: &Cluster, feature: Feature) -> Result<u32, ProposeError> {
-    let local = cluster.active_format().await;
-    if feature.is_in(local) || faults::planted(Fault::FormatReadsStale) {
-        return Ok(local);
-    }
-    let rows = Box::pin(read_until(cluster, GroupId::DIRECTORY, READ_PATIENCE)).await;
-    let rows = rows.map_err(|_| ProposeError::Unavailable)?;
-    blocking(move || view::active_format(&rows)).await.ok().and_then(Result::ok).ok_or(ProposeError::Unavailable)
 }
 
 /// Whether deleted mail is retained at the active `format`. It is when the setting cannot be read: that loses nothing.

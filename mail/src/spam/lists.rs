@@ -6,6 +6,7 @@ use super::SpamFilter;
 use super::sender::{Sender, normalised};
 use crate::accounts::Account;
 use crate::directory::{local_domain, normalise_new_address, unquoted};
+use crate::replication::format::supports;
 use cluster::runtime::blocking;
 use model::directory::domain_of;
 use model::directory::spam::{SpamCommand, list, listing};
@@ -92,7 +93,7 @@ impl SpamFilter {
         action: Option<ListAction>,
     ) -> Result<String, ListError> {
         let (sender, limit) = (parse_sender(sender)?, scope.entries_max());
-        if !self.cluster.supports(Feature::SpamFilter).await {
+        if !supports(&self.cluster, Feature::SpamFilter).await.map_err(unavailable)? {
             return Err(ListError::Refused("allow and block lists need format 17; upgrade all nodes first".into()));
         }
         let command = SpamCommand::SetListing { scope, sender: sender.clone(), listing: action };

@@ -5,6 +5,7 @@ use crate::directory::normalise_address;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::spam::samples::MESSAGE_KEY_WORDS;
+use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use cluster::ProposeError;
 use model::directory::DirectoryCommand;
@@ -129,7 +130,7 @@ impl SpamFilter {
     /// # Errors
     /// When the directory accepts no writes; `Unavailable` also while a node's release lacks the filter.
     pub async fn propose(&self, command: SpamCommand) -> Result<Reply, ProposeError> {
-        if !self.cluster.supports(Feature::SpamFilter).await {
+        if !supports(&self.cluster, Feature::SpamFilter).await? {
             return Err(ProposeError::Unavailable);
         }
         let (operation, command) =

@@ -4,6 +4,7 @@ use super::Acme;
 use super::rows::{self, Keys, Progress, Row, StoreError, unavailable};
 use super::snapshot::{Common, Role, Snapshot, ascii};
 use mail::limits::acme::COMMAND_TRIES_MAX;
+use mail::replication::format::supports;
 use mail_api::admin::{AcmeOptions, AdminError, CertificateCommand, CertificateReply, LocalCertificate};
 use model::Feature;
 
@@ -30,7 +31,7 @@ impl Acme {
     ) -> Result<CertificateReply, AdminError> {
         match command {
             CertificateCommand::On { options, reset } => {
-                if !self.is_supported().await {
+                if !self.is_supported().await? {
                     let reason = "upgrade all nodes to this release before turning ACME on; see: mailnode node list";
                     return Err(AdminError::Refused(reason.to_owned()));
                 }
@@ -43,8 +44,8 @@ impl Acme {
     }
 
     /// Whether all nodes run a release that knows the rows.
-    pub async fn is_supported(&self) -> bool {
-        self.cluster.supports(Feature::SettingSwaps).await
+    pub async fn is_supported(&self) -> Result<bool, AdminError> {
+        Ok(supports(&self.cluster, Feature::SettingSwaps).await.map_err(super::rows::unavailable)?)
     }
 
     async fn turn_on(&self, options: AcmeOptions, reset: bool) -> Result<CertificateReply, AdminError> {

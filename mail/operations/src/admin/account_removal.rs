@@ -6,6 +6,7 @@ use super::errors::{about, unreadable};
 use super::{Admin, references};
 use mail::jobs::remove_mailboxes;
 use mail::limits::admin::LEFT_COUNTED_MAX;
+use mail::replication::format::active_format;
 use mail::replication::rules::retains;
 use mail_api::admin::{AdminError, AdminReply, RemovedAccount};
 use model::directory::links::Standing;
@@ -13,7 +14,7 @@ use model::directory::rename::Referrer;
 use model::directory::{DirectoryCommand, view};
 use model::mailbox::row;
 use model::txn::scan_prefix;
-use model::{AccountId, FolderId, GroupId, Read, ReadError, key};
+use model::{AccountId, Feature, FolderId, GroupId, Read, ReadError, key};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -41,7 +42,8 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
         admin.change_directory(DirectoryCommand::RemoveAlias { address: alias.clone() }).await.map_err(about(alias))?;
     }
     let services = &admin.services;
-    let command = if retains(&services.cluster, services.cluster.active_format().await) {
+    let format = active_format(&services.cluster, Feature::Undelete.since()).await;
+    let command = if retains(&services.cluster, format.map_err(|error| super::errors::unavailable(&error))?) {
         DirectoryCommand::RetireAccount { address }
     } else {
         DirectoryCommand::RemoveAccount { address }

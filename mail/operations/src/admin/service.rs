@@ -21,6 +21,7 @@ use mail::dkim::KeyManager;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::mailbox::Mailboxes;
+use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use mail::settings::Settings;
 use mail::sources::Sources;
@@ -116,7 +117,7 @@ impl Admin {
 
     /// Refuses what nodes of earlier releases could not read.
     pub(super) async fn needs_format(&self, feature: Feature, before: &str) -> Result<(), AdminError> {
-        if self.services.cluster.supports(feature).await {
+        if supports(&self.services.cluster, feature).await.map_err(|error| unavailable(&error))? {
             return Ok(());
         }
         let reason = format!("upgrade all nodes to this release before {before}; see: mailnode node list");

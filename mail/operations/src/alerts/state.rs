@@ -5,6 +5,7 @@ use super::Alerts;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
+use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
 use model::directory::settings::Swap;
@@ -215,7 +216,7 @@ impl Alerts {
 
     /// `false` when the row has changed meanwhile.
     pub(super) async fn swap(&self, swap: Swap) -> Result<bool, String> {
-        if !self.cluster.supports(Feature::SettingSwaps).await {
+        if !supports(&self.cluster, Feature::SettingSwaps).await.map_err(|error| error.to_string())? {
             return Err("not all nodes are upgraded".to_owned());
         }
         let command = Command::Directory(DirectoryCommand::SwapSettings { swaps: vec![swap] });

@@ -8,6 +8,7 @@ use mail::backup_settings::{Settings, State};
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::limits::backup::{KEEP_S, SNAPSHOT_EVERY_S};
+use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;
 use mail_api::admin::{BackupAccess, BackupReply, BackupTarget};
@@ -66,7 +67,7 @@ impl Backup {
         (every_s, keep_s): (Option<u64>, Option<u64>),
         work: Work,
     ) -> Result<BackupReply> {
-        if !self.cluster.supports(Feature::Backup).await {
+        if !supports(&self.cluster, Feature::Backup).await? {
             let reason = "upgrade all nodes to this release before setting a backup; see: mailnode node list";
             return Err(BackupError::Refused(reason.into()));
         }

@@ -83,7 +83,7 @@ impl MailboxSession {
     /// trip: the client need not send it in vain.
     async fn likely_target(&self, owner: &Account, name: &str, size_bytes: u64) -> Option<FolderId> {
         let is_plain = size_bytes <= INLINE_BODY_BYTES_MAX as u64 && self.works_on_own() && !self.has_lost_quorum();
-        let is_known = self.mailboxes.proposer.cluster.supports(Feature::AppendByName).await;
+        let is_known = self.mailboxes.proposer.cluster.supports_stale(Feature::AppendByName);
         (is_plain && is_known).then(|| self.local_folder(owner, name))?
     }
 

@@ -7,6 +7,7 @@ pub use waiting::{QUEUE, assign, waiting};
 use crate::accounts::{Account, Proposer};
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
+use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::undelete::DeletedMail;
 use cluster::history::Fence;
@@ -61,7 +62,7 @@ impl Salvage {
                 .await?;
         let mut left = records.iter().filter(|record| record.is_message).count() as u64;
         cluster.record_salvage(0, left);
-        if records.is_empty() || !Feature::SickNodes.is_in(cluster.active_format().await) {
+        if records.is_empty() || !supports(cluster, Feature::SickNodes).await? {
             return Ok(());
         }
         // Its records come first, and say whose mail the others are.

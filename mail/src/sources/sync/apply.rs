@@ -7,6 +7,7 @@ use crate::accounts::{Account, Proposer, renamed};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::sync::{REFERRER_WEIGHT, REFUSED_PLANS_MAX, REPLAN_WAIT};
+use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::sources::Sources;
 use cluster::runtime::{blocking, sleep};
@@ -27,7 +28,7 @@ impl Sources {
 
     pub(in crate::sources) async fn new_run(&self) -> Result<Run, AdminError> {
         self.catch_up().await?;
-        if !self.cluster.supports(Feature::LoginSources).await {
+        if !supports(&self.cluster, Feature::LoginSources).await.map_err(unavailable)? {
             return Err(AdminError::Refused("login sources need all nodes to be upgraded".to_owned()));
         }
         let revision = self.directory.with_rows(links::revision).map_err(unavailable)?;

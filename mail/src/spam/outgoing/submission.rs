@@ -1,5 +1,6 @@
 //! Makes the commands that queue a user's message record the account. With holds off they stay as they are.
 
+use crate::replication::format::supports_if_known;
 use crate::spam::SpamFilter;
 use model::queue::QueueCommand;
 use model::{AccountId, Feature};
@@ -7,7 +8,7 @@ use model::{AccountId, Feature};
 impl SpamFilter {
     /// For SMTP submission.
     pub(crate) async fn with_submitter(&self, account: AccountId, command: QueueCommand) -> QueueCommand {
-        if !self.records_submitters().await {
+        if !self.holds_outgoing() || !supports_if_known(&self.cluster, Feature::SpamFilter).await {
             return command;
         }
         match command {
@@ -15,9 +16,5 @@ impl SpamFilter {
             QueueCommand::EnqueueSmall(messages) => QueueCommand::EnqueueFrom { account, small: true, messages },
             other => other,
         }
-    }
-
-    async fn records_submitters(&self) -> bool {
-        self.holds_outgoing() && self.cluster.supports(Feature::SpamFilter).await
     }
 }

@@ -16,7 +16,7 @@ use mail_operations::acme::Acme;
 /// Stores the options of `--acme`, as soon as the cluster has a quorum and is upgraded.
 pub async fn turn_on(acme: Acme, options: AcmeOptions) {
     loop {
-        if acme.is_supported().await {
+        if acme.is_supported().await.unwrap_or(false) {
             match acme.execute(CertificateCommand::On { options: Box::new(options.clone()), reset: false }, None).await
             {
                 Ok(CertificateReply::Acme(Some(status))) => {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 /// Sends a notice to the other nodes, once: those that are out of reach do without it.
 pub async fn tell(services: &Services, notice: Vec<u8>) {
-    if services.cluster.supports(Feature::Notices).await {
+    if services.cluster.supports_stale(Feature::Notices) {
         services.cluster.notify_members(notice.into()).await;
     }
 }

@@ -14,7 +14,7 @@ use model::{Command, Feature, GroupId, Reply};
 pub async fn race(world: &World, address: &str) {
     let name = address.to_owned();
     let found = on(world, world.any_machine(), |node| async move {
-        let is_supported = node.mailboxes.proposer().cluster.supports(Feature::PasswordLinks).await;
+        let is_supported = node.mailboxes.proposer().cluster.supports_stale(Feature::PasswordLinks);
         node.directory.account(&name).ok().flatten().filter(|_| is_supported)
     });
     let Some((account, row)) = found.await.flatten() else { return };

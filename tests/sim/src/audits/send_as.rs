@@ -19,7 +19,7 @@ const READ_TIMEOUT: Duration = Duration::from_secs(3);
 /// Changes grants for so many steps, once the cluster's format has them.
 pub async fn run(mut client: Client, steps: u64) {
     let world = client.world().clone();
-    let supports = || world.ask(world.any_machine(), |cluster| async move { cluster.supports(Feature::SendAs).await });
+    let supports = || world.ask(world.any_machine(), |cluster| async move { cluster.supports_stale(Feature::SendAs) });
     while !matches!(timeout(READ_TIMEOUT, supports()).await, Ok(Some(true))) {
         sleep(4 * LOOK).await;
     }

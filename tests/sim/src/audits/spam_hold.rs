@@ -103,7 +103,7 @@ async fn release_account(world: &World, account: AccountId) {
 async fn spammer(world: &World) -> Option<AccountId> {
     let found = on(world, world.any_machine(), |node| async move {
         let (account, _) = node.directory.account(&address()).ok()??;
-        node.mailboxes.proposer().cluster.supports(Feature::SpamFilter).await.then_some(account)
+        node.mailboxes.proposer().cluster.supports_stale(Feature::SpamFilter).then_some(account)
     });
     found.await?
 }

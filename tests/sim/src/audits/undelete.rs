@@ -100,7 +100,7 @@ async fn until_done<T: Send + 'static, F: Future<Output = Option<T>> + Send + 's
         if let Some(proposer) = proposer {
             let attempt = attempt(DeletedMail::of(proposer, &owner()));
             let asked = world.ask(machine, move |cluster| async move {
-                if cluster.supports(Feature::Undelete).await { attempt.await } else { None }
+                if cluster.supports_stale(Feature::Undelete) { attempt.await } else { None }
             });
             if let Ok(Some(Some(done))) = timeout(TIMEOUT, asked).await {
                 return done;

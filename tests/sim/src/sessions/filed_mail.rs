@@ -150,7 +150,7 @@ async fn prepare(world: &Arc<World>, random: &mut Random) -> bool {
 /// Whether both are stored. Again changes nothing.
 async fn set_up(mailboxes: Mailboxes, is_large: bool) -> bool {
     // Before, no script runs.
-    if !mailboxes.proposer().cluster.supports(Feature::Filing).await {
+    if !mailboxes.proposer().cluster.supports_stale(Feature::Filing) {
         return false;
     }
     // A large script is refused until all nodes have format 18.

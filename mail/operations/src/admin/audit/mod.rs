@@ -16,6 +16,7 @@ use futures::future::BoxFuture;
 use mail::ids;
 use mail::limits::admin::{AUDIT_RETRY_PERIOD, AUDIT_WAIT};
 use mail::replication::audit::AuditScope;
+use mail::replication::format::supports_if_known;
 use mail::replication::propose::propose_through;
 use mail_api::admin::{AdminCommand, AdminError, AdminReply, BackupCommand, Caller, Interface, SetupCommand};
 use model::audit::Record;
@@ -27,7 +28,7 @@ type Outcome = Result<AdminReply, AdminError>;
 
 /// `domain` is the only one that the command concerns.
 pub(super) async fn execute(admin: &Admin, caller: &Caller, command: AdminCommand, domain: Option<String>) -> Outcome {
-    if !admin.services.cluster.supports(Feature::Audit).await {
+    if !supports_if_known(&admin.services.cluster, Feature::Audit).await {
         // A rolling upgrade needs these two. The node's log has them.
         let is_upgrade = matches!(command, AdminCommand::NodeDrain { .. } | AdminCommand::NodeUndrain { .. });
         if caller.interface == Interface::CommandLine || is_upgrade {

@@ -9,6 +9,7 @@ use super::errors::{explained, refusal_words, unavailable};
 use super::paging::fitting;
 use mail::limits::settings::CHANGE_ATTEMPTS_MAX;
 use mail::replication::audit::AuditScope;
+use mail::replication::format::supports;
 use mail::settings::TABLE;
 use mail::settings::stored::{self, Stored};
 use mail::time::rfc3339;
@@ -43,7 +44,7 @@ pub async fn differing_settings(admin: &Admin) -> Result<Vec<String>, AdminError
 
 /// Sets a setting that has a row and a command of its own, which also works before all nodes keep the history.
 pub(super) async fn set_row(admin: &Admin, name: &str, row: String) -> Result<(), AdminError> {
-    if !admin.services.cluster.supports(Feature::SettingSwaps).await {
+    if !supports(&admin.services.cluster, Feature::SettingSwaps).await.map_err(|error| unavailable(&error))? {
         let command = DirectoryCommand::SetSetting { name: name.to_owned(), value: Some(row.into()) };
         return admin.change_directory(command).await.map(drop);
     }

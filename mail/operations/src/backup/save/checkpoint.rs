@@ -7,6 +7,7 @@ use crate::backup::progress::{Job, Progress};
 use crate::backup::prune::prune;
 use cluster::runtime::{blocking_with, sleep};
 use mail::limits::backup::{FIRST_PRUNE_DELAY, IDLE_CHECKPOINT_MS, PRUNE_INTERVAL};
+use mail::replication::format::active_format;
 use mail::time::is_far_ahead;
 use std::time::Duration;
 
@@ -19,7 +20,8 @@ async fn write_checkpoints(context: &Context) {
     let (backup, generation) = (&context.backup, context.settings.generation);
     let (mut changes, mut attempted) = (backup.progress.subscribe(), (0, 0));
     while changes.changed().await.is_ok() {
-        let format = backup.cluster.active_format().await;
+        let confirmed = active_format(&backup.cluster, model::FORMAT).await;
+        let format = confirmed.unwrap_or_else(|_| backup.cluster.active_format_stale());
         let Some((request, checkpoint)) = due(context, &changes.borrow_and_update(), format) else { continue };
         let at = checkpoint.at;
         // The time has gone back, and no group has reported since.
