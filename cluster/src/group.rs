@@ -220,7 +220,10 @@ mod tests {
     }
 
     async fn propose(group: &Group, number: u8) -> Result<Reply, ProposeError> {
-        let command = DirectoryCommand::SetSetting { name: format!("n{number}"), value: Some("yes".to_owned().into()) };
+        let command = DirectoryCommand::SetSetting {
+            name: crate::testing::setting_key(&format!("n{number}")),
+            value: Some("yes".to_owned().into()),
+        };
         let operation = OperationId::new(1, [number; 10]);
         let proposal = Proposal::new(Entry { operation, proposed_at: 1, command: Command::Directory(command) });
         group.proposer()?.propose(proposal, Instant::now() + Duration::from_secs(60)).await.map(|(reply, _)| reply)
@@ -262,7 +265,11 @@ mod tests {
         assert_eq!(group.status().role, Role::Leader);
         let rows = group.context().state.read().unwrap();
         for number in [1, 2] {
-            assert!(model::directory::view::setting(&rows, &format!("n{number}")).unwrap().is_some());
+            assert!(
+                model::directory::view::setting(&rows, &crate::testing::setting_key(&format!("n{number}")))
+                    .unwrap()
+                    .is_some()
+            );
         }
         stopping.cancel();
         supervisor.await.unwrap();

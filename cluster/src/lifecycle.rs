@@ -290,6 +290,6 @@ mod tests {
         assert!(heard.is_sorted() && heard.iter().all(|(done, of)| done <= of));
         let rows = node.read_stale(GroupId::DIRECTORY).unwrap();
         let last = format!("n{}", WAITING - 1);
-        assert!(model::directory::view::setting(&rows, &last).unwrap().is_some());
+        assert!(model::directory::view::setting(&rows, &testing::setting_key(&last)).unwrap().is_some());
     }
 }

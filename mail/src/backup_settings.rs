@@ -2,11 +2,9 @@
 //! the entries that change it are left out of the backup.
 
 use mail_api::admin::BackupTarget;
-use model::directory::{DirectoryCommand, row, view};
-use model::{Command, Entry, Read, ReadError, UnixMillis};
+use model::directory::{DirectoryCommand, registry, view};
+use model::{Read, ReadError, UnixMillis};
 use serde::{Deserialize, Serialize};
-
-const NAME: &str = "backup";
 
 /// Stored as JSON; a new field needs a default.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -41,7 +39,7 @@ struct Stored {
 impl Settings {
     /// A recovery since they were written has forked the logs, and so starts a generation.
     pub fn read(directory: &dyn Read) -> Result<Option<Settings>, ReadError> {
-        let Some(json) = view::setting(directory, NAME)? else { return Ok(None) };
+        let Some(json) = view::setting(directory, &registry::BACKUP)? else { return Ok(None) };
         let stored = serde_json::from_str(&json).map_err(|_| ReadError("invalid backup settings".into()))?;
         let (Stored { mut settings, recovered_at }, latest) = (stored, last_recovery(directory)?);
         if latest != recovered_at {
@@ -54,15 +52,7 @@ impl Settings {
     pub fn command(&self, directory: &dyn Read) -> Result<DirectoryCommand, ReadError> {
         let stored = Stored { settings: self.clone(), recovered_at: last_recovery(directory)? };
         let json = serde_json::to_string(&stored).map_err(|error| ReadError(error.to_string()))?;
-        Ok(DirectoryCommand::SetSetting { name: NAME.into(), value: Some(json.into()) })
-    }
-
-    pub fn row_key() -> Vec<u8> {
-        row::key::setting(NAME)
-    }
-
-    pub fn are_in(entry: &Entry) -> bool {
-        matches!(entry.command.inner(), Command::Directory(DirectoryCommand::SetSetting { name, .. }) if name == NAME)
+        Ok(DirectoryCommand::SetSetting { name: registry::BACKUP, value: Some(json.into()) })
     }
 }
 

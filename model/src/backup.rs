@@ -1,8 +1,9 @@
 //! What backup and restore need to know about rows and entries. None of it is part of apply: a restore changes rows
 //! before their group has a replica.
 
+use crate::directory::registry::NOT_BACKED_UP;
 use crate::directory::row::{NodeFacts, NodeRow, NodeState};
-use crate::directory::{row, view};
+use crate::directory::{DirectoryCommand, row, view};
 use crate::mailbox::email_set::EmailChange;
 use crate::mailbox::{MailboxCommand, maildir};
 use crate::queue::{self, HELD, QueueCommand};
@@ -12,6 +13,22 @@ use bytes::Bytes;
 
 /// The tables of a shard whose rows have a name on disk, directories first.
 pub const PROJECTED_TABLES: [u8; 6] = *b"AFMQuy";
+
+/// The keys of the directory's rows that backups omit.
+pub fn omitted_rows() -> Vec<Vec<u8>> {
+    NOT_BACKED_UP.iter().map(row::key::setting).collect()
+}
+
+/// Whether a command changes one of [`omitted_rows`].
+pub fn is_omitted(command: &Command) -> bool {
+    match command.inner() {
+        Command::Directory(DirectoryCommand::SetSetting { name, .. }) => NOT_BACKED_UP.contains(name),
+        Command::Directory(DirectoryCommand::SwapSettings { swaps }) => {
+            swaps.iter().any(|swap| NOT_BACKED_UP.contains(&swap.name))
+        }
+        _ => false,
+    }
+}
 
 /// What the row with this key has on disk.
 pub fn touch_of(key: &[u8]) -> Option<Touch> {
@@ -81,4 +98,23 @@ pub fn add_node(directory: &mut dyn Txn) -> Result<NodeId, ReadError> {
     let facts = NodeFacts { name: "restored".into(), format: FORMAT, ..NodeFacts::default() };
     directory.put(&row::key::node(node), &NodeRow { facts, state: NodeState::Active }.encode());
     Ok(node)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::directory::registry::{BACKUP, WEB_PUSH_KEY};
+    use crate::directory::settings::Swap;
+
+    #[test]
+    fn backups_omit_their_own_key_however_it_is_written() {
+        assert_eq!(omitted_rows(), [b"sbackup"]);
+        for (name, expected) in [(BACKUP, true), (WEB_PUSH_KEY, false)] {
+            let swap = DirectoryCommand::SwapSettings { swaps: vec![Swap::new(name.clone(), None, None)] };
+            for command in [swap, DirectoryCommand::SetSetting { name, value: None }].map(Command::Directory) {
+                assert_eq!(is_omitted(&command), expected);
+                assert_eq!(is_omitted(&Command::ClockInDoubt(Box::new(command))), expected);
+            }
+        }
+    }
 }

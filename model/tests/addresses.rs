@@ -5,11 +5,12 @@ use model::directory::DirectoryCommand::{self, *};
 use model::directory::aliases::Senders;
 use model::directory::forward::Forward;
 use model::directory::password_link::PasswordLink;
+use model::directory::registry::{self, SettingKey};
 use model::directory::rename::Referrer;
 use model::directory::row::Credentials;
-use model::directory::settings::{Swap, with_prefix};
+use model::directory::row::key;
+use model::directory::settings::Swap;
 use model::directory::view::{self, Target};
-use model::directory::{groups, row::key};
 use model::txn::Txn as _;
 use model::{AccountId, Command, GroupId, Refusal, Reply};
 
@@ -162,12 +163,12 @@ fn a_password_link_works_once_and_in_time() {
 #[test]
 fn settings_are_swapped_all_or_none() {
     let mut directory = Directory::new();
-    let create = |names| SwapSettings {
-        swaps: words(names).iter().map(|name| Swap::new(name, None, Some("1".into()))).collect(),
-    };
-    directory.run(create("my.a other"));
-    assert_eq!(directory.refusal(create("my.b my.a")), Some(Refusal::Stale));
-    assert_eq!(with_prefix(&directory.0.rows, "my.").unwrap(), [("a".into(), "1".into())].into());
+    let create =
+        |keys: [SettingKey; 2]| SwapSettings { swaps: keys.map(|key| Swap::new(key, None, Some("1".into()))).into() };
+    let token = |name| registry::API_TOKEN.of(name);
+    directory.run(create([token("a"), registry::AUTH_REVISION]));
+    assert_eq!(directory.refusal(create([token("b"), token("a")])), Some(Refusal::Stale));
+    assert_eq!(registry::API_TOKEN.all(&directory.0.rows).unwrap(), [("a".into(), "1".into())].into());
 }
 
 #[test]
@@ -186,7 +187,8 @@ fn large_lists_and_groups_begin_with_format_18() {
     }
     assert_eq!(directory.reaches("all@x"), "Unknown");
     for (account, group) in [(ANN, "staff"), (BOB, "staff-eu")] {
-        directory.run(SetSetting { name: groups::setting(account, group), value: Some("yes".to_owned().into()) });
+        directory
+            .run(SetSetting { name: registry::groups_of(account).of(group), value: Some("yes".to_owned().into()) });
     }
     assert_eq!(directory.reaches("all@x"), "ann@x");
 }

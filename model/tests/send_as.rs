@@ -4,6 +4,7 @@ use crate::common::Group;
 use model::directory::DirectoryCommand;
 use model::directory::import::NewAccount;
 use model::directory::members::MemberCommand;
+use model::directory::registry;
 use model::directory::row::{Credentials, NodeFacts, NodeNames};
 use model::directory::send_as::{FromCheck, grants, is_granted};
 use model::directory::view;
@@ -98,7 +99,7 @@ fn only_a_cluster_that_never_had_the_check_starts_by_logging() {
         assert_eq!(upgrade(&mut directory, old), mode, "before format {old} is raised");
         assert!(directory.rows.rows().keys().all(|key| key[0] != b's'), "earlier releases write no setting");
         assert_eq!(upgrade(&mut directory, FORMAT), mode, "after format {old} is raised");
-        let (name, value) = (FromCheck::SETTING.into(), Some("enforce".to_owned().into()));
+        let (name, value) = (registry::FROM_CHECK, Some("enforce".to_owned().into()));
         run(&mut directory, DirectoryCommand::SetSetting { name, value });
         assert_eq!(upgrade(&mut directory, FORMAT + 1), FromCheck::Enforce);
     }

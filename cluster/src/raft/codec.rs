@@ -125,7 +125,8 @@ mod tests {
 
     fn entries() -> [LogEntry; 3] {
         let log_id = |index| LogId::new(LeaderId::new(3, 7).to_committed(), index);
-        let command = DirectoryCommand::SetSetting { name: "n".into(), value: Some("v".to_owned().into()) };
+        let command =
+            DirectoryCommand::SetSetting { name: crate::testing::setting_key("n"), value: Some("v".to_owned().into()) };
         let operation = OperationId::new(5, [9; 10]);
         let entry = Entry { operation, proposed_at: 77, command: Command::Directory(command) };
         let member = Member { node: NodeId(1), address: "host:7025".into() };

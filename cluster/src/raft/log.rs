@@ -269,7 +269,7 @@ pub async fn waiting_entries(log: &GroupLog, count: u64) {
     let records = (0..count).map(|number| {
         let index = last + 1 + number;
         let command = model::directory::DirectoryCommand::SetSetting {
-            name: format!("n{number}"),
+            name: crate::testing::setting_key(&format!("n{number}")),
             value: Some("v".to_owned().into()),
         };
         let operation = model::OperationId::new(index, [0; 10]);
@@ -298,7 +298,10 @@ mod tests {
     const COUNT: u64 = 10;
 
     fn entry(index: u64) -> LogEntry {
-        let command = DirectoryCommand::SetSetting { name: "n".into(), value: Some("x".repeat(ENTRY_BYTES).into()) };
+        let command = DirectoryCommand::SetSetting {
+            name: testing::setting_key("n"),
+            value: Some("x".repeat(ENTRY_BYTES).into()),
+        };
         let operation = OperationId::new(index, [0; 10]);
         let proposal = Proposal::new(Entry { operation, proposed_at: 1, command: Command::Directory(command) });
         let leader = openraft::alias::LeaderIdOf::<TypeConfig>::new(1, 1);

@@ -34,3 +34,8 @@ fn try_open(data: &Path) -> Result<Store, OpenError> {
     let decode = Arc::new(crate::decode_record);
     Store::open(Options { data: data.to_path_buf(), decode, progress: Box::new(|_, _| ()), block_cache_bytes: None })
 }
+
+/// The key of a row that this crate does not read.
+pub fn setting_key(name: &str) -> model::directory::registry::SettingKey {
+    model::directory::registry::REMOVED_ALIAS.of(name)
+}

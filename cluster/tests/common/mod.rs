@@ -4,6 +4,7 @@ use bytes::Bytes;
 use cluster::{Cluster, ReadView, StartOptions};
 use model::Flags;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::mailbox::{MailboxCommand, NewMessage, view};
 use model::{AccountId, BodyHash, BodyRef, Command, FolderId, GroupId, OperationId, Uid};
 use std::path::Path;
@@ -60,12 +61,12 @@ pub fn operation(number: u64) -> OperationId {
 }
 
 pub fn set(name: &str, value: &str) -> Command {
-    let (name, value) = (name.to_string(), Some(value.to_string().into()));
+    let (name, value) = (registry::REMOVED_ALIAS.of(name), Some(value.to_string().into()));
     Command::Directory(DirectoryCommand::SetSetting { name, value })
 }
 
 pub fn setting(view: &ReadView, name: &str) -> Option<String> {
-    model::directory::view::setting(view, name).unwrap()
+    model::directory::view::setting(view, &registry::REMOVED_ALIAS.of(name)).unwrap()
 }
 
 pub fn create_account(account: AccountId) -> Command {

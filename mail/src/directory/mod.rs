@@ -22,6 +22,7 @@ use cluster::{Cluster, DirectoryState, ProposeError};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use known::Known;
+use model::directory::registry::SettingKey;
 use model::directory::row::AccountRow;
 use model::directory::view::{self, Expansion, NoTarget, Target};
 use model::directory::{domain_aliases, domain_of, forward};
@@ -239,8 +240,8 @@ impl Directory {
     ///
     /// # Errors
     /// When the rows cannot be read.
-    pub fn setting(&self, name: &str) -> Result<Option<String>, ReadError> {
-        self.shared.settings.get(self.state(), name, || view::setting(&*self.shared.source.rows()?, name))
+    pub fn setting(&self, name: &SettingKey) -> Result<Option<String>, ReadError> {
+        self.shared.settings.get(self.state(), name.as_str(), || view::setting(&*self.shared.source.rows()?, name))
     }
 
     /// To be asked before a "no" that cannot be taken back: this node's copy may be some milliseconds behind an account

@@ -4,6 +4,7 @@ use crate::directory::Directory;
 use crate::limits::{DKIM_KEYS_KEPT_MAX, DKIM_RECORD_KEPT_MS};
 use crate::time::is_far_ahead;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::{ReadError, UnixMillis};
 use serde::{Deserialize, Serialize};
 
@@ -85,7 +86,7 @@ pub fn corrected(keys: &[DomainKey], now: UnixMillis) -> Option<Vec<DomainKey>> 
 /// # Errors
 /// When the directory cannot be read.
 pub fn read(directory: &Directory, domain: &str) -> Result<Vec<DomainKey>, ReadError> {
-    parse(directory.setting(&setting(domain))?.as_deref())
+    parse(directory.setting(&registry::DKIM_KEYS.of(domain))?.as_deref())
 }
 
 /// The command that replaces the keys of a domain; no keys: forgets them.
@@ -94,17 +95,13 @@ pub fn read(directory: &Directory, domain: &str) -> Result<Vec<DomainKey>, ReadE
 /// Never; the encoding cannot fail for these types.
 pub fn store(domain: &str, keys: &[DomainKey]) -> Result<DirectoryCommand, serde_json::Error> {
     let value = if keys.is_empty() { None } else { Some(serde_json::to_string(keys)?.into()) };
-    Ok(DirectoryCommand::SetSetting { name: setting(domain), value })
+    Ok(DirectoryCommand::SetSetting { name: registry::DKIM_KEYS.of(domain), value })
 }
 
 pub(super) fn parse(value: Option<&str>) -> Result<Vec<DomainKey>, ReadError> {
     // The value is not repeated in the error: it holds secrets.
     let parsed = |text| serde_json::from_str(text).map_err(|_| ReadError("the domain's DKIM keys are corrupt".into()));
     value.map_or_else(|| Ok(Vec::new()), parsed)
-}
-
-pub(super) fn setting(domain: &str) -> String {
-    format!("dkim-keys/{domain}")
 }
 
 #[cfg(test)]

@@ -1,11 +1,12 @@
 //! Which keys sign a message, by the domain of its author. Parsed keys are kept, since parsing one takes longer than signing.
 
-use super::keys::{DomainKey, KeyState, parse, setting, states};
+use super::keys::{DomainKey, KeyState, parse, states};
 use crate::directory::{Directory, normalise_domain};
 use crate::limits::DKIM_DOMAINS_REMEMBERED_MAX;
 use crate::live::Live;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use model::directory::registry;
 use model::{ReadError, UnixMillis};
 use parking_lot::Mutex;
 use protocols::authentication::finds_chain_good;
@@ -67,7 +68,7 @@ impl SigningKeys {
     }
 
     fn of(&self, domain: &str) -> Result<Option<Arc<Parsed>>, ReadError> {
-        let Some(setting) = self.directory.setting(&setting(domain))? else { return Ok(None) };
+        let Some(setting) = self.directory.setting(&registry::DKIM_KEYS.of(domain))? else { return Ok(None) };
         if let Some(known) = self.parsed.lock().get(domain).filter(|known| known.setting == setting) {
             return Ok(Some(Arc::clone(known)));
         }

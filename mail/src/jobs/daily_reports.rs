@@ -19,6 +19,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, ready};
 use futures::stream::{StreamExt, iter};
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::{Command, GroupId, OperationId, UnixMillis, hex};
 use protocols::address::Address;
 use protocols::reports::tls::{Policy, Sessions};
@@ -27,9 +28,6 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// The setting of the directory that says until when reports were due that are sent, in UTC milliseconds.
-const SENT_SETTING: &str = "reports-sent-until";
 
 /// Uploads reports by HTTPS.
 pub trait ReportPoster: Send + Sync {
@@ -125,7 +123,8 @@ impl Reporter {
     /// Sends what is due and was not sent before. `sent_until` is what the last call returned, 0 at first.
     pub async fn send_due(&self, now: UnixMillis, sent_until: UnixMillis) -> UnixMillis {
         let Some(day) = schedule::day(now).checked_sub(1) else { return 0 };
-        let noted = self.directory.setting(SENT_SETTING).ok().flatten().and_then(|text| text.parse().ok());
+        let noted =
+            self.directory.setting(&registry::REPORTS_SENT_UNTIL).ok().flatten().and_then(|text| text.parse().ok());
         // A mark beyond tomorrow was set by a wrong clock.
         let marks = [sent_until, noted.unwrap_or_default()].into_iter();
         let mut sent_until = marks.filter(|mark| schedule::day(*mark) <= schedule::day(now) + 1).max().unwrap_or(0);
@@ -256,7 +255,7 @@ impl Reporter {
     /// Notes how far reports are sent. Without that a new leader asks for their addresses again, and queues none twice.
     async fn note(&self, sent_until: UnixMillis) {
         let value = Some(sent_until.to_string().into());
-        let command = Command::Directory(DirectoryCommand::SetSetting { name: SENT_SETTING.to_owned(), value });
+        let command = Command::Directory(DirectoryCommand::SetSetting { name: registry::REPORTS_SENT_UNTIL, value });
         let operation = ids::operation(self.clock.now());
         let noted = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
         if let Err(error) = noted {

@@ -9,6 +9,7 @@ use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JUNK_EXPIRY_BATCHES_MAX, 
 use crate::mailbox::throttle::Pace;
 use crate::spam::SpamFilter;
 use cluster::runtime::sleep;
+use model::directory::registry;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges};
 use model::mailbox::row::{self, MessageRow, SpecialUse};
@@ -18,9 +19,6 @@ use model::{AccountId, Flags, FolderId, GroupId, Read, ReadError, Reply, Uid, Ui
 use protocols::imap::store::StoreError;
 use std::ops::ControlFlow;
 use std::time::Duration;
-
-/// The timestamp since which Junk expires; absent while it does not.
-const SINCE: &str = "spam junk-since";
 
 /// In UTC seconds.
 #[derive(Clone, Copy)]
@@ -36,9 +34,9 @@ pub(super) async fn record_start(filter: SpamFilter) {
         sleep(JOB_POLL_INTERVAL).await;
         let is_on = retention(&filter).is_some();
         if filter.cluster.leads(GroupId::DIRECTORY)
-            && let Ok(since) = timestamp::read(&filter, SINCE)
+            && let Ok(since) = timestamp::read(&filter, &registry::JUNK_SINCE)
             && since.is_some() != is_on
-            && timestamp::swap(&filter, SINCE, since, is_on.then(|| filter.clock.now())).await
+            && timestamp::swap(&filter, &registry::JUNK_SINCE, since, is_on.then(|| filter.clock.now())).await
         {
             tracing::info!("Junk expiry switched {}", if is_on { "on" } else { "off" });
         }
@@ -75,7 +73,7 @@ fn horizon(filter: &SpamFilter) -> Option<Horizon> {
     let now = filter.clock.trusted_now()?;
     let before = now.checked_sub(retention(filter)?.as_millis().try_into().ok()?)?;
     let before = filter.clock.leap().horizon(before);
-    (timestamp::read(filter, SINCE).ok()?? <= before)
+    (timestamp::read(filter, &registry::JUNK_SINCE).ok()?? <= before)
         .then(|| Horizon { before: row::seconds(before), now: row::seconds(now) })
 }
 

@@ -10,6 +10,7 @@ use crate::mailbox::signals::{Observation, Observer, Signal};
 use crate::spam::SpamFilter;
 use crate::spam::learning::newest;
 use cluster::runtime::sleep;
+use model::directory::registry;
 use model::mailbox::row::{SpecialUse, seconds};
 use model::mailbox::{lookup, view};
 use model::{AccountId, Flags, GroupId, Read, ReadError, UnixMillis};
@@ -37,7 +38,7 @@ pub(super) async fn run(filter: SpamFilter) {
 /// Returns when the next search is due; `None` after a failure.
 async fn search(filter: &SpamFilter, shard: GroupId, now: UnixMillis) -> Option<UnixMillis> {
     let [after, interval, window] = [KEPT_AFTER, KEPT_INTERVAL, KEPT_WINDOW_MAX].map(|time| time.as_millis() as u64);
-    let name = format!("spam kept-until {}", shard.0);
+    let name = registry::KEPT_UNTIL.of(shard);
     let (previous, end) = (timestamp::read(filter, &name).ok()?, now.saturating_sub(after));
     let start = previous.unwrap_or(0).max(end.saturating_sub(window));
     if end < start + interval {

@@ -3,18 +3,25 @@
 use crate::ids;
 use crate::spam::SpamFilter;
 use model::directory::DirectoryCommand;
+use model::directory::registry::SettingKey;
 use model::directory::settings::Swap;
 use model::{Command, GroupId, ReadError, Reply, UnixMillis};
 
-pub(super) fn read(filter: &SpamFilter, name: &str) -> Result<Option<UnixMillis>, ReadError> {
-    let parse = |text: String| text.parse().map_err(|_| ReadError(format!("the row {name:?} is not a time")));
+pub(super) fn read(filter: &SpamFilter, name: &SettingKey) -> Result<Option<UnixMillis>, ReadError> {
+    let parse =
+        |text: String| text.parse().map_err(|_| ReadError(format!("the row {:?} is not a time", name.as_str())));
     filter.directory.setting(name)?.map(parse).transpose()
 }
 
 /// Returns whether `old` is known to have been replaced.
-pub(super) async fn swap(filter: &SpamFilter, name: &str, old: Option<UnixMillis>, new: Option<UnixMillis>) -> bool {
+pub(super) async fn swap(
+    filter: &SpamFilter,
+    name: &SettingKey,
+    old: Option<UnixMillis>,
+    new: Option<UnixMillis>,
+) -> bool {
     let [old, new] = [old, new].map(|time| time.as_ref().map(UnixMillis::to_string));
-    let command = Command::Directory(DirectoryCommand::SwapSettings { swaps: vec![Swap::new(name, old, new)] });
+    let command = Command::Directory(DirectoryCommand::SwapSettings { swaps: vec![Swap::new(name.clone(), old, new)] });
     let reply = filter.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.clock.now()), command).await;
     matches!(reply, Ok(Reply::Done))
 }

@@ -9,30 +9,22 @@ use crate::quota::read_directory;
 use crate::replication::propose::propose_until;
 use bytes::Bytes;
 use faults::Fault;
-use model::directory::row::key;
+use model::directory::registry;
 use model::directory::{DirectoryCommand, groups};
 use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange};
 use model::mailbox::sharing::{Acl, Grantee, is_shared_with};
-use model::txn::scan_prefix;
 use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, codec};
 use protocols::imap::store::StoreError;
 use protocols::limits::jmap::TRIES_MAX;
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
 
 /// Identifiers of RFC 4314 section 2 that stand for every account: there are no anonymous users.
 pub const EVERYBODY: [&str; 2] = ["anyone", "authenticated"];
 
 /// What the names of groups begin with: Dovecot's form, then that of Cyrus.
 pub const GROUP: [&str; 2] = ["$", "group:"];
-
-/// The setting that says that an account shares something with everybody; its id follows.
-const SHARED_WITH_ANYONE: &str = "shared-with-anyone/";
-
-/// The same for a group; its name, `/` and the account's id follow.
-const SHARED_WITH_GROUP: &str = "shared-with-group/";
 
 /// Who may be given rights.
 pub(crate) enum Other {
@@ -115,17 +107,17 @@ impl Mailboxes {
     }
 
     async fn hint(&self, owner: &Account, other: &Other, exists: bool) -> Result<(), StoreError> {
-        let start = match other {
+        let hints = match other {
             Other::Account(account) => {
                 let action = if exists { ObjectAction::Create(Bytes::new()) } else { ObjectAction::Destroy };
                 let change = ObjectChange { id: owner.id.0.to_be_bytes().to_vec(), action };
                 // It may be as it should be already.
                 return self.change_objects(account, Kind::SHARED_BY, vec![change]).await.map(drop);
             }
-            Other::Anyone => SHARED_WITH_ANYONE.to_owned(),
-            Other::Group(name) => format!("{SHARED_WITH_GROUP}{name}/"),
+            Other::Anyone => registry::SHARED_WITH_ANYONE,
+            Other::Group(name) => registry::shared_with_group(name),
         };
-        let (name, value) = (format!("{start}{}", owner.id.0), exists.then(|| "yes".to_owned().into()));
+        let (name, value) = (hints.of(owner.id), exists.then(|| "yes".to_owned().into()));
         let command = Command::Directory(DirectoryCommand::SetSetting { name, value });
         let (cluster, operation) = (&self.proposer.cluster, self.proposer.operation());
         let noted = propose_until(cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await;
@@ -141,16 +133,10 @@ impl Mailboxes {
     /// When the directory cannot be read here.
     pub(crate) fn owners_for(&self, groups: &BTreeSet<String>, count: usize) -> Result<BTreeSet<AccountId>, ReadError> {
         let directory = read_directory(&self.proposer.cluster)?;
-        let groups = groups.iter().map(|name| format!("{SHARED_WITH_GROUP}{name}/"));
+        let groups = groups.iter().map(|name| registry::shared_with_group(name));
         let mut owners = BTreeSet::new();
-        for start in groups.chain([SHARED_WITH_ANYONE.to_owned()]) {
-            let (prefix, mut left) = (key::setting(&start), count);
-            scan_prefix(&directory, &prefix, &mut |key, _| {
-                let id = key.get(prefix.len()..).and_then(|id| std::str::from_utf8(id).ok()?.parse().ok());
-                owners.extend(id.map(AccountId));
-                left = left.saturating_sub(1);
-                if left > 0 { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-            })?;
+        for hints in groups.chain([registry::SHARED_WITH_ANYONE]) {
+            owners.extend(hints.first(&directory, count)?.keys().filter_map(|id| id.parse().ok()).map(AccountId));
         }
         Ok(owners)
     }

@@ -1,8 +1,9 @@
 //! Envelope senders of mail that an alias leads on to another server (`protocols::smtp::srs`). The queue keeps the
 //! first sender, who gets its reports; the address is rewritten when the message leaves. All nodes use the same key.
 
-use crate::auth::passwords::{FAKE_SALT_SETTING, keyed};
+use crate::auth::passwords::keyed;
 use crate::directory::Directory;
+use model::directory::registry;
 use model::directory::view;
 use model::{ReadError, UnixMillis, hex};
 use protocols::address::Address;
@@ -53,6 +54,6 @@ pub fn first_sender(
 }
 
 fn rewriter(directory: &Directory, now: UnixMillis) -> Result<Option<Rewriter>, ReadError> {
-    let secret: Option<[u8; 32]> = directory.setting(FAKE_SALT_SETTING)?.as_deref().and_then(hex::decode);
+    let secret: Option<[u8; 32]> = directory.setting(&registry::FAKE_SALT_KEY)?.as_deref().and_then(hex::decode);
     Ok(secret.map(|secret| Rewriter::new(keyed(&secret, &[b"sender rewriting"]), now / 1000)))
 }

@@ -3,39 +3,17 @@
 
 use crate::directory::Directory;
 use cluster::DirectoryState;
-use model::directory::row::key;
+use model::ReadError;
+use model::directory::registry;
 use model::directory::view;
-use model::txn::scan_prefix;
-use model::{Read, ReadError};
 use parking_lot::Mutex;
 use protocols::sieve::{Script, compile};
-use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 use std::sync::Arc;
 
 /// The names of the scripts that run for each message.
 pub const AROUND: [&str; 2] = ["before", "after"];
 /// The largest such script, in bytes: every node has all of them, and an entry of the directory holds one.
 pub const GLOBAL_SCRIPT_BYTES_MAX: usize = 64 * 1024;
-
-/// The setting that has the script of this name.
-pub fn setting(name: &str) -> String {
-    format!("sieve {name}")
-}
-
-/// All scripts by name.
-///
-/// # Errors
-/// When the directory cannot be read.
-pub fn all(directory: &dyn Read) -> Result<BTreeMap<String, String>, ReadError> {
-    let (prefix, mut scripts) = (key::setting(&setting("")), BTreeMap::new());
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    scan_prefix(directory, &prefix, &mut |key, value| {
-        scripts.insert(text(key.get(prefix.len()..).unwrap_or_default()), text(value));
-        ControlFlow::Continue(())
-    })?;
-    Ok(scripts)
-}
 
 /// The scripts that run for each message, compiled once and kept while they stay as they are.
 #[derive(Default)]
@@ -63,7 +41,8 @@ impl Globals {
         {
             return Ok(scripts.clone());
         }
-        let texts = directory.with_rows(|rows| Ok(AROUND.map(|name| view::setting(rows, &setting(name)))))?;
+        let texts =
+            directory.with_rows(|rows| Ok(AROUND.map(|name| view::setting(rows, &registry::SIEVE_SCRIPT.of(name)))))?;
         let mut scripts = [None, None];
         for (((name, script), text), at) in AROUND.iter().zip(&mut scripts).zip(texts).zip(0..) {
             *script = text?.and_then(|text| self.compiled(name, text, at));

@@ -1,12 +1,12 @@
 //! What a running script may ask of its account, from the rows of its shard and the directory.
 
-use super::global;
 use super::memory::is_known;
 use super::stored::{StoredScript, scripts};
 use crate::contacts::{self, ContactIndex};
 use crate::mailbox::annotations;
 use crate::mailbox::foreign_names::Folders;
 use crate::recipients::Policy;
+use model::directory::registry;
 use model::mailbox::name::canonical;
 use model::mailbox::role::imply_snoozed;
 use model::mailbox::row::SpecialUse;
@@ -133,7 +133,7 @@ impl Account for Owner<'_> {
                 Ok(found.map(|(_, script)| script.text.clone().into_bytes()))
             }
             Library::Global => {
-                let text = self.policy.directory.setting(&global::setting(name)).map_err(unread)?;
+                let text = self.policy.directory.setting(&registry::SIEVE_SCRIPT.of(name)).map_err(unread)?;
                 Ok(text.map(String::into_bytes))
             }
         }

@@ -2,7 +2,7 @@
 //! without secrets, so that any node can list them without asking the others.
 
 use super::definition::excerpt;
-use super::stored::{OVERRIDES_PREFIX, to_json};
+use super::stored::to_json;
 use super::{Definition, Settings, find, relay};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
@@ -11,6 +11,7 @@ use crate::replication::propose::propose_until;
 use cluster::{Clock, Cluster};
 use mail_api::admin::{SettingSource, SettingTexts};
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::{Command, GroupId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -72,7 +73,7 @@ impl fmt::Debug for Overrides {
 impl Settings {
     /// Returns when the directory has this node's overrides. Writes nothing if they are those of its last start.
     pub async fn publish_overrides(self, cluster: Cluster, clock: Arc<dyn Clock>) {
-        let (name, text) = (format!("{OVERRIDES_PREFIX}{}", cluster.node().0), to_json(&self.overrides().summaries()));
+        let (name, text) = (registry::SETTINGS_OVERRIDES.of(cluster.node()), to_json(&self.overrides().summaries()));
         let set = DirectoryCommand::SetSetting { name: name.clone(), value: Some(text.clone().into()) };
         loop {
             if self.0.directory.catch_up().await {

@@ -1,20 +1,13 @@
 //! The settings in the directory. All values share one row, so one compare-and-swap guards their combination.
-//!
-//! ```text
-//! settings values           revision, values, and the defaults that the cluster was founded with
-//! settings history N        the change whose revision is N modulo the length of the history
-//! settings overrides NODE   what a node was last started with
-//! undelete-retention        seconds; read by the model, as is from-check
-//! ```
 
 use super::definition::excerpt;
 use super::overrides::Summary;
-use super::{Definition, Kind, TABLE, Values, parse};
+use super::{Definition, Kind, Values, parse};
 use crate::limits::settings::{FORMER_EXPIRIES_MAX, HISTORY_LENGTH};
 use crate::units;
 use mail_api::admin::{SettingTexts, SettingsRevision};
-use model::directory::settings::{Swap, with_prefix};
-use model::directory::undelete::RETENTION_SETTING;
+use model::directory::registry::{self, SettingKey};
+use model::directory::settings::Swap;
 use model::directory::view;
 use model::{NodeId, Read, ReadError};
 use serde::de::DeserializeOwned;
@@ -22,9 +15,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::mem::take;
 
-const VALUES: &str = "settings values";
-const HISTORY_PREFIX: &str = "settings history ";
-pub(super) const OVERRIDES_PREFIX: &str = "settings overrides ";
+/// The settings of [`Kind::Row`], which the model reads. Their keys are their names.
+const OWN_ROWS: [SettingKey; 2] = [registry::FROM_CHECK, registry::UNDELETE_RETENTION];
 
 /// The row of values. Settings and fields of later releases are kept.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -44,14 +36,15 @@ pub struct Stored {
 impl Stored {
     /// The row alone.
     pub fn read(rows: &dyn Read) -> Result<Stored, ReadError> {
-        view::setting(rows, VALUES)?.map_or_else(|| Ok(Stored::default()), |text| from_json(&text))
+        view::setting(rows, &registry::SETTINGS_VALUES)?.map_or_else(|| Ok(Stored::default()), |text| from_json(&text))
     }
 
     /// With the settings that have rows of their own.
     pub fn read_all(rows: &dyn Read) -> Result<Stored, ReadError> {
         let mut stored = Stored::read(rows)?;
-        for name in own_rows() {
-            stored.values.extend(view::setting(rows, name)?.map(|row| (name.to_owned(), vec![from_row(name, row)])));
+        for key in OWN_ROWS {
+            let name = key.as_str();
+            stored.values.extend(view::setting(rows, &key)?.map(|row| (name.to_owned(), vec![from_row(name, row)])));
         }
         Ok(stored)
     }
@@ -78,21 +71,25 @@ impl Stored {
         mut values: SettingTexts,
         mut entry: SettingsRevision,
     ) -> Result<Vec<Swap>, ReadError> {
-        let swap = |name: &str, value| Ok::<_, ReadError>(Swap::new(name, view::setting(rows, name)?, value));
+        let swap = |key: SettingKey, value| view::setting(rows, &key).map(|expected| Swap::new(key, expected, value));
         let mut swaps = Vec::new();
-        for name in own_rows() {
-            swaps.push(swap(name, values.remove(name).map(|items| to_row(name, items.concat())))?);
+        for key in OWN_ROWS {
+            let row = values.remove(key.as_str()).map(|items| to_row(key.as_str(), items.concat()));
+            swaps.push(swap(key, row)?);
         }
         let former = Values::parsed(&self.values).retry.lifetime_ms;
         if former != Values::parsed(&values).retry.lifetime_ms {
             self.former_expiries_ms.insert(0, former);
             self.former_expiries_ms.truncate(FORMER_EXPIRIES_MAX);
         }
-        swaps.push(swap(VALUES, Some(to_json(&Stored { revision: entry.revision, values, ..self })))?);
+        swaps.push(swap(
+            registry::SETTINGS_VALUES,
+            Some(to_json(&Stored { revision: entry.revision, values, ..self })),
+        )?);
         for change in &mut entry.changes {
             (change.removed, change.added) = (excerpt(take(&mut change.removed)), excerpt(take(&mut change.added)));
         }
-        swaps.push(swap(&format!("{HISTORY_PREFIX}{}", entry.revision % HISTORY_LENGTH), Some(to_json(&entry)))?);
+        swaps.push(swap(registry::SETTINGS_HISTORY.of(entry.revision % HISTORY_LENGTH), Some(to_json(&entry)))?);
         Ok(swaps)
     }
 }
@@ -100,12 +97,12 @@ impl Stored {
 /// Stores the defaults of a new cluster. It is stale where settings exist.
 pub fn founding_defaults() -> Swap {
     let defaults = [("spam-filter".to_owned(), vec!["true".to_owned()])].into();
-    Swap::new(VALUES, None, Some(to_json(&Stored { defaults, ..Stored::default() })))
+    Swap::new(registry::SETTINGS_VALUES, None, Some(to_json(&Stored { defaults, ..Stored::default() })))
 }
 
 /// The newest first.
 pub fn history(rows: &dyn Read) -> Result<Vec<SettingsRevision>, ReadError> {
-    let texts = with_prefix(rows, HISTORY_PREFIX)?;
+    let texts = registry::SETTINGS_HISTORY.all(rows)?;
     let mut all: Vec<SettingsRevision> = texts.values().map(|text| from_json(text)).collect::<Result<_, _>>()?;
     all.sort_by_key(|entry| std::cmp::Reverse(entry.revision));
     Ok(all)
@@ -113,7 +110,7 @@ pub fn history(rows: &dyn Read) -> Result<Vec<SettingsRevision>, ReadError> {
 
 /// `None` for a node that has recorded nothing, such as one of an earlier release.
 pub fn overrides(rows: &dyn Read, node: NodeId) -> Result<Option<BTreeMap<String, Summary>>, ReadError> {
-    view::setting(rows, &format!("{OVERRIDES_PREFIX}{}", node.0))?.map(|text| from_json(&text)).transpose()
+    view::setting(rows, &registry::SETTINGS_OVERRIDES.of(node))?.map(|text| from_json(&text)).transpose()
 }
 
 /// A checked item as it reads after it was stored.
@@ -124,17 +121,16 @@ pub fn normalised(setting: &Definition, item: String) -> String {
     }
 }
 
-fn own_rows() -> impl Iterator<Item = &'static str> {
-    TABLE.iter().filter(|setting| setting.kind == Kind::Row).map(|setting| setting.name)
-}
-
 fn to_row(name: &str, item: String) -> String {
-    parse::retention(&item).ok().filter(|_| name == RETENTION_SETTING).map_or(item, |seconds| seconds.to_string())
+    parse::retention(&item)
+        .ok()
+        .filter(|_| name == registry::UNDELETE_RETENTION.as_str())
+        .map_or(item, |seconds| seconds.to_string())
 }
 
 /// The item for the text of a row of its own.
 pub fn from_row(name: &str, row: String) -> String {
-    row.parse().ok().filter(|_| name == RETENTION_SETTING).map_or(row, units::duration_text)
+    row.parse().ok().filter(|_| name == registry::UNDELETE_RETENTION.as_str()).map_or(row, units::duration_text)
 }
 
 pub(super) fn to_json(value: &impl Serialize) -> String {
@@ -154,6 +150,12 @@ mod tests {
         let value = from_json(text).unwrap();
         assert_eq!(to_json(&value), text);
         value
+    }
+
+    #[test]
+    fn every_setting_with_a_row_of_its_own_has_its_key() {
+        let rows = crate::settings::TABLE.iter().filter(|setting| setting.kind == Kind::Row);
+        assert_eq!(Vec::from_iter(rows.map(|setting| setting.name)), OWN_ROWS.each_ref().map(SettingKey::as_str));
     }
 
     #[test]

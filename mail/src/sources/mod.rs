@@ -13,15 +13,12 @@ use crate::metrics::Metrics;
 use cluster::{Clock, Cluster, DirectoryState};
 use mail_api::admin::Source;
 use model::ReadError;
-use model::directory::settings;
+use model::directory::registry;
 use parking_lot::Mutex;
 use requests::BoundedClient;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// Followed by a source's name, the setting that holds its [`Source`] as JSON.
-pub const SETTING_PREFIX: &str = "auth source ";
 
 /// The configured sources and this node's clients of them. Clones share the clients.
 #[derive(Clone)]
@@ -116,7 +113,7 @@ pub fn configured(rows: &dyn model::Read) -> Result<Vec<Source>, ReadError> {
         // The parser's message can quote a secret.
         serde_json::from_str(&json).inspect_err(|_| tracing::error!(source = name, "invalid login source")).ok()
     };
-    Ok(settings::with_prefix(rows, SETTING_PREFIX)?.into_iter().filter_map(parse).collect())
+    Ok(registry::AUTH_SOURCE.all(rows)?.into_iter().filter_map(parse).collect())
 }
 
 /// How long one login may wait for a source.

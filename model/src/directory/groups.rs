@@ -1,15 +1,11 @@
 //! Groups of accounts, which aliases and access control lists name. Each membership is a setting of the cluster of its
 //! own, so that no two changes of a group overwrite each other. A group exists while it has members.
 
-use super::row::key;
+use super::registry;
 use crate::ids::AccountId;
 use crate::limits::GROUP_NAME_BYTES_MAX;
-use crate::txn::{Read, ReadError, scan_prefix};
+use crate::txn::{Read, ReadError};
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
-
-/// What the names of the settings begin with; account and group follow.
-const MEMBER: &str = "group-member ";
 
 /// Begins a target of an alias that is a group.
 pub const TARGET_PREFIX: &str = "group:";
@@ -27,19 +23,12 @@ pub fn name(text: &str) -> Option<String> {
     (fits && text.bytes().all(is_valid)).then(|| text.to_ascii_lowercase())
 }
 
-/// The name of the setting that makes an account a member. Its value does not count.
-pub fn setting(account: AccountId, group: &str) -> String {
-    format!("{MEMBER}{} {group}", account.0)
-}
-
 /// The groups of an account.
 ///
 /// # Errors
 /// When the directory cannot be read.
 pub fn groups_of(directory: &dyn Read, account: AccountId) -> Result<BTreeSet<String>, ReadError> {
-    let mut groups = BTreeSet::new();
-    visit(directory, &setting(account, ""), &mut |group| groups.extend([group.to_owned()]))?;
-    Ok(groups)
+    Ok(registry::groups_of(account).all(directory)?.into_keys().collect())
 }
 
 /// All groups with their members, some of which may be accounts that were removed; by group, then by account.
@@ -47,15 +36,11 @@ pub fn groups_of(directory: &dyn Read, account: AccountId) -> Result<BTreeSet<St
 /// # Errors
 /// When the directory cannot be read.
 pub fn members(directory: &dyn Read) -> Result<BTreeSet<(String, AccountId)>, ReadError> {
-    let mut members = BTreeSet::new();
-    visit(directory, MEMBER, &mut |member| {
-        if let Some((account, group)) = member.split_once(' ')
-            && let Ok(account) = account.parse()
-        {
-            members.insert((group.to_owned(), AccountId(account)));
-        }
-    })?;
-    Ok(members)
+    let member = |name: String| {
+        let (account, group) = name.split_once(' ')?;
+        Some((group.to_owned(), AccountId(account.parse().ok()?)))
+    };
+    Ok(registry::GROUP_MEMBER.all(directory)?.into_keys().filter_map(member).collect())
 }
 
 /// Looks up the members of groups. Memberships are stored by account, so the first lookup reads them all.
@@ -80,20 +65,10 @@ impl Memberships {
     }
 }
 
-/// Visits what follows `start` in the names of settings.
-fn visit(directory: &dyn Read, start: &str, see: &mut dyn FnMut(&str)) -> Result<(), ReadError> {
-    let prefix = key::setting(start);
-    scan_prefix(directory, &prefix, &mut |key, _| {
-        if let Some(Ok(rest)) = key.get(prefix.len()..).map(std::str::from_utf8) {
-            see(rest);
-        }
-        ControlFlow::Continue(())
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::directory::row::key;
     use crate::memory::MemoryTxn;
     use crate::txn::Txn;
 
@@ -101,7 +76,7 @@ mod tests {
     fn accounts_are_members_of_their_own_groups_only() {
         let mut rows = MemoryTxn::new();
         for (account, group) in [(1, "sales"), (1, "board"), (11, "sales")] {
-            rows.put(&key::setting(&setting(AccountId(account), group)), b"yes");
+            rows.put(&key::setting(&registry::groups_of(AccountId(account)).of(group)), b"yes");
         }
         let groups = |account| groups_of(&rows, AccountId(account)).unwrap().into_iter().collect::<Vec<_>>();
         assert_eq!((groups(1), groups(11)), (vec!["board".to_owned(), "sales".to_owned()], vec!["sales".to_owned()]));

@@ -15,6 +15,7 @@ pub mod password_link;
 pub mod placement;
 pub mod quota;
 pub mod recovery;
+pub mod registry;
 pub mod rename;
 mod resolution;
 pub mod roles;
@@ -38,6 +39,7 @@ use crate::txn::{ReadError, Txn};
 use access::AccessCommand;
 use import::NewAccount;
 use members::MemberCommand;
+use registry::SettingKey;
 use row::{Credentials, NodeNames, SettingValue};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -106,12 +108,7 @@ pub enum DirectoryCommand {
         row: NodeNames,
     },
     /// Sets or (with `None`) clears a cluster-wide setting.
-    SetSetting {
-        /// Its name.
-        name: String,
-        /// Its value.
-        value: Option<SettingValue>,
-    },
+    SetSetting { name: SettingKey, value: Option<SettingValue> },
     /// About the nodes of the cluster and what they hold.
     Members(MemberCommand),
     /// Makes accounts that come from another server, each with its aliases or not at all. From format 3 on.

@@ -1,12 +1,11 @@
 //! Quotas: the most that accounts may store. They are settings of the cluster, so that every node knows them. The most specific one
 //! counts: the account's own, else its domain's, else the default.
 
-use super::row::key;
+use super::registry::{self, SettingKey};
 use super::{domain_of, view};
 use crate::ids::AccountId;
-use crate::txn::{Read, ReadError, scan_prefix};
+use crate::txn::{Read, ReadError};
 use std::fmt;
-use std::ops::ControlFlow;
 
 /// What an account stores. A message in two folders counts twice.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -71,11 +70,11 @@ impl Quota {
 
 impl Scope<'_> {
     /// The name of the setting.
-    pub fn setting(self) -> String {
+    pub fn setting(self) -> SettingKey {
         match self {
-            Scope::Default => "quota".to_owned(),
-            Scope::Domain(name) => format!("quota @{name}"),
-            Scope::Account(account) => format!("quota {}", account.0),
+            Scope::Default => registry::QUOTA_DEFAULT,
+            Scope::Domain(name) => registry::QUOTA.of(&format!("@{name}")),
+            Scope::Account(account) => registry::QUOTA.of(&account.0.to_string()),
         }
     }
 
@@ -94,19 +93,18 @@ impl Scope<'_> {
 /// # Errors
 /// When the directory cannot be read.
 pub fn visit(directory: &dyn Read, see: &mut dyn FnMut(Scope<'_>, Quota)) -> Result<(), ReadError> {
-    let prefix = key::setting(&Scope::Default.setting());
-    scan_prefix(directory, &prefix, &mut |key, value| {
-        let name = key.get(prefix.len()..).and_then(|name| std::str::from_utf8(name).ok()).unwrap_or_default();
-        let scope = match name.strip_prefix(' ').map(|name| (name.strip_prefix('@'), name.parse())) {
-            None => Some(Scope::Default),
-            Some((Some(domain), _)) => Some(Scope::Domain(domain)),
-            Some((None, account)) => account.ok().map(|id| Scope::Account(AccountId(id))),
-        };
-        if let (Some(scope), Some(quota)) = (scope, std::str::from_utf8(value).ok().and_then(Quota::parse)) {
+    if let Some(quota) = view::setting(directory, &registry::QUOTA_DEFAULT)?.as_deref().and_then(Quota::parse) {
+        see(Scope::Default, quota);
+    }
+    for (name, text) in registry::QUOTA.all(directory)? {
+        let account = || name.parse().ok().map(|id| Scope::Account(AccountId(id)));
+        if let Some((scope, quota)) =
+            name.strip_prefix('@').map(Scope::Domain).or_else(account).zip(Quota::parse(&text))
+        {
             see(scope, quota);
         }
-        ControlFlow::Continue(())
-    })
+    }
+    Ok(())
 }
 
 /// As the setting has it: bytes and messages, `-` for no limit.
@@ -145,7 +143,7 @@ mod tests {
         set(&mut rows, Scope::Account(AccountId(7)), Some(Quota::default()));
         assert_eq!((of(&rows, 7), of(&rows, 8)), (Quota::default(), bytes(20)));
         let mut names = Vec::new();
-        visit(&rows, &mut |scope, _| names.push(scope.setting())).unwrap();
+        visit(&rows, &mut |scope, _| names.push(scope.setting().as_str().to_owned())).unwrap();
         assert_eq!(names, ["quota", "quota 7", "quota @example.net", "quota @example.org"]);
         set(&mut rows, Scope::Account(AccountId(7)), None);
         assert_eq!(of(&rows, 7), bytes(20));

@@ -324,6 +324,7 @@ impl Default for RecoveryRow {
 pub mod key {
     use super::TokenId;
     use crate::directory::access::AccessId;
+    use crate::directory::registry::SettingKey;
     use crate::ids::{AccountId, GroupId, NodeId};
     use crate::key::Key;
 
@@ -443,8 +444,8 @@ pub mod key {
     }
 
     /// `s`: a setting.
-    pub fn setting(name: &str) -> Vec<u8> {
-        Key::table(b's').bytes(name.as_bytes()).done()
+    pub fn setting(name: &SettingKey) -> Vec<u8> {
+        Key::table(b's').bytes(name.as_str().as_bytes()).done()
     }
 
     /// `c`: a counter.

@@ -2,6 +2,7 @@
 //!
 //! A grant is a normalised address, or `@domain` for every address of a domain. The domain need not be local.
 
+use super::registry;
 use super::row::key;
 use super::{domain_of, is_address, is_within_bounds, put, refused, view};
 use crate::codec;
@@ -22,9 +23,6 @@ pub enum FromCheck {
 }
 
 impl FromCheck {
-    /// The name of the cluster setting.
-    pub const SETTING: &str = "from-check";
-
     /// The value of the setting.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -36,7 +34,7 @@ impl FromCheck {
     /// The cluster's mode. Without the setting, a cluster whose nodes may still run a release without the check only
     /// logs. Format 1 is excluded: an empty replica reads as that format, and a real one is raised as its node starts.
     pub fn read(directory: &dyn Read) -> Result<FromCheck, ReadError> {
-        let only_logs = match view::setting(directory, Self::SETTING)? {
+        let only_logs = match view::setting(directory, &registry::FROM_CHECK)? {
             Some(value) => value == FromCheck::Log.as_str(),
             None => {
                 (Feature::Membership.since()..Feature::FromCheck.since()).contains(&view::active_format(directory)?)
@@ -49,8 +47,8 @@ impl FromCheck {
 /// Called when the format rises: a cluster that never had the check keeps accepting what it accepted.
 pub(super) fn keep_mode(txn: &mut dyn Txn, old_format: u32, new_format: u32) -> Result<(), ReadError> {
     let is_first_check = !Feature::FromCheck.is_in(old_format) && Feature::SendAs.is_in(new_format);
-    if is_first_check && view::setting(txn, FromCheck::SETTING)?.is_none() {
-        txn.put(&key::setting(FromCheck::SETTING), FromCheck::Log.as_str().as_bytes());
+    if is_first_check && view::setting(txn, &registry::FROM_CHECK)?.is_none() {
+        txn.put(&key::setting(&registry::FROM_CHECK), FromCheck::Log.as_str().as_bytes());
     }
     Ok(())
 }

@@ -1,12 +1,12 @@
 //! Limits on mail to other servers: connections and messages per minute to one destination, for all nodes together. They are settings
 //! of the cluster. What a destination has no limit for is as in the default. A source has limits over all destinations, and no default.
 
-use super::row::key;
-use crate::txn::{Read, ReadError, scan_prefix};
+use super::registry::{self, SettingKey};
+use super::view;
+use crate::txn::{Read, ReadError};
 use std::collections::HashMap;
 use std::fmt;
 use std::net::IpAddr;
-use std::ops::ControlFlow;
 
 /// Connections with one destination at a time, unless an operator sets another number: as many as Postfix opens
 /// (`default_destination_concurrency_limit`).
@@ -86,25 +86,23 @@ pub fn as_source(name: &str) -> Option<String> {
 }
 
 /// The name of the setting for a destination, or for the default.
-pub fn setting(destination: Option<&str>) -> String {
-    destination.map_or_else(|| PREFIX.to_owned(), |name| format!("{PREFIX} {name}"))
+pub fn setting(destination: Option<&str>) -> SettingKey {
+    destination.map_or(registry::SENDING_LIMIT_DEFAULT, |name| registry::SENDING_LIMIT.of(name))
 }
-
-const PREFIX: &str = "sending-limit";
 
 /// Visits everything that is set, by name; the default first, as `None`.
 ///
 /// # Errors
 /// When the directory cannot be read.
 pub fn visit(directory: &dyn Read, see: &mut dyn FnMut(Option<&str>, SendingLimit)) -> Result<(), ReadError> {
-    let prefix = key::setting(PREFIX);
-    scan_prefix(directory, &prefix, &mut |key, value| {
-        let name = key.get(prefix.len()..).and_then(|name| std::str::from_utf8(name).ok()).unwrap_or_default();
-        if let Some(limit) = std::str::from_utf8(value).ok().and_then(SendingLimit::parse) {
-            see(name.strip_prefix(' '), limit);
+    let default = view::setting(directory, &registry::SENDING_LIMIT_DEFAULT)?.map(|text| (None, text));
+    let others = registry::SENDING_LIMIT.all(directory)?.into_iter().map(|(name, text)| (Some(name), text));
+    for (name, text) in default.into_iter().chain(others) {
+        if let Some(limit) = SendingLimit::parse(&text) {
+            see(name.as_deref(), limit);
         }
-        ControlFlow::Continue(())
-    })
+    }
+    Ok(())
 }
 
 /// As the setting has it: connections and messages per minute, `-` for what is not set.

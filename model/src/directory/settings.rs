@@ -1,5 +1,6 @@
-//! Settings: named texts that every node has. A subject keeps its own under a common prefix, such as `quota `.
+//! Settings: named texts that every node has. [`super::registry`] declares their names.
 
+use super::registry::{Family, SettingKey};
 use super::row::{SettingValue, key};
 use super::{refused, view};
 use crate::limits::{SETTING_BYTES_MAX, SETTINGS_PER_ENTRY_MAX};
@@ -14,7 +15,7 @@ use std::ops::ControlFlow;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Swap {
     /// The setting.
-    pub name: String,
+    pub name: SettingKey,
     /// The value that the proposer read.
     pub expected: Option<SettingValue>,
     /// The new value.
@@ -23,23 +24,31 @@ pub struct Swap {
 
 impl Swap {
     /// Replaces `expected` by `value`.
-    pub fn new(name: impl Into<String>, expected: Option<String>, value: Option<String>) -> Swap {
-        Swap { name: name.into(), expected: expected.map(SettingValue), value: value.map(SettingValue) }
+    pub fn new(name: SettingKey, expected: Option<String>, value: Option<String>) -> Swap {
+        Swap { name, expected: expected.map(SettingValue), value: value.map(SettingValue) }
     }
 }
 
-/// The settings whose names begin with `prefix`, by the rest of their names.
-pub fn with_prefix(from: &dyn Read, prefix: &str) -> Result<BTreeMap<String, String>, ReadError> {
-    let (prefix, mut found) = (key::setting(prefix), BTreeMap::new());
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    scan_prefix(from, &prefix, &mut |key, value| {
-        found.insert(text(&key[prefix.len()..]), text(value));
-        ControlFlow::Continue(())
-    })?;
-    Ok(found)
+impl<T: ?Sized> Family<T> {
+    /// The values by the rest of their names.
+    pub fn all(&self, from: &dyn Read) -> Result<BTreeMap<String, String>, ReadError> {
+        self.first(from, usize::MAX)
+    }
+
+    /// The first `count` of [`Self::all`], but at least one.
+    pub fn first(&self, from: &dyn Read, count: usize) -> Result<BTreeMap<String, String>, ReadError> {
+        let prefix = key::setting(&self.key(""));
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let mut found = BTreeMap::new();
+        scan_prefix(from, &prefix, &mut |key, value| {
+            found.insert(text(&key[prefix.len()..]), text(value));
+            if found.len() < count { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })?;
+        Ok(found)
+    }
 }
 
-pub(super) fn set(txn: &mut dyn Txn, name: &str, value: Option<&SettingValue>) -> Reply {
+pub(super) fn set(txn: &mut dyn Txn, name: &SettingKey, value: Option<&SettingValue>) -> Reply {
     match value {
         Some(SettingValue(value)) => txn.put(&key::setting(name), value.as_bytes()),
         None => txn.delete(&key::setting(name)),

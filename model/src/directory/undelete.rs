@@ -1,5 +1,6 @@
 //! The directory's part of undelete: how long deleted mail is retained, and which removed accounts had an address.
 
+use super::registry;
 use super::{accounts, put, refused, view};
 use crate::codec;
 use crate::ids::{AccountId, GroupId, UnixMillis};
@@ -9,8 +10,6 @@ use crate::txn::{Read, ReadError, Txn, scan_prefix};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
-/// The setting with the retention in seconds.
-pub const RETENTION_SETTING: &str = "undelete-retention";
 /// Two weeks: a mistake is still noticed after a holiday.
 const DEFAULT_RETENTION_SECONDS: u64 = 14 * 24 * 3600;
 
@@ -29,7 +28,9 @@ pub struct Retired {
 
 /// For how many seconds deleted mail is retained; 0 when undelete is off.
 pub fn retention_seconds(from: &dyn Read) -> Result<u64, ReadError> {
-    Ok(view::setting(from, RETENTION_SETTING)?.and_then(|text| text.parse().ok()).unwrap_or(DEFAULT_RETENTION_SECONDS))
+    Ok(view::setting(from, &registry::UNDELETE_RETENTION)?
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(DEFAULT_RETENTION_SECONDS))
 }
 
 /// The removed accounts that had an address, the oldest first.

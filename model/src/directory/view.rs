@@ -5,6 +5,7 @@ pub use super::resolution::{
 };
 
 use super::recovery::FORMAT_COUNTER;
+use super::registry::SettingKey;
 use super::row::{AccountRow, AliasRow, DomainRow, GroupRow, NodeRow, RecoveryRow, TokenId, TokenRow, key};
 use crate::codec;
 use crate::format::Feature;
@@ -274,6 +275,6 @@ pub fn accounts_that_lost_mail(from: &dyn Read) -> Result<Vec<(String, UnixMilli
 }
 
 /// A cluster-wide setting.
-pub fn setting(from: &dyn Read, name: &str) -> Result<Option<String>, ReadError> {
+pub fn setting(from: &dyn Read, name: &SettingKey) -> Result<Option<String>, ReadError> {
     Ok(from.get(&key::setting(name))?.map(|value| String::from_utf8_lossy(&value).into_owned()))
 }

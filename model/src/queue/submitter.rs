@@ -7,14 +7,6 @@ use crate::ids::{AccountId, MessageId};
 use crate::txn::{Read, ReadError, Txn};
 use crate::{codec, key};
 
-/// What the names of [`hold_setting`] begin with; the account's number follows.
-pub const HOLD_PREFIX: &str = "outgoing hold ";
-
-/// The name of the directory setting that says whether an account's outgoing mail is held.
-pub fn hold_setting(account: AccountId) -> String {
-    format!("{HOLD_PREFIX}{}", account.0)
-}
-
 /// The submitter of a queue message, if it was recorded.
 pub fn of(from: &dyn Read, message: MessageId) -> Result<Option<AccountId>, ReadError> {
     from.get(&key::submitter(message))?.map(|value| codec::decode(&value)).transpose()

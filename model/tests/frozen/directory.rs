@@ -11,6 +11,7 @@ use model::directory::members::MemberCommand;
 use model::directory::password_link::PasswordLink;
 use model::directory::placement::Placement;
 use model::directory::recovery::Recovery;
+use model::directory::registry::SettingKey;
 use model::directory::rename::Referrer;
 use model::directory::roles::Role;
 use model::directory::row::{
@@ -63,7 +64,7 @@ pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
         1 SetCredentials { address: "ann@x".into(), credentials: credentials("$b") },
         1 SetAlias { address: "sales@x".into(), targets: vec!["ann@x".into(), "bob@y".into()] },
         1 SetNode { node: NodeId(1), row: NodeNames { name: "n".into(), hostname: "h".into(), version: "v".into() } },
-        1 SetSetting { name: "name".into(), value: Some(SettingValue("value".into())) },
+        1 SetSetting { name: any_key(), value: Some(SettingValue("value".into())) },
         2 Members(MemberCommand::Activate { format: 2 }),
         3 ImportAccounts { accounts: vec![account("ben")] },
         3 ReplaceHash { address: "ann@x".into(), expected: "$b".into(), credentials: credentials("$c") },
@@ -75,7 +76,7 @@ pub fn directory_commands() -> Vec<Sample<DirectoryCommand>> {
         13 SkipAccountIds,
         13 RetireAccount { address: "dan@x".into() },
         13 ForgetRetired { address: "dan@x".into(), account: AccountId(4) },
-        14 SwapSettings { swaps: vec![Swap::new("name", Some("value".into()), Some("other".into()))] },
+        14 SwapSettings { swaps: vec![Swap::new(any_key(), Some("value".into()), Some("other".into()))] },
         14 SetPasswordLink { account: AccountId(1), link: Some(PasswordLink { hash: [5; 32], expires_at: u64::MAX }) },
         14 RedeemPasswordLink { account: AccountId(1), hash: [5; 32], credentials: credentials("$d") },
         14 RenameAccount { old: "ann@x".into(), new: "berg@x".into() },
@@ -170,4 +171,9 @@ pub fn access_commands() -> Vec<Sample<AccessCommand>> {
         6 RemoveSessions,
         6 Remove(AccessId(1)),
     )
+}
+
+/// A log may have keys that this release does not know.
+fn any_key() -> SettingKey {
+    model::codec::decode(&model::codec::encode(&"name")).unwrap()
 }

@@ -17,7 +17,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 async fn propose(replica: &Replica, number: u8, patience: Duration) -> Result<Reply, ProposeError> {
-    let command = DirectoryCommand::SetSetting { name: "n".into(), value: Some(number.to_string().into()) };
+    let command =
+        DirectoryCommand::SetSetting { name: crate::testing::setting_key("n"), value: Some(number.to_string().into()) };
     let operation = OperationId::new(1, [number; 10]);
     let proposal = Proposal::new(Entry { operation, proposed_at: 1, command: Command::Directory(command) });
     replica.propose(proposal, Instant::now() + patience).await.map(|(reply, _)| reply)
@@ -53,7 +54,7 @@ async fn a_leader_without_its_quorum_acknowledges_nothing() {
     assert_eq!(refused, Err(ProposeError::Unavailable), "once its lease has run out it takes no more");
     assert_eq!(replica.barrier().await, Err(ReadError::Unavailable));
     let rows = context.state.read().unwrap();
-    let value = model::directory::view::setting(&rows, "n").unwrap();
+    let value = model::directory::view::setting(&rows, &crate::testing::setting_key("n")).unwrap();
     assert_eq!(value.as_deref(), Some("1"), "nothing is applied that has no quorum");
     replica.stop().await;
     assert!(!change.await.unwrap());

@@ -1,7 +1,7 @@
 //! One attempt for one name: does the work that is due, and stores its outcome or back-off.
 //! Every write swaps the name's [`Progress`], which fences off a former leader.
 
-use super::rows::{self, Backoff, Keys, Progress, Registration, Row, StoreError};
+use super::rows::{Backoff, Keys, Progress, Registration, Row, StoreError};
 use super::snapshot::{Common, Role};
 use super::timing::Work;
 use super::{Acme, CaError, Session};
@@ -9,6 +9,7 @@ use cluster::runtime::timeout;
 use mail::ids;
 use mail::limits::acme::ATTEMPT_TIMEOUT;
 use mail::time::rfc3339;
+use model::directory::registry;
 use model::directory::view;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -41,9 +42,9 @@ impl Acme {
         self.barrier().await?;
         let (acme, name) = (self.clone(), name.to_owned());
         let read = self.read(move |rows| {
-            let progress = Row::read(rows, &format!("{}{name}", rows::PROGRESS))?;
-            let keys = Row::read(rows, &format!("{}{name}", rows::KEYS))?;
-            let challenge = view::setting(rows, &format!("{}{name}", rows::CHALLENGE))?;
+            let progress = Row::read(rows, registry::ACME_PROGRESS.of(&name))?;
+            let keys = Row::read(rows, registry::ACME_KEYS.of(&name))?;
+            let challenge = view::setting(rows, &registry::ACME_CHALLENGE.of(&name))?;
             let common = Common::read(rows)?;
             Ok(Attempt { acme, name, role, hosts, common, progress, keys, challenge, addresses: Vec::new() })
         });

@@ -1,12 +1,13 @@
 //! `certificate on`, `off` and `renew`, on any node. They only change rows, which the leader acts on.
 
 use super::Acme;
-use super::rows::{self, Keys, Progress, Row, StoreError, unavailable};
+use super::rows::{Keys, Progress, Row, StoreError, unavailable};
 use super::snapshot::{Common, Role, Snapshot, ascii};
 use mail::limits::acme::COMMAND_TRIES_MAX;
 use mail::replication::format::supports;
 use mail_api::admin::{AcmeOptions, AdminError, CertificateCommand, CertificateReply, LocalCertificate};
 use model::Feature;
+use model::directory::registry;
 
 impl From<StoreError> for AdminError {
     fn from(error: StoreError) -> AdminError {
@@ -45,7 +46,7 @@ impl Acme {
 
     /// Whether all nodes run a release that knows the rows.
     pub async fn is_supported(&self) -> Result<bool, AdminError> {
-        Ok(supports(&self.cluster, Feature::SettingSwaps).await.map_err(super::rows::unavailable)?)
+        Ok(supports(&self.cluster, Feature::SettingSwaps).await.map_err(unavailable)?)
     }
 
     async fn turn_on(&self, options: AcmeOptions, reset: bool) -> Result<CertificateReply, AdminError> {
@@ -94,9 +95,9 @@ impl Acme {
 
     async fn request(&self, name: &str, forced: bool, new_key: bool) -> Result<(), StoreError> {
         for _ in 0..COMMAND_TRIES_MAX {
-            let [progress, keys] = [rows::PROGRESS, rows::KEYS].map(|prefix| format!("{prefix}{name}"));
+            let [progress, keys] = [registry::ACME_PROGRESS, registry::ACME_KEYS].map(|family| family.of(name));
             let read =
-                self.read(move |rows| Ok((Row::<Progress>::read(rows, &progress)?, Row::<Keys>::read(rows, &keys)?)));
+                self.read(move |rows| Ok((Row::<Progress>::read(rows, progress)?, Row::<Keys>::read(rows, keys)?)));
             let (mut progress, mut keys) = read.await?;
             let mut swaps = vec![progress.update(|progress| {
                 progress.requests += 1;

@@ -26,7 +26,7 @@ pub use rows::{Account, Key, Keys, Validity, keys};
 use cluster::{Clock, Cluster};
 use mail::directory::Directory;
 use mail::live::Live;
-use model::directory::settings::with_prefix;
+use model::directory::registry;
 use model::directory::view;
 use std::sync::Arc;
 
@@ -51,14 +51,14 @@ impl Acme {
     /// The key authorization for the token of an open challenge (RFC 8555 section 8.3).
     pub async fn challenge_by_token(&self, token: &str) -> Option<String> {
         self.catch_up_with_challenges().await;
-        let open = self.read(|rows| with_prefix(rows, rows::CHALLENGE)).await.ok()?;
+        let open = self.read(|rows| registry::ACME_CHALLENGE.all(rows)).await.ok()?;
         open.into_values().find(|authorization| authorization.split('.').next() == Some(token))
     }
 
     /// The key authorization of a name's open challenge (RFC 8737).
     pub async fn challenge_by_name(&self, name: &str) -> Option<String> {
         self.catch_up_with_challenges().await;
-        let row = format!("{}{name}", rows::CHALLENGE);
+        let row = registry::ACME_CHALLENGE.of(name);
         self.read(move |rows| view::setting(rows, &row)).await.ok()?
     }
 

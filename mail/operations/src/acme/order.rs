@@ -2,7 +2,7 @@
 //! that another leader can resume it anywhere.
 
 use super::attempt::{Attempt, Failure};
-use super::rows::{self, Issued, Order, Progress, StoreError};
+use super::rows::{Issued, Order, Progress, StoreError};
 use super::{CaError, Key, Keys, OrderStatus, Session};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -10,6 +10,7 @@ use cluster::runtime::sleep;
 use mail::limits::acme::{POLL_INTERVAL_MAX, POLL_INTERVAL_MIN};
 use mail::time::rfc3339;
 use mail_api::admin::ChallengeKind;
+use model::directory::registry;
 use model::directory::settings::Swap;
 use ring::digest::{SHA256, digest};
 
@@ -88,7 +89,7 @@ impl Attempt {
 
     fn set_challenge(&mut self, authorization: Option<String>) -> Swap {
         let expected = std::mem::replace(&mut self.challenge, authorization.clone());
-        Swap::new(format!("{}{}", rows::CHALLENGE, self.name), expected, authorization)
+        Swap::new(registry::ACME_CHALLENGE.of(&self.name), expected, authorization)
     }
 
     /// RFC 8555 section 8.4.

@@ -6,6 +6,7 @@ use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
 use mail_api::admin::ChallengeKind;
+use model::directory::registry::{self, SettingKey};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::{Command, GroupId, Read, ReadError, Refusal, Reply, UnixMillis};
@@ -13,16 +14,6 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use std::ops::Deref;
-
-pub(super) const CONFIGURATION: &str = "acme configuration";
-pub(super) const REGISTRATION: &str = "acme account";
-pub(super) const OUTAGE: &str = "acme outage";
-/// Before a name: its [`Progress`]. Small, because the leader and `status` read all of them.
-pub(super) const PROGRESS: &str = "acme name ";
-/// Before a name: its [`Keys`].
-pub(super) const KEYS: &str = "acme keys ";
-/// Before a name: the key authorization of its open order, as plain text.
-pub(super) const CHALLENGE: &str = "acme challenge ";
 
 /// An account at a CA.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -136,7 +127,7 @@ pub(super) struct Backoff {
 /// A value with the text that it was read from. A missing row is the default value.
 #[derive(Clone)]
 pub(super) struct Row<T> {
-    name: String,
+    name: SettingKey,
     text: Option<String>,
     value: T,
 }
@@ -152,14 +143,14 @@ pub(super) enum StoreError {
 }
 
 impl<T: Default + PartialEq + Serialize + DeserializeOwned> Row<T> {
-    pub fn read(rows: &dyn Read, name: &str) -> Result<Self, ReadError> {
-        Row::parse(name.to_owned(), view::setting(rows, name)?)
+    pub fn read(rows: &dyn Read, name: SettingKey) -> Result<Self, ReadError> {
+        view::setting(rows, &name).and_then(|text| Row::parse(name, text))
     }
 
-    pub fn parse(name: String, text: Option<String>) -> Result<Self, ReadError> {
+    pub fn parse(name: SettingKey, text: Option<String>) -> Result<Self, ReadError> {
         let value = text.as_deref().map(serde_json::from_str).transpose();
         // The parser's error could quote a secret.
-        let value = value.map_err(|_| ReadError(format!("the setting \"{name}\" is malformed")))?;
+        let value = value.map_err(|_| ReadError(format!("the setting \"{}\" is malformed", name.as_str())))?;
         Ok(Row { name, text, value: value.unwrap_or_default() })
     }
 
@@ -168,7 +159,7 @@ impl<T: Default + PartialEq + Serialize + DeserializeOwned> Row<T> {
     pub fn update(&mut self, change: impl FnOnce(&mut T)) -> Swap {
         change(&mut self.value);
         let text = serde_json::to_string(&self.value).ok().filter(|_| self.value != T::default());
-        Swap::new(&self.name, std::mem::replace(&mut self.text, text.clone()), text)
+        Swap::new(self.name.clone(), std::mem::replace(&mut self.text, text.clone()), text)
     }
 
     #[must_use]
@@ -190,7 +181,7 @@ impl<T> Deref for Row<T> {
 /// # Errors
 /// When the row cannot be read.
 pub fn keys(rows: &dyn Read, name: &str) -> Result<Keys, ReadError> {
-    Ok(Row::read(rows, &format!("{KEYS}{name}"))?.value)
+    Ok(Row::read(rows, registry::ACME_KEYS.of(name))?.value)
 }
 
 impl Acme {
@@ -235,7 +226,7 @@ mod tests {
 
     fn survives<T: Default + PartialEq + Serialize + DeserializeOwned>(text: &str) {
         let later = text.replacen('{', r#"{"of_a_later_release":1,"#, 1);
-        let row = Row::<T>::parse(String::new(), Some(later)).unwrap();
+        let row = Row::<T>::parse(registry::ACME_OUTAGE, Some(later)).unwrap();
         assert_eq!(serde_json::to_value(&*row).unwrap(), text.parse::<serde_json::Value>().unwrap());
     }
 

@@ -1,8 +1,8 @@
 //! Selects the names that need certificates, and reads their state. Keys and chains are not read.
 
-use super::rows::{self, Backoff, Progress, Registration, Row, StoreError};
+use super::rows::{Backoff, Progress, Registration, Row, StoreError};
 use super::{Acme, Configuration};
-use model::directory::settings::with_prefix;
+use model::directory::registry;
 use model::directory::view;
 use model::{Read, ReadError, UnixMillis};
 use std::collections::BTreeMap;
@@ -37,9 +37,9 @@ pub(super) struct Snapshot {
 impl Common {
     pub fn read(rows: &dyn Read) -> Result<Common, ReadError> {
         Ok(Common {
-            configuration: Row::read(rows, rows::CONFIGURATION)?,
-            registration: Row::read(rows, rows::REGISTRATION)?,
-            outage: Row::read(rows, rows::OUTAGE)?,
+            configuration: Row::read(rows, registry::ACME_CONFIGURATION)?,
+            registration: Row::read(rows, registry::ACME_ACCOUNT)?,
+            outage: Row::read(rows, registry::ACME_OUTAGE)?,
         })
     }
 
@@ -62,7 +62,7 @@ impl Snapshot {
         if common.configuration.revision == 0 {
             return Ok(Snapshot { common, names });
         }
-        let mut stored = with_prefix(rows, rows::PROGRESS)?;
+        let mut stored = registry::ACME_PROGRESS.all(rows)?;
         let mut roles: BTreeMap<String, Role> = stored.keys().map(|name| (name.clone(), Role::Removed)).collect();
         for domain in view::domains(rows)?.iter().filter_map(|(domain, _)| ascii(domain)) {
             roles.extend(DISCOVERY_LABELS.map(|label| (format!("{label}.{domain}"), Role::Discovery)));
@@ -71,7 +71,7 @@ impl Snapshot {
         let hosts = members.map(|node| node.facts.hostname).chain(public_hostname);
         roles.extend(hosts.filter_map(|host| Some((ascii(&host)?, Role::Host))));
         for (name, role) in roles {
-            let progress = Row::parse(format!("{}{name}", rows::PROGRESS), stored.remove(&name))?;
+            let progress = Row::parse(registry::ACME_PROGRESS.of(&name), stored.remove(&name))?;
             names.insert(name, (role, progress));
         }
         Ok(Snapshot { common, names })

@@ -12,6 +12,7 @@ use mail::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Forwarding, Page};
 use model::directory::links::Standing;
+use model::directory::registry;
 use model::directory::row::{AccountRow, Credentials};
 use model::directory::{DirectoryCommand, access, forward, send_as, shared, undelete, view};
 use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
@@ -95,7 +96,7 @@ pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Res
 pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<AdminReply, AdminError> {
     let (id, _) = existing(admin, name)?;
     let value = shared.then(|| "yes".to_owned().into());
-    admin.change_directory(DirectoryCommand::SetSetting { name: shared::setting(id), value }).await?;
+    admin.change_directory(DirectoryCommand::SetSetting { name: registry::SHARED_ACCOUNT.of(id), value }).await?;
     Ok(AdminReply::Done)
 }
 

@@ -10,6 +10,7 @@ use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::recipients::Fanout;
 use mail_api::admin::{AddressChange, AdminError, AdminReply, AliasItem, Page};
 use model::directory::aliases::{self, Senders};
+use model::directory::registry::{self, SettingKey};
 use model::directory::{DirectoryCommand, groups, view};
 use model::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX, SEND_AS_PER_ACCOUNT_MAX};
 use model::overlay::Overlay;
@@ -89,8 +90,8 @@ pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AdminReply, Adm
 
 /// The name of the setting that is the tombstone of an alias that `account remove` has removed. With it, scripts that
 /// go on with `alias remove` succeed, while a mistyped alias is still an error.
-pub(super) fn removed_with_account(alias: &str) -> String {
-    format!("removed-alias {}", login_name(alias))
+pub(super) fn removed_with_account(alias: &str) -> SettingKey {
+    registry::REMOVED_ALIAS.of(&login_name(alias))
 }
 
 pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminError> {

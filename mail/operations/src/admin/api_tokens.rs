@@ -7,13 +7,12 @@ use mail::ids;
 use mail::limits::admin::{API_TOKEN_NAME_BYTES_MAX, API_TOKEN_VALID_DAYS_MAX, API_TOKENS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, AdminReply, ApiTokenCommand, ApiTokenItem, Caller, Role};
-use model::directory::settings::{self, Swap};
+use model::directory::registry;
+use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, Refusal, Reply, UnixMillis};
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
-
-const SETTING_PREFIX: &str = "api-token ";
 
 /// Stored as JSON.
 #[derive(Serialize, Deserialize)]
@@ -88,17 +87,17 @@ fn check_name(name: &str) -> Result<(), AdminError> {
 }
 
 async fn list(admin: &Admin) -> Result<Vec<ApiTokenItem>, AdminError> {
-    let rows = admin.read_directory(|rows| settings::with_prefix(rows, SETTING_PREFIX)).await?;
+    let rows = admin.read_directory(|rows| registry::API_TOKEN.all(rows)).await?;
     rows.into_iter().map(|(name, json)| Ok(item(name, parse(&json)?, None))).collect()
 }
 
 async fn swap(admin: &Admin, name: &str, old: Option<String>, new: Option<String>) -> Result<Reply, AdminError> {
-    let swaps = vec![Swap::new(format!("{SETTING_PREFIX}{name}"), old, new)];
+    let swaps = vec![Swap::new(registry::API_TOKEN.of(name), old, new)];
     admin.try_to_change_directory(DirectoryCommand::SwapSettings { swaps }).await
 }
 
 fn stored(admin: &Admin, name: &str) -> Result<Option<String>, AdminError> {
-    let setting = format!("{SETTING_PREFIX}{name}");
+    let setting = registry::API_TOKEN.of(name);
     admin.services.directory.with_rows(|rows| view::setting(rows, &setting)).map_err(unreadable)
 }
 

@@ -4,6 +4,7 @@ use super::Admin;
 use super::errors::unreadable;
 use mail_api::admin::{AdminError, AdminReply, GroupItem};
 use model::AccountId;
+use model::directory::registry;
 use model::directory::{DirectoryCommand, groups, view};
 
 /// Adds accounts to a group or removes them. All addresses are looked up before anything changes.
@@ -25,7 +26,7 @@ pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: b
         accounts = known;
     }
     for account in accounts {
-        let (name, value) = (groups::setting(account, &group), add.then(|| "yes".to_owned().into()));
+        let (name, value) = (registry::groups_of(account).of(&group), add.then(|| "yes".to_owned().into()));
         admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
     }
     Ok(AdminReply::Done)

@@ -6,6 +6,7 @@ use super::errors::{explained, unreadable};
 use mail::directory::{local_domain, normalise_new_address};
 use mail_api::admin::{AdminError, AdminReply};
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::directory::send_as::{self, FromCheck};
 use model::limits::SEND_AS_PER_ACCOUNT_MAX;
 use model::{Feature, Refusal};
@@ -30,7 +31,7 @@ pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<A
         Some(enforce) => {
             admin.needs_format(Feature::SendAs, "changing the mode of the From check").await?;
             let mode = if enforce { FromCheck::Enforce } else { FromCheck::Log };
-            super::settings::set_row(admin, FromCheck::SETTING, mode.as_str().to_owned()).await?;
+            super::settings::set_row(admin, registry::FROM_CHECK, mode.as_str().to_owned()).await?;
             mode
         }
     };

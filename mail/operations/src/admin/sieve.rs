@@ -2,10 +2,11 @@
 
 use super::Admin;
 use super::errors::{about, unreadable};
-use mail::scripts::global::{GLOBAL_SCRIPT_BYTES_MAX, all, setting};
+use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, AdminReply, SieveFailureItem};
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::directory::row::SettingValue;
 use protocols::jmap::{SieveFailure, failures as latest};
 use protocols::sieve::compile_new;
@@ -14,7 +15,12 @@ use protocols::sieve::compile_new;
 const NAME_BYTES_MAX: usize = 100;
 
 pub(super) fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
-    admin.services.directory.with_rows(all).map(AdminReply::Scripts).map_err(unreadable)
+    admin
+        .services
+        .directory
+        .with_rows(|rows| registry::SIEVE_SCRIPT.all(rows))
+        .map(AdminReply::Scripts)
+        .map_err(unreadable)
 }
 
 /// The latest failure of each script of an account.
@@ -51,12 +57,18 @@ pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Resu
             }
         }
         None => {
-            if !admin.services.directory.with_rows(all).map_err(unreadable)?.contains_key(name) {
+            if !admin
+                .services
+                .directory
+                .with_rows(|rows| registry::SIEVE_SCRIPT.all(rows))
+                .map_err(unreadable)?
+                .contains_key(name)
+            {
                 return Err(AdminError::NotFound(format!("{name}: no such script, see: mailnode sieve global list")));
             }
         }
     }
-    let command = DirectoryCommand::SetSetting { name: setting(name), value: text.map(SettingValue) };
+    let command = DirectoryCommand::SetSetting { name: registry::SIEVE_SCRIPT.of(name), value: text.map(SettingValue) };
     admin.change_directory(command).await.map_err(about(name))?;
     Ok(AdminReply::Done)
 }

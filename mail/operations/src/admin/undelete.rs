@@ -10,7 +10,8 @@ use mail::undelete::DeletedMail;
 use mail_api::admin::{AdminError, AdminReply};
 use mail_api::undelete::{AddressOwners, RetainedAccount, Selection, UndeleteAction};
 use model::Feature;
-use model::directory::undelete::{self, RETENTION_SETTING, Retired};
+use model::directory::registry;
+use model::directory::undelete::{self, Retired};
 use model::directory::{DirectoryCommand, view};
 use protocols::imap::store::StoreError;
 
@@ -74,7 +75,7 @@ pub(super) async fn retention(admin: &Admin, seconds: Option<u64>) -> Result<Adm
     if seconds > RETENTION_SECONDS_MAX {
         return Err(AdminError::Refused("the retention can be ten years at most".to_owned()));
     }
-    super::settings::set_row(admin, RETENTION_SETTING, seconds.to_string()).await?;
+    super::settings::set_row(admin, registry::UNDELETE_RETENTION, seconds.to_string()).await?;
     Ok(AdminReply::Retention(seconds))
 }
 

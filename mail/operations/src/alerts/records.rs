@@ -10,13 +10,11 @@ use mail::dns::Resolver;
 use mail::limits::alerts::{DELAYS_PER_DNS_ROUND, DOMAINS_PER_ROUND};
 use mail_api::AdminService;
 use mail_api::admin::{AdminCommand, AdminReply, Caller, DnsRecordItem, Severity};
-use model::directory::settings::{Swap, with_prefix};
+use model::directory::registry;
+use model::directory::settings::Swap;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// Followed by a domain: the records that have been seen right, one [`key`] a line.
-const PUBLISHED: &str = "alerts published ";
 
 /// Watches the records of the local domains, some domains in each round.
 pub struct RecordSensor {
@@ -49,7 +47,7 @@ impl RecordSensor {
         let published = published(&records, &known);
         if published != known {
             let value = Vec::from_iter(published).join("\n");
-            alerts.swap(Swap::new(format!("{PUBLISHED}{domain}"), stored, Some(value))).await.ok()?;
+            alerts.swap(Swap::new(registry::ALERTS_PUBLISHED.of(domain), stored, Some(value))).await.ok()?;
         }
         records.retain(|record| known.contains(&key(record)));
         let changed = Vec::from_iter(
@@ -93,7 +91,7 @@ impl Sensor for RecordSensor {
     fn observe<'a>(&'a mut self, alerts: &'a Alerts) -> BoxFuture<'a, Result<Observation, String>> {
         Box::pin(async move {
             let (domains, mut seen) = (alerts.domains().await?, Observation::default());
-            let stored = self.admin.read_directory(|rows| with_prefix(rows, PUBLISHED)).await;
+            let stored = self.admin.read_directory(|rows| registry::ALERTS_PUBLISHED.all(rows)).await;
             let mut stored = stored.map_err(|error| error.to_string())?;
             let batch = self.rounds % domains.len().div_ceil(DOMAINS_PER_ROUND).max(1);
             self.rounds += 1;
@@ -102,7 +100,7 @@ impl Sensor for RecordSensor {
                 seen.add(Kind::Dns, domain, if is_due { self.check(alerts, domain, row).await } else { None });
             }
             for (removed, row) in stored {
-                alerts.swap(Swap::new(format!("{PUBLISHED}{removed}"), Some(row), None)).await?;
+                alerts.swap(Swap::new(registry::ALERTS_PUBLISHED.of(&removed), Some(row), None)).await?;
             }
             Ok(seen)
         })

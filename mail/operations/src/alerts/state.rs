@@ -8,11 +8,10 @@ use mail::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
 use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::directory::settings::Swap;
 use model::{Command, Feature, GroupId, Refusal, Reply, UnixMillis, hex};
 use serde::{Deserialize, Serialize};
-
-const ROW: &str = "alerts state";
 
 /// What an alert is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -183,11 +182,11 @@ impl State {
 impl Alerts {
     /// As the local replica has it.
     pub(super) fn state(&self) -> Result<State, String> {
-        State::parse(self.row(ROW)?.as_deref())
+        State::parse(self.row()?.as_deref())
     }
 
-    pub(super) fn row(&self, name: &str) -> Result<Option<String>, String> {
-        self.directory.setting(name).map_err(|error| error.to_string())
+    fn row(&self) -> Result<Option<String>, String> {
+        self.directory.setting(&registry::ALERTS_STATE).map_err(|error| error.to_string())
     }
 
     pub(super) async fn catch_up(&self) -> Result<(), String> {
@@ -198,7 +197,7 @@ impl Alerts {
     pub(super) async fn update(&self, change: impl Fn(&mut State)) -> Result<(), String> {
         for _ in 0..SWAP_ATTEMPTS {
             self.catch_up().await?;
-            let expected = self.row(ROW)?;
+            let expected = self.row()?;
             let before = State::parse(expected.as_deref())?;
             let mut state = before.clone();
             change(&mut state);
@@ -207,7 +206,7 @@ impl Alerts {
             }
             state.revision += 1;
             let value = serde_json::to_string(&state).map_err(|error| error.to_string())?;
-            if self.swap(Swap::new(ROW, expected, Some(value))).await? {
+            if self.swap(Swap::new(registry::ALERTS_STATE, expected, Some(value))).await? {
                 return Ok(());
             }
         }

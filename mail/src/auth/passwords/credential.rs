@@ -2,9 +2,9 @@
 //! Credentials have names, by which push subscriptions (RFC 8620 section 7.2) and signed links refer to them.
 
 use super::accesses::Origin;
-use crate::sources::SETTING_PREFIX;
 use model::directory::access::{self, AccessId, AccessRow};
 use model::directory::links::{self, LinkKind};
+use model::directory::registry;
 use model::directory::row::AccountRow;
 use model::directory::view;
 use model::{AccountId, Read, ReadError, UnixMillis, hex};
@@ -136,7 +136,7 @@ fn digest(parts: &[&str]) -> String {
 fn is_linked(rows: &dyn Read, account: AccountId, expected: &str) -> Result<bool, ReadError> {
     let Some(link) = links::of(rows, account, LinkKind::OpenId)? else { return Ok(false) };
     Ok(digest(&[&link.source, &link.id]) == expected
-        && view::setting(rows, &format!("{SETTING_PREFIX}{}", link.source))?.is_some())
+        && view::setting(rows, &registry::AUTH_SOURCE.of(&link.source))?.is_some())
 }
 
 fn is_current(access: Option<AccessRow>, now: UnixMillis) -> bool {

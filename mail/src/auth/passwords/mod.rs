@@ -65,9 +65,6 @@ use sha2::Sha256;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-/// The directory setting that holds the cluster's secret for made-up SCRAM salts, as 64 hexadecimal digits.
-pub const FAKE_SALT_SETTING: &str = "sasl-fake-salt-key";
-
 /// The password service. Clones share it.
 #[derive(Clone)]
 pub struct Passwords {
@@ -125,7 +122,7 @@ impl Passwords {
         Passwords::counted(directory, fake_salt_key, logins, metrics, Arc::new(ReadOnly))
     }
 
-    /// `fake_salt_key` is the cluster's own ([`FAKE_SALT_SETTING`]); `logins` bounds guesses and checks at a time; `writer`
+    /// `fake_salt_key` is the cluster's own; `logins` bounds guesses and checks at a time; `writer`
     /// changes the directory.
     ///
     /// # Errors

@@ -12,7 +12,7 @@ mod status;
 pub(super) mod users;
 
 pub use plan::original_address;
-pub use status::{is_awaited, status, status_setting};
+pub use status::{is_awaited, status};
 
 use super::{Listing, SourceError, Sources};
 use crate::limits::sync::{LISTING_TIMEOUT, LISTINGS_PER_RUN_MAX};

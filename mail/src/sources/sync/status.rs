@@ -5,18 +5,14 @@ use crate::directory::normalise_domain;
 use crate::sources::{Sources, configured};
 use crate::time::rfc3339;
 use mail_api::admin::{AdminError, Source, SyncReport, SyncState, SyncStatus};
+use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, domain_aliases, view};
 use model::{Read, ReadError};
 
 /// The status of the source with this name.
 pub fn status(rows: &dyn Read, name: &str) -> Result<SyncStatus, ReadError> {
-    Ok(parse(view::setting(rows, &status_setting(name))?.as_deref()))
-}
-
-/// The name of the setting, which goes with its source.
-pub fn status_setting(name: &str) -> String {
-    format!("auth status {name}")
+    Ok(parse(view::setting(rows, &registry::AUTH_STATUS.of(name))?.as_deref()))
 }
 
 /// Whether a domain may have users that the directory lacks: its source was never listed, or is unavailable.
@@ -62,7 +58,7 @@ impl Sources {
         mut status: SyncStatus,
         has_changes: bool,
     ) -> Result<(), AdminError> {
-        let name = status_setting(&source.name);
+        let name = registry::AUTH_STATUS.of(&source.name);
         let stored = self.directory.setting(&name).map_err(unavailable)?;
         let current = parse(stored.as_deref());
         status.changed_at.clone_from(&current.changed_at);

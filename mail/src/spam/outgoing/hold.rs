@@ -6,8 +6,8 @@ use crate::replication::propose::propose_until;
 use crate::spam::SpamFilter;
 use cluster::ProposeError;
 use model::directory::DirectoryCommand;
-use model::directory::settings::{Swap, with_prefix};
-use model::queue::submitter::{HOLD_PREFIX, hold_setting};
+use model::directory::registry;
+use model::directory::settings::Swap;
 use model::{AccountId, Command, GroupId, ReadError, Reply, UnixMillis};
 use serde::{Deserialize, Serialize};
 
@@ -91,7 +91,7 @@ impl SpamFilter {
     /// When the directory cannot be read.
     pub fn held_accounts(&self) -> Result<Vec<HeldAccount>, ReadError> {
         let mut held = Vec::new();
-        for (number, text) in self.directory.with_rows(|rows| with_prefix(rows, HOLD_PREFIX))? {
+        for (number, text) in self.directory.with_rows(|rows| registry::OUTGOING_HOLD.all(rows))? {
             if let Ok(account) = number.parse().map(AccountId)
                 && let Some(Hold { since, cause, count, total }) = HoldRow::parse(text)?.hold
                 && let Some(row) = self.directory.account_by_id(account)?
@@ -115,13 +115,15 @@ impl SpamFilter {
     }
 
     pub(super) fn hold_row(&self, account: AccountId) -> Result<HoldRow, ReadError> {
-        self.directory.setting(&hold_setting(account))?.map_or_else(|| Ok(HoldRow::default()), HoldRow::parse)
+        self.directory
+            .setting(&registry::OUTGOING_HOLD.of(account))?
+            .map_or_else(|| Ok(HoldRow::default()), HoldRow::parse)
     }
 
     /// `false` when the row has changed since it was read.
     pub(super) async fn store_hold_row(&self, account: AccountId, row: HoldRow) -> Result<bool, ProposeError> {
         let value = serde_json::json!(row).to_string();
-        let swaps = vec![Swap::new(hold_setting(account), row.stored, Some(value))];
+        let swaps = vec![Swap::new(registry::OUTGOING_HOLD.of(account), row.stored, Some(value))];
         let command = Command::Directory(DirectoryCommand::SwapSettings { swaps });
         let operation = ids::operation(self.clock.now());
         let reply = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, PROPOSE_TIMEOUT).await?;

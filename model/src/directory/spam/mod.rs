@@ -26,8 +26,8 @@ pub use row::{AddressHash, Label, Learned, Listing, MessageKey, Origin, Pool, Sa
 pub use senders::{is_correspondent, marked};
 pub use view::{StoredSample, all_learned, learned, pools, samples_after, totals};
 
+use crate::directory::registry;
 use crate::ids::{AccountId, UnixMillis};
-use crate::queue::submitter::hold_setting;
 use crate::reply::Reply;
 use crate::txn::{ReadError, Txn, scan_prefix};
 use serde::{Deserialize, Serialize};
@@ -83,7 +83,7 @@ pub(super) fn apply(txn: &mut dyn Txn, now: UnixMillis, command: &SpamCommand) -
 
 /// Writes nothing for an account without such rows, as all are before format 17.
 pub(super) fn remove_account(txn: &mut dyn Txn, account: AccountId) -> Result<(), ReadError> {
-    txn.delete(&super::row::key::setting(&hold_setting(account)));
+    txn.delete(&super::row::key::setting(&registry::OUTGOING_HOLD.of(account)));
     samples::forget_owner(txn, Some(account))?;
     delete_prefix(txn, &key::correspondents(account).done())?;
     delete_prefix(txn, &key::listing(&Scope::Account(account), ""))

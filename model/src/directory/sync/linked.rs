@@ -3,6 +3,7 @@
 use super::{UserChange, set_stamp};
 use crate::directory::links::{self, Link, LinkKind, Standing};
 use crate::directory::quota::{Quota, Scope};
+use crate::directory::registry;
 use crate::directory::row::{AccountRow, key};
 use crate::directory::{access, aliases, groups, refused, rename, settings, view};
 use crate::ids::AccountId;
@@ -122,7 +123,7 @@ impl Linked {
         if groups::name(group).as_deref() != Some(group) {
             return refused(Refusal::Invalid);
         }
-        let membership = key::setting(&groups::setting(self.account, group));
+        let membership = key::setting(&registry::groups_of(self.account).of(group));
         if txn.get(&membership)?.is_none() {
             txn.put(&membership, b"yes");
             self.link.managed.groups.insert(group.to_owned());
@@ -132,7 +133,7 @@ impl Linked {
 
     fn leave(&mut self, txn: &mut dyn Txn, group: &str) -> Reply {
         if self.link.managed.groups.remove(group) {
-            txn.delete(&key::setting(&groups::setting(self.account, group)));
+            txn.delete(&key::setting(&registry::groups_of(self.account).of(group)));
         }
         Reply::Done
     }

@@ -7,7 +7,7 @@ use crate::dkim::key_manager;
 use crate::limits::DIRECTORY_WAIT;
 use cluster::{Clock, Cluster};
 use mail::accounts::Account;
-use mail::auth::passwords::{FAKE_SALT_SETTING, Passwords, generated};
+use mail::auth::passwords::{Passwords, generated};
 use mail::directory::Directory;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
@@ -17,13 +17,11 @@ use mail_api::AdminService;
 use mail_api::admin::{AdminCommand, AdminReply, Caller, SetupCommand};
 use mail_operations::admin::Admin;
 use mail_operations::admin::setup::begin_first_run;
+use model::directory::registry;
 use model::directory::{DirectoryCommand, domain_of};
 use model::{Command, GroupId, Refusal, Reply, hex};
 use std::path::{Path, PathBuf};
 use storage::disk::{RealDisk, replace_durably};
-
-/// The setting that says the first domain and account were made, so that an operator may remove them for good.
-const DONE_SETTING: &str = "first-start-done";
 
 /// The file of the first password, in the data directory.
 pub const PASSWORD_FILE: &str = "initial-password";
@@ -68,7 +66,7 @@ pub enum Shown {
 
 /// Makes domain and administrator in a new cluster.
 pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<Option<FirstAccount>, String> {
-    let done = services.directory.setting(DONE_SETTING).map_err(|error| error.to_string())?;
+    let done = services.directory.setting(&registry::FIRST_START_DONE).map_err(|error| error.to_string())?;
     if done.is_some() {
         return Ok(None);
     }
@@ -95,7 +93,7 @@ pub async fn prepare(services: &Services, domain: &str, shown: Shown) -> Result<
     };
     change(
         services,
-        DirectoryCommand::SetSetting { name: DONE_SETTING.to_owned(), value: Some("1".to_owned().into()) },
+        DirectoryCommand::SetSetting { name: registry::FIRST_START_DONE, value: Some("1".to_owned().into()) },
     )
     .await?;
     services.directory.forget_answers();
@@ -120,7 +118,7 @@ fn write_down(data: &Path, password: &str) -> Result<PathBuf, String> {
 /// The cluster's secret for made-up SCRAM salts, made once. A node that has just joined waits here until it has its
 /// copy of the directory; one that has a copy serves with it, whoever else is up.
 pub async fn fake_salt_key(cluster: &Cluster, clock: &dyn Clock, directory: &Directory) -> Result<[u8; 32], String> {
-    let read = || directory.setting(FAKE_SALT_SETTING).ok().flatten().as_deref().and_then(hex::decode);
+    let read = || directory.setting(&registry::FAKE_SALT_KEY).ok().flatten().as_deref().and_then(hex::decode);
     if let Some(key) = read() {
         return Ok(key);
     }
@@ -133,7 +131,7 @@ pub async fn fake_salt_key(cluster: &Cluster, clock: &dyn Clock, directory: &Dir
     }
     let key: [u8; 32] = ids::random();
     let value = Some(hex::encode(&key).into());
-    let command = DirectoryCommand::SetSetting { name: FAKE_SALT_SETTING.to_owned(), value };
+    let command = DirectoryCommand::SetSetting { name: registry::FAKE_SALT_KEY, value };
     propose(cluster, clock, GroupId::DIRECTORY, Command::Directory(command)).await?;
     Ok(key)
 }

@@ -14,6 +14,7 @@ use mail::directory::{Directory, DirectorySource};
 use mail::ids::SessionId;
 use mail::mailbox::Mailboxes;
 use model::directory::DirectoryCommand;
+use model::directory::registry::SettingKey;
 use model::memory::MemoryTxn;
 use model::{AccountId, Command, GroupId, Outcome, ReadError, Reply};
 use std::sync::Arc;
@@ -167,7 +168,7 @@ impl Node {
     }
 
     /// Sets or clears a setting of the cluster.
-    pub async fn set(&self, name: String, value: Option<&str>) {
+    pub async fn set(&self, name: SettingKey, value: Option<&str>) {
         let value = value.map(|value| value.to_owned().into());
         let command = Command::Directory(DirectoryCommand::SetSetting { name, value });
         let operation = mail::ids::operation(SystemClock.now());

@@ -3,14 +3,14 @@
 use crate::sessions::Node;
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, Plan};
-use mail::auth::passwords::FAKE_SALT_SETTING;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn forwarded_mail_has_a_sender_of_ours_to_whom_reports_find_their_way() {
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;
-    let secret = DirectoryCommand::SetSetting { name: FAKE_SALT_SETTING.into(), value: Some("07".repeat(32).into()) };
+    let secret = DirectoryCommand::SetSetting { name: registry::FAKE_SALT_KEY, value: Some("07".repeat(32).into()) };
     node.world.change_directory(secret).await;
     let targets = vec!["ann@elsewhere.example".to_owned()];
     node.world.change_directory(DirectoryCommand::SetAlias { address: "away@example.org".into(), targets }).await;

@@ -13,6 +13,7 @@ use mail::scripts::Filters;
 use mail::settings::{Overrides, Settings};
 use mail::spam::SpamFilter;
 use mail_api::admin::SettingSource;
+use model::directory::registry;
 use model::mailbox::journal::Kind;
 use model::{GroupId, Read, ReadError};
 use serde_json::json;
@@ -144,8 +145,7 @@ async fn edited_copies_beyond_the_size_of_an_entry_are_delivered() {
     let text = r#"require ["editheader", "variables", "envelope", "fileinto"];
         if envelope :matches "to" "*" { addheader "X-For" "${1}"; } keep;
         addheader "X-Copy" "2"; fileinto "Trash"; addheader "X-Copy" "3"; fileinto "Drafts";"#;
-    let (name, value) =
-        (mail::scripts::global::setting("before"), Some(model::directory::row::SettingValue(text.into())));
+    let (name, value) = (registry::SIEVE_SCRIPT.of("before"), Some(model::directory::row::SettingValue(text.into())));
     node.world.change_directory(model::directory::DirectoryCommand::SetSetting { name, value }).await;
     let mut client = node.connect("smtp").await;
     client.expect("EHLO mx.sender.example", "250-").await;

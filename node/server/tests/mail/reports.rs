@@ -8,6 +8,7 @@ use crate::world::{ANN, Plan, World, until};
 use cluster::{Clock, SystemClock};
 use mail::dkim::store;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use parking_lot::Mutex;
 use protocols::mime::Scanner;
 use protocols::reports::{Kind, Source, Summary, read_mail, read_packed};
@@ -89,7 +90,7 @@ async fn domains_hear_once_how_the_tls_of_sessions_with_their_hosts_fared() {
     // Another leader goes on where this one was; and if that was not noted, the mail has the same id.
     world.send_reports().await;
     assert_eq!(posted.lock().len(), 1);
-    let forget = DirectoryCommand::SetSetting { name: "reports-sent-until".into(), value: None };
+    let forget = DirectoryCommand::SetSetting { name: registry::REPORTS_SENT_UNTIL, value: None };
     world.change_directory(forget).await;
     world.send_reports().await;
     world.drained().await;

@@ -4,6 +4,7 @@ use crate::sessions::{Node, delivered_to};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, Plan};
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::directory::row::SettingValue;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
@@ -162,7 +163,7 @@ async fn scripts_of_the_administrator_run_around_those_of_accounts() {
         ("after", r#"require ["fileinto"]; if header :contains "subject" "late" { fileinto "Archive"; }"#),
         ("lists", r#"require ["fileinto"]; if header :contains "subject" "list" { fileinto "Trash"; }"#),
     ] {
-        let (name, value) = (mail::scripts::global::setting(name), Some(SettingValue(text.to_owned())));
+        let (name, value) = (registry::SIEVE_SCRIPT.of(name), Some(SettingValue(text.to_owned())));
         node.world.change_directory(DirectoryCommand::SetSetting { name, value }).await;
     }
     deliver(&node, "bob@sender.example", "a virus", "250").await;

@@ -10,7 +10,7 @@ use mail::dkim::{DomainKey, KeyManager, KeyState, Record, read, states, store};
 use mail::jobs::Rotation;
 use model::AccountId;
 use model::directory::DirectoryCommand;
-use model::directory::send_as::FromCheck;
+use model::directory::registry;
 use node_server::dkim::SystemKeyGenerator;
 use node_server::dns::Dns;
 use protocols::dkim::{KeyRecord, SigningKey, Verifier, Word};
@@ -54,7 +54,7 @@ async fn a_domain_signs_for_a_granted_author_and_not_for_one_that_was_only_logge
     for domain in ["example.org", "shop.example"] {
         node.world.change_directory(store(domain, &keys).unwrap()).await;
     }
-    let (name, value) = (FromCheck::SETTING.into(), Some("log".to_owned().into()));
+    let (name, value) = (registry::FROM_CHECK, Some("log".to_owned().into()));
     node.world.change_directory(DirectoryCommand::SetSetting { name, value }).await;
     let (add, remove) = (vec!["orders@shop.example".into()], Vec::new());
     node.world.change_directory(DirectoryCommand::SendAs { account: AccountId(2), add, remove }).await;

@@ -6,6 +6,7 @@ use crate::world::{World, groups};
 use cluster::runtime::{Instant, sleep};
 use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget, RestoreOptions};
 use mail_operations::backup::{Key, Repository, RestorePoint, Work, verify};
+use model::directory::registry;
 use model::memory::MemoryTxn;
 use model::{GroupId, Read, Txn};
 use std::ops::ControlFlow;
@@ -72,7 +73,7 @@ fn compare(world: &World, bucket: &Arc<Bucket>, group: GroupId) -> bool {
     let Some(rows) = state.and_then(|state| state.read().ok()) else { return false };
     world.happened("backup compared with a replica");
     let mut expected = copy(group, &rows);
-    expected.delete(&model::directory::row::key::setting("backup"));
+    expected.delete(&model::directory::row::key::setting(&registry::BACKUP));
     if copy(group, &restored.rows) != expected {
         world.violation(format!("backup: {group} at {} differs from its replicas", restored.index));
     }

@@ -4,6 +4,7 @@ use crate::world::{World, groups};
 use cluster::runtime::{Instant, sleep, timeout};
 use cluster::{ClusterStatus, GroupStatus, Role};
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::{Command, GroupId, OperationId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -36,7 +37,10 @@ pub async fn check(world: &Arc<World>) {
                 let operation = OperationId::new(1_800_000_000_001, name);
                 // What a group refuses has gone through its log as well.
                 let value = Some(machine.to_string().into());
-                let command = Command::Directory(DirectoryCommand::SetSetting { name: "alive".into(), value });
+                let command = Command::Directory(DirectoryCommand::SetSetting {
+                    name: registry::REMOVED_ALIAS.of("alive"),
+                    value,
+                });
                 let asked =
                     world.ask(*machine, move |cluster| async move { cluster.propose(group, operation, command).await });
                 match timeout(PATIENCE, asked).await {

@@ -8,6 +8,7 @@ use cluster::runtime::{sleep, timeout};
 use futures::future::{join_all, select_all};
 use mail::health::ClusterOverview;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::{Command, GroupId, OperationId};
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,7 +55,8 @@ pub async fn blocked_groups(world: &World) -> Vec<GroupId> {
 async fn write(world: &World, machine: Machine, group: GroupId) {
     loop {
         let operation = OperationId::new(1_800_000_000_003, mail::ids::random());
-        let command = Command::Directory(DirectoryCommand::SetSetting { name: "alive".into(), value: None });
+        let command =
+            Command::Directory(DirectoryCommand::SetSetting { name: registry::REMOVED_ALIAS.of("alive"), value: None });
         let asked = world.ask(machine, move |cluster| async move { cluster.propose(group, operation, command).await });
         if let Some(Ok(_)) = asked.await {
             return;

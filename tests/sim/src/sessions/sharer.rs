@@ -9,7 +9,8 @@ use crate::random::Random;
 use crate::world::World;
 use crate::world::application::{SHARING, name_of};
 use cluster::runtime::{sleep, timeout};
-use model::directory::{DirectoryCommand, groups};
+use model::directory::DirectoryCommand;
+use model::directory::registry;
 use model::{AccountId, Command, GroupId};
 use std::sync::Arc;
 use std::time::Duration;
@@ -65,7 +66,8 @@ async fn share(world: &Arc<World>, client: &mut Client, Shared { name, group }: 
         return is_done(exchange(world, OWNER, &format!("SETACL {name} {guest} {rights}")).await);
     };
     let value = is_shared.then(|| "yes".to_owned().into());
-    let command = Command::Directory(DirectoryCommand::SetSetting { name: groups::setting(GUEST, group), value });
+    let command =
+        Command::Directory(DirectoryCommand::SetSetting { name: registry::groups_of(GUEST).of(group), value });
     let operation = client.operation();
     let asked = world.ask(world.any_machine(), move |cluster| async move {
         cluster.propose(GroupId::DIRECTORY, operation, command).await

@@ -7,18 +7,15 @@ use crate::admin::errors::{NO_DOMAIN, unreadable};
 use mail::limits::admin::{
     SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
 };
-use mail::sources::sync::status_setting;
-use mail::sources::{SETTING_PREFIX, Steps, configured};
+use mail::sources::{Steps, configured};
 use mail_api::admin::AdminError::{self, Refused};
 use mail_api::admin::{AuthStep, LdapOptions, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored};
 use model::Feature;
-use model::directory::settings::{self, Swap};
+use model::directory::registry;
+use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::limits::SETTING_BYTES_MAX;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Counts the changes, so that two concurrent ones cannot give one domain two sources.
-const REVISION_SETTING: &str = "auth revision";
 
 /// The configuration that a change is checked against.
 struct Snapshot {
@@ -31,8 +28,8 @@ impl Snapshot {
     async fn read(admin: &Admin) -> Result<Snapshot, AdminError> {
         admin.needs_format(Feature::LoginSources, "using login sources").await?;
         let read = admin.read_directory(|rows| {
-            let revision = view::setting(rows, REVISION_SETTING)?;
-            Ok(Snapshot { revision, json: settings::with_prefix(rows, SETTING_PREFIX)?, sources: configured(rows)? })
+            let revision = view::setting(rows, &registry::AUTH_REVISION)?;
+            Ok(Snapshot { revision, json: registry::AUTH_SOURCE.all(rows)?, sources: configured(rows)? })
         });
         read.await
     }
@@ -45,13 +42,13 @@ impl Snapshot {
             )));
         }
         let next = self.revision.as_ref().and_then(|text| text.parse::<u64>().ok()).unwrap_or(0) + 1;
-        let mut swaps = vec![Swap::new(REVISION_SETTING, self.revision, Some(next.to_string()))];
+        let mut swaps = vec![Swap::new(registry::AUTH_REVISION, self.revision, Some(next.to_string()))];
         if json.is_none() {
-            let row = status_setting(name);
+            let row = registry::AUTH_STATUS.of(name);
             let status = admin.services.directory.with_rows(|rows| view::setting(rows, &row)).map_err(unreadable)?;
             swaps.push(Swap::new(row, status, None));
         }
-        swaps.push(Swap::new(format!("{SETTING_PREFIX}{name}"), old, json));
+        swaps.push(Swap::new(registry::AUTH_SOURCE.of(name), old, json));
         admin.change_directory(DirectoryCommand::SwapSettings { swaps }).await?;
         admin.catch_up().await
     }

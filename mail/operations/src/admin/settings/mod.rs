@@ -18,6 +18,7 @@ use mail_api::admin::{
     SettingsRevision,
 };
 use model::directory::DirectoryCommand;
+use model::directory::registry::SettingKey;
 use model::directory::settings::Swap;
 use model::{Feature, Refusal, Reply};
 use nodes::Nodes;
@@ -43,12 +44,12 @@ pub async fn differing_settings(admin: &Admin) -> Result<Vec<String>, AdminError
 }
 
 /// Sets a setting that has a row and a command of its own, which also works before all nodes keep the history.
-pub(super) async fn set_row(admin: &Admin, name: &str, row: String) -> Result<(), AdminError> {
+pub(super) async fn set_row(admin: &Admin, key: SettingKey, row: String) -> Result<(), AdminError> {
     if !supports(&admin.services.cluster, Feature::SettingSwaps).await.map_err(|error| unavailable(&error))? {
-        let command = DirectoryCommand::SetSetting { name: name.to_owned(), value: Some(row.into()) };
+        let command = DirectoryCommand::SetSetting { name: key, value: Some(row.into()) };
         return admin.change_directory(command).await.map(drop);
     }
-    let values = [(name.to_owned(), vec![stored::from_row(name, row)])].into();
+    let values = [(key.as_str().to_owned(), vec![stored::from_row(key.as_str(), row)])].into();
     change(admin, SettingsEdit { values, confirmed: true, ..SettingsEdit::default() }).await.map(drop)
 }
 

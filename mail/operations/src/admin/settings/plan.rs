@@ -3,7 +3,7 @@
 use mail::settings::stored::{Stored, normalised};
 use mail::settings::{Definition, TABLE, Values, find, parse, relay};
 use mail_api::admin::{SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
-use model::directory::undelete::RETENTION_SETTING;
+use model::directory::registry::UNDELETE_RETENTION;
 use std::collections::BTreeSet;
 
 /// The new values, or why the edit is refused.
@@ -90,6 +90,6 @@ fn unmasked(setting: &Definition, given: &[String], stored: &[String]) -> Result
 }
 
 fn retention_seconds(texts: &SettingTexts) -> Option<u64> {
-    let given = items(texts, RETENTION_SETTING).first().map(String::as_str);
-    parse::retention(given.or(find(RETENTION_SETTING)?.default)?).ok()
+    let given = items(texts, UNDELETE_RETENTION.as_str()).first().map(String::as_str);
+    parse::retention(given.or(find(UNDELETE_RETENTION.as_str())?.default)?).ok()
 }

@@ -8,14 +8,12 @@ use cluster::Cluster;
 use mail::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_CORRECTION_MS, SETUP_LINK_VALID_SECONDS};
 use mail_api::admin::{AdminError, HostnameChange};
 use mail_api::password_link::LinkItem;
+use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, domain_of, view};
 use model::{AccountId, NodeId, mailbox};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
-
-/// Holds a [`FirstRun`] as JSON. Clusters that earlier releases have founded never had it.
-const SETTING: &str = "first-run";
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct FirstRun {
@@ -33,7 +31,7 @@ pub fn begin_first_run(cluster: &Cluster, administrator: AccountId) -> Directory
     let status = cluster.status();
     let (cluster, founder) = (status.ca_fingerprint, status.node);
     let run = FirstRun { cluster, founder, administrator, hostname: String::new(), public_addresses: Vec::new() };
-    DirectoryCommand::SetSetting { name: SETTING.to_owned(), value: run.encode().map(Into::into) }
+    DirectoryCommand::SetSetting { name: registry::FIRST_RUN, value: run.encode().map(Into::into) }
 }
 
 impl FirstRun {
@@ -45,7 +43,7 @@ impl FirstRun {
 /// The first run and the address of its administrator, unless it is over.
 pub(super) fn current(admin: &Admin) -> Result<Option<(FirstRun, String)>, AdminError> {
     let directory = &admin.services.directory;
-    let stored = directory.setting(SETTING).map_err(unreadable)?;
+    let stored = directory.setting(&registry::FIRST_RUN).map_err(unreadable)?;
     let run = stored.and_then(|text| serde_json::from_str::<FirstRun>(&text).ok());
     let Some(run) = run.filter(|run| run.cluster == admin.services.cluster.status().ca_fingerprint) else {
         return Ok(None);
@@ -86,7 +84,7 @@ pub(super) async fn set_host(admin: &Admin, typed: &str, public_addresses: Vec<I
     }
     // A swap cannot reopen a setup that has finished meanwhile. It also stores the audit record before the restart.
     let swaps = vec![Swap::new(
-        SETTING,
+        registry::FIRST_RUN,
         run.encode(),
         FirstRun { hostname: hostname.clone(), public_addresses, ..run }.encode(),
     )];
@@ -136,5 +134,5 @@ async fn is_in_use(admin: &Admin, id: AccountId, former_domain: &str) -> Result<
 pub(super) async fn finish(admin: &Admin) -> Result<(), AdminError> {
     let Some((run, _)) = current(admin)? else { return Ok(()) };
     admin.change_directory(DirectoryCommand::SetPasswordLink { account: run.administrator, link: None }).await?;
-    admin.change_directory(DirectoryCommand::SetSetting { name: SETTING.to_owned(), value: None }).await.map(drop)
+    admin.change_directory(DirectoryCommand::SetSetting { name: registry::FIRST_RUN, value: None }).await.map(drop)
 }

@@ -5,7 +5,6 @@ use crate::backup::format::{GroupObjects, Kind, PackWriter, Segment, Upload};
 use crate::backup::restore::each_body;
 use cluster::{Bodies, Clock, Export};
 use faults::Fault;
-use mail::backup_settings::Settings;
 use mail::limits::backup::SEGMENT_BYTES_MAX;
 use std::collections::BTreeSet;
 
@@ -32,7 +31,7 @@ pub fn upload(
     let (upload, end) = (Upload::new(index), index + segment.entries.len() as u64);
     let (mut packs, mut seen, mut absent) = (PackWriter::new(objects, upload), BTreeSet::new(), BTreeSet::new());
     for entry in &mut segment.entries {
-        entry.take_if(|entry| Settings::are_in(entry));
+        entry.take_if(|entry| model::backup::is_omitted(&entry.command));
         let named = entry.iter_mut().flat_map(|entry| model::backup::detach_bodies(&mut entry.command));
         for body in named.filter(|body| seen.insert(body.hash)) {
             match packs.add(bodies, &body)? {

@@ -7,7 +7,6 @@ use crate::backup::format::{PackWriter, Rows, Segment, Upload};
 use crate::backup::restore::{Locations, each_body};
 use bytes::Bytes;
 use cluster::{Bodies, Export};
-use mail::backup_settings::Settings;
 use mail::limits::backup::{CATALOG_BODIES_MAX, CATALOG_BYTES_MAX, RETAINED_LOG_BYTES_MAX, ROWS_BYTES_MAX};
 use mail::limits::backup::{SMALL_PACK_BYTES, SMALL_PACKS_MAX};
 use model::{BodyRef, Read, Txn};
@@ -42,10 +41,10 @@ impl Uploader<'_> {
     }
 
     fn save_rows(&self, manifest: &mut Manifest) -> Result<()> {
-        let secret = self.objects.group.is_directory().then(Settings::row_key);
+        let omitted = if self.objects.group.is_directory() { model::backup::omitted_rows() } else { Vec::new() };
         let (mut rows, mut bytes) = (Rows::new(), 0);
         scan::<BackupError>(self.rows, &[], |key, value| {
-            if secret.as_deref() != Some(key) {
+            if !omitted.iter().any(|omitted| omitted == key) {
                 rows.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
                 bytes += key.len() + value.len();
             }

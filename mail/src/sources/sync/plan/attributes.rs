@@ -5,9 +5,10 @@ use crate::sources::User;
 use mail_api::admin::Source;
 use model::directory::links::{LinkKind, Standing};
 use model::directory::quota::Scope;
+use model::directory::registry::{self, SettingKey};
 use model::directory::row::AccountRow;
 use model::directory::sync::{Linked, UserChange};
-use model::directory::{groups, view};
+use model::directory::view;
 use model::{ReadError, codec, hex};
 
 pub(super) fn standing(user: &User) -> Standing {
@@ -38,7 +39,7 @@ impl Planner<'_> {
         if !is_listed {
             return self.change_each(&user.id, changes);
         }
-        let is_unset = |setting: String| view::setting(&self.rows, &setting).map(|value| value.is_none());
+        let is_unset = |setting: SettingKey| view::setting(&self.rows, &setting).map(|value| value.is_none());
         if user.quota_bytes != link.managed.quota_bytes
             || (user.quota_bytes.is_some() && is_unset(Scope::Account(account).setting())?)
         {
@@ -47,7 +48,7 @@ impl Planner<'_> {
         let left = link.managed.groups.into_iter().filter(|group| user.groups.binary_search(group).is_err());
         changes.extend(left.map(UserChange::LeaveGroup));
         for group in &user.groups {
-            if is_unset(groups::setting(account, group))? {
+            if is_unset(registry::groups_of(account).of(group))? {
                 changes.push(UserChange::JoinGroup(group.clone()));
             }
         }

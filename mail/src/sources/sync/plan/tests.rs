@@ -6,6 +6,7 @@ use crate::sources::{Listing, User};
 use mail_api::admin::{SourceOptions, SyncReport};
 use model::directory::DirectoryCommand::{self, *};
 use model::directory::quota::{Quota, Scope};
+use model::directory::registry;
 use model::directory::row::Credentials;
 use model::directory::view::{self, Target};
 use model::directory::{self, groups};
@@ -120,7 +121,7 @@ fn what_an_administrator_has_set_stays() {
     let account = site.of("A").account;
     site.run(SetAlias { address: at("sales"), targets: vec![at("ann")] });
     site.run(SetAlias { address: at("team"), targets: vec!["x@example.net".into()] });
-    site.run(SetSetting { name: groups::setting(account, "staff"), value: Some("yes".to_owned().into()) });
+    site.run(SetSetting { name: registry::groups_of(account).of("staff"), value: Some("yes".to_owned().into()) });
     site.run(SetSetting { name: Scope::Account(account).setting(), value: Some("5 -".to_owned().into()) });
     let (aliases, groups) = (vec![at("sales")], vec!["staff".into()]);
     site.sync(&[User { aliases, groups, quota_bytes: Some(9), disabled: true, ..user("A", "ann") }]);

@@ -10,15 +10,13 @@ use mail::auth::passwords::Writer;
 use mail::directory::Directory;
 use model::GroupId;
 use model::directory::DirectoryCommand;
+use model::directory::registry;
 use parking_lot::Mutex;
 use ring::error::Unspecified;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::json;
 use std::sync::Arc;
-
-/// The setting with the private key: PKCS #8 in base64url.
-const SETTING: &str = "web-push-key";
 
 /// The cluster's key. Clones share what is parsed.
 #[derive(Clone)]
@@ -68,7 +66,7 @@ impl PushKey {
 
     /// Read each time: the setting is a row in memory, and another node may have made it.
     fn pair(&self) -> Option<Arc<Pair>> {
-        let setting = self.directory.setting(SETTING).ok()??;
+        let setting = self.directory.setting(&registry::WEB_PUSH_KEY).ok()??;
         let mut parsed = self.parsed.lock();
         if let Some((_, pair)) = parsed.as_ref().filter(|(text, _)| *text == setting) {
             return Some(pair.clone());
@@ -83,7 +81,7 @@ impl PushKey {
         while self.pair().is_none() {
             if cluster.leads(GroupId::DIRECTORY) && self.directory.catch_up().await && self.pair().is_none() {
                 let Ok(value) = generate() else { return tracing::error!("failed to generate the push (VAPID) key") };
-                let command = DirectoryCommand::SetSetting { name: SETTING.to_owned(), value: Some(value.into()) };
+                let command = DirectoryCommand::SetSetting { name: registry::WEB_PUSH_KEY, value: Some(value.into()) };
                 match writer.write(command).await {
                     Ok(_) => return,
                     Err(error) => tracing::debug!(error, "the key for push messages was not written, will retry"),
@@ -129,7 +127,7 @@ mod tests {
         let mut rows = MemoryTxn::new();
         assert!(PushKey::new(Directory::new(Rows(rows.clone()))).public().is_none());
         let command =
-            DirectoryCommand::SetSetting { name: SETTING.to_owned(), value: Some(generate().unwrap().into()) };
+            DirectoryCommand::SetSetting { name: registry::WEB_PUSH_KEY, value: Some(generate().unwrap().into()) };
         apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap();
         let key = PushKey::new(Directory::new(Rows(rows)));
         let field = key.authorization("https://push.example.net", "https://mail.example.org", 1_453_480_568).unwrap();

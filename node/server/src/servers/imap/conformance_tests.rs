@@ -1,6 +1,7 @@
 //! Rules of the RFCs that depend on the real store: quotas, metadata, roles, deleted mailboxes and named limits.
 
 use crate::servers::harness::{Client, Node, OTHER_USER, USER};
+use model::directory::registry;
 
 fn literal(size_bytes: usize) -> String {
     format!("{{{size_bytes}+}}\r\nSubject: s\r\n\r\n{}\r\n", "x".repeat(size_bytes - 16))
@@ -18,7 +19,7 @@ async fn entry(client: &mut Client, mailbox: &str, name: &str) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_account_can_replace_and_copy_to_trash_within_bounds() {
     let node = Node::start().await;
-    node.set("quota".into(), Some("10240 1")).await;
+    node.set(registry::QUOTA_DEFAULT, Some("10240 1")).await;
     let mut ann = node.login().await;
     let full = "NO [OVERQUOTA] Quota exceeded: at most 10240 bytes and 1 messages";
     ann.ok(&format!("APPEND Drafts {}", literal(6000))).await;

@@ -1,7 +1,7 @@
 //! Mailboxes that users share (RFC 4314), between accounts in different shards.
 
 use crate::servers::harness::{Client, Node, OTHER_USER, USER};
-use model::directory::{groups, shared};
+use model::directory::registry;
 
 fn message(subject: &str, body: &str) -> String {
     format!("Subject: {subject}\r\n\r\n{body}\r\n")
@@ -104,7 +104,7 @@ async fn each_command_needs_its_rights() {
     let node = Node::start().await;
     let mut ann = node.login().await;
     ann.ok("CREATE Parent").await;
-    node.set(groups::setting(node.other_user, "team"), Some("yes")).await;
+    node.set(registry::groups_of(node.other_user).of("team"), Some("yes")).await;
     ann.ok(&format!("SETACL Parent {OTHER_USER} {ALL}")).await;
     let mut number = 0;
     for (command, needed) in COMMANDS {
@@ -211,7 +211,7 @@ async fn mailboxes_that_belong_to_nobody_have_a_namespace_of_their_own() {
     ann.ok("CREATE Team").await;
     ann.ok("SETACL Team anyone lrk").await;
     let (of_ann, of_nobody) = (anns("Team"), anns("Team").replace("Other Users", "Shared"));
-    let shared = shared::setting(node.owner.id);
+    let shared = registry::SHARED_ACCOUNT.of(node.owner.id);
     for (value, name, other) in [(None, &of_ann, &of_nobody), (Some("yes"), &of_nobody, &of_ann)] {
         node.set(shared.clone(), value).await;
         let listed = bob.ok("LIST \"\" *").await;
@@ -231,7 +231,7 @@ async fn members_of_a_group_have_its_rights_while_they_are_in_it() {
     let (mut ann, mut bob) = (node.login().await, node.login_as(OTHER_USER).await);
     ann.ok("CREATE Team").await;
     refused(&mut ann, "SETACL Team $sales lr", "[CANNOT]").await;
-    let member = groups::setting(node.other_user, "sales");
+    let member = registry::groups_of(node.other_user).of("sales");
     node.set(member.clone(), Some("yes")).await;
     ann.ok("SETACL Team $Sales lr").await;
     ann.ok("SETACL Team group:sales +s").await;

@@ -1,0 +1,213 @@
+//! The key of every setting row in the directory. Keys are stored, so none ever changes, and only this module can make
+//! one. The module that writes a row owns the encoding of its value.
+
+use crate::ids::{AccountId, GroupId, NodeId};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::fmt;
+use std::marker::PhantomData;
+
+macro_rules! registry {
+    (
+        backed_up { $($(#[$doc:meta])* $name:ident: $type:ty = $text:literal;)+ }
+        not_backed_up { $($(#[$why:meta])* $secret:ident: SettingKey = $secret_text:literal;)+ }
+    ) => {
+        $($(#[$doc])* pub const $name: $type = <$type>::new($text);)+
+        $($(#[$why])* pub const $secret: SettingKey = SettingKey::new($secret_text);)+
+
+        /// Backups omit these rows and every entry that changes one, so such an entry must change nothing else.
+        pub const NOT_BACKED_UP: &[SettingKey] = &[$($secret),+];
+
+        #[cfg(test)]
+        const DECLARED: &[(&str, &str)] = &[$((stringify!($type), $text),)+ $(("SettingKey", $secret_text),)+];
+    };
+}
+
+registry! {
+    backed_up {
+        ACME_ACCOUNT: SettingKey = "acme account";
+        /// By host name: the key authorization of its open order.
+        ACME_CHALLENGE: Family<str> = "acme challenge ";
+        ACME_CONFIGURATION: SettingKey = "acme configuration";
+        /// By host name: its certificate and keys.
+        ACME_KEYS: Family<str> = "acme keys ";
+        ACME_OUTAGE: SettingKey = "acme outage";
+        /// By host name. Small, because the leader and `status` read all of them.
+        ACME_PROGRESS: Family<str> = "acme name ";
+        /// By domain: the DNS records that have been seen right, one a line.
+        ALERTS_PUBLISHED: Family<str> = "alerts published ";
+        ALERTS_STATE: SettingKey = "alerts state";
+        API_TOKEN: Family<str> = "api-token ";
+        /// Counts the changes of login sources, so that two concurrent ones cannot give one domain two sources.
+        AUTH_REVISION: SettingKey = "auth revision";
+        AUTH_SOURCE: Family<str> = "auth source ";
+        /// By login source: the outcome of its latest run.
+        AUTH_STATUS: Family<str> = "auth status ";
+        DKIM_KEYS: Family<str> = "dkim-keys/";
+        /// The cluster's secret for made-up SCRAM salts, as 64 hexadecimal digits.
+        FAKE_SALT_KEY: SettingKey = "sasl-fake-salt-key";
+        /// Clusters that earlier releases have founded never had it.
+        FIRST_RUN: SettingKey = "first-run";
+        /// The first domain and account were made, so an operator may remove them for good.
+        FIRST_START_DONE: SettingKey = "first-start-done";
+        FROM_CHECK: SettingKey = "from-check";
+        /// See [`groups_of`].
+        GROUP_MEMBER: Family<Nested> = "group-member ";
+        /// The time since which Junk expires; absent while it does not.
+        JUNK_SINCE: SettingKey = "spam junk-since";
+        /// The time up to which a shard's kept mail was sampled.
+        KEPT_UNTIL: Family<GroupId> = "spam kept-until ";
+        OUTGOING_HOLD: Family<AccountId> = "outgoing hold ";
+        /// By account id, or `@` and a domain.
+        QUOTA: Family<str> = "quota ";
+        QUOTA_DEFAULT: SettingKey = "quota";
+        /// The tombstone of an alias that `account remove` has removed.
+        REMOVED_ALIAS: Family<str> = "removed-alias ";
+        /// In UTC milliseconds.
+        REPORTS_SENT_UNTIL: SettingKey = "reports-sent-until";
+        /// By destination or source.
+        SENDING_LIMIT: Family<str> = "sending-limit ";
+        SENDING_LIMIT_DEFAULT: SettingKey = "sending-limit";
+        /// By revision, modulo the length of the history.
+        SETTINGS_HISTORY: Family<u64> = "settings history ";
+        /// What a node was last started with.
+        SETTINGS_OVERRIDES: Family<NodeId> = "settings overrides ";
+        SETTINGS_VALUES: SettingKey = "settings values";
+        /// Marks an account that belongs to no person.
+        SHARED_ACCOUNT: Family<AccountId> = "shared-account ";
+        /// Marks an account that may share something with everybody.
+        SHARED_WITH_ANYONE: Family<AccountId> = "shared-with-anyone/";
+        /// See [`shared_with_group`].
+        SHARED_WITH_GROUP: Family<Nested> = "shared-with-group/";
+        /// The administrator's scripts.
+        SIEVE_SCRIPT: Family<str> = "sieve ";
+        /// In seconds.
+        UNDELETE_RETENTION: SettingKey = "undelete-retention";
+        /// PKCS #8 in base64url.
+        WEB_PUSH_KEY: SettingKey = "web-push-key";
+    }
+    not_backed_up {
+        /// It has the backup's key and the target's credentials.
+        BACKUP: SettingKey = "backup";
+    }
+}
+
+/// The memberships of an account, by group.
+pub fn groups_of(account: AccountId) -> Family<str> {
+    Family(format!("{}{} ", GROUP_MEMBER.0, account.0).into(), PhantomData)
+}
+
+/// Marks the accounts that may share something with a group.
+pub fn shared_with_group(group: &str) -> Family<AccountId> {
+    Family(format!("{}{group}/", SHARED_WITH_GROUP.0).into(), PhantomData)
+}
+
+/// The name of one row.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct SettingKey(Cow<'static, str>);
+
+/// Rows whose names are a prefix and a `T`.
+pub struct Family<T: ?Sized>(Cow<'static, str>, PhantomData<T>);
+
+/// Of a family that consists of families.
+pub enum Nested {}
+
+impl SettingKey {
+    const fn new(name: &'static str) -> Self {
+        SettingKey(Cow::Borrowed(name))
+    }
+
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl<T: ?Sized> Family<T> {
+    const fn new(prefix: &'static str) -> Self {
+        Family(Cow::Borrowed(prefix), PhantomData)
+    }
+
+    pub(super) fn key(&self, rest: impl fmt::Display) -> SettingKey {
+        SettingKey(format!("{}{rest}", self.0).into())
+    }
+}
+
+macro_rules! members {
+    ($($type:ty: |$member:ident: $argument:ty| $text:expr;)+) => {$(
+        impl Family<$type> {
+            pub fn of(&self, $member: $argument) -> SettingKey {
+                self.key($text)
+            }
+        }
+    )+};
+}
+
+members! {
+    str: |name: &str| name;
+    u64: |number: u64| number;
+    AccountId: |account: AccountId| account.0;
+    GroupId: |group: GroupId| group.0;
+    NodeId: |node: NodeId| node.0;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn setting_keys_keep_their_released_names() {
+        let pinned = [
+            (ACME_ACCOUNT, "acme account"),
+            (ACME_CHALLENGE.of("x"), "acme challenge x"),
+            (ACME_CONFIGURATION, "acme configuration"),
+            (ACME_KEYS.of("x"), "acme keys x"),
+            (ACME_OUTAGE, "acme outage"),
+            (ACME_PROGRESS.of("x"), "acme name x"),
+            (ALERTS_PUBLISHED.of("x"), "alerts published x"),
+            (ALERTS_STATE, "alerts state"),
+            (API_TOKEN.of("x"), "api-token x"),
+            (AUTH_REVISION, "auth revision"),
+            (AUTH_SOURCE.of("x"), "auth source x"),
+            (AUTH_STATUS.of("x"), "auth status x"),
+            (DKIM_KEYS.of("x"), "dkim-keys/x"),
+            (FAKE_SALT_KEY, "sasl-fake-salt-key"),
+            (FIRST_RUN, "first-run"),
+            (FIRST_START_DONE, "first-start-done"),
+            (FROM_CHECK, "from-check"),
+            (JUNK_SINCE, "spam junk-since"),
+            (KEPT_UNTIL.of(GroupId(7)), "spam kept-until 7"),
+            (OUTGOING_HOLD.of(AccountId(7)), "outgoing hold 7"),
+            (QUOTA.of("x"), "quota x"),
+            (QUOTA_DEFAULT, "quota"),
+            (REMOVED_ALIAS.of("x"), "removed-alias x"),
+            (REPORTS_SENT_UNTIL, "reports-sent-until"),
+            (SENDING_LIMIT.of("x"), "sending-limit x"),
+            (SENDING_LIMIT_DEFAULT, "sending-limit"),
+            (SETTINGS_HISTORY.of(7), "settings history 7"),
+            (SETTINGS_OVERRIDES.of(NodeId(7)), "settings overrides 7"),
+            (SETTINGS_VALUES, "settings values"),
+            (SHARED_ACCOUNT.of(AccountId(7)), "shared-account 7"),
+            (SHARED_WITH_ANYONE.of(AccountId(7)), "shared-with-anyone/7"),
+            (SIEVE_SCRIPT.of("x"), "sieve x"),
+            (UNDELETE_RETENTION, "undelete-retention"),
+            (WEB_PUSH_KEY, "web-push-key"),
+            (groups_of(AccountId(7)).of("x"), "group-member 7 x"),
+            (shared_with_group("x").of(AccountId(7)), "shared-with-group/x/7"),
+            (BACKUP, "backup"),
+        ];
+        assert_eq!(pinned.len(), DECLARED.len(), "pin the new key here");
+        for (key, name) in pinned {
+            assert_eq!(key.as_str(), name);
+            assert_eq!(crate::codec::encode(&key), crate::codec::encode(&name));
+        }
+    }
+
+    #[test]
+    fn no_two_setting_keys_collide() {
+        for (kind, text) in DECLARED {
+            let covers = |other: &str| if *kind == "SettingKey" { other == *text } else { other.starts_with(text) };
+            assert_eq!(DECLARED.iter().filter(|(_, other)| covers(other)).count(), 1, "{text:?}");
+        }
+    }
+}
