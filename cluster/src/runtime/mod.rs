@@ -15,5 +15,5 @@ mod timer;
 pub use blocking::{Waiter, blocking, blocking_detached, blocking_with};
 pub use clock::Instant;
 pub use random::{fill_random, random, random_bytes};
-pub use task::{JoinError, JoinHandle, spawn};
+pub use task::{JoinError, JoinHandle, catch_panic, spawn};
 pub use timer::{Elapsed, Sleep, Ticks, Timeout, sleep, sleep_until, ticks, timeout, timeout_at};

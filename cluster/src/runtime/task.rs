@@ -38,6 +38,14 @@ pub(super) fn unboxed<T: 'static>(output: AnyOutput) -> Result<T, JoinError> {
     output.downcast().map(|output| *output).map_err(|other| JoinError::of_panic(&*other))
 }
 
+/// Runs a future in the caller's task, and turns its panic into an error. A simulation is notified of the panic.
+pub async fn catch_panic<F: Future>(future: F) -> Result<F::Output, JoinError> {
+    match AssertUnwindSafe(future).catch_unwind().await {
+        Err(payload) if payload.is::<Killed>() => std::panic::resume_unwind(payload),
+        done => done.map_err(|payload| JoinError::of_panic(&*payload)),
+    }
+}
+
 /// The output of a task, once it is done.
 pub struct JoinHandle<T> {
     inner: Inner,
@@ -92,7 +100,7 @@ impl JoinError {
         self.has_panicked
     }
 
-    /// The error for a panic in a simulation, which is notified of it.
+    /// The error for a panic. A simulation is notified of it.
     pub(super) fn of_panic(payload: &(dyn Any + Send)) -> Self {
         if payload.is::<Killed>() {
             return JoinError { has_panicked: false, reason: "the task was dropped".into() };
