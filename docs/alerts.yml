@@ -238,6 +238,15 @@ groups:
           summary: "{{ $labels.instance }} is using {{ $value | humanizePercentage }} of its file descriptor limit"
           command: "systemctl show mailnode -p LimitNOFILE"
 
+      - alert: MailnodeJobFailing
+        expr: mailnode_job_failing > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The background job {{ $labels.name }} keeps failing on {{ $labels.instance }}"
+          command: "mailnode status --jobs    # on that machine"
+
       - alert: MailnodeOptionalStepFailed
         expr: increase(mailnode_optional_step_failures_total{step!="script"}[1h]) > 0
         labels:

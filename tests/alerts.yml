@@ -123,6 +123,7 @@ tests:
       - {series: 'mailnode_group_term{job="mailnode",instance="a",group="1"}', values: '5+30x120'}
       - {series: 'mailnode_replication_lag_entries{job="mailnode",instance="a",peer="b"}', values: '9000x120'}
       - {series: 'mailnode_replicas_failed{job="mailnode",instance="a"}', values: '1x120'}
+      - {series: 'mailnode_job_failing{job="mailnode",instance="a",name="snooze"}', values: '1x120'}
       - {series: 'mailnode_disk_full{job="mailnode",instance="a"}', values: '1x120'}
       - {series: 'mailnode_disk_free_bytes{job="mailnode",instance="a"}', values: '50x120'}
       - {series: 'mailnode_disk_size_bytes{job="mailnode",instance="a"}', values: '100x120'}
@@ -152,3 +153,4 @@ tests:
           - {labels: '{alertname="MailnodeRestarts"}', value: 1}
           - {labels: '{alertname="MailnodeSlowDisk"}', value: 1}
           - {labels: '{alertname="MailnodeOpenFiles"}', value: 1}
+          - {labels: '{alertname="MailnodeJobFailing"}', value: 1}

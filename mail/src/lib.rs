@@ -39,6 +39,7 @@ pub mod recipients;
 pub mod replication;
 pub mod reports;
 pub mod retry;
+pub mod runner;
 pub mod scripts;
 pub mod sending_rate;
 pub mod settings;

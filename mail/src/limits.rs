@@ -187,8 +187,9 @@ pub const THREAD_HEADER_BYTES_MAX: usize = 64 * 1024;
 pub const FORMAT_LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// How often a leader looks for accounts of an earlier release that must be indexed.
 pub const INDEX_LOOK_INTERVAL: Duration = Duration::from_secs(10);
-/// How often it looks in vain before it stops: proposals of before the format rose are over by then.
-pub const INDEX_LOOKS: u32 = 3;
+/// How often it looks in vain before it stops; the first two looks may coincide. Proposals of before the format rose
+/// are over by then.
+pub const INDEX_LOOKS: u32 = 4;
 /// Accounts to index that are looked up together.
 pub const INDEX_ACCOUNTS_AT_ONCE: usize = 1_000;
 /// The pause before reaping is tried again.

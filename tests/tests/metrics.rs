@@ -181,7 +181,23 @@ fn numbers_follow_what_happens() {
     assert!(scrape.value("mailnode_certificate_expiry_timestamp_seconds{usage=\"mail\"}").unwrap() > now);
     let year = scrape.value("mailnode_certificate_expiry_timestamp_seconds{usage=\"cluster\"}").unwrap() - now;
     assert!((360.0..366.0).contains(&(year / 86_400.0)), "the cluster's certificates hold for a year: {year}");
+    jobs_are_listed(&node, started);
     assert!(node.stop().0.success());
+}
+
+fn jobs_are_listed(node: &Node, started: f64) {
+    let scrape = wait_for(node, &[("mailnode_job_runs_total{name=\"setting-overrides\"}", 1.0)]);
+    let of_job = |family: &str| scrape.value(&format!("mailnode_job_{family}{{name=\"setting-overrides\"}}")).unwrap();
+    assert_eq!(["failures_total", "panics_total", "failing"].map(of_job), [0.0; 3]);
+    assert!(of_job("last_success_timestamp_seconds") >= started.floor() - 1.0);
+    let status: serde_json::Value = serde_json::from_slice(&node.cli(&["status", "--json"]).stdout).unwrap();
+    let job = |name: &str| status["jobs"].as_array().unwrap().iter().find(|job| job["name"] == name).unwrap().clone();
+    assert!(
+        job("setting-overrides")["last_success_at"].is_string() && job("setting-overrides")["last_error"].is_null()
+    );
+    assert_eq!(["backup", "acme", "snooze"].map(|name| job(name)["scope"].clone()), ["node", "directory", "shards"]);
+    let table = String::from_utf8(node.cli(&["status", "--jobs"]).stdout).unwrap();
+    assert!(table.contains("LAST SUCCESS") && table.contains("junk-expiry"), "{table}");
 }
 
 #[test]

@@ -71,25 +71,32 @@ impl KeyManager {
     }
 
     /// Gives keys to all local domains that have none.
-    pub async fn fill(&self) {
+    ///
+    /// # Errors
+    /// That of the last domain that failed.
+    pub async fn fill(&self) -> Result<(), String> {
+        let mut result = Ok(());
         for (domain, _) in self.domains(<[_]>::is_empty).await {
             match self.ensure(&domain).await {
                 Ok(_) => tracing::info!(domain, "DKIM keys generated; publish their records: mailnode dns {domain}"),
-                Err(error) => tracing::warn!(domain, error, "failed to generate DKIM keys, will retry"),
+                Err(error) => result = Err(format!("failed to generate DKIM keys for {domain}: {error}")),
             }
         }
+        result
     }
 
     /// Lets keys sign that a clock far ahead has made.
-    pub async fn correct_times(&self) {
-        let Some(now) = self.clock.trusted_now() else { return };
+    pub(crate) async fn correct_times(&self) -> Result<(), String> {
+        let Some(now) = self.clock.trusted_now() else { return Ok(()) };
+        let mut result = Ok(());
         for (domain, known) in self.domains(move |keys| dkim::corrected(keys, now).is_some()).await {
             let Some(keys) = dkim::corrected(&known, now) else { continue };
             match self.replace(&domain, &known, &keys).await {
                 Ok(()) => tracing::warn!(domain, "DKIM keys from a wrong clock sign from now on"),
-                Err(error) => tracing::warn!(domain, error, "failed to correct the times of DKIM keys, will retry"),
+                Err(error) => result = Err(format!("failed to correct the times of DKIM keys for {domain}: {error}")),
             }
         }
+        result
     }
 
     /// The local domains whose keys are `wanted`, with these keys.

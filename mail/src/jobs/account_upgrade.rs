@@ -2,11 +2,10 @@
 //! headers of their mail and proposes part after part ([`model::mailbox::upgrade`]).
 
 use crate::accounts::Proposer;
-use crate::limits::{
-    FORMAT_LOOK_INTERVAL, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOK_INTERVAL, INDEX_LOOKS, PROPOSAL_DEADLINE,
-};
+use crate::limits::{FORMAT_LOOK_INTERVAL, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOKS, PROPOSAL_DEADLINE};
 use crate::mailbox::throttle::Pace;
 use crate::replication::propose::propose_until;
+use crate::runner::Outcome;
 use crate::threads::keys_of_stored;
 use cluster::runtime::{blocking, sleep};
 use cluster::{Bodies, ReadView};
@@ -14,30 +13,20 @@ use model::limits::INDEXED_PER_ENTRY_MAX;
 use model::mailbox::upgrade::{self, IndexPart};
 use model::mailbox::{MailboxCommand, Rules};
 use model::{AccountId, Command, Feature, GroupId, Refusal, Reply};
-use std::collections::BTreeMap;
 use std::io;
 
-/// Indexes until no account of the shards that this node leads waits for it. Goes on looking for a while, since nodes may have
-/// made accounts by the rules before when the format rose, and whenever this node begins to lead a shard. Never ends.
-pub async fn run(proposer: Proposer) {
-    let mut looks: BTreeMap<GroupId, u32> = BTreeMap::new();
-    while !proposer.cluster.supports_stale(Feature::AccountIndex) {
-        sleep(FORMAT_LOOK_INTERVAL).await;
-    }
-    loop {
-        for shard in proposer.cluster.groups().filter(|group| !group.is_directory()) {
-            if !proposer.cluster.leads(shard) {
-                looks.remove(&shard);
-            } else if *looks.entry(shard).or_default() < INDEX_LOOKS {
-                match index_shard(&proposer, shard).await {
-                    Ok(0) => *looks.entry(shard).or_default() += 1,
-                    Ok(accounts) => tracing::info!(%shard, accounts, "indexed accounts from an earlier release"),
-                    Err(error) => tracing::info!(%shard, %error, "account indexing interrupted, will retry"),
-                }
-            }
+/// Stops after some `looks` in vain: nodes may have made accounts by the earlier rules while the format rose.
+pub async fn round(proposer: &Proposer, shard: GroupId, looks: &mut u32) -> Outcome {
+    if *looks < INDEX_LOOKS {
+        while !proposer.cluster.supports_stale(Feature::AccountIndex) {
+            sleep(FORMAT_LOOK_INTERVAL).await;
         }
-        sleep(INDEX_LOOK_INTERVAL).await;
+        match index_shard(proposer, shard).await? {
+            0 => *looks += 1,
+            accounts => tracing::info!(%shard, accounts, "indexed accounts from an earlier release"),
+        }
     }
+    Ok(())
 }
 
 /// Indexes every account that waits for it. Returns how many there were.

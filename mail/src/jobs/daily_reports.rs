@@ -12,6 +12,7 @@ use crate::limits::reports::{REPORT_LIFETIME, REPORTS_AT_ONCE_MAX, REPORTS_PATIE
 use crate::recipients;
 use crate::replication::propose::propose_until;
 use crate::reports::{Counts, Day, Messages, Question, destinations, schedule};
+use crate::runner::Outcome;
 use bytes::Bytes;
 use cluster::{Clock, Cluster};
 use faults::Fault;
@@ -27,7 +28,6 @@ use protocols::reports::{Author, Destination, Envelope, Kind, Way, compose, dmar
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
-use std::time::Duration;
 
 /// Uploads reports by HTTPS.
 pub trait ReportPoster: Send + Sync {
@@ -36,6 +36,7 @@ pub trait ReportPoster: Send + Sync {
 }
 
 /// What it takes to send reports.
+#[derive(Clone)]
 pub struct Reporter {
     /// Decides who sends, and asks the others.
     pub cluster: Cluster,
@@ -109,15 +110,11 @@ impl Counted<'_> {
 }
 
 impl Reporter {
-    /// Sends reports whenever this node leads the directory and some are due. Never returns.
-    pub(super) async fn run(self, interval: Duration) {
-        let mut sent_until = 0;
-        loop {
-            cluster::runtime::sleep(interval).await;
-            let Some(now) = self.clock.trusted_now() else { continue };
-            let leads = self.cluster.leads(GroupId::DIRECTORY);
-            sent_until = if leads { self.send_due(now, sent_until).await } else { 0 };
+    pub(super) async fn round(&self, sent_until: &mut UnixMillis) -> Outcome {
+        if let Some(now) = self.clock.trusted_now() {
+            *sent_until = self.send_due(now, *sent_until).await;
         }
+        Ok(())
     }
 
     /// Sends what is due and was not sent before. `sent_until` is what the last call returned, 0 at first.

@@ -5,12 +5,14 @@ use crate::dkim::{self, DomainKey, KeyManager, Record, UNPUBLISHED, public_key};
 use crate::dns::Resolver;
 use crate::limits::jobs::DKIM_OVERLAP_MS;
 use crate::live::Live;
-use model::{GroupId, UnixMillis};
+use crate::runner::Outcome;
+use model::UnixMillis;
 use protocols::authentication::{Answer, Question};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The scheduled rotation of the keys of all local domains.
+#[derive(Clone)]
 pub struct Rotation {
     /// Reads and writes keys.
     pub keys: KeyManager,
@@ -21,31 +23,30 @@ pub struct Rotation {
 }
 
 impl Rotation {
-    /// Rotates keys while this node leads the directory. Never returns.
-    pub(super) async fn run(self, interval: Duration) {
-        loop {
-            cluster::runtime::sleep(interval).await;
-            if self.keys.cluster.leads(GroupId::DIRECTORY)
-                && let Some(now) = self.keys.clock.trusted_now()
-            {
-                self.round(now).await;
-            }
-        }
+    pub(super) async fn step(&self) -> Outcome {
+        let Some(now) = self.keys.clock.trusted_now() else { return Ok(()) };
+        self.round(now).await
     }
 
     /// Takes the next step for each domain that is due at `now`.
-    pub async fn round(&self, now: UnixMillis) {
-        let Some(age) = self.age.get() else { return };
+    ///
+    /// # Errors
+    /// That of the last domain that failed.
+    pub async fn round(&self, now: UnixMillis) -> Outcome {
+        let Some(age) = self.age.get() else { return Ok(()) };
         let is_due = move |from| from == UNPUBLISHED || Duration::from_millis(now.saturating_sub(from)) >= age;
         let due = self.keys.domains(move |keys| keys.iter().map(|key| key.signs_from).max().is_some_and(is_due));
+        let mut outcome = Ok(());
         for (domain, keys) in due.await {
             let is_begun = keys.iter().any(|key| key.signs_from == UNPUBLISHED);
             let step =
                 if is_begun { self.activate(&domain, keys, now).await } else { self.begin(&domain, keys, now).await };
             if let Err(error) = step {
                 tracing::warn!(domain, error, "DKIM rotation failed, will retry");
+                outcome = Err(format!("{domain}: {error}").into());
             }
         }
+        outcome
     }
 
     async fn begin(&self, domain: &str, known: Vec<DomainKey>, now: UnixMillis) -> Result<(), String> {

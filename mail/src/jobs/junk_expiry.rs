@@ -5,17 +5,17 @@
 use super::{timestamp, withheld_expiry};
 use crate::accounts::Proposer;
 use crate::limits::FILES_PER_ENTRY;
-use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JUNK_EXPIRY_BATCHES_MAX, JUNK_EXPIRY_INTERVAL};
+use crate::limits::spam::learning::{JUNK_EXPIRY_BATCHES_MAX, JUNK_EXPIRY_INTERVAL};
 use crate::mailbox::throttle::Pace;
+use crate::runner::Outcome;
 use crate::spam::SpamFilter;
-use cluster::runtime::sleep;
 use model::directory::registry;
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges};
 use model::mailbox::row::{self, MessageRow, SpecialUse};
 use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
 use model::txn::prefix_end;
-use model::{AccountId, Flags, FolderId, GroupId, Read, ReadError, Reply, Uid, UidSet, codec, key};
+use model::{AccountId, Flags, FolderId, GroupId, Read, ReadError, Reply, Uid, UidSet, UnixMillis, codec, key};
 use protocols::imap::store::StoreError;
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -28,40 +28,29 @@ struct Horizon {
     now: i64,
 }
 
-/// On the directory's leader, keeps [`SINCE`] in step with the settings. Never ends.
-pub(super) async fn record_start(filter: SpamFilter) {
-    loop {
-        sleep(JOB_POLL_INTERVAL).await;
-        let is_on = retention(&filter).is_some();
-        if filter.cluster.leads(GroupId::DIRECTORY)
-            && let Ok(since) = timestamp::read(&filter, &registry::JUNK_SINCE)
-            && since.is_some() != is_on
-            && timestamp::swap(&filter, &registry::JUNK_SINCE, since, is_on.then(|| filter.clock.now())).await
-        {
-            tracing::info!("Junk expiry switched {}", if is_on { "on" } else { "off" });
-        }
+/// Keeps [`registry::JUNK_SINCE`] in step with the settings.
+pub(super) async fn record_start(filter: &SpamFilter) -> Outcome {
+    let is_on = retention(filter).is_some();
+    let since = timestamp::read(filter, &registry::JUNK_SINCE)?;
+    if since.is_some() != is_on {
+        timestamp::swap(filter, &registry::JUNK_SINCE, since, is_on.then(|| filter.clock.now())).await?;
+        tracing::info!("Junk expiry switched {}", if is_on { "on" } else { "off" });
     }
+    Ok(())
 }
 
-/// Never ends. What fails in one round is found again in the next.
-pub(super) async fn run(filter: SpamFilter) {
-    let mut last_round = 0;
-    loop {
-        sleep(JOB_POLL_INTERVAL).await;
-        let Some(retention) = retention(&filter) else { continue };
-        let now = filter.clock.now();
-        let is_due = Duration::from_millis(now.abs_diff(last_round)) >= JUNK_EXPIRY_INTERVAL.min(retention / 2);
+/// Does nothing until the next search after `last_round` is due.
+pub(super) async fn round(filter: &SpamFilter, shard: GroupId, last_round: &mut UnixMillis) -> Outcome {
+    let Some(retention) = retention(filter) else { return Ok(()) };
+    let now = filter.clock.now();
+    let is_due = Duration::from_millis(now.abs_diff(*last_round)) >= JUNK_EXPIRY_INTERVAL.min(retention / 2);
+    if is_due && horizon(filter).is_some() {
         // A stale copy of the directory may have a shorter retention.
-        if !is_due || horizon(&filter).is_none() || !filter.directory.catch_up().await {
-            continue;
-        }
-        last_round = now;
-        for shard in super::led_shards(&filter.cluster) {
-            if let Err(error) = expire_shard(&filter, shard).await {
-                tracing::warn!(%shard, ?error, "failed to remove expired mail from Junk, will retry");
-            }
-        }
+        filter.directory.catch_up().await.then_some(()).ok_or("the directory cannot be read")?;
+        expire_shard(filter, shard).await?;
+        *last_round = now;
     }
+    Ok(())
 }
 
 fn retention(filter: &SpamFilter) -> Option<Duration> {

@@ -2,14 +2,12 @@
 //! continues where the last one ended, so a sample that was forgotten does not come back.
 
 use super::timestamp;
-use crate::limits::spam::learning::{
-    JOB_POLL_INTERVAL, JOB_RETRY_WAIT, KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MAX, KEPT_SCAN_MAX, KEPT_WINDOW_MAX,
-};
+use crate::limits::spam::learning::{KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MAX, KEPT_SCAN_MAX, KEPT_WINDOW_MAX};
 use crate::mailbox::signals::state::JUNK;
 use crate::mailbox::signals::{Observation, Observer, Signal};
+use crate::runner::Outcome;
 use crate::spam::SpamFilter;
 use crate::spam::learning::newest;
-use cluster::runtime::sleep;
 use model::directory::registry;
 use model::mailbox::row::{SpecialUse, seconds};
 use model::mailbox::{lookup, view};
@@ -17,41 +15,26 @@ use model::{AccountId, Flags, GroupId, Read, ReadError, UnixMillis};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// Never ends.
-pub(super) async fn run(filter: SpamFilter) {
-    let mut due_at = BTreeMap::new();
-    loop {
-        sleep(JOB_POLL_INTERVAL).await;
-        if !filter.is_on() {
-            continue;
-        }
-        for shard in super::led_shards(&filter.cluster) {
-            let Some(now) = filter.clock.trusted_now() else { break };
-            if due_at.get(&shard).is_none_or(|due| *due <= now) {
-                let next = search(&filter, shard, now).await;
-                due_at.insert(shard, next.unwrap_or(now + JOB_RETRY_WAIT.as_millis() as u64));
-            }
-        }
-    }
-}
-
-/// Returns when the next search is due; `None` after a failure.
-async fn search(filter: &SpamFilter, shard: GroupId, now: UnixMillis) -> Option<UnixMillis> {
+/// Searches if `due_at` has come, and sets it to the next search.
+pub(super) async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut UnixMillis) -> Outcome {
+    let Some(now) = filter.clock.trusted_now().filter(|now| *due_at <= *now && filter.is_on()) else { return Ok(()) };
     let [after, interval, window] = [KEPT_AFTER, KEPT_INTERVAL, KEPT_WINDOW_MAX].map(|time| time.as_millis() as u64);
     let name = registry::KEPT_UNTIL.of(shard);
-    let (previous, end) = (timestamp::read(filter, &name).ok()?, now.saturating_sub(after));
+    let (previous, end) = (timestamp::read(filter, &name)?, now.saturating_sub(after));
     let start = previous.unwrap_or(0).max(end.saturating_sub(window));
     if end < start + interval {
-        return Some(start + interval + after);
+        *due_at = start + interval + after;
+        return Ok(());
     }
-    let picked = filter.read_shard(shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await.ok()?;
-    if !picked.is_empty() && !timestamp::swap(filter, &name, previous, Some(end)).await {
-        return None;
+    let picked = filter.read_shard(shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await?;
+    if !picked.is_empty() {
+        timestamp::swap(filter, &name, previous, Some(end)).await?;
     }
     for (account, observation) in picked {
         filter.observe(account, vec![observation]);
     }
-    Some(now + interval)
+    *due_at = now + interval;
+    Ok(())
 }
 
 /// Takes one message of each account before a second of any. Their hashes stand in for a random choice.

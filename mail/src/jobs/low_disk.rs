@@ -11,7 +11,7 @@ use model::mailbox::retained;
 use std::collections::BTreeMap;
 
 /// The current period of low space, if there is one.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct LowDisk {
     since: Option<Instant>,
     /// When there was last too little deleted mail to help.

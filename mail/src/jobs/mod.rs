@@ -1,4 +1,4 @@
-//! Background jobs that the leader of a group runs. Every node starts them; each acts only on the groups led here.
+//! The background jobs of the application layer, as a node and the simulation give them to the [`Runner`].
 
 mod account_upgrade;
 mod daily_reports;
@@ -6,7 +6,6 @@ mod dkim_rotation;
 mod junk_expiry;
 mod kept_mail;
 mod low_disk;
-mod missing_dkim_keys;
 mod queue_times;
 mod reaper;
 mod removed_accounts;
@@ -23,28 +22,37 @@ pub use removed_accounts::remove_mailboxes;
 
 use crate::accounts::Proposer;
 use crate::dkim::KeyManager;
-use crate::limits::jobs::{DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL};
+use crate::limits::jobs::{DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL, QUEUE_TIMES_INTERVAL};
 use crate::limits::reports::REPORTS_LOOK_INTERVAL;
+use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JOB_RETRY_WAIT};
+use crate::limits::undelete::EXPIRY_INTERVAL;
+use crate::limits::{COPY_LOOK_INTERVAL, INDEX_LOOK_INTERVAL};
 use crate::live::Live;
-use crate::mailbox::Mailboxes;
 use crate::retry::Retry;
+use crate::runner::Scope::{Directory, Node, Shards};
+use crate::runner::{Runner, Schedule};
+use crate::settings::Settings;
+use crate::sources::Sources;
 use crate::spam::SpamFilter;
-use cluster::Cluster;
-use cluster::runtime::spawn;
-use model::GroupId;
+use futures::FutureExt;
 use std::time::Duration;
-use tokio_util::sync::CancellationToken;
 
 /// What the jobs work with.
 pub struct Jobs {
     /// Provides the cluster and the clock as well.
-    pub mailboxes: Mailboxes,
+    pub proposer: Proposer,
     /// Creates missing DKIM keys.
     pub dkim_keys: KeyManager,
     /// Rotates DKIM keys on a schedule.
     pub dkim_rotation: Rotation,
     /// Sends the daily reports.
     pub reporter: Reporter,
+    /// Learns and expires Junk while it is on.
+    pub spam: SpamFilter,
+    /// Synchronises login sources.
+    pub sources: Sources,
+    /// Publishes this node's overrides.
+    pub settings: Settings,
     /// How often they look for work.
     pub intervals: Intervals,
 }
@@ -74,40 +82,73 @@ impl Default for Intervals {
 }
 
 impl Jobs {
-    /// Starts a task for each job. Those of [`start`] end as it says, the others when `stop` is cancelled.
-    pub fn start(self, stop: &CancellationToken) {
-        let Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals } = self;
-        let Proposer { cluster, clock } = mailboxes.proposer().clone();
-        start(&mailboxes, reporter.delivery.retry_schedule());
-        let forgetting = retention::forget_accounts(mailboxes.proposer().clone(), intervals.orphan_scan);
-        spawn(stop.clone().run_until_cancelled_owned(forgetting));
-        spawn(stop.clone().run_until_cancelled_owned(removed_accounts::run(cluster, clock, intervals.orphan_scan)));
-        spawn(stop.clone().run_until_cancelled_owned(missing_dkim_keys::run(dkim_keys, intervals.missing_dkim_keys)));
-        spawn(stop.clone().run_until_cancelled_owned(reporter.run(intervals.reports)));
-        spawn(stop.clone().run_until_cancelled_owned(dkim_rotation.run(intervals.dkim_rotation)));
+    /// Starts all jobs, including those of [`start`].
+    pub fn start(self, runner: &Runner) {
+        let Jobs { proposer, dkim_keys, dkim_rotation, reporter, spam, sources, settings, intervals } = self;
+        start(runner, &proposer, reporter.delivery.retry_schedule());
+        start_spam(runner, spam);
+        runner.serve("source-sync", Directory, sources, Sources::run_sync_job);
+        runner.serve("setting-overrides", Node, (settings, proposer.clone()), |(settings, proposer), _| {
+            settings.publish_overrides(proposer.cluster, proposer.clock)
+        });
+        let scans = Schedule::every(intervals.orphan_scan);
+        runner.repeat("retired-accounts", Directory, scans, proposer.clone(), |proposer, _| {
+            retention::forget_accounts(proposer).boxed()
+        });
+        let scans = Schedule::every(intervals.orphan_scan).promptly().backing_off(intervals.orphan_scan);
+        runner.repeat("removed-accounts", Shards, scans, proposer, |proposer, shard| {
+            removed_accounts::reap_orphans(proposer, shard).boxed()
+        });
+        let scans = Schedule::every(intervals.missing_dkim_keys).promptly();
+        runner.repeat("dkim-keys", Directory, scans, dkim_keys, |keys, _| {
+            async { Ok(keys.fill().await.and(keys.correct_times().await)?) }.boxed()
+        });
+        let steps = Schedule::every(intervals.dkim_rotation);
+        runner.repeat("dkim-rotation", Directory, steps, dkim_rotation, |rotation, _| rotation.step().boxed());
+        let checks = Schedule::every(intervals.reports);
+        runner.repeat("daily-reports", Directory, checks, (reporter, 0), |(reporter, sent_until), _| {
+            reporter.round(sent_until).boxed()
+        });
     }
 }
 
-/// Starts the jobs that need no accounts in the directory. They end when the last handle of `mailboxes` is dropped.
-pub fn start(mailboxes: &Mailboxes, retry: Live<Retry>) {
-    let proposer = mailboxes.proposer();
-    mailboxes.spawn(reaper::undo_abandoned(proposer.clone()));
-    mailboxes.spawn(account_upgrade::run(proposer.clone()));
-    mailboxes.spawn(snooze::run(proposer.clone()));
-    mailboxes.spawn(reaper::resume(proposer.clone()));
-    mailboxes.spawn(queue_times::run(proposer.clone(), retry));
-    mailboxes.spawn(salvage::run(proposer.clone()));
-    mailboxes.spawn(retention::run(proposer.clone()));
+/// Starts the jobs that need no accounts in the directory.
+pub fn start(runner: &Runner, proposer: &Proposer, retry: Live<Retry>) {
+    runner.serve("snooze", Shards, proposer.clone(), snooze::serve);
+    runner.serve("salvage", Node, proposer.clone(), salvage::run);
+    runner.repeat(
+        "abandoned-copies",
+        Shards,
+        Schedule::every(COPY_LOOK_INTERVAL),
+        proposer.clone(),
+        |proposer, shard| reaper::undo_abandoned(proposer, shard).boxed(),
+    );
+    let scans = Schedule::every(ORPHAN_SCAN_INTERVAL).promptly().backing_off(ORPHAN_SCAN_INTERVAL);
+    runner.repeat("deleted-folders", Shards, scans, proposer.clone(), |proposer, shard| {
+        reaper::resume(proposer, shard).boxed()
+    });
+    let looks = Schedule::every(INDEX_LOOK_INTERVAL).promptly();
+    runner.repeat("account-upgrade", Shards, looks, (proposer.clone(), 0), |(proposer, looks), shard| {
+        account_upgrade::round(proposer, shard, looks).boxed()
+    });
+    let checks = Schedule::every(QUEUE_TIMES_INTERVAL);
+    runner.repeat("queue-times", Shards, checks, (proposer.clone(), retry, None), |(proposer, retry, last), shard| {
+        queue_times::round(proposer, shard, retry, last).boxed()
+    });
+    let state = retention::Retention::new(proposer.clone());
+    runner.repeat("retention", Node, Schedule::every(EXPIRY_INTERVAL), state, |state, _| state.round().boxed());
 }
 
-/// Starts learning and Junk expiry. They idle while the filter is off, and end when `stop` is cancelled.
-pub fn start_spam(filter: &SpamFilter, stop: &CancellationToken) {
-    spawn(stop.clone().run_until_cancelled_owned(filter.clone().learn_from_backlog()));
-    spawn(stop.clone().run_until_cancelled_owned(kept_mail::run(filter.clone())));
-    spawn(stop.clone().run_until_cancelled_owned(junk_expiry::record_start(filter.clone())));
-    spawn(stop.clone().run_until_cancelled_owned(junk_expiry::run(filter.clone())));
-}
-
-fn led_shards(cluster: &Cluster) -> Vec<GroupId> {
-    cluster.shards().filter(|shard| cluster.leads(*shard)).collect()
+fn start_spam(runner: &Runner, filter: SpamFilter) {
+    let polls = || Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
+    runner.serve("spam-learning", Node, filter.clone(), SpamFilter::learn_from_backlog);
+    runner.repeat("kept-mail", Shards, polls(), (filter.clone(), 0), |(filter, due_at), shard| {
+        kept_mail::round(filter, shard, due_at).boxed()
+    });
+    runner.repeat("junk-expiry-start", Directory, Schedule::every(JOB_POLL_INTERVAL), filter.clone(), |filter, _| {
+        junk_expiry::record_start(filter).boxed()
+    });
+    runner.repeat("junk-expiry", Shards, polls(), (filter, 0), |(filter, last_round), shard| {
+        junk_expiry::round(filter, shard, last_round).boxed()
+    });
 }

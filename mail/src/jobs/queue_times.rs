@@ -2,47 +2,41 @@
 //! clock checks each shard in each new term, after the time went back, and periodically.
 
 use crate::accounts::Proposer;
-use crate::limits::jobs::{CLOCK_SLACK_MS, QUEUE_TIMES_BATCH, QUEUE_TIMES_INTERVAL, QUEUE_TIMES_PERIOD_MS};
+use crate::limits::jobs::{CLOCK_SLACK_MS, QUEUE_TIMES_BATCH, QUEUE_TIMES_PERIOD_MS};
 use crate::limits::queue::LEASE_MS;
 use crate::live::Live;
 use crate::retry::Retry;
+use crate::runner::Outcome;
 use crate::time::is_far_ahead;
-use cluster::runtime::{blocking, sleep};
+use cluster::runtime::blocking;
 use futures::future::join_all;
 use model::queue::row::{Lease, QueueRow};
 use model::queue::view::{self, Due};
 use model::queue::{HELD, QueueCommand};
 use model::{Command, GroupId, MessageId, OperationId, Read, ReadError, UnixMillis};
-use std::collections::BTreeMap;
 
-/// Never ends.
-pub(super) async fn run(proposer: Proposer, retry: Live<Retry>) {
-    let mut checked_terms = BTreeMap::new();
-    let mut previous: UnixMillis = 0;
-    loop {
-        sleep(QUEUE_TIMES_INTERVAL).await;
-        let now = proposer.clock.trusted_now();
-        if now.is_none_or(|now| now < previous || now / QUEUE_TIMES_PERIOD_MS != previous / QUEUE_TIMES_PERIOD_MS) {
-            checked_terms.clear();
-        }
-        let Some(now) = now else { continue };
-        previous = now;
-        for (shard, term) in proposer.cluster.leaderships() {
-            let is_due = !shard.is_directory() && checked_terms.get(&shard) != Some(&term);
-            if is_due && repair_shard(&proposer, shard, retry.get()).await.is_some() {
-                checked_terms.insert(shard, term);
-            }
-        }
+/// `previous` is the trusted time of the last round, if that left the shard in order.
+pub(super) async fn round(
+    proposer: &Proposer,
+    shard: GroupId,
+    retry: &Live<Retry>,
+    previous: &mut Option<UnixMillis>,
+) -> Outcome {
+    let checked_at = previous.take();
+    let Some(now) = proposer.clock.trusted_now() else { return Ok(()) };
+    if checked_at.is_none_or(|at| now < at || now / QUEUE_TIMES_PERIOD_MS != at / QUEUE_TIMES_PERIOD_MS) {
+        repair_shard(proposer, shard, retry.get()).await?;
     }
+    *previous = Some(now);
+    Ok(())
 }
 
-/// `None` when it has to be repeated.
-async fn repair_shard(proposer: &Proposer, shard: GroupId, retry: Retry) -> Option<()> {
+async fn repair_shard(proposer: &Proposer, shard: GroupId, retry: Retry) -> Outcome {
     let mut next = Some((proposer.clock.now() + CLOCK_SLACK_MS, OperationId([0; 16])));
     while let Some(after) = next {
-        let rows = proposer.cluster.read(shard).await.ok()?;
-        let now = proposer.clock.trusted_now()?;
-        let (commands, last) = blocking(move || read_batch(&rows, after, now, retry)).await.ok()?.ok()?;
+        let rows = proposer.cluster.read(shard).await?;
+        let now = proposer.clock.trusted_now().ok_or("the clock is not trusted")?;
+        let (commands, last) = blocking(move || read_batch(&rows, after, now, retry)).await??;
         next = last;
         let mut proposals = Vec::new();
         for command in commands {
@@ -51,9 +45,9 @@ async fn repair_shard(proposer: &Proposer, shard: GroupId, retry: Retry) -> Opti
         if !proposals.is_empty() {
             tracing::warn!(%shard, messages = proposals.len(), "rescheduling mail that a wrong clock has delayed");
         }
-        join_all(proposals).await.into_iter().collect::<Result<Vec<_>, _>>().ok()?;
+        join_all(proposals).await.into_iter().collect::<Result<Vec<_>, _>>()?;
     }
-    Some(())
+    Ok(())
 }
 
 /// The repairs for the next messages of the schedule, and the last of those. Blocks.

@@ -1,13 +1,14 @@
 //! Deletes the mailboxes of accounts that the directory no longer has. The node that removes an account does so at once;
 //! if it is interrupted, or a late delivery creates them again, the leader of the shard finds the orphaned mailboxes.
 
+use crate::accounts::Proposer;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
-use crate::limits::jobs::{ORPHAN_RETRIES, ORPHAN_RETRY_WAIT, REAP_ENTRIES_MAX};
-use crate::replication::leadership::Gains;
+use crate::limits::jobs::REAP_ENTRIES_MAX;
 use crate::replication::propose::propose_until;
 use crate::replication::rules::by_latest_rules;
-use cluster::runtime::{Instant, timeout_at};
+use crate::runner::Outcome;
+use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
 use faults::Fault;
 use model::directory::import::was_removed;
@@ -16,60 +17,20 @@ use model::mailbox::MailboxCommand;
 use model::txn::scan_prefix;
 use model::{AccountId, GroupId, ReadError, Reply, key};
 use std::ops::ControlFlow;
-use std::sync::Arc;
-use std::time::Duration;
 
-/// Takes away the mail of accounts whose removal was cut short: when this node begins to lead a shard, and then at each interval.
-pub(super) async fn run(cluster: Cluster, clock: Arc<dyn Clock>, interval: Duration) {
+/// Removes the shard's mailboxes whose account the directory no longer knows.
+pub(super) async fn reap_orphans(Proposer { cluster, clock }: &Proposer, shard: GroupId) -> Outcome {
     if faults::planted(Fault::OrphansKept) {
-        return;
+        return Ok(());
     }
-    let mut gains = Gains::new(cluster.clone());
-    let mut next_scan = Instant::now() + interval;
-    loop {
-        let shards = timeout_at(next_scan, gains.next()).await.unwrap_or_else(|_| {
-            next_scan = Instant::now() + interval;
-            cluster.leaderships().into_iter().map(|(group, _)| group).collect()
-        });
-        let reap = || reap_orphans(&cluster, &*clock, shards.iter().copied());
-        let mut reaped = reap().await;
-        for _ in 0..ORPHAN_RETRIES {
-            if reaped.is_ok() {
-                break;
-            }
-            cluster::runtime::sleep(ORPHAN_RETRY_WAIT).await;
-            reaped = reap().await;
-        }
-        match reaped {
-            Ok(0) => {}
-            Ok(accounts) => tracing::info!(accounts, "deleted mail of removed accounts"),
-            Err(error) => tracing::warn!(error, "failed to scan for mail of removed accounts"),
-        }
+    // The shard first: an account is in the directory before it is in its shard.
+    let mailboxes = cluster.read(shard).await?;
+    let directory = cluster.read(GroupId::DIRECTORY).await?;
+    for account in blocking(move || orphans(&mailboxes, &directory)).await?? {
+        remove_mailboxes(cluster, &**clock, shard, account).await?;
+        tracing::info!(%shard, ?account, "deleted the mail of a removed account");
     }
-}
-
-/// Removes mailboxes in these groups whose account the directory no longer knows.
-///
-/// # Errors
-/// When a group cannot be read or does not take proposals.
-async fn reap_orphans(
-    cluster: &Cluster,
-    clock: &dyn Clock,
-    groups: impl IntoIterator<Item = GroupId>,
-) -> Result<u64, String> {
-    let mut reaped = 0;
-    for shard in groups.into_iter().filter(|group| !group.is_directory()) {
-        // The shard first: an account is in the directory before it is in its shard.
-        let mailboxes = cluster.read(shard).await.map_err(|error| error.to_string())?;
-        let directory = cluster.read(GroupId::DIRECTORY).await.map_err(|error| error.to_string())?;
-        let looked = cluster::runtime::blocking(move || orphans(&mailboxes, &directory)).await;
-        let orphans = looked.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
-        for account in orphans {
-            remove_mailboxes(cluster, clock, shard, account).await.map_err(|error| error.to_string())?;
-            reaped += 1;
-        }
-    }
-    Ok(reaped)
+    Ok(())
 }
 
 fn orphans(mailboxes: &dyn model::Read, directory: &dyn model::Read) -> Result<Vec<AccountId>, ReadError> {

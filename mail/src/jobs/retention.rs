@@ -5,15 +5,16 @@ use super::low_disk::LowDisk;
 use crate::accounts::Proposer;
 use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_MESSAGES_MAX};
 use crate::mailbox::throttle::Pace;
-use cluster::runtime::{Instant, blocking, sleep};
+use crate::runner::Outcome;
+use cluster::runtime::{Instant, blocking};
 use cluster::{Cluster, ReadView};
 use futures::future::join_all;
 use model::directory::{DirectoryCommand, undelete};
 use model::mailbox::{MailboxCommand, retained};
 use model::{Command, GroupId, Reply, UnixMillis};
-use std::time::Duration;
 
 /// What a local replica of a shard retains.
+#[derive(Clone)]
 struct Shard {
     group: GroupId,
     /// See [`retained::oldest`].
@@ -22,39 +23,42 @@ struct Shard {
     erased_at: Option<u64>,
 }
 
-/// Never ends. What fails in one round is found again in the next.
-pub async fn run(proposer: Proposer) {
-    let cluster = &proposer.cluster;
-    let mut shards: Vec<Shard> = Vec::new();
-    let mut low_disk = LowDisk::default();
-    loop {
-        sleep(EXPIRY_INTERVAL).await;
+/// What one round leaves for the next.
+#[derive(Clone)]
+pub struct Retention {
+    proposer: Proposer,
+    shards: Vec<Shard>,
+    low_disk: LowDisk,
+}
+
+impl Retention {
+    pub fn new(proposer: Proposer) -> Retention {
+        Retention { proposer, shards: Vec::new(), low_disk: LowDisk::default() }
+    }
+
+    /// What fails in one round is found again in the next.
+    pub async fn round(&mut self) -> Outcome {
+        let Retention { proposer, shards, low_disk } = self;
+        let cluster = &proposer.cluster;
         // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
-        let is_purged = purge_logs(cluster, &shards).await;
-        shards = read_shards(cluster).await;
+        let is_purged = purge_logs(cluster, shards).await;
+        *shards = read_shards(cluster).await;
         if shards.iter().all(|shard| shard.oldest.is_none()) || proposer.clock.trusted_now().is_none() {
-            low_disk = LowDisk::default();
-            continue;
+            *low_disk = LowDisk::default();
+            return Ok(());
         }
         // While the backup holds a log, the space of the last round is still to come.
-        if is_purged && let Some(shortage) = low_disk.due(cluster).await {
-            let local = cluster.clone();
-            let Ok(Some((before, messages))) = blocking(move || early_horizon(&local, shortage)).await else {
-                continue;
-            };
-            let deleted_before = crate::time::rfc3339(before);
-            tracing::warn!(
-                messages,
-                deleted_before,
-                "disk space is low, erasing deleted mail before its retention ends"
-            );
-            expire(&proposer, shards.iter().collect(), before, true).await;
-            // The next round must see the space that this one frees.
-            shards = read_shards(cluster).await;
-            purge_logs(cluster, &shards).await;
-        } else {
-            expire_led(&proposer, &shards).await;
-        }
+        let shortage = if is_purged { low_disk.due(cluster).await } else { None };
+        let Some(shortage) = shortage else { return expire_led(proposer, shards).await };
+        let local = cluster.clone();
+        let Some((before, messages)) = blocking(move || early_horizon(&local, shortage)).await? else { return Ok(()) };
+        let deleted_before = crate::time::rfc3339(before);
+        tracing::warn!(messages, deleted_before, "disk space is low, erasing deleted mail before its retention ends");
+        let outcome = expire(proposer, shards.iter().collect(), before, true).await;
+        // The next round must see the space that this one frees.
+        *shards = read_shards(cluster).await;
+        purge_logs(cluster, shards).await;
+        outcome
     }
 }
 
@@ -100,16 +104,17 @@ fn horizon(proposer: &Proposer, directory: Option<ReadView>) -> Option<UnixMilli
     Some(proposer.clock.leap().horizon(before))
 }
 
-async fn expire_led(proposer: &Proposer, shards: &[Shard]) {
+async fn expire_led(proposer: &Proposer, shards: &[Shard]) -> Outcome {
     let cluster = &proposer.cluster;
-    let Some(likely) = horizon(proposer, cluster.read_stale(GroupId::DIRECTORY).ok()) else { return };
+    let Some(likely) = horizon(proposer, cluster.read_stale(GroupId::DIRECTORY).ok()) else { return Ok(()) };
     let due: Vec<_> = shards.iter().filter(|shard| shard.has_older(likely) && cluster.leads(shard.group)).collect();
     // A stale copy of the directory may have a shorter retention.
     if !due.is_empty()
         && let Some(before) = horizon(proposer, cluster.read(GroupId::DIRECTORY).await.ok())
     {
-        expire(proposer, due, before, false).await;
+        expire(proposer, due, before, false).await?;
     }
+    Ok(())
 }
 
 impl Shard {
@@ -119,39 +124,32 @@ impl Shard {
 }
 
 /// Erases for one interval at most, so that neither a large backlog nor a shard without quorum holds up the rounds.
-async fn expire(proposer: &Proposer, shards: Vec<&Shard>, before: UnixMillis, is_urgent: bool) {
+async fn expire(proposer: &Proposer, shards: Vec<&Shard>, before: UnixMillis, is_urgent: bool) -> Outcome {
     let began = Instant::now();
     let expire = |group| async move {
         let mut pace = Pace::new(&proposer.cluster, group);
         while began.elapsed() < EXPIRY_INTERVAL {
             pace.next().await;
-            let reply = proposer.propose(group, MailboxCommand::ExpireRetained { before, is_urgent }).await;
-            if reply != Ok(Reply::Reaped { more: true }) {
+            let reply = proposer.propose(group, MailboxCommand::ExpireRetained { before, is_urgent }).await?;
+            if reply != (Reply::Reaped { more: true }) {
                 break;
             }
         }
+        Outcome::Ok(())
     };
     let due: Vec<GroupId> =
         shards.into_iter().filter(|shard| shard.has_older(before)).map(|shard| shard.group).collect();
-    join_all(due.into_iter().map(expire)).await;
+    join_all(due.into_iter().map(expire)).await.into_iter().collect()
 }
 
-/// On the directory's leader, forgets the removed accounts whose retention has ended. Never ends.
-pub async fn forget_accounts(proposer: Proposer, interval: Duration) {
+/// Forgets the removed accounts whose retention has ended.
+pub async fn forget_accounts(proposer: &Proposer) -> Outcome {
     let cluster = &proposer.cluster;
-    loop {
-        sleep(interval).await;
-        if !cluster.leads(GroupId::DIRECTORY) {
-            continue;
-        }
-        let Some(before) = horizon(&proposer, cluster.read(GroupId::DIRECTORY).await.ok()) else { continue };
-        let Ok(rows) = cluster.read_stale(GroupId::DIRECTORY) else { continue };
-        let Ok(Ok(expired)) = blocking(move || undelete::retired_before(&rows, before)).await else { continue };
-        for undelete::Retired { address, account, .. } in expired {
-            let command = Command::Directory(DirectoryCommand::ForgetRetired { address, account });
-            if cluster.propose(GroupId::DIRECTORY, proposer.operation(), command).await.is_err() {
-                break;
-            }
-        }
+    let Some(before) = horizon(proposer, Some(cluster.read(GroupId::DIRECTORY).await?)) else { return Ok(()) };
+    let rows = cluster.read_stale(GroupId::DIRECTORY)?;
+    for retired in blocking(move || undelete::retired_before(&rows, before)).await?? {
+        let command = DirectoryCommand::ForgetRetired { address: retired.address, account: retired.account };
+        cluster.propose(GroupId::DIRECTORY, proposer.operation(), Command::Directory(command)).await?;
     }
+    Ok(())
 }

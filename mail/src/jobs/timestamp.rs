@@ -1,6 +1,7 @@
 //! Times that the spam filter's jobs keep in the directory for the next leader: setting rows of UTC milliseconds.
 
 use crate::ids;
+use crate::runner::Outcome;
 use crate::spam::SpamFilter;
 use model::directory::DirectoryCommand;
 use model::directory::registry::SettingKey;
@@ -13,15 +14,15 @@ pub(super) fn read(filter: &SpamFilter, name: &SettingKey) -> Result<Option<Unix
     filter.directory.setting(name)?.map(parse).transpose()
 }
 
-/// Returns whether `old` is known to have been replaced.
+/// Succeeds if `old` is known to have been replaced.
 pub(super) async fn swap(
     filter: &SpamFilter,
     name: &SettingKey,
     old: Option<UnixMillis>,
     new: Option<UnixMillis>,
-) -> bool {
+) -> Outcome {
     let [old, new] = [old, new].map(|time| time.as_ref().map(UnixMillis::to_string));
     let command = Command::Directory(DirectoryCommand::SwapSettings { swaps: vec![Swap::new(name.clone(), old, new)] });
-    let reply = filter.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.clock.now()), command).await;
-    matches!(reply, Ok(Reply::Done))
+    let reply = filter.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.clock.now()), command).await?;
+    if reply == Reply::Done { Ok(()) } else { Err(format!("the row {name:?} was not changed: {reply:?}").into()) }
 }

@@ -1,13 +1,21 @@
-//! Bounds of the leader's jobs for removed accounts and DKIM keys.
+//! Bounds of the job runner, and of the jobs for removed accounts, DKIM keys, queue times and salvage.
 
 use std::time::Duration;
 
+/// The pause after a job's first failure or panic: about one election. It doubles with each further one.
+pub const BACKOFF_FIRST: Duration = Duration::from_secs(1);
+/// The longest pause before a job that panicked is restarted.
+pub const RESTART_WAIT_MAX: Duration = Duration::from_secs(60);
+/// Failures in a row, or recent panics, that are no finding yet.
+pub const FAILURES_TOLERATED: u32 = 2;
+/// How long those failures must go on as well: some jobs run every second.
+pub const FAILING_AFTER: Duration = Duration::from_secs(60);
+/// How long a panic is recent: ten restarts at the longest pause.
+pub const PANIC_MEMORY: Duration = Duration::from_secs(600);
+/// What is kept of a job's error, which may quote another host.
+pub const ERROR_CHARS_MAX: usize = 300;
 /// How often a leader scans its shards for mailboxes of removed accounts: one lookup in the directory per account.
 pub const ORPHAN_SCAN_INTERVAL: Duration = Duration::from_secs(3600);
-/// Retries of the search for mail of removed accounts. It follows an election, when other groups may have no leader yet.
-pub const ORPHAN_RETRIES: usize = 10;
-/// The pause before each: about one election.
-pub const ORPHAN_RETRY_WAIT: Duration = Duration::from_secs(1);
 /// Entries that reap one removed account before the rest is left to the next start: a thousand rows each.
 pub const REAP_ENTRIES_MAX: usize = 100_000;
 /// How often the leader of the directory looks for local domains without DKIM keys, which `domain add` makes itself.

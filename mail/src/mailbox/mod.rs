@@ -83,7 +83,6 @@ pub struct Mailboxes {
     enforces_quota: bool,
     /// What runs in the background ends with the last handle.
     _running: Arc<DropGuard>,
-    stop: CancellationToken,
 }
 
 impl Mailboxes {
@@ -93,7 +92,6 @@ impl Mailboxes {
         let stop = CancellationToken::new();
         let mailboxes = Mailboxes {
             _running: Arc::new(stop.clone().drop_guard()),
-            stop,
             ordered,
             fanout: Fanout::default(),
             snapshots: Snapshots::default(),
@@ -110,14 +108,10 @@ impl Mailboxes {
             proposer: proposer.clone(),
         };
         for shard in proposer.cluster.shards() {
-            mailboxes.spawn(hear(proposer.cluster.clone(), shard, mailboxes.fanout.clone()));
+            let hearing = hear(proposer.cluster.clone(), shard, mailboxes.fanout.clone());
+            spawn(stop.clone().run_until_cancelled_owned(hearing));
         }
         mailboxes
-    }
-
-    /// Runs a task until the last handle is dropped. The task must not hold a handle.
-    pub(crate) fn spawn(&self, task: impl Future<Output: Send + 'static> + Send + 'static) {
-        spawn(self.stop.clone().run_until_cancelled_owned(task));
     }
 
     /// Answers searches by a full-text index where it can.

@@ -1,10 +1,9 @@
-//! How services use the replicated groups: proposing and reading with retries, following changes and leadership.
+//! How services use the replicated groups: proposing and reading with retries, following changes.
 
 pub mod audit;
 pub mod following;
 pub mod format;
 pub mod index;
-pub mod leadership;
 pub mod object_news;
 pub mod propose;
 pub mod reading;

@@ -5,6 +5,7 @@ use crate::limits::spam::samples::{
     FIRST_MODEL_WAIT_MAX, POLL_INTERVAL, SAMPLES_PER_READ, TRAINING_PAUSE_FACTOR, TRAINING_PAUSE_MAX,
 };
 use crate::replication::following::follow;
+use crate::runner::{JobHandle, Runner, Scope};
 use cluster::runtime::{Instant, blocking, sleep, timeout};
 use cluster::{Notice, ProposeError};
 use faults::Fault;
@@ -60,23 +61,23 @@ impl SpamFilter {
         Ok(self.model())
     }
 
-    /// Keeps the model current while the filter is on. Never ends: cancel it by dropping.
-    pub async fn follow_samples(self) {
+    /// Keeps the model current while the filter is on.
+    pub fn start_following(&self, runner: &Runner) {
+        runner.serve("spam-model", Scope::Node, self.clone(), SpamFilter::follow_samples);
+    }
+
+    async fn follow_samples(self, job: JobHandle) {
         let snapshots = follow(&self.cluster, GroupId::DIRECTORY, |notice| {
             self.follower.must_reload.fetch_or(notice == Notice::Lagged, Ordering::Relaxed);
         });
-        futures::future::join(snapshots, self.poll_samples()).await;
+        futures::future::join(snapshots, self.poll_samples(&job)).await;
     }
 
-    async fn poll_samples(&self) {
-        let mut was_failing = false;
+    async fn poll_samples(&self, job: &JobHandle) {
         loop {
             let started = Instant::now();
             let refreshed = if self.is_on() { self.refresh_model().await } else { Ok(()) };
-            if let (Err(error), false) = (&refreshed, was_failing) {
-                tracing::warn!(%error, "failed to train the spam model, keeping the previous one");
-            }
-            was_failing = refreshed.is_err();
+            job.report(refreshed.map_err(Into::into));
             sleep((started.elapsed() * TRAINING_PAUSE_FACTOR).clamp(POLL_INTERVAL, TRAINING_PAUSE_MAX)).await;
         }
     }

@@ -45,7 +45,7 @@ pub struct SpamFilter {
 }
 
 impl SpamFilter {
-    /// A filter whose model is empty until [`Self::follow_samples`] runs.
+    /// A filter whose model is empty until [`Self::start_following`] is called.
     pub fn new(
         cluster: Cluster,
         directory: Directory,

@@ -9,7 +9,7 @@ use mail::delivery::Delivery;
 use mail::health::is_disk_hung;
 use mail::settings::{AlertTo, Settings};
 use mail_operations::admin::Admin;
-use mail_operations::alerts::{Alerts, BlockListSensor, HealthSensor, Host, Options, RecordSensor};
+use mail_operations::alerts::{Alerts, BlockListSensor, HealthSensor, Host, Options, RecordSensor, Sensor};
 use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::task::spawn_blocking;
@@ -46,8 +46,10 @@ pub fn start(alerts: Alerts, services: &Services, admin: Arc<Admin>) -> Result<(
     let dns = Dns::without_hosts_file(services.config.dns)?;
     let health = HealthSensor(Arc::clone(&admin));
     let (records, lists) = (RecordSensor::new(admin), BlockListSensor(Arc::new(dns)));
-    alerts.start(vec![Box::new(health), Box::new(records), Box::new(lists)], &services.stop);
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(alerts.watch_blocked_writes()));
+    let sensors: Vec<(_, Box<dyn Sensor>)> =
+        vec![("alert-health", Box::new(health)), ("alert-dns", Box::new(records)), ("alert-lists", Box::new(lists))];
+    alerts.start(&services.runner, sensors);
+    alerts.start_local(&services.runner);
     Ok(())
 }
 

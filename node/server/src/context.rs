@@ -11,6 +11,7 @@ use mail::directory::Directory;
 use mail::health::Outages;
 use mail::inbound::Greylist;
 use mail::metrics::Metrics;
+use mail::runner::Runner;
 use mail::sending_rate::SendingRate;
 use mail::settings::Settings;
 use mail::sources::Sources;
@@ -19,7 +20,6 @@ use mail_operations::acme::Acme;
 use mail_operations::backup::Backup;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
 
 /// What there is to work with. Each handle is cheap to clone.
 #[derive(Clone)]
@@ -60,6 +60,6 @@ pub struct Services {
     pub gate: Gate,
     /// Cancelled when the node stops: background work ends.
     pub stop: CancellationToken,
-    /// Background work that `boot` waits for when it stops.
-    pub tasks: TaskTracker,
+    /// Runs the background jobs; `boot` waits for them when it stops.
+    pub runner: Runner,
 }

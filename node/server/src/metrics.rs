@@ -3,6 +3,7 @@
 mod damage;
 mod exposition;
 mod health;
+mod jobs;
 mod legacy;
 mod page;
 mod process;

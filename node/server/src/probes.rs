@@ -15,6 +15,7 @@ use mail::limits::health::{
     RELAY_SUSPECT_INTERVAL,
 };
 use mail::metrics::{Counter, Metrics, Refusal};
+use mail::runner::JobHandle;
 use mail::settings::Values;
 use mail_operations::doctor::SmtpProbe;
 use std::collections::BTreeSet;
@@ -44,16 +45,16 @@ struct Milters;
 struct Relays(Dns);
 
 /// Never returns.
-pub async fn watch_milters(services: Services) {
-    watch(&services, &Milters).await;
+pub async fn watch_milters(services: Services, job: JobHandle) {
+    watch(&services, &Milters, job).await;
 }
 
 /// Never returns.
-pub async fn watch_relays(services: Services, dns: Dns) {
-    watch(&services, &Relays(dns)).await;
+pub async fn watch_relays((services, dns): (Services, Dns), job: JobHandle) {
+    watch(&services, &Relays(dns), job).await;
 }
 
-async fn watch<P: Probed>(services: &Services, service: &P) {
+async fn watch<P: Probed>(services: &Services, service: &P, job: JobHandle) {
     let mut targets = Vec::new();
     let mut down = Vec::new();
     let mut symptoms = 0;
@@ -76,6 +77,7 @@ async fn watch<P: Probed>(services: &Services, service: &P) {
         down = results.into_iter().flatten().collect();
         services.outages.set(P::KIND, down.clone());
         probed_at = Instant::now();
+        job.report(Ok(()));
     }
 }
 

@@ -61,7 +61,8 @@ pub use history::{History, HistorySpan};
 pub use identity::{DkimChange, DkimKeyItem, DnsCheckItem, DnsRecordItem};
 pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
 pub use overview::{
-    Attention, AttentionKind, AttentionLevel, ClusterMap, ClusterNode, DiskSpace, Health, HealthState, Overview,
+    Attention, AttentionKind, AttentionLevel, ClusterMap, ClusterNode, DiskSpace, Health, HealthState, JobItem,
+    Overview,
 };
 pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
 pub use quota::{QuotaChange, QuotaItem};

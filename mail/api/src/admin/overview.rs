@@ -159,9 +159,34 @@ pub enum AttentionKind {
     RelayDown,
     /// The node `subject` runs without one of its listeners.
     Listener,
+    /// A background job keeps failing or panicking on the node `subject`.
+    Job,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,
+}
+
+/// A background job of one node, since its process started.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct JobItem {
+    /// Such as `junk-expiry`.
+    pub name: String,
+    /// It runs on every `node`, or on the leader of the `directory`, of each of the `shards`, or of all `groups`.
+    pub scope: String,
+    /// Whether it keeps failing or panicking, which is also a finding.
+    pub failing: bool,
+    /// Finished runs, including those that found nothing to do.
+    pub runs: u64,
+    /// The runs that failed or panicked.
+    pub failures: u64,
+    /// The runs that panicked.
+    pub panics: u64,
+    /// When a run last succeeded (RFC 3339).
+    pub last_success_at: Option<String>,
+    /// When a run last failed (RFC 3339).
+    pub last_error_at: Option<String>,
+    /// Why that run failed.
+    pub last_error: Option<String>,
 }
 
 /// Nodes and shards as they are now.

@@ -254,6 +254,9 @@ pub struct StatusReport {
     /// Every group with its leader and replicas, the directory first.
     #[serde(default)]
     pub shards: Vec<ShardItem>,
+    /// The background jobs of this node, by name.
+    #[serde(default)]
+    pub jobs: Vec<super::JobItem>,
 }
 
 /// Where a service listens.

@@ -6,8 +6,8 @@ use super::timing::{Work, attempt_interval_ms};
 use super::{Acme, CaError};
 use cluster::runtime::{sleep, timeout};
 use mail::limits::acme::{ATTEMPTS_MAX, NEW_HOST_DELAY_MS, SCHEDULE_INTERVAL};
-use mail::replication::leadership::run_task;
-use model::{GroupId, UnixMillis};
+use mail::runner::{JobHandle, Runner, Scope};
+use model::UnixMillis;
 use std::collections::BTreeMap;
 use tokio::sync::mpsc;
 use tokio_util::sync::DropGuard;
@@ -30,25 +30,23 @@ struct Pace {
 }
 
 impl Acme {
-    /// Orders and renews certificates while this node leads the directory. Never returns.
-    pub async fn run(self) {
-        loop {
-            sleep(SCHEDULE_INTERVAL).await;
-            if self.cluster.leads(GroupId::DIRECTORY)
-                && let Err(error) = self.lead().await
-            {
-                tracing::debug!(%error, "certificate scheduling interrupted, will retry");
+    /// Orders and renews certificates while this node leads the directory.
+    pub fn start(&self, runner: &Runner) {
+        runner.serve("acme", Scope::Directory, self.clone(), |acme, job| async move {
+            loop {
+                job.report(acme.lead(&job).await.map_err(Into::into));
+                sleep(SCHEDULE_INTERVAL).await;
             }
-        }
+        });
     }
 
-    async fn lead(&self) -> Result<(), StoreError> {
+    async fn lead(&self, job: &JobHandle) -> Result<(), StoreError> {
         let version = || (self.directory.state(), self.public_hostname.get());
         let (mut seen, mut snapshot) = (version(), self.snapshot().await?);
         let (mut schedule, (done, mut finished)) = (Schedule::default(), mpsc::channel(ATTEMPTS_MAX));
         schedule.revision = snapshot.common.configuration.revision;
         schedule.hosts.extend(snapshot.hosts().into_iter().map(|host| (host, 0)));
-        while self.cluster.leads(GroupId::DIRECTORY) && schedule.revision == snapshot.common.configuration.revision {
+        while schedule.revision == snapshot.common.configuration.revision {
             if snapshot.common.may_call_ca(self.clock.now()) && !snapshot.common.is_registered() {
                 self.register().await?;
             }
@@ -57,12 +55,8 @@ impl Acme {
                     continue;
                 }
                 let (acme, hosts, done, own) = (self.clone(), snapshot.hosts(), done.clone(), name.clone());
-                let attempt = run_task(async move {
-                    if let Err(error) = acme.attempt(&own, role, hosts).await {
-                        tracing::debug!(name = own, %error, "certificate order interrupted, will retry");
-                    }
-                    done.send(own).await
-                });
+                let attempt =
+                    job.spawn(move |_| acme.clone().attempt_once(own.clone(), role, hosts.clone(), done.clone()));
                 schedule.running.insert(name, attempt);
             }
             let first = timeout(SCHEDULE_INTERVAL, finished.recv()).await.ok().flatten();
@@ -72,8 +66,16 @@ impl Acme {
             if seen != version() {
                 (seen, snapshot) = (version(), self.snapshot().await?);
             }
+            job.report(Ok(()));
         }
         Ok(())
+    }
+
+    async fn attempt_once(self, name: String, role: Role, hosts: Vec<String>, done: mpsc::Sender<String>) {
+        if let Err(error) = self.attempt(&name, role, hosts).await {
+            tracing::debug!(name, %error, "certificate order interrupted, will retry");
+        }
+        let _ = done.send(name).await;
     }
 
     async fn register(&self) -> Result<(), StoreError> {

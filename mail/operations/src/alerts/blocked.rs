@@ -9,11 +9,12 @@ use cluster::runtime::{Instant, sleep};
 use futures::FutureExt;
 use mail::health::{bounded, lost_quorum};
 use mail::limits::alerts::{OBSERVATIONS_PER_DELAY, TICK};
+use mail::runner::JobHandle;
 use model::GroupId;
 
 impl Alerts {
     /// Runs on every node. Never returns.
-    pub async fn watch_blocked_writes(self) {
+    pub(super) async fn watch_blocked_writes(self, job: JobHandle) {
         let mut state = self.local_state().await;
         let (mut saved, mut debounce, mut attempted) = (state.clone(), Debounce::default(), Instant::now());
         loop {
@@ -36,6 +37,7 @@ impl Alerts {
                 attempted = Instant::now();
                 self.save(&state, &mut saved).await;
             }
+            job.report(Ok(()));
         }
     }
 

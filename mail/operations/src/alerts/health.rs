@@ -3,7 +3,6 @@
 use super::monitor::ANY_SUBJECT;
 use super::{Alerts, Kind, Observation, Problem, Sensor};
 use crate::admin::Admin;
-use crate::admin::survey::Depth;
 use futures::future::BoxFuture;
 use mail::health::{Findings, Kind as Found, Level};
 use mail::time::rfc3339;
@@ -37,14 +36,12 @@ impl Sensor for HealthSensor {
             Kind::Divergence,
             Kind::SetAside,
             Kind::Milter,
+            Kind::Job,
         ]
     }
 
     fn observe<'a>(&'a mut self, _: &'a Alerts) -> BoxFuture<'a, Result<Observation, String>> {
-        Box::pin(async move {
-            let survey = self.0.survey(Depth::Full).await.map_err(|error| error.to_string())?;
-            Ok(observation(survey.cluster.findings))
-        })
+        Box::pin(async move { Ok(observation(self.0.findings().await)) })
     }
 }
 
@@ -70,6 +67,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         Found::Divergence => Kind::Divergence,
         Found::SetAside => Kind::SetAside,
         Found::Milter => Kind::Milter,
+        Found::Job => Kind::Job,
         // These come from the alerts of other sensors.
         Found::Dns | Found::BlockList => return None,
         Found::Draining
@@ -115,6 +113,8 @@ mod tests {
     use mail_api::admin::AdminError;
     use std::time::Duration;
 
+    const KINDS: &[Kind] = &[Kind::NodeDown, Kind::Job, Kind::LoginSource, Kind::Backup];
+
     #[test]
     fn a_failed_check_keeps_its_own_alerts_and_holds_up_no_other() {
         let mut state = State::default();
@@ -128,6 +128,22 @@ mod tests {
             change.apply(&mut state, 1);
         }
         assert_eq!(Vec::from_iter(state.open.iter().map(|alert| &alert.problem.subject)), ["ldap", "c"]);
+    }
+
+    #[test]
+    fn a_failed_poll_of_the_nodes_ends_none_of_their_alerts_and_holds_up_no_other() {
+        let mut state = State::default();
+        for (kind, subject) in [(Kind::NodeDown, "c"), (Kind::Job, "b"), (Kind::LoginSource, "ldap")] {
+            state.begin(&Problem::new(kind, subject, ""), 0);
+        }
+        let warning = |kind, subject| Finding::new(kind, Level::Warning, subject, "");
+        let found = vec![warning(Found::Backup, ""), warning(Found::Job, "a")];
+        let unreadable = Err(AdminError::Unavailable("unreadable".to_owned()));
+        let seen = observation(crate::admin::survey::with_nodes(Findings { found, unchecked: Vec::new() }, unreadable));
+        for change in Debounce::default().due(&state, KINDS, &seen, Instant::now(), Duration::ZERO) {
+            change.apply(&mut state, 1);
+        }
+        assert_eq!(Vec::from_iter(state.open.iter().map(|alert| &alert.problem.subject)), ["c", "b", CLUSTER, "a"]);
     }
 
     #[test]

@@ -19,14 +19,13 @@ pub use monitor::{Observation, Sensor};
 pub use records::{BlockListSensor, RecordSensor};
 pub use state::{Kind, Problem};
 
-use cluster::runtime::spawn;
 use cluster::{Clock, Cluster};
 use futures::future::BoxFuture;
 use mail::delivery::Delivery;
 use mail::directory::Directory;
+use mail::runner::{Runner, Scope};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio_util::sync::CancellationToken;
 
 /// The settings of alerting.
 pub struct Options {
@@ -73,13 +72,16 @@ pub struct Alerts {
 }
 
 impl Alerts {
-    /// Starts the tasks that act while this node leads the directory. No two sensors may share a kind.
-    pub fn start(&self, sensors: Vec<Box<dyn Sensor>>, stop: &CancellationToken) {
-        for sensor in sensors {
-            spawn(stop.clone().run_until_cancelled_owned(self.clone().monitor(sensor)));
-        }
-        for channel in [notify::Channel::Mail, notify::Channel::Webhook] {
-            spawn(stop.clone().run_until_cancelled_owned(self.clone().notify(channel)));
-        }
+    /// Starts the jobs that act while this node leads the directory: one for each sensor, under the given name, and
+    /// one for each channel. No two sensors may share a kind.
+    pub fn start(&self, runner: &Runner, sensors: Vec<(&'static str, Box<dyn Sensor>)>) {
+        sensors.into_iter().for_each(|(name, sensor)| self.start_monitor(runner, name, sensor));
+        self.start_notifier(runner, "alert-mail", notify::Channel::Mail);
+        self.start_notifier(runner, "alert-webhook", notify::Channel::Webhook);
+    }
+
+    /// Starts the job that reports when this node cannot write.
+    pub fn start_local(&self, runner: &Runner) {
+        runner.serve("alert-blocked-writes", Scope::Node, self.clone(), Alerts::watch_blocked_writes);
     }
 }

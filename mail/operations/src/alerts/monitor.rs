@@ -5,8 +5,11 @@ use super::state::{Kind, Problem, State};
 use cluster::runtime::{Instant, sleep};
 use futures::future::BoxFuture;
 use mail::limits::alerts::{OBSERVATIONS_PER_DELAY, OPEN_PER_KIND_MAX, TICK};
+use mail::runner::{JobHandle, Runner, Scope};
 use model::GroupId;
+use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::Mutex;
 
 /// In [`Observation::unknown`], stands for every subject of a kind.
 pub(super) const ANY_SUBJECT: &str = "*";
@@ -107,22 +110,25 @@ impl Alerts {
         led.filter(|_| !self.cluster.has_lost_quorum(GroupId::DIRECTORY)).map(|(_, term)| term)
     }
 
-    /// Never returns.
-    pub(super) async fn monitor(self, mut sensor: Box<dyn Sensor>) {
-        let (mut debounce, mut term, mut observed) = (Debounce::default(), None, Instant::now());
+    pub(super) fn start_monitor(&self, runner: &Runner, name: &'static str, sensor: Box<dyn Sensor>) {
+        // Shared between terms, so that elections neither delay observations nor repeat them.
+        let sensor = Arc::new(Mutex::new((sensor, Instant::now())));
+        runner.serve(name, Scope::Directory, self.clone(), move |alerts, job| alerts.monitor(sensor.clone(), job));
+    }
+
+    /// `sensor` comes with the time of its last observation.
+    async fn monitor(self, sensor: Arc<Mutex<(Box<dyn Sensor>, Instant)>>, job: JobHandle) {
+        let (sensor, observed) = &mut *sensor.lock().await;
+        let mut debounce = Debounce::default();
         loop {
             let delay = self.host.options().delay;
             sleep(TICK.min(delay / 2)).await;
-            if self.term() != term {
-                (debounce, term) = (Debounce::default(), self.term());
+            if self.term().is_none() {
+                debounce = Debounce::default();
+            } else if observed.elapsed() >= sensor.interval(delay) {
+                job.report(self.round(&mut **sensor, &mut debounce, delay).await.map_err(Into::into));
+                *observed = Instant::now();
             }
-            if term.is_none() || observed.elapsed() < sensor.interval(delay) {
-                continue;
-            }
-            if let Err(error) = self.round(&mut *sensor, &mut debounce, delay).await {
-                tracing::info!(error, "failed to check for alerts, will retry");
-            }
-            observed = Instant::now();
         }
     }
 

@@ -3,13 +3,16 @@
 
 use super::Alerts;
 use super::state::Notification;
-use cluster::runtime::{blocking, sleep, timeout};
+use cluster::runtime::{blocking, timeout};
 use faults::Fault;
+use futures::FutureExt;
 use futures::future::join_all;
 use mail::delivery::OwnMail;
 use mail::ids;
 use mail::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, TICK, WEBHOOK_TIMEOUT};
+use mail::live::Live;
 use mail::recipients::Policy;
+use mail::runner::{Runner, Schedule, Scope};
 use model::OperationId;
 use model::directory::view;
 use protocols::address::{Address, is_at_or_below};
@@ -31,19 +34,14 @@ impl Channel {
 }
 
 impl Alerts {
-    /// Never returns.
-    pub(super) async fn notify(self, channel: Channel) {
-        let mut pause = TICK;
-        loop {
-            sleep(pause).await;
-            pause = match self.flush(channel).await {
-                Ok(()) => TICK,
-                Err(error) => {
-                    tracing::warn!(error, "failed to send an alert, will retry");
-                    (pause * 2).min(RETRY_MAX).min(self.host.options().delay.max(TICK))
-                }
-            };
-        }
+    pub(super) fn start_notifier(&self, runner: &Runner, name: &'static str, channel: Channel) {
+        let host = self.host.clone();
+        let schedule =
+            Schedule::every(TICK).backing_off(Live::new(move || host.options().delay.clamp(TICK, RETRY_MAX)));
+        runner.repeat(name, Scope::Directory, schedule, (self.clone(), channel), |(alerts, channel), _| {
+            let warn = |error: &String| tracing::warn!(error, "failed to send an alert, will retry");
+            async move { Ok(alerts.flush(*channel).await.inspect_err(warn)?) }.boxed()
+        });
     }
 
     fn pending(&self, channel: Channel) -> Result<Vec<Notification>, String> {

@@ -37,6 +37,7 @@ pub enum Kind {
     SetAside,
     Milter,
     Relay,
+    Job,
     WritesBlocked,
     Test,
 }
@@ -102,6 +103,7 @@ impl Kind {
             Kind::SetAside => "set-aside",
             Kind::Milter => "milter",
             Kind::Relay => "relay",
+            Kind::Job => "job",
             Kind::WritesBlocked => "writes-blocked",
             Kind::Test => "test",
         }

@@ -1,7 +1,6 @@
 //! This node's part of the backup: what its jobs and commands share, and the status.
 
 use super::error::{BackupError, Result};
-use super::fallback::Fallback;
 use super::format::{Key, Repository, Work};
 use super::progress::{Job, Outcome, Progress};
 use super::target::Connector;
@@ -11,6 +10,7 @@ use cluster::{Clock, Cluster};
 use mail::backup_settings::{Settings, State};
 use mail::limits::backup::{LOG_UPLOADS_MAX, SNAPSHOT_UPLOADS_MAX, STALE_MS};
 use mail::peer_messages::Broadcast;
+use mail::runner::{Runner, Scope};
 use mail_api::admin::{BackupStatus, BackupTarget};
 use model::{GroupId, ReadError, UnixMillis, codec};
 use std::path::PathBuf;
@@ -50,7 +50,7 @@ pub struct Backup {
 }
 
 impl Backup {
-    /// Does nothing until it is [run](Self::run).
+    /// Does nothing until it is [started](Self::start).
     pub fn new(cluster: Cluster, clock: Arc<dyn Clock>, options: Options) -> Backup {
         Backup {
             cluster,
@@ -69,10 +69,11 @@ impl Backup {
 
     /// Saves the groups that this node leads whenever a target is set, and repairs bodies from it. Ends with
     /// [`Self::stop`].
-    pub async fn run(self) {
-        let shared = Arc::new(self.clone());
-        self.cluster.set_body_fallback(Arc::new(Fallback(Arc::downgrade(&shared))));
-        self.stopped.run_until_cancelled(super::save::supervise(self.clone())).await;
+    pub fn start(&self, runner: &Runner) {
+        let runner = runner.until(self.stopped.clone());
+        runner.serve("backup", Scope::Node, (self.clone(), runner.clone()), |(backup, runner), job| {
+            super::save::supervise(backup, runner, job)
+        });
     }
 
     /// Takes a [`Broadcast::Backup`] of another node.

@@ -17,8 +17,7 @@ use crate::directory::Directory;
 use crate::limits::push::PUSH_SUBSCRIPTIONS_SERVED_MAX;
 use crate::mailbox::Mailboxes;
 use crate::metrics::Metrics;
-use crate::replication::leadership::while_led;
-use std::convert::Infallible;
+use crate::runner::{Runner, Scope};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
@@ -44,10 +43,8 @@ impl Pusher {
         Pusher { mailboxes, directory, service, metrics, places }
     }
 
-    /// Serves the subscriptions of each shard for as long as this node leads it. Never ends; dropping it ends everything.
-    pub async fn run(self) -> Infallible {
-        let pusher = Arc::new(self);
-        let cluster = pusher.mailboxes.proposer().cluster.clone();
-        while_led(&cluster, |shard| shard::serve(pusher.clone(), shard)).await
+    /// Serves the subscriptions of each shard for as long as this node leads it.
+    pub fn start(self, runner: &Runner) {
+        runner.serve("push", Scope::Shards, Arc::new(self), shard::serve);
     }
 }

@@ -5,13 +5,13 @@ use super::subscriber::{Kept, Subscriber};
 use crate::accounts::Account;
 use crate::limits::push::{PUSH_ACCOUNTS_AT_ONCE, PUSH_LOOK_AGAIN_WAIT};
 use crate::replication::following::follow;
-use crate::replication::leadership::run_task;
 use crate::replication::object_news::{Changed, ObjectNews};
+use crate::runner::{JobHandle, Outcome};
 use cluster::ReadView;
 use cluster::runtime::{Instant, blocking, timeout};
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::{lookup, row};
-use model::{AccountId, GroupId, Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use protocols::jmap::push_subscription::subscriptions;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -29,11 +29,12 @@ struct Served {
 type Subscriptions = BTreeMap<String, Kept>;
 
 /// Serves the subscriptions of a shard. Never ends.
-pub async fn serve(pusher: Arc<Pusher>, shard: GroupId) -> Infallible {
+pub async fn serve(pusher: Arc<Pusher>, job: JobHandle) -> Infallible {
+    let shard = job.group();
     let (cluster, news) = (pusher.mailboxes.proposer().cluster.clone(), ObjectNews::of(Kind::PUSH_SUBSCRIPTION));
     let hearing = follow(&cluster, shard, |notice| news.hear(notice));
     let working = async {
-        let mut all = Shard { pusher, shard, served: BTreeMap::new() };
+        let mut all = Shard { pusher, job: job.clone(), served: BTreeMap::new() };
         let mut looked_at_all: Option<Instant> = None;
         loop {
             // What was put off or failed is tried again after a while.
@@ -47,10 +48,7 @@ pub async fn serve(pusher: Arc<Pusher>, shard: GroupId) -> Infallible {
             if !changed.is_any && changed.accounts.is_empty() {
                 continue;
             }
-            if let Err(error) = all.look(changed.clone()).await {
-                tracing::debug!(%shard, error, "push subscriptions cannot be read, will retry");
-                news.put_back(changed);
-            }
+            job.report(all.look(changed.clone()).await.inspect_err(|_| news.put_back(changed)));
         }
     };
     futures::join!(hearing, working).0
@@ -58,23 +56,22 @@ pub async fn serve(pusher: Arc<Pusher>, shard: GroupId) -> Infallible {
 
 struct Shard {
     pusher: Arc<Pusher>,
-    shard: GroupId,
+    job: JobHandle,
     served: BTreeMap<AccountId, BTreeMap<String, Served>>,
 }
 
 impl Shard {
     /// Reads the subscriptions of accounts that changed and brings the tasks in line with them.
-    async fn look(&mut self, changed: Changed) -> Result<(), String> {
+    async fn look(&mut self, changed: Changed) -> Outcome {
         let cluster = &self.pusher.mailboxes.proposer().cluster;
-        let view = cluster.read(self.shard).await.map_err(|error| error.to_string())?;
+        let view = cluster.read(self.job.group()).await?;
         let is_any = changed.is_any;
-        let read = blocking(move || read(&view, changed)).await.map_err(|error| error.to_string())?;
-        let found = read.map_err(|error| error.to_string())?;
+        let found = blocking(move || read(&view, changed)).await??;
         if is_any {
             self.served.retain(|account, _| found.contains_key(account));
         }
         for (account, (address, subscriptions)) in found {
-            let owner = Account { id: account, shard: self.shard, address };
+            let owner = Account { id: account, shard: self.job.group(), address };
             self.update(&owner, subscriptions, is_any);
         }
         Ok(())
@@ -99,7 +96,7 @@ impl Shard {
             };
             let (latest, receiver) = watch::channel(kept);
             let subscriber = Subscriber::new(self.pusher.clone(), owner.clone(), id.clone(), receiver);
-            let task = run_task(subscriber.run(has_missed));
+            let task = self.job.spawn(move |_| subscriber.clone().run(has_missed));
             served.insert(id, Served { latest, _place: place, _task: task });
         }
         if served.is_empty() {

@@ -41,6 +41,7 @@ pub struct Kept {
 }
 
 /// See the module.
+#[derive(Clone)]
 pub struct Subscriber {
     pusher: Arc<Pusher>,
     owner: Account,

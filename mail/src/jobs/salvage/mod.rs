@@ -9,6 +9,7 @@ use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
 use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
+use crate::runner::JobHandle;
 use crate::undelete::DeletedMail;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
@@ -30,19 +31,15 @@ use storage::salvage::Record;
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Never returns.
-pub(super) async fn run(proposer: Proposer) {
+pub(super) async fn run(proposer: Proposer, job: JobHandle) {
     if faults::planted(Fault::SalvageSkipped) {
         return;
     }
     let salvage = Salvage(proposer);
     loop {
-        let wait = match salvage.pass().await {
-            Ok(()) => SALVAGE_INTERVAL,
-            Err(error) => {
-                tracing::info!(%error, "set-aside mail is not put back yet, will retry");
-                SALVAGE_RETRY_WAIT
-            }
-        };
+        let outcome = salvage.pass().await;
+        let wait = if outcome.is_ok() { SALVAGE_INTERVAL } else { SALVAGE_RETRY_WAIT };
+        job.report(outcome);
         if let Err(error) = salvage.drop_committed().await {
             tracing::debug!(%error, "truncated messages are not checked yet, will retry");
         }

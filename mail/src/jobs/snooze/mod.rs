@@ -10,14 +10,7 @@ mod plan;
 mod shard;
 mod times;
 
-use crate::accounts::Proposer;
-use crate::replication::leadership::while_led;
-use std::convert::Infallible;
-
-/// Serves each shard for as long as this node leads it. Never ends; dropping it ends everything.
-pub async fn run(proposer: Proposer) -> Infallible {
-    while_led(&proposer.cluster, |shard| shard::serve(proposer.clone(), shard)).await
-}
+pub(super) use shard::serve;
 
 #[cfg(test)]
 mod tests;

@@ -7,6 +7,7 @@ use crate::accounts::{Account, Proposer};
 use crate::limits::snooze::{SNOOZE_ACCOUNTS_AT_ONCE, SNOOZE_LOOK_AGAIN_WAIT, SNOOZE_SLEEP_MIN};
 use crate::replication::following::follow;
 use crate::replication::object_news::ObjectNews;
+use crate::runner::{JobHandle, Outcome};
 use cluster::ReadView;
 use cluster::runtime::{Instant, blocking, sleep, timeout};
 use model::mailbox::email_set::EmailResult;
@@ -18,7 +19,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 /// Serves a shard. Never ends.
-pub async fn serve(proposer: Proposer, shard: GroupId) -> Infallible {
+pub async fn serve(proposer: Proposer, job: JobHandle) -> Infallible {
+    let shard = job.group();
     let (cluster, news) = (proposer.cluster.clone(), ObjectNews::of(Kind::SNOOZE));
     let hearing = follow(&cluster, shard, |notice| news.hear(notice));
     let working = async {
@@ -31,11 +33,9 @@ pub async fn serve(proposer: Proposer, shard: GroupId) -> Infallible {
             all.times.look_at_once(changed.accounts.iter().copied());
             if changed.is_any {
                 looked_at_all = Some(Instant::now());
-                if !all.find_accounts().await {
-                    news.put_back(changed);
-                }
+                job.report(all.find_accounts().await.inspect_err(|_| news.put_back(changed)));
             }
-            all.look().await;
+            all.look(&job).await;
             sleep(SNOOZE_SLEEP_MIN).await;
         }
     };
@@ -63,26 +63,20 @@ impl Shard {
         next.unwrap_or(SNOOZE_LOOK_AGAIN_WAIT).min(SNOOZE_LOOK_AGAIN_WAIT)
     }
 
-    /// Looks for all accounts with snoozed messages; false when they cannot be read now.
-    async fn find_accounts(&mut self) -> bool {
-        let Ok(view) = self.proposer.cluster.read(self.shard).await else { return false };
-        match blocking(move || accounts(&view)).await {
-            Ok(Ok(found)) => {
-                self.times.look_at_once(found);
-                true
-            }
-            error => {
-                tracing::error!(shard = %self.shard, ?error, "failed to read accounts with snoozed messages");
-                false
-            }
-        }
+    /// Looks for all accounts with snoozed messages.
+    async fn find_accounts(&mut self) -> Outcome {
+        let view = self.proposer.cluster.read(self.shard).await?;
+        self.times.look_at_once(blocking(move || accounts(&view)).await??);
+        Ok(())
     }
 
     /// Carries out the plans of the accounts that are due.
-    async fn look(&mut self) {
+    async fn look(&mut self, job: &JobHandle) {
         let now = self.now();
         for account in self.times.due(now) {
-            let next = match self.look_at(account, now).await {
+            let looked = self.look_at(account, now).await;
+            job.note(&looked);
+            let next = match looked {
                 Ok(next) => next,
                 Err(error) => {
                     tracing::debug!(shard = %self.shard, ?account, ?error, "snoozed messages wait, will retry");

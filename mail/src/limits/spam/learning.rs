@@ -55,7 +55,7 @@ pub const KEPT_PER_SHARD_MAX: usize = 10;
 /// Between checks whether a job is due. They read only the local directory.
 pub const JOB_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The pause after a job has failed.
+/// The longest pause after a job has failed.
 pub const JOB_RETRY_WAIT: Duration = Duration::from_secs(60);
 
 /// Between searches for expired Junk, unless the retention is shorter.

@@ -2,36 +2,40 @@
 
 use super::SyncOptions;
 use crate::limits::sync::{DEFAULT_INTERVAL, POLL_INTERVAL, RETRY_WAIT_MAX, RETRY_WAIT_MIN};
-use crate::replication::leadership::run_task;
+use crate::runner::JobHandle;
 use crate::sources::Sources;
 use cluster::runtime::{Instant, sleep};
 use mail_api::admin::{Source, SyncState};
-use model::GroupId;
 use std::time::Duration;
 use tokio_util::sync::DropGuard;
 
 impl Sources {
     /// Never ends. Each source has its own task, so that one that hangs delays no other.
-    pub async fn run_sync_job(self) {
+    pub(crate) async fn run_sync_job(self, job: JobHandle) {
         let mut running: Vec<(Source, DropGuard)> = Vec::new();
         loop {
-            let sources = self.cluster.leads(GroupId::DIRECTORY).then(|| self.all().ok()).flatten().unwrap_or_default();
+            let sources = self.all().unwrap_or_default();
             running.retain(|(source, _)| sources.contains(source));
             for source in sources.iter() {
                 let is_scheduled = source.has_passwords() && source.sync_interval_seconds != Some(0);
                 if is_scheduled && running.iter().all(|(known, _)| known != source) {
-                    running.push((source.clone(), run_task(self.clone().keep_in_sync(source.clone()))));
+                    let this = self.clone();
+                    let synced = source.clone();
+                    let task = job.spawn(move |job| this.clone().keep_in_sync(synced.clone(), job));
+                    running.push((source.clone(), task));
                 }
             }
             sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn keep_in_sync(self, source: Source) {
+    async fn keep_in_sync(self, source: Source, job: JobHandle) {
         let interval = source.sync_interval_seconds.map_or(DEFAULT_INTERVAL, Duration::from_secs);
         let mut retry_wait = RETRY_WAIT_MIN;
         loop {
-            if self.sync(&source, SyncOptions::default()).await.is_ok() {
+            let synced = self.sync(&source, SyncOptions::default()).await.map(drop);
+            job.note(&synced);
+            if synced.is_ok() {
                 retry_wait = RETRY_WAIT_MIN;
                 self.wait_until_due(&source.name, interval).await;
             } else {

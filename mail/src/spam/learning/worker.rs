@@ -3,6 +3,7 @@
 use super::backlog::Batch;
 use crate::limits::spam::learning::{BACKLOG_DRAIN_TIMEOUT, BATCH_PAUSE, STORE_ATTEMPTS, STORE_RETRY_WAIT};
 use crate::mailbox::signals::{AccountRows, Observation, Observer, Signal};
+use crate::runner::JobHandle;
 use crate::spam::SpamFilter;
 use cluster::runtime::{blocking, sleep, timeout};
 use model::AccountId;
@@ -20,9 +21,10 @@ impl Observer for SpamFilter {
 
 impl SpamFilter {
     /// Never ends.
-    pub(crate) async fn learn_from_backlog(self) {
+    pub(crate) async fn learn_from_backlog(self, job: JobHandle) {
         loop {
             if self.learn_next_batch().await {
+                job.report(Ok(()));
                 sleep(BATCH_PAUSE).await;
             } else {
                 self.learning.added().await;

@@ -19,6 +19,7 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
         bounded(cluster, async { Ok(blocking(move || store.rebuild_leftovers()).await.unwrap_or_default()) }),
     );
     let mut all = Findings { found: services.outages.get(), unchecked: Vec::new() };
+    all.found.extend(services.runner.findings(name));
     match certificates {
         Ok(texts) => all.found.extend(texts.iter().map(|text| Finding::new(Kind::Certificate, Warning, name, text))),
         Err(_) => all.skip(&[Kind::Certificate], Some(name)),

@@ -6,8 +6,9 @@ use super::{AdminError, AdminReply, StatusReport};
 use cluster::Role;
 use mail::health::fault_tolerance::outlook;
 use mail::health::{Finding, Kind, Obstacle, bounded};
+use mail::runner::JobStatus;
 use mail::time::rfc3339;
-use mail_api::admin::Attention;
+use mail_api::admin::{Attention, JobItem};
 use mail_operations::admin::Admin;
 use mail_operations::admin::survey::{Depth, Survey};
 use model::Read;
@@ -33,6 +34,7 @@ pub(super) async fn report(node: &NodeAdmin, admin: &Admin) -> Result<AdminReply
         health: Some(cluster.health()),
         attention: cluster.findings.found.iter().map(Attention::from).collect(),
         incomplete,
+        jobs: services.runner.jobs().into_iter().map(job_item).collect(),
         nodes: cluster.nodes,
         shards: cluster.shards,
         name: services.config.name.clone(),
@@ -65,6 +67,20 @@ pub(super) async fn report(node: &NodeAdmin, admin: &Admin) -> Result<AdminReply
     };
     cluster.findings.found.iter().for_each(|finding| add_line(&mut report, finding));
     Ok(AdminReply::Status(Box::new(report)))
+}
+
+fn job_item(job: JobStatus) -> JobItem {
+    JobItem {
+        name: job.name.to_owned(),
+        scope: job.scope.name().to_owned(),
+        failing: job.problem.is_some(),
+        runs: job.runs,
+        failures: job.failures,
+        panics: job.panics,
+        last_success_at: job.last_success.map(rfc3339),
+        last_error_at: job.last_error.as_ref().map(|(at, _)| rfc3339(*at)),
+        last_error: job.last_error.map(|(_, error)| error),
+    }
 }
 
 pub(super) fn not_accepting(obstacle: Obstacle) -> String {

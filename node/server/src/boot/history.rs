@@ -2,8 +2,10 @@
 
 use crate::context::Services;
 use crate::state_file;
+use futures::FutureExt;
 use mail::history::Recorder;
 use mail::limits::console::{SAMPLE_INTERVAL, SAMPLES_PER_SAVE};
+use mail::runner::{Outcome, Schedule, Scope};
 use mail_operations::admin::Admin;
 use std::io;
 use std::path::Path;
@@ -21,30 +23,32 @@ pub async fn start(services: &Services, admin: Arc<Admin>) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => {}
         Err(error) => tracing::warn!(%error, "failed to read the history for charts; starting a new one"),
     }
-    services.tasks.spawn(sample(services.clone(), admin));
+    let state = (services.clone(), admin);
+    let samples = Schedule::every(SAMPLE_INTERVAL);
+    services.runner.repeat("history-samples", Scope::Node, samples, state.clone(), |(services, admin), _| {
+        admin.sample_history(&services.metrics);
+        async { Ok(()) }.boxed()
+    });
+    let saves = Schedule::every(SAMPLE_INTERVAL * SAMPLES_PER_SAVE as u32).and_at_stop();
+    services
+        .runner
+        .repeat("history-file", Scope::Node, saves, state, |(services, admin), _| save(services, admin).boxed());
 }
 
 fn load(path: &Path) -> io::Result<Recorder> {
     Recorder::decode(&std::fs::read(path)?).ok_or_else(|| io::Error::other("the file is damaged"))
 }
 
-async fn sample(services: Services, admin: Arc<Admin>) {
-    let mut is_failing = false;
-    while !services.stop.is_cancelled() {
-        for _ in (0..SAMPLES_PER_SAVE).take_while(|_| !services.stop.is_cancelled()) {
-            services.stop.run_until_cancelled(tokio::time::sleep(SAMPLE_INTERVAL)).await;
-            admin.sample_history(&services.metrics);
-        }
-        let (console, path) = (admin.console.clone(), services.config.data.join(FILE));
-        let saved = spawn_blocking(move || {
-            console.drop_idle_indexes();
-            let bytes = console.history.lock().encode();
-            state_file::replace(path, &bytes)
-        });
-        let error = saved.await.ok().and_then(Result::err);
-        if let Some(error) = error.as_ref().filter(|_| !is_failing) {
-            tracing::warn!(%error, "failed to save the history for charts, will retry");
-        }
-        is_failing = error.is_some();
+async fn save(services: &Services, admin: &Admin) -> Outcome {
+    if services.stop.is_cancelled() {
+        admin.sample_history(&services.metrics);
     }
+    let console = admin.console.clone();
+    let path = services.config.data.join(FILE);
+    let saved = spawn_blocking(move || {
+        console.drop_idle_indexes();
+        let bytes = console.history.lock().encode();
+        state_file::replace(path, &bytes)
+    });
+    Ok(saved.await??)
 }

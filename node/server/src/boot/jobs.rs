@@ -1,18 +1,25 @@
-//! Starts the leader's jobs with this machine's DNS, HTTPS client and configuration.
+//! Starts the background jobs with this machine's DNS, HTTPS client and configuration. They run until the node stops.
 
 use super::BootError;
 use super::protocols::resolver;
 use super::push::foreign;
 use crate::context::Services;
 use crate::dkim::key_manager;
+use crate::limits::ARRIVAL_LOOK_INTERVAL;
 use crate::reports::HttpsPoster;
+use crate::tls::{self, CertificateFiles};
+use crate::watchers::{node_state, replication_progress, revocation};
+use crate::{acme, probes};
+use futures::FutureExt;
 use mail::delivery::Delivery;
 use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
 use mail::mailbox::Mailboxes;
+use mail::runner::Schedule;
+use mail::runner::Scope::Node;
 use std::sync::Arc;
 
-/// They run until the node stops.
-pub fn start(services: &Services, mailboxes: Mailboxes, delivery: Delivery) -> Result<(), BootError> {
+/// The jobs that the simulation runs as well.
+pub fn start(services: &Services, mailboxes: &Mailboxes, delivery: Delivery) -> Result<(), BootError> {
     let (config, dkim_keys) = (&services.config, key_manager(services));
     let dns = Arc::new(resolver(config)?);
     let age = services.settings.live(|values| values.dkim_rotation);
@@ -28,9 +35,38 @@ pub fn start(services: &Services, mailboxes: Mailboxes, delivery: Delivery) -> R
         hostname: config.hostname.clone(),
         domain: config.domain.clone(),
     };
-    Jobs { mailboxes, dkim_keys, dkim_rotation, reporter, intervals: Intervals::default() }.start(&services.stop);
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(services.sources.clone().run_sync_job()));
-    mail::jobs::start_spam(&services.spam, &services.stop);
-    services.tasks.spawn(services.backup.clone().run());
+    let jobs = Jobs {
+        proposer: mailboxes.proposer().clone(),
+        dkim_keys,
+        dkim_rotation,
+        reporter,
+        spam: services.spam.clone(),
+        sources: services.sources.clone(),
+        settings: services.settings.clone(),
+        intervals: Intervals::default(),
+    };
+    jobs.start(&services.runner);
+    services.backup.start(&services.runner);
+    Ok(())
+}
+
+/// The jobs that need the listeners to be up, or this machine's files and sockets.
+pub fn start_local(services: &Services, files: &CertificateFiles) -> Result<(), BootError> {
+    let runner = &services.runner;
+    services.cluster.start_scrubbing(services.config.scrub_interval);
+    services.acme.start(runner);
+    if let Some(options) = services.config.acme.clone() {
+        runner.serve("acme-options", Node, services.acme.clone(), move |acme, _| acme::turn_on(acme, options.clone()));
+    }
+    runner.serve("certificate-files", Node, (services.tls.clone(), files.clone()), tls::reload_when_changed);
+    runner.serve("revocation", Node, services.clone(), revocation::watch);
+    runner.serve("node-state", Node, services.clone(), node_state::watch);
+    runner.serve("quorum-log", Node, services.clone(), node_state::watch_quorums);
+    runner.serve("milter-probes", Node, services.clone(), probes::watch_milters);
+    runner.serve("relay-probes", Node, (services.clone(), resolver(&services.config)?), probes::watch_relays);
+    let looks = Schedule::every(ARRIVAL_LOOK_INTERVAL).promptly();
+    runner.repeat("replication-log", Node, looks, (services.clone(), None), |(services, told), _| {
+        replication_progress::tell(services, told).boxed()
+    });
     Ok(())
 }

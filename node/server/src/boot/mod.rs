@@ -26,7 +26,7 @@ pub use first_start::PASSWORD_FILE;
 pub use founding::check as check_data_directory;
 pub use sockets::Sockets;
 
-use crate::acme::{self, Responder};
+use crate::acme::Responder;
 use crate::admin::{self, NodeFacts, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
@@ -41,11 +41,9 @@ use crate::outbound::queue::Queue;
 use crate::reports::{Received, Reports};
 use crate::sources::NodeConnector;
 use crate::tls::{self, CertificateFiles, Tls, TlsError};
-use crate::watchers::{node_state, replication_progress, revocation};
 use crate::{http_client, net, runtime};
 use cluster::{Clock, Cluster, StartOptions, SystemClock};
 use futures::FutureExt;
-use futures::future::BoxFuture;
 use mail::auth::ByProposal;
 use mail::auth::logins::Logins;
 use mail::auth::passkeys::Passkeys;
@@ -55,6 +53,7 @@ use mail::inbound::Greylist;
 use mail::jmap::Outbox;
 use mail::metrics::Metrics;
 use mail::reports::Counts;
+use mail::runner::Runner;
 use mail::sending_rate::SendingRate;
 use mail::settings::Settings;
 use mail::sources::Sources;
@@ -68,7 +67,6 @@ use std::sync::Arc;
 use std::time::Instant;
 use storage::Store;
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
 
 /// What the process does once its node has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -307,6 +305,7 @@ async fn start_services(
     Ok(Services {
         backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
         spam: SpamFilter::new(cluster.clone(), directory.clone(), settings.clone(), clock.clone(), metrics.clone()),
+        runner: Runner::new(cluster.clone(), stop.clone()),
         cluster,
         directory,
         passwords,
@@ -323,7 +322,6 @@ async fn start_services(
         outages: mail::health::Outages::default(),
         gate: Gate::new(stop.clone()),
         stop,
-        tasks: TaskTracker::new(),
     })
 }
 
@@ -354,7 +352,7 @@ async fn serve(
 ) -> Result<Running, BootError> {
     let Bound { mut sockets, admin } = bound;
     // First, because mail that arrives before the model is trained is judged without it.
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(services.spam.clone().follow_samples()));
+    services.spam.start_following(&services.runner);
     sockets.listen_optional(&services.config);
     let permits = permits_for_this_system();
     let options = NetworkOptions {
@@ -369,8 +367,9 @@ async fn serve(
     if let Err(error) = trace::start(&services.config.data) {
         tracing::warn!(%error, "message tracing is unavailable");
     }
-    services.tasks.spawn(reports::keep(services.clone()));
-    jobs::start(services, mailboxes.clone(), delivery.clone())?;
+    reports::start(services).await;
+    abuse_sync::start(services).await;
+    jobs::start(services, &mailboxes, delivery.clone())?;
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
@@ -424,10 +423,8 @@ async fn serve(
             tokio::spawn(web::serve(incoming, endpoints, health.clone(), challenges, last.clone().cancelled_owned()));
         }
     }
-    let relays = crate::probes::watch_relays(services.clone(), protocols::resolver(&services.config)?);
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(relays));
-    services.tasks.spawn(mta_sts_sync::run(services.clone(), policies));
-    start_background(services, files);
+    mta_sts_sync::start(services, policies);
+    jobs::start_local(services, files)?;
     Ok(Running { network, queue, admin: commands, restart, listeners, unavailable: sockets.unavailable, last })
 }
 
@@ -450,37 +447,15 @@ fn web_listeners(sockets: &Sockets) -> Result<Vec<(Service, BoundListener)>, Net
     of(Service::Http).chain(of(Service::Https)).chain(of(Service::Metrics)).collect()
 }
 
-/// Work that belongs to no session. Each ends with `services.stop`.
-fn start_background(services: &Services, files: &CertificateFiles) {
-    let (tls, files, stop) = (services.tls.clone(), files.clone(), services.stop.clone());
-    services.tasks.spawn(tls::reload_when_changed(tls, files, stop));
-    let in_background = |work: BoxFuture<'static, ()>| {
-        services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(work));
-    };
-    services.cluster.start_scrubbing(services.config.scrub_interval);
-    in_background(
-        services.settings.clone().publish_overrides(services.cluster.clone(), services.clock.clone()).boxed(),
-    );
-    in_background(revocation::watch(services.clone()).boxed());
-    in_background(services.acme.clone().run().boxed());
-    if let Some(options) = services.config.acme.clone() {
-        in_background(acme::turn_on(services.acme.clone(), options).boxed());
-    }
-    in_background(node_state::watch(services.clone()).boxed());
-    in_background(node_state::watch_quorums(services.clone()).boxed());
-    in_background(crate::probes::watch_milters(services.clone()).boxed());
-    in_background(replication_progress::tell(services.clone()).boxed());
-    services.tasks.spawn(abuse_sync::run(services.clone()));
-}
-
 /// Sessions are told and awaited, background work ends, groups drain, the store is synced and closed.
 async fn stop(node: Node) -> Result<(), BootError> {
     let Node { store, services, running } = node;
     tokio::join!(running.network.stop(), running.queue.stop());
     services.backup.stop().await;
-    services.tasks.close();
-    if tokio::time::timeout(STOP_TIMEOUT, services.tasks.wait()).await.is_err() {
-        tracing::warn!(tasks = services.tasks.len(), "background tasks did not stop in time, aborting them");
+    let tasks = &services.runner.tasks;
+    tasks.close();
+    if tokio::time::timeout(STOP_TIMEOUT, tasks.wait()).await.is_err() {
+        tracing::warn!(tasks = tasks.len(), "background tasks did not stop in time, aborting them");
     }
     services.spam.drain_backlog().await;
     services.cluster.shutdown().await;

@@ -228,7 +228,7 @@ pub async fn start_queue(
         claims: ClaimTerms::default(),
         metrics: Arc::clone(&services.metrics),
     };
-    Queue::start(worker).await.map_err(not_started)
+    Queue::start(worker, &services.runner).await.map_err(not_started)
 }
 
 pub(super) fn resolver(config: &Config) -> Result<Dns, BootError> {

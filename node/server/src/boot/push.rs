@@ -9,6 +9,7 @@ use ipnet::IpNet;
 use mail::auth::ByProposal;
 use mail::jmap::push::Pusher;
 use mail::mailbox::Mailboxes;
+use mail::runner::Scope;
 use std::sync::Arc;
 
 /// Pushes until the node stops. Gives the key that clients are told.
@@ -20,9 +21,8 @@ pub fn start(services: &Services, mailboxes: &Mailboxes) -> Result<PushKey, Boot
     let service = Arc::new(service.map_err(not_started)?);
     let pusher = Pusher::new(mailboxes.clone(), services.directory.clone(), service, services.metrics.clone());
     let writer = Arc::new(ByProposal { cluster: services.cluster.clone(), clock: services.clock.clone() });
-    let making = key.clone().make(services.cluster.clone(), writer);
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(making));
-    services.tasks.spawn(services.stop.clone().run_until_cancelled_owned(pusher.run()));
+    services.runner.serve("push-key", Scope::Directory, key.clone(), move |key, _| key.make(writer.clone()));
+    pusher.start(&services.runner);
     Ok(key)
 }
 

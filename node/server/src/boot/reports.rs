@@ -3,28 +3,30 @@
 use crate::context::Services;
 use crate::limits::REPORTS_SAVE_INTERVAL;
 use crate::state_file;
+use futures::FutureExt;
 use mail::reports::Counts;
+use mail::runner::{Outcome, Schedule, Scope};
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The file of counts in the data directory.
 const FILE: &str = "report-counts";
 
-/// Runs until the node stops; the file is written once more then.
-pub async fn keep(services: Services) {
-    let (counts, path) = (services.reports.counts.clone(), services.config.data.join(FILE));
-    on_disk(&counts, &path, load).await;
-    while services.stop.run_until_cancelled(tokio::time::sleep(REPORTS_SAVE_INTERVAL)).await.is_some() {
-        on_disk(&counts, &path, save).await;
-    }
-    on_disk(&counts, &path, save).await;
+/// Loads the file, then saves it until the node stops, and once more then.
+pub async fn start(services: &Services) {
+    let _ = on_disk(services, load).await;
+    let saves = Schedule::every(REPORTS_SAVE_INTERVAL).and_at_stop();
+    services
+        .runner
+        .repeat("report-counts", Scope::Node, saves, services.clone(), |services, _| on_disk(services, save).boxed());
 }
 
-async fn on_disk(counts: &Counts, path: &Path, act: fn(&Counts, PathBuf) -> io::Result<()>) {
-    let (counts, path) = (counts.clone(), path.to_owned());
-    if let Ok(Err(error)) = tokio::task::spawn_blocking(move || act(&counts, path)).await {
+async fn on_disk(services: &Services, act: fn(&Counts, PathBuf) -> io::Result<()>) -> Outcome {
+    let counts = services.reports.counts.clone();
+    let path = services.config.data.join(FILE);
+    Ok(tokio::task::spawn_blocking(move || act(&counts, path)).await?.inspect_err(|error| {
         tracing::warn!(%error, "failed to read or save report counters; the next reports may be incomplete");
-    }
+    })?)
 }
 
 fn load(counts: &Counts, path: PathBuf) -> io::Result<()> {

@@ -3,32 +3,31 @@
 
 use super::broadcast;
 use crate::context::Services;
+use futures::FutureExt;
 use mail::auth::logins::Logins;
 use mail::limits::logins::{KNOWN_SAVE_INTERVAL, NEWS_INTERVAL};
 use mail::peer_messages::Broadcast;
+use mail::runner::{Outcome, Schedule, Scope};
 use std::path::Path;
-use tokio::time::Instant;
 
 /// The file of known networks in the data directory.
 const FILE: &str = "known-networks";
 
-/// Runs until the node stops; the file is written once more then.
-pub async fn run(services: Services) {
-    let (logins, path) = (services.passwords.logins().clone(), services.config.data.join(FILE));
-    on_disk(&logins, &path, Logins::load).await;
-    let mut saved = Instant::now();
-    while services.stop.run_until_cancelled(tokio::time::sleep(NEWS_INTERVAL)).await.is_some() {
-        tell(&services, &logins).await;
-        if saved.elapsed() >= KNOWN_SAVE_INTERVAL {
-            on_disk(&logins, &path, Logins::save).await;
-            saved = Instant::now();
-        }
-    }
-    on_disk(&logins, &path, Logins::save).await;
+/// Loads the file, then runs until the node stops; the file is written once more then.
+pub async fn start(services: &Services) {
+    // A panic there was logged by the runtime; logins go on without the file.
+    let _ = on_disk(services, Logins::load).await;
+    let runner = &services.runner;
+    let news = Schedule::every(NEWS_INTERVAL);
+    runner.repeat("abuse-gossip", Scope::Node, news, services.clone(), |services, _| tell(services).map(Ok).boxed());
+    let saves = Schedule::every(KNOWN_SAVE_INTERVAL).and_at_stop();
+    runner.repeat("known-networks", Scope::Node, saves, services.clone(), |services, _| {
+        on_disk(services, Logins::save).boxed()
+    });
 }
 
 /// Nothing is sent again to a node that is unreachable: it counts the failures it sees itself.
-async fn tell(services: &Services, logins: &Logins) {
+async fn tell(services: &Services) {
     if let Some(notice) = services.greylist.take_news() {
         broadcast::tell(services, notice).await;
     }
@@ -38,13 +37,13 @@ async fn tell(services: &Services, logins: &Logins) {
     if let Some(notice) = services.spam.tallies().take_news() {
         broadcast::tell(services, notice).await;
     }
-    if let Some(news) = logins.take_news() {
+    if let Some(news) = services.passwords.logins().take_news() {
         broadcast::tell(services, model::codec::encode_as(Broadcast::Logins.tag(), &news)).await;
     }
 }
 
-async fn on_disk(logins: &Logins, path: &Path, act: fn(&Logins, &Path)) {
-    let (logins, path) = (logins.clone(), path.to_owned());
-    // A panic there was logged by the runtime; logins go on without the file.
-    let _ = tokio::task::spawn_blocking(move || act(&logins, &path)).await;
+async fn on_disk(services: &Services, act: fn(&Logins, &Path)) -> Outcome {
+    let logins = services.passwords.logins().clone();
+    let path = services.config.data.join(FILE);
+    Ok(tokio::task::spawn_blocking(move || act(&logins, &path)).await?)
 }

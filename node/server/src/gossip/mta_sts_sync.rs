@@ -5,9 +5,10 @@ use crate::context::Services;
 use crate::limits::{POLICIES_NEWS_INTERVAL, POLICIES_RENEW_INTERVAL, POLICIES_SAVE_INTERVAL};
 use crate::outbound::queue::sts::Policies;
 use crate::state_file;
+use futures::FutureExt;
+use mail::runner::{Outcome, Schedule, Scope};
 use std::io;
-use std::path::Path;
-use tokio::time::Instant;
+use std::path::PathBuf;
 
 /// The file of policies in the data directory.
 const FILE: &str = "mta-sts-policies";
@@ -27,30 +28,33 @@ pub async fn load(services: &Services, policies: &Policies) {
 }
 
 /// Runs until the node stops; the file is written once more then.
-pub async fn run(services: Services, policies: Policies) {
-    let path = services.config.data.join(FILE);
-    let (mut saved, mut renewed) = (Instant::now(), Instant::now());
-    while services.stop.run_until_cancelled(tokio::time::sleep(POLICIES_NEWS_INTERVAL)).await.is_some() {
-        if let Some(news) = policies.take_news() {
-            broadcast::tell(&services, news).await;
-        }
-        if saved.elapsed() >= POLICIES_SAVE_INTERVAL {
-            save(&policies, &path).await;
-            saved = Instant::now();
-        }
-        if renewed.elapsed() >= POLICIES_RENEW_INTERVAL {
-            services.stop.run_until_cancelled(policies.renew()).await;
-            renewed = Instant::now();
-        }
-    }
-    save(&policies, &path).await;
+pub fn start(services: &Services, policies: Policies) {
+    let runner = &services.runner;
+    let news = Schedule::every(POLICIES_NEWS_INTERVAL);
+    runner.repeat(
+        "mta-sts-gossip",
+        Scope::Node,
+        news,
+        (services.clone(), policies.clone()),
+        |(services, policies), _| tell(services, policies).boxed(),
+    );
+    let renewals = Schedule::every(POLICIES_RENEW_INTERVAL);
+    runner.repeat("mta-sts-renewal", Scope::Node, renewals, policies.clone(), |all, _| all.renew().map(Ok).boxed());
+    let saves = Schedule::every(POLICIES_SAVE_INTERVAL).and_at_stop();
+    runner.repeat("mta-sts-file", Scope::Node, saves, (policies, services.config.data.join(FILE)), |(all, path), _| {
+        save(all, path.clone()).boxed()
+    });
 }
 
-async fn save(policies: &Policies, path: &Path) {
-    let Some(bytes) = policies.changes() else { return };
-    let path = path.to_owned();
-    let written = tokio::task::spawn_blocking(move || state_file::replace(path, &bytes)).await;
-    if let Ok(Err(error)) = written {
-        tracing::warn!(%error, "failed to save the MTA-STS policy cache");
+async fn tell(services: &Services, policies: &Policies) -> Outcome {
+    if let Some(news) = policies.take_news() {
+        broadcast::tell(services, news).await;
     }
+    Ok(())
+}
+
+async fn save(policies: &Policies, path: PathBuf) -> Outcome {
+    let Some(bytes) = policies.changes() else { return Ok(()) };
+    let written = tokio::task::spawn_blocking(move || state_file::replace(path, &bytes)).await?;
+    Ok(written.inspect_err(|error| tracing::warn!(%error, "failed to save the MTA-STS policy cache"))?)
 }

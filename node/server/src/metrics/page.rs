@@ -2,7 +2,7 @@
 //! few of the nodes. docs/reference/metrics.md explains every name.
 
 use super::exposition::Exposition;
-use super::{damage, health, legacy, process, spam};
+use super::{damage, health, jobs, legacy, process, spam};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
 use crate::tls;
@@ -44,6 +44,7 @@ impl Page {
         self.proposals(&mut out);
         self.log(&mut out);
         health::write(&mut out, &self.services);
+        jobs::write(&mut out, &self.services.runner.jobs());
         damage::write(&mut out, &self.services.cluster);
         spam::write(&mut out, &self.services.metrics.spam);
         self.disk(&mut out);

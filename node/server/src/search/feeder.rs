@@ -7,6 +7,7 @@ use crate::limits::{
     INDEX_COMMIT_INTERVAL, INDEX_GATHER, INDEX_IDLE_WAIT, INDEXED_ACCOUNTS_AT_ONCE, INDEXING_RETRY_WAIT,
 };
 use cluster::Cluster;
+use mail::runner::JobHandle;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::{AccountId, GroupId};
@@ -80,7 +81,7 @@ impl Feeder {
     ///
     /// # Errors
     /// When the index fails.
-    pub fn run(mut self) -> Result<(), Error> {
+    pub fn run(mut self, job: &JobHandle) -> Result<(), Error> {
         while !self.shared.news.is_over() {
             let wait = if self.is_changed { INDEX_COMMIT_INTERVAL } else { INDEX_IDLE_WAIT };
             let changed = self.shared.news.take(wait);
@@ -95,6 +96,9 @@ impl Feeder {
             }
             *self.shared.backlog.lock() = Backlog::default();
             self.commit_if_due()?;
+            if !self.is_changed {
+                job.report(Ok(()));
+            }
             if is_quiet && !self.is_changed {
                 self.writer.rest();
             }

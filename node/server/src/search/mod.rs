@@ -12,6 +12,7 @@ use cluster::Cluster;
 use feeder::Feeder;
 use mail::mailbox::{FullText, Matches};
 use mail::optional::Step;
+use mail::runner::{JobHandle, Scope};
 use model::AccountId;
 use news::News;
 use parking_lot::{Mutex, RwLock};
@@ -57,17 +58,24 @@ impl SearchIndex {
         let index = SearchIndex::default();
         let (shared, cluster) = (index.shared.clone(), services.cluster.clone());
         let folder = services.config.data.join(FOLDER);
+        let job = services.runner.register("search-index", Scope::Node);
         let (ended, end) = oneshot::channel();
         // Bodies that are not here are fetched by the runtime.
         let runtime = Handle::current();
         std::thread::Builder::new().name("search-index".to_owned()).spawn(move || {
             let _runtime = runtime.enter();
-            run(&shared, &cluster, folder);
+            run(&shared, &cluster, folder, &job);
             let _ = ended.send(());
         })?;
-        let (shared, cluster, stop) = (index.shared.clone(), services.cluster.clone(), services.stop.clone());
-        services.tasks.spawn(async move {
-            stop.run_until_cancelled(watch::run(cluster, shared.clone())).await;
+        services.runner.serve(
+            "search-index",
+            Scope::Node,
+            (services.cluster.clone(), index.shared.clone()),
+            watch::run,
+        );
+        let (shared, stop) = (index.shared.clone(), services.stop.clone());
+        services.runner.tasks.spawn(async move {
+            stop.cancelled().await;
             shared.news.end();
             let _ = end.await;
         });
@@ -98,25 +106,25 @@ impl FullText for SearchIndex {
 }
 
 /// Indexes until the node stops, beginning again at the last commit after an error.
-fn run(shared: &Arc<Shared>, cluster: &Cluster, folder: PathBuf) {
+fn run(shared: &Arc<Shared>, cluster: &Cluster, folder: PathBuf, job: &JobHandle) {
     // Threads that the index starts inherit it: mail that arrives goes first.
     if let Err(error) = rustix::process::nice(crate::limits::INDEXING_NICENESS) {
         tracing::debug!(%error, "the indexing thread keeps its priority");
     }
     while !shared.news.is_over() {
-        let follow = || Feeder::open(&folder, cluster.clone(), shared.clone()).and_then(Feeder::run);
+        let follow = || Feeder::open(&folder, cluster.clone(), shared.clone())?.run(job);
         let followed = Step::Index.run("none", follow).unwrap_or_else(|| Err(io::Error::other("panic").into()));
         *shared.reader.write() = None;
-        match followed {
-            Ok(()) => return,
-            Err(error) if error.is_damage() => {
-                tracing::warn!(%error, "full-text index is corrupt, rebuilding");
-                if let Err(error) = std::fs::remove_dir_all(&folder) {
-                    tracing::warn!(%error, "failed to delete the full-text index, will retry");
-                }
+        let Err(error) = followed else { return };
+        if error.is_damage() {
+            tracing::warn!(%error, "full-text index is corrupt, rebuilding");
+            if let Err(error) = std::fs::remove_dir_all(&folder) {
+                tracing::warn!(%error, "failed to delete the full-text index, will retry");
             }
-            Err(error) => tracing::warn!(%error, "full-text indexing paused, will retry"),
+        } else {
+            tracing::warn!(%error, "full-text indexing paused, will retry");
         }
+        job.report(Err(error.into()));
         shared.news.rest(crate::limits::INDEXING_RETRY_WAIT);
     }
 }

@@ -4,23 +4,24 @@ use super::Shared;
 use crate::limits::INDEXED_SHARDS_INTERVAL;
 use cluster::{Cluster, Notice};
 use mail::replication::following::follow;
+use mail::runner::JobHandle;
 use model::{Change, GroupId};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::Arc;
-use tokio_util::sync::{CancellationToken, DropGuard};
+use tokio_util::sync::DropGuard;
 
 /// Reports every account that changes. Never ends.
-pub async fn run(cluster: Cluster, shared: Arc<Shared>) -> Infallible {
+pub async fn run((cluster, shared): (Cluster, Arc<Shared>), job: JobHandle) -> Infallible {
     let mut followed = BTreeMap::<GroupId, DropGuard>::new();
     loop {
         let here: Vec<GroupId> = cluster.groups().filter(|group| !group.is_directory()).collect();
         followed.retain(|shard, _| here.contains(shard));
         for shard in here {
             followed.entry(shard).or_insert_with(|| {
-                let stop = CancellationToken::new();
-                tokio::spawn(stop.clone().run_until_cancelled_owned(report(cluster.clone(), shard, shared.clone())));
-                stop.drop_guard()
+                let cluster = cluster.clone();
+                let shared = shared.clone();
+                job.spawn(move |_| report(cluster.clone(), shard, shared.clone()))
             });
         }
         tokio::time::sleep(INDEXED_SHARDS_INTERVAL).await;

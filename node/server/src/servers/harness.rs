@@ -111,7 +111,9 @@ impl Node {
         let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };
         let actors = MailboxActors::start(proposer.clone(), None).await.unwrap();
         let mailboxes = Mailboxes::start(proposer, Arc::new(actors.clone()), Pieces::default(), 2);
-        mail::jobs::start(&mailboxes, Default::default());
+        let stop = CancellationToken::new();
+        let runner = mail::runner::Runner::new(cluster.clone(), stop.clone());
+        mail::jobs::start(&runner, mailboxes.proposer(), Default::default());
         let files = CertificateFiles { certificate: data.path().join("c.pem"), private_key: data.path().join("k.pem") };
         crate::tls::write_self_signed(&files, &["localhost".into()]).unwrap();
         let (directory, owner, other_user) = directory();
@@ -134,7 +136,6 @@ impl Node {
             mailboxes: mailboxes.clone(),
             tls: imap.tls.clone(),
         };
-        let stop = CancellationToken::new();
         let (address, pop3) = (listen(imap, stop.clone()).await, listen(pop3, stop.clone()).await);
         let managesieve = listen(managesieve, stop.clone()).await;
         Node { mailboxes, actors, stop, address, pop3, managesieve, owner, other_user, cluster, store, data }

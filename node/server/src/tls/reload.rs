@@ -3,31 +3,33 @@
 
 use super::{CertificateFiles, Tls};
 use crate::limits::CERTIFICATE_POLL_INTERVAL;
+use mail::runner::JobHandle;
 use tokio::signal::unix::{SignalKind, signal};
-use tokio_util::sync::CancellationToken;
 
-/// Watches until `stop`.
-pub async fn reload_when_changed(tls: Tls, files: CertificateFiles, stop: CancellationToken) {
+/// Watches the files and SIGHUP.
+pub async fn reload_when_changed((tls, files): (Tls, CertificateFiles), job: JobHandle) {
     let Ok(mut hangup) = signal(SignalKind::hangup()) else {
         return tracing::warn!("cannot handle SIGHUP; certificates are only loaded at startup");
     };
     let mut seen = files.modified();
     loop {
         let asked = tokio::select! {
-            () = stop.cancelled() => return,
             _ = hangup.recv() => true,
             () = tokio::time::sleep(CERTIFICATE_POLL_INTERVAL) => false,
         };
         let now = files.modified();
         if !asked && now == seen {
+            job.report(Ok(()));
             continue;
         }
-        match tls.reload(&files) {
+        let reloaded = tls.reload(&files);
+        match &reloaded {
             Ok(()) => {
                 tracing::info!(certificate = %files.certificate.display(), "certificate reloaded");
                 seen = now;
             }
             Err(error) => tracing::warn!(%error, "failed to reload the certificate, keeping the old one"),
         }
+        job.report(reloaded.map_err(Into::into));
     }
 }

@@ -8,6 +8,7 @@ use mail::directory::Directory;
 use mail::health::lost_quorum;
 use mail::limits::LEADERSHIP_LOOK_INTERVAL;
 use mail::replication::following::follow;
+use mail::runner::JobHandle;
 use model::directory::row::NodeState;
 use model::directory::view;
 use model::{GroupId, NodeId};
@@ -15,17 +16,18 @@ use std::sync::Arc;
 use tokio::time::{Instant, sleep};
 
 /// Follows the directory. Never ends.
-pub async fn watch(services: Services) {
+pub async fn watch(services: Services, job: JobHandle) {
     let node = services.cluster.node();
     let hear = |_| {
         services.directory.forget_answers();
         obey(&services.directory, node, &services.gate);
+        job.report(Ok(()));
     };
     match follow(&services.cluster, GroupId::DIRECTORY, hear).await {}
 }
 
 /// Logs when groups lose their quorum and when all have one again. Never ends.
-pub async fn watch_quorums(services: Services) {
+pub async fn watch_quorums(services: Services, job: JobHandle) {
     let (cluster, started) = (&services.cluster, Instant::now());
     let has_arrived = || cluster.peers().iter().all(|peer| peer.connected) && cluster.lost_quorums().is_empty();
     while !has_arrived() && started.elapsed() < QUORUM_START_GRACE {
@@ -33,6 +35,7 @@ pub async fn watch_quorums(services: Services) {
     }
     let mut known = Arc::default();
     loop {
+        job.report(Ok(()));
         services.cluster.quorums_changed(&known).await;
         known = services.cluster.lost_quorums();
         match lost_quorum(&services.cluster, &services.directory) {

@@ -1,8 +1,8 @@
 //! Tells how far a node is with receiving what it shall hold: after joining, and after it was given more.
 
 use crate::context::Services;
-use crate::limits::ARRIVAL_LOOK_INTERVAL;
 use cluster::{ClusterStatus, Role};
+use mail::runner::Outcome;
 use model::directory::row::GroupRow;
 use model::directory::view;
 use model::{GroupId, NodeId};
@@ -12,24 +12,20 @@ use std::fmt::Write as _;
 /// Steps of the bar.
 const BAR_STEPS: usize = 24;
 
-/// Logs a bar whenever it grows. Never ends: a node may be given more at any time.
-pub async fn tell(services: Services) {
-    let mut told = None;
-    loop {
-        let rows = services.directory.with_rows(view::groups).unwrap_or_default();
-        let fenced = services.cluster.history().fenced;
-        let mut status = services.cluster.status();
-        status.groups.retain(|status| !fenced.contains_key(&status.group));
-        let (here, of) = count(&rows, services.cluster.node(), &status);
-        if here < of && told != Some(here) {
-            tracing::info!("replicating: {} {here} of {of} groups", bar(here, of));
-            told = Some(here);
-        }
-        if here >= of && told.take().is_some() {
-            tracing::info!("all replicas in sync: {} {of} groups", bar(here, of));
-        }
-        tokio::time::sleep(ARRIVAL_LOOK_INTERVAL).await;
+/// Logs a bar whenever it grows. `told` is the count in the last one.
+pub async fn tell(services: &Services, told: &mut Option<usize>) -> Outcome {
+    let rows = services.directory.with_rows(view::groups).unwrap_or_default();
+    let fenced = services.cluster.history().fenced;
+    let mut status = services.cluster.status();
+    status.groups.retain(|status| !fenced.contains_key(&status.group));
+    let (here, of) = count(&rows, services.cluster.node(), &status);
+    if here < of && told.replace(here) != Some(here) {
+        tracing::info!("replicating: {} {here} of {of} groups", bar(here, of));
     }
+    if here >= of && told.take().is_some() {
+        tracing::info!("all replicas in sync: {} {of} groups", bar(here, of));
+    }
+    Ok(())
 }
 
 /// Replicas that are level enough to vote, and how many there shall be here.

@@ -3,6 +3,7 @@
 use crate::context::Services;
 use crate::limits::{DISMISSAL_GATHER, DISMISSAL_LOOK_INTERVAL};
 use mail::replication::following::follow;
+use mail::runner::JobHandle;
 use model::GroupId;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout};
@@ -11,16 +12,15 @@ use tokio::time::{Instant, sleep, timeout};
 const PAUSE_FACTOR: u32 = 10;
 
 /// Never ends.
-pub async fn watch(services: Services) {
+pub async fn watch(services: Services, job: JobHandle) {
     let changed = Notify::new();
     let sweep = async {
         loop {
             // Sessions and temporary passwords also expire without a change.
             let _ = timeout(DISMISSAL_LOOK_INTERVAL, changed.notified()).await;
             let (passwords, began) = (services.passwords.clone(), Instant::now());
-            if let Err(error) = tokio::task::spawn_blocking(move || passwords.signal_revoked()).await {
-                tracing::error!(%error, "failed to check for revoked logins");
-            }
+            let swept = tokio::task::spawn_blocking(move || passwords.signal_revoked()).await;
+            job.report(swept.map(drop).map_err(Into::into));
             sleep((began.elapsed() * PAUSE_FACTOR).min(DISMISSAL_GATHER)).await;
         }
     };

@@ -183,10 +183,10 @@ async fn domains_without_keys_get_them_and_new_ones_take_over_after_the_overlap(
         Arc::new(SystemKeyGenerator),
     );
     assert_eq!(read(&world.directory, "example.org").unwrap(), []);
-    maker.fill().await;
+    maker.fill().await.unwrap();
     let first = read(&world.directory, "example.org").unwrap();
     assert_eq!(kinds(&first), [("rsa", KeyState::Signing), ("ed25519", KeyState::Signing)]);
-    maker.fill().await;
+    maker.fill().await.unwrap();
     assert_eq!(maker.ensure("example.org").await.unwrap(), first);
     let both = maker.rotate("example.org", 3600).await.unwrap();
     let waiting = [("rsa", KeyState::Waiting), ("ed25519", KeyState::Waiting)];
@@ -226,7 +226,7 @@ async fn keys_of_a_scheduled_rotation_sign_only_after_their_records_are_publishe
         let records = published.iter().map(|key| Record::of("example.org", key).unwrap());
         let zone = records.fold(Zone::default(), |zone, record| zone.text(&record.name, &record.text));
         let (dns, age) = (Dns::at(zone.serve().await).unwrap(), Duration::from_millis(30 * DAY_MS));
-        Rotation { keys: maker.clone(), dns: Arc::new(dns), age: Some(age).into() }.round(day(number)).await;
+        Rotation { keys: maker.clone(), dns: Arc::new(dns), age: Some(age).into() }.round(day(number)).await.unwrap();
         read(&world.directory, "example.org").unwrap()
     };
     let signing = |keys: &[DomainKey], number| -> Vec<bool> {

@@ -226,7 +226,8 @@ impl World {
             claims: ClaimTerms::default(),
             metrics: Arc::default(),
         };
-        self.queue = Some(Queue::start(worker).await.unwrap());
+        let runner = mail::runner::Runner::new(self.cluster.clone(), Default::default());
+        self.queue = Some(Queue::start(worker, &runner).await.unwrap());
     }
 
     /// Sends the reports on the day on which the world was made, as on the evening of the next. They may be posted to this machine.

@@ -109,7 +109,7 @@ fn repository(bucket: &Arc<Bucket>) -> Repository {
 async fn execute(world: &World, mut command: BackupCommand) -> Result<BackupReply, String> {
     let machine = world.any_machine();
     let life = world.life(machine).ok_or("the machine is off")?;
-    let backup = life.backup.lock().as_ref().map(|(backup, _)| backup.clone());
+    let backup = life.backup.lock().clone();
     let (backup, mailboxes) = backup.zip(life.mailboxes.lock().clone()).ok_or("the node is starting")?;
     drop(life);
     let poll = |_| async move {

@@ -14,6 +14,7 @@ use mail::dkim::{KeyGenerator, KeyManager};
 use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
 use mail::mailbox::Mailboxes;
 use mail::reports::Question;
+use mail::runner::Runner;
 use mail::settings::{Overrides, Settings};
 use mail::sources::Sources;
 use mail::spam::SpamFilter;
@@ -25,7 +26,7 @@ use mail_operations::backup::Backup;
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio_util::sync::{CancellationToken, DropGuard};
+use tokio_util::sync::CancellationToken;
 
 /// In a node these are minutes and hours; here a run lasts seconds.
 const INTERVALS: Intervals = Intervals {
@@ -39,7 +40,7 @@ const KEY_AGE: Duration = Duration::from_secs(3);
 /// Generating an RSA key takes longer than a whole seed.
 const RSA_KEY: &str = include_str!("../../../../protocols/auth/src/dkim/test_key.txt");
 
-/// The services of a node. Its jobs end when it is dropped.
+/// The services of a node.
 pub struct Node {
     /// Executes admin commands.
     pub admin: Admin,
@@ -57,19 +58,24 @@ pub struct Node {
     pub sources: Sources,
     /// Follows the samples.
     pub spam: SpamFilter,
-    _jobs: DropGuard,
 }
 
 /// Must run as a task of the machine.
-pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailboxes, backup: Backup) -> Node {
+pub fn start(
+    administration: &Administration,
+    machine: Machine,
+    mailboxes: Mailboxes,
+    backup: Backup,
+    runner: &Runner,
+    stop: CancellationToken,
+) -> Node {
     let (cluster, clock) = (mailboxes.proposer().cluster.clone(), mailboxes.proposer().clock.clone());
     let directory = Directory::new(LocalDirectory(cluster.clone()));
     let settings = Settings::new(directory.clone(), Overrides::default());
-    let publishing = settings.clone().publish_overrides(cluster.clone(), clock.clone());
     let delivery = Delivery::new(cluster.clone(), clock, RETRY, Arc::default());
     // Which key signs depends on the time, so nodes whose clocks differ may disagree about it.
     let dkim_keys = KeyManager::new(cluster.clone(), directory.clone(), true_clock(), Arc::new(SeededKeys));
-    let (internet, stop) = (&administration.internet, CancellationToken::new());
+    let internet = &administration.internet;
     let counts = administration.reports.counts_of(machine);
     let reporter = Reporter {
         cluster: cluster.clone(),
@@ -97,15 +103,22 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         dns: Arc::new(administration.ca.clone()),
         public_hostname: Some(super::ca::NAMES[0].to_owned()).into(),
     };
-    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(acme.clone().run()));
+    acme.start(runner);
+    let connector = Arc::new(administration.login_source.clone());
+    let sources = Sources::new(cluster.clone(), directory.clone(), true_clock(), Arc::default(), connector);
+    let spam = idle_spam_filter(&cluster, &directory);
+    spam.start_following(runner);
     let jobs = Jobs {
-        mailboxes: mailboxes.clone(),
+        proposer: mailboxes.proposer().clone(),
+        spam: spam.clone(),
+        sources: sources.clone(),
+        settings: settings.clone(),
         dkim_keys: dkim_keys.clone(),
         dkim_rotation: Rotation { keys: dkim_keys.clone(), dns: internet.clone(), age: Some(KEY_AGE).into() },
         reporter,
         intervals: INTERVALS,
     };
-    jobs.start(&stop);
+    jobs.start(runner);
     let alerts = mail_operations::alerts::Alerts {
         cluster: cluster.clone(),
         directory: directory.clone(),
@@ -114,12 +127,10 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         host: administration.incidents.clone(),
         hostname: format!("node.{DOMAIN}"),
     };
-    alerts.start(vec![Box::new(super::alerts::IncidentSensor(administration.incidents.clone()))], &stop);
-    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(publishing));
-    let connector = Arc::new(administration.login_source.clone());
-    let sources = Sources::new(cluster.clone(), directory.clone(), true_clock(), Arc::default(), connector);
-    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(sources.clone().run_sync_job()));
-    let spam = spam_filter(&cluster, &directory, &stop);
+    alerts.start(
+        runner,
+        vec![("alert-health", Box::new(super::alerts::IncidentSensor(administration.incidents.clone())))],
+    );
     let admin = Admin::new(Services {
         sources: sources.clone(),
         spam: spam.clone(),
@@ -135,10 +146,10 @@ pub fn start(administration: &Administration, machine: Machine, mailboxes: Mailb
         clock: true_clock(),
         hostname: format!("node.{DOMAIN}"),
         processors: 1,
-        stop: stop.clone(),
+        stop,
         local_node: Arc::new(NoMachine),
     });
-    Node { admin, acme, directory, settings, delivery, mailboxes, sources, spam, _jobs: stop.drop_guard() }
+    Node { admin, acme, directory, settings, delivery, mailboxes, sources, spam }
 }
 
 /// It is on by settings of its own: in the cluster's, it would make the conflicting changes of scores valid.
@@ -147,13 +158,6 @@ pub(super) fn idle_spam_filter(cluster: &cluster::Cluster, directory: &Directory
     let overrides = Overrides([flag("spam-filter", "true"), flag("junk-retention", "2s")].into());
     let settings = Settings::new(directory.clone(), overrides);
     SpamFilter::new(cluster.clone(), directory.clone(), settings, true_clock(), Arc::default())
-}
-
-fn spam_filter(cluster: &cluster::Cluster, directory: &Directory, stop: &CancellationToken) -> SpamFilter {
-    let filter = idle_spam_filter(cluster, directory);
-    cluster::runtime::spawn(stop.clone().run_until_cancelled_owned(filter.clone().follow_samples()));
-    mail::jobs::start_spam(&filter, stop);
-    filter
 }
 
 /// Draws Ed25519 keys from the seed. They make each generation of keys unique.

@@ -1,8 +1,8 @@
 //! The target of a simulated backup, whose requests fail before or after they take effect, and each node's service.
 
 use crate::random::Random;
-use cluster::runtime::spawn;
 use mail::accounts::Proposer;
+use mail::runner::Runner;
 use mail_operations::backup::{Backup, Listed, Options, Target};
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
@@ -10,7 +10,6 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
-use tokio_util::sync::{CancellationToken, DropGuard};
 
 const UPLOAD_INTERVAL: Duration = Duration::from_millis(700);
 
@@ -24,15 +23,15 @@ pub struct Bucket {
 }
 
 /// Must run as a task of the machine. Without a bucket it starts nothing, so the seed's trace stays the same.
-pub fn start(bucket: Option<Arc<Bucket>>, proposer: &Proposer) -> (Backup, DropGuard) {
-    let (stop, runs) = (CancellationToken::new(), bucket.is_some());
+pub fn start(bucket: Option<Arc<Bucket>>, proposer: &Proposer, runner: &Runner) -> Backup {
+    let runs = bucket.is_some();
     let connector = Arc::new(move |_: &_| Ok(bucket.clone().ok_or("this seed has no bucket")? as Arc<dyn Target>));
     let options = Options { connector, scratch: None, interval: UPLOAD_INTERVAL };
     let backup = Backup::new(proposer.cluster.clone(), proposer.clock.clone(), options);
     if runs {
-        spawn(stop.clone().run_until_cancelled_owned(backup.clone().run()));
+        backup.start(runner);
     }
-    (backup, stop.drop_guard())
+    backup
 }
 
 impl Bucket {

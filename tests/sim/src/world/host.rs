@@ -77,9 +77,11 @@ pub struct Life {
     pub mailboxes: Arc<Mutex<Option<Mailboxes>>>,
     /// What its SMTP sessions use, once the node has started.
     pub inbound: Arc<Mutex<Option<Arc<Inbound>>>>,
-    /// Its part of the backup, which runs until the guard is dropped.
-    pub backup: Arc<Mutex<Option<(Backup, DropGuard)>>>,
-    /// Its administration and jobs, in seeds that have an administrator.
+    /// Its part of the backup.
+    pub backup: Arc<Mutex<Option<Backup>>>,
+    /// Its background jobs run until the guard is dropped.
+    pub jobs: Arc<Mutex<Option<DropGuard>>>,
+    /// Its administration, in seeds that have an administrator.
     pub admin: Arc<Mutex<Option<Arc<Node>>>>,
 }
 
@@ -274,6 +276,7 @@ impl Host {
             mailboxes: Arc::default(),
             inbound: Arc::default(),
             backup: Arc::default(),
+            jobs: Arc::default(),
             admin: Arc::default(),
         });
         let executor = executor::current();

@@ -23,6 +23,7 @@ use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
 use host::{Host, Image, Life, Started};
 use mail::directory::{Directory, LocalDirectory};
+use mail::runner::Runner;
 use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
 use queue::Elsewhere;
@@ -31,6 +32,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 use storage::{LogSize, Store};
 use tokio::sync::oneshot;
+use tokio_util::sync::CancellationToken;
 
 /// Shards of a simulated cluster: few, because each costs time.
 pub const SHARDS: u32 = 2;
@@ -163,17 +165,20 @@ impl World {
                 let directory = || Directory::new(LocalDirectory(cluster.clone()));
                 let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
                 let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
-                queue::run(&world, machine, &cluster, &clock, spam);
+                let stop = CancellationToken::new();
+                let runner = Runner::new(cluster.clone(), stop.clone());
+                queue::run(&world, machine, &cluster, &clock, spam, &runner);
                 let mailboxes = application::start(cluster, clock);
-                let (backup, running) = bucket::start(world.bucket.get().cloned(), mailboxes.proposer());
-                *life.backup.lock() = Some((backup.clone(), running));
+                let backup = bucket::start(world.bucket.get().cloned(), mailboxes.proposer(), &runner);
+                *life.backup.lock() = Some(backup.clone());
+                *life.jobs.lock() = Some(stop.clone().drop_guard());
                 *life.inbound.lock() = Some(inbound::start(mailboxes.proposer(), backup.clone(), tallies));
                 match world.administration.get() {
                     Some(shared) => {
                         *life.admin.lock() =
-                            Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone(), backup)))
+                            Some(Arc::new(admin_node::start(shared, machine, mailboxes.clone(), backup, &runner, stop)))
                     }
-                    None => mail::jobs::start(&mailboxes, queue::RETRY.into()),
+                    None => mail::jobs::start(&runner, mailboxes.proposer(), queue::RETRY.into()),
                 }
                 *life.mailboxes.lock() = Some(mailboxes);
             };
@@ -210,6 +215,7 @@ impl World {
             life.inbound.lock().take();
             life.admin.lock().take();
             life.backup.lock().take();
+            life.jobs.lock().take();
             if let Started::Running(cluster) = running {
                 cluster.shutdown().await;
                 *life.cluster.lock() = Started::Starting;

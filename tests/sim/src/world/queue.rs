@@ -17,8 +17,8 @@ use mail::queue::parcel::Parcel;
 use mail::queue::result::{RecipientResult, Verdict};
 use mail::queue::shard::{Event, ShardQueue, ShardStart};
 use mail::queue::{ClaimTerms, Outside, Worker};
-use mail::replication::leadership::Gains;
 use mail::retry::Retry;
+use mail::runner::{Runner, Scope};
 use mail::spam::SpamFilter;
 use model::memory::MemoryTxn;
 use model::queue::row::{Lease, QueueRow};
@@ -51,7 +51,14 @@ pub struct Elsewhere {
 }
 
 /// Runs the queues of every shard on a machine for as long as its node lives. Must run as a task of that node.
-pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<dyn Clock>, spam: Option<SpamFilter>) {
+pub fn run(
+    world: &Arc<World>,
+    machine: Machine,
+    cluster: &Cluster,
+    clock: &Arc<dyn Clock>,
+    spam: Option<SpamFilter>,
+    runner: &Runner,
+) {
     let mut delivery = Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default());
     if let Some(spam) = spam {
         delivery = delivery.judged_by(spam);
@@ -87,13 +94,8 @@ pub fn run(world: &Arc<World>, machine: Machine, cluster: &Cluster, clock: &Arc<
         spawn(tend(start, sender.clone(), events));
         posts.insert(shard, sender);
     }
-    let mut gains = Gains::new(cluster.clone());
-    spawn(async move {
-        loop {
-            for shard in gains.next().await {
-                posts.get(&shard).into_iter().for_each(|post| drop(post.send(Event::Led)));
-            }
-        }
+    runner.serve("queue-wake-up", Scope::Shards, posts, |posts, job| async move {
+        posts.get(&job.group()).map(|post| post.send(Event::Led))
     });
 }
 

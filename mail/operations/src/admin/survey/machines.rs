@@ -23,18 +23,20 @@ struct Answer {
 impl Admin {
     /// The part of a survey that is about nodes and shards.
     pub(crate) async fn survey_nodes(&self) -> Result<ClusterOverview, AdminError> {
-        let cluster = &self.services.cluster;
-        let others = async {
-            let mut overview = ClusterOverview::poll(cluster).await?;
-            let asked = Vec::from_iter(overview.nodes.iter().filter(|node| !node.here).map(|node| ask(cluster, node)));
-            for findings in join_all(asked).await {
-                overview.findings.merge(findings);
-            }
-            Ok::<_, AdminError>(overview)
-        };
-        let (overview, own) = futures::join!(others, self.services.local_node.findings());
+        let (overview, own) = futures::join!(self.poll_nodes(), self.services.local_node.findings());
         let mut overview = overview?;
         overview.findings.merge(own);
+        Ok(overview)
+    }
+
+    /// The same without the findings that only this machine can make.
+    pub(super) async fn poll_nodes(&self) -> Result<ClusterOverview, AdminError> {
+        let cluster = &self.services.cluster;
+        let mut overview = ClusterOverview::poll(cluster).await?;
+        let asked = Vec::from_iter(overview.nodes.iter().filter(|node| !node.here).map(|node| ask(cluster, node)));
+        for findings in join_all(asked).await {
+            overview.findings.merge(findings);
+        }
         Ok(overview)
     }
 
@@ -66,7 +68,7 @@ async fn ask(cluster: &Cluster, NodeItem { id, name, reachable, .. }: &NodeItem)
             findings.found.extend(disk.map(|text| warning(Kind::Disk, format!("on {name}, {text}"))));
             findings.found.extend(certificates.into_iter().map(|text| warning(Kind::Certificate, text)));
         }
-        None => findings.skip(&[Kind::Disk, Kind::Certificate, Kind::Milter, Kind::RelayDown], Some(name)),
+        None => findings.skip(&[Kind::Disk, Kind::Certificate, Kind::Milter, Kind::RelayDown, Kind::Job], Some(name)),
     }
     findings
 }

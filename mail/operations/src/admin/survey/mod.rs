@@ -7,7 +7,7 @@ mod services;
 use super::Admin;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail::health::ClusterOverview;
+use mail::health::{ClusterOverview, Findings, Kind};
 use mail_api::admin::{AdminError, BackupStatus};
 
 /// How much a survey may read.
@@ -56,4 +56,23 @@ impl Admin {
             Ok(Survey { cluster, figures })
         })
     }
+
+    /// The findings of a full survey, even if the nodes cannot be polled.
+    pub async fn findings(&self) -> Findings {
+        let checks = services::check(self, Depth::Full).boxed();
+        let (nodes, own, (mut findings, _)) =
+            futures::join!(self.poll_nodes().boxed(), self.services.local_node.findings(), checks);
+        findings.merge(own);
+        with_nodes(findings, nodes.map(|nodes| nodes.findings))
+    }
+}
+
+/// Adds the result of polling the nodes. Its failure leaves unchecked what nodes report.
+pub(crate) fn with_nodes(mut findings: Findings, nodes: Result<Findings, AdminError>) -> Findings {
+    use Kind::*;
+    let replicas = [NoMargin, NodeDown, Lag, ReplicaStopped, OldData, Rollback, Divergence, SetAside, Damage];
+    let machines = [Disk, DiskFault, Clock, Certificate, Milter, RelayDown, Job];
+    let nodes = findings.checked(&[&replicas[..], &machines].concat(), nodes);
+    findings.merge(nodes.unwrap_or_default());
+    findings
 }

@@ -8,15 +8,17 @@ use crate::backup::prune::prune;
 use cluster::runtime::{blocking_with, sleep};
 use mail::limits::backup::{FIRST_PRUNE_DELAY, IDLE_CHECKPOINT_MS, PRUNE_INTERVAL};
 use mail::replication::format::active_format;
+use mail::runner::JobHandle;
 use mail::time::is_far_ahead;
 use std::time::Duration;
 
 /// Never ends.
-pub async fn run(context: Context) {
-    futures::future::join(write_checkpoints(&context), prune_regularly(&context)).await;
+pub async fn run(mut context: Context, handle: JobHandle) {
+    let _work = context.guard_work();
+    futures::future::join(write_checkpoints(&context, &handle), prune_regularly(&context, &handle)).await;
 }
 
-async fn write_checkpoints(context: &Context) {
+async fn write_checkpoints(context: &Context, handle: &JobHandle) {
     let (backup, generation) = (&context.backup, context.settings.generation);
     let (mut changes, mut attempted) = (backup.progress.subscribe(), (0, 0));
     while changes.changed().await.is_ok() {
@@ -38,6 +40,7 @@ async fn write_checkpoints(context: &Context) {
         if written.is_ok() {
             backup.update(generation, |progress| progress.checkpoint = progress.checkpoint.max(Some(at)));
         }
+        handle.note(&written);
         backup.report(generation, Job::Checkpoint, request, written);
     }
 }
@@ -73,7 +76,7 @@ fn write(context: &Context, checkpoint: &Checkpoint) -> Result<()> {
     Ok(())
 }
 
-async fn prune_regularly(context: &Context) {
+async fn prune_regularly(context: &Context, handle: &JobHandle) {
     let Context { backup, settings, .. } = context;
     let interval = PRUNE_INTERVAL.min(Duration::from_secs(settings.keep_s));
     sleep(FIRST_PRUNE_DELAY.min(interval)).await;
@@ -89,7 +92,9 @@ async fn prune_regularly(context: &Context) {
             context.check_target()?;
             prune(&context.repository, horizon, false).map(drop)
         });
-        backup.report(settings.generation, Job::Prune, 0, pruned.await);
+        let pruned = pruned.await;
+        handle.note(&pruned);
+        backup.report(settings.generation, Job::Prune, 0, pruned);
         sleep(interval).await;
     }
 }

@@ -8,12 +8,14 @@ use crate::backup::progress::{Job, Saved};
 use cluster::Export;
 use cluster::runtime::blocking_with;
 use mail::limits::backup::{SEGMENTS_PER_SNAPSHOT_MAX, SNAPSHOT_RETRY_MS, UNREADABLE_RETRY_MS};
+use mail::runner::JobHandle;
 use mail::time::is_far_ahead;
-use model::{GroupId, UnixMillis};
+use model::UnixMillis;
 use tokio::sync::Mutex;
 
 struct Saver {
     context: Context,
+    handle: JobHandle,
     objects: GroupObjects,
     replica: Export,
     /// `None` until the target was read. Locked during an upload of the log.
@@ -30,10 +32,12 @@ struct Head {
 }
 
 /// Never ends while the group has a replica here.
-pub async fn run(context: Context, group: GroupId) {
+pub async fn run(mut context: Context, handle: JobHandle) {
+    let _work = context.guard_work();
+    let group = handle.group();
     let Some(replica) = context.backup.cluster.export(group) else { return };
     let objects = context.repository.group(context.settings.generation, group);
-    let saver = Saver { context, objects, replica, head: Mutex::new(None) };
+    let saver = Saver { context, handle, objects, replica, head: Mutex::new(None) };
     futures::future::join(saver.follow_log(), saver.take_snapshots()).await;
 }
 
@@ -77,6 +81,7 @@ impl Saver {
     /// The failure of a deposed leader is none of the backup: its successor runs the job.
     async fn report(&self, job: Job, request: u64, result: Result<()>) {
         if result.is_ok() || self.leads().await {
+            self.handle.note(&result);
             self.context.backup.report(self.objects.generation, job, request, result);
         }
     }

@@ -13,6 +13,7 @@ use super::error::{BackupError, Result, unless_damaged};
 use super::format::Repository;
 use super::service::Backup;
 use mail::backup_settings::Settings;
+use tokio_util::sync::DropGuard;
 
 /// What the jobs share while the settings stay the same.
 #[derive(Clone)]
@@ -23,6 +24,12 @@ struct Context {
 }
 
 impl Context {
+    /// Dropping the guard cancels the blocking work of this copy, which outlives its task otherwise.
+    fn guard_work(&mut self) -> DropGuard {
+        self.repository.work.cancelled = self.repository.work.cancelled.child_token();
+        self.repository.work.cancelled.clone().drop_guard()
+    }
+
     /// Checks that the target holds this cluster's backup, and that no other cluster continues it. Blocks.
     fn check_target(&self) -> Result<()> {
         let (url, header) = (&self.repository.url, unless_damaged(self.repository.probe())?);

@@ -1,8 +1,9 @@
-//! Runs on every node: starts the jobs of the groups led here, gives them their ticks, broadcasts their progress, and
-//! has every local replica keep the log that is not saved yet, because it may lead next.
+//! Runs on every node: starts the leaders' jobs while a target is set, gives them their ticks, broadcasts their
+//! progress, and has every local replica keep the log that is not saved yet, because it may lead next.
 
 use super::{Context, checkpoint, group};
 use crate::backup::error::Result;
+use crate::backup::fallback::Fallback;
 use crate::backup::format::{Key, Repository, Work};
 use crate::backup::progress::Progress;
 use crate::backup::service::Backup;
@@ -11,9 +12,10 @@ use cluster::runtime::{Instant, blocking_with, sleep, spawn};
 use mail::backup_settings::{Settings, State};
 use mail::limits::backup::{RETAINED_LOG_BYTES_MAX, STALE_MS, SUPERVISE_INTERVAL};
 use mail::peer_messages::Broadcast;
+use mail::runner::{JobHandle, Runner, Scope};
+use model::codec;
 use model::mailbox::retained;
-use model::{GroupId, codec};
-use std::collections::BTreeMap;
+use std::sync::Arc;
 use storage::disk::{read_small, replace_durably};
 use tokio_util::sync::DropGuard;
 
@@ -23,27 +25,27 @@ const PROGRESS_BYTES_MAX: usize = 1024 * 1024;
 
 struct Supervisor {
     backup: Backup,
+    runner: Runner,
     /// The state of the directory in which the settings were read.
     read_in: Option<DirectoryState>,
-    /// `None` while the backup is off.
-    context: Option<Context>,
-    jobs: BTreeMap<(GroupId, u64), DropGuard>,
+    /// What the jobs run with, and their guard; `None` while the backup is off.
+    running: Option<(Settings, DropGuard)>,
     next_tick: Instant,
     broadcast: Progress,
 }
 
 /// Never ends; dropping it ends the jobs.
-pub async fn supervise(backup: Backup) {
+pub async fn supervise(backup: Backup, runner: Runner, job: JobHandle) {
+    let shared = Arc::new(backup.clone());
+    backup.cluster.set_body_fallback(Arc::new(Fallback(Arc::downgrade(&shared))));
     if let Err(error) = blocking_with(&backup, load_progress).await {
         tracing::warn!(%error, "failed to read the progress of the backup");
     }
-    let (jobs, broadcast) = Default::default();
+    let broadcast = Progress::default();
     let mut supervisor =
-        Supervisor { backup, read_in: None, context: None, jobs, next_tick: Instant::now(), broadcast };
+        Supervisor { backup, runner, read_in: None, running: None, next_tick: Instant::now(), broadcast };
     loop {
-        if let Err(error) = supervisor.step().await {
-            tracing::debug!(%error, "failed to supervise the backup, will retry");
-        }
+        job.report(supervisor.step().await.map_err(Into::into));
         sleep(SUPERVISE_INTERVAL).await;
     }
 }
@@ -51,13 +53,11 @@ pub async fn supervise(backup: Backup) {
 impl Supervisor {
     async fn step(&mut self) -> Result<()> {
         self.follow_settings().await?;
-        let Some(context) = &self.context else { return Ok(()) };
+        if self.running.is_none() {
+            return Ok(());
+        }
         let backup = &self.backup;
         let led = backup.cluster.leaderships();
-        self.jobs.retain(|leadership, _| led.contains(leadership));
-        for (group, term) in &led {
-            self.jobs.entry((*group, *term)).or_insert_with(|| start_jobs(context.clone(), *group));
-        }
         let own = backup.progress.borrow().of(|group| led.iter().any(|(led, _)| *led == group));
         let is_tick = Instant::now() >= self.next_tick;
         if !is_tick && own == self.broadcast {
@@ -80,9 +80,11 @@ impl Supervisor {
             return Ok(());
         }
         let settings = blocking_with(&self.backup, Backup::settings).await?.filter(|read| read.state == State::On);
-        if self.read_in.is_none() || settings.as_ref() != self.context.as_ref().map(|context| &context.settings) {
-            self.jobs.clear();
-            self.context = blocking_with(&self.backup, |backup| configure(backup, settings)).await?;
+        if self.read_in.is_none() || settings.as_ref() != self.running.as_ref().map(|(settings, _)| settings) {
+            self.read_in = None;
+            self.running = None;
+            let context = blocking_with(&self.backup, |backup| configure(backup, settings)).await?;
+            self.running = context.map(|context| (context.settings.clone(), start_jobs(&self.runner, context)));
         }
         self.read_in = state;
         Ok(())
@@ -97,13 +99,11 @@ fn configure(backup: &Backup, settings: Option<Settings>) -> Result<Option<Conte
     Ok(Some(Context { backup: backup.clone(), settings, repository }))
 }
 
-fn start_jobs(mut context: Context, group: GroupId) -> DropGuard {
-    let stop = context.repository.work.cancelled.child_token();
-    context.repository.work.cancelled = stop.clone();
-    if group.is_directory() {
-        spawn(stop.clone().run_until_cancelled_owned(checkpoint::run(context.clone())));
-    }
-    spawn(stop.clone().run_until_cancelled_owned(group::run(context, group)));
+fn start_jobs(runner: &Runner, context: Context) -> DropGuard {
+    let stop = context.repository.work.cancelled.clone();
+    let runner = runner.until(stop.clone());
+    runner.serve("backup-checkpoints", Scope::Directory, context.clone(), checkpoint::run);
+    runner.serve("backup-groups", Scope::Groups, context, group::run);
     stop.drop_guard()
 }
 

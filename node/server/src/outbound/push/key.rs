@@ -5,10 +5,8 @@ use super::recent::Recent;
 use crate::limits::{PUSH_KEY_WAIT, PUSH_TOKEN_REUSE_SECONDS, PUSH_TOKEN_SECONDS};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use cluster::Cluster;
 use mail::auth::passwords::Writer;
 use mail::directory::Directory;
-use model::GroupId;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use parking_lot::Mutex;
@@ -77,9 +75,9 @@ impl PushKey {
     }
 
     /// Makes the key when the cluster has none. The directory's leader does so, that there is one.
-    pub async fn make(self, cluster: Cluster, writer: Arc<dyn Writer>) {
+    pub async fn make(self, writer: Arc<dyn Writer>) {
         while self.pair().is_none() {
-            if cluster.leads(GroupId::DIRECTORY) && self.directory.catch_up().await && self.pair().is_none() {
+            if self.directory.catch_up().await && self.pair().is_none() {
                 let Ok(value) = generate() else { return tracing::error!("failed to generate the push (VAPID) key") };
                 let command = DirectoryCommand::SetSetting { name: registry::WEB_PUSH_KEY, value: Some(value.into()) };
                 match writer.write(command).await {

@@ -5,6 +5,7 @@
 use crate::limits::{QUEUE_COUNT_INTERVAL, QUEUE_COUNT_TIME_PART};
 use cluster::Cluster;
 use mail::queue::Worker;
+use mail::runner::JobHandle;
 use model::queue::view::{self, Backlog};
 use model::{GroupId, ReadError, UnixMillis};
 use std::sync::Arc;
@@ -12,7 +13,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::task::TaskTracker;
 
 /// Never ends. `attempts` are the deliveries under way.
-pub(super) async fn count(worker: Arc<Worker>, attempts: TaskTracker) {
+pub(super) async fn count((worker, attempts): (Arc<Worker>, TaskTracker), job: JobHandle) {
     loop {
         let (began, cluster, now) = (Instant::now(), worker.cluster.clone(), worker.clock.now());
         if let Ok(Backlog { messages, later, oldest }) = tokio::task::spawn_blocking(move || total(&cluster, now)).await
@@ -24,6 +25,7 @@ pub(super) async fn count(worker: Arc<Worker>, attempts: TaskTracker) {
             queue.active.set(active);
             queue.deferred.set(later - active);
             queue.oldest.set(oldest.unwrap_or(0));
+            job.report(Ok(()));
         }
         sleep(QUEUE_COUNT_INTERVAL.max(began.elapsed() * QUEUE_COUNT_TIME_PART)).await;
     }

@@ -8,13 +8,13 @@ use mail::limits::queue::QUEUE_TROUBLE_WAIT;
 use mail::queue::attempt::Cut;
 use mail::queue::shard::{Event, ShardStart};
 use mail::queue::{Outside, Worker};
-use mail::replication::leadership::Gains;
+use mail::runner::{Runner, Scope};
 use model::GroupId;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::time::timeout;
-use tokio_util::task::{AbortOnDropHandle, TaskTracker};
+use tokio_util::sync::{CancellationToken, DropGuard};
+use tokio_util::task::TaskTracker;
 
 /// The running queue.
 pub struct Queue {
@@ -23,10 +23,7 @@ pub struct Queue {
     attempts: TaskTracker,
     cut: Cut,
     outside: Arc<dyn Outside>,
-    /// Tells the supervisor of elections.
-    _telling: AbortOnDropHandle<()>,
-    /// Counts for the metrics.
-    _counting: AbortOnDropHandle<()>,
+    _jobs: DropGuard,
 }
 
 impl Queue {
@@ -34,7 +31,7 @@ impl Queue {
     ///
     /// # Errors
     /// When an actor cannot be started.
-    pub async fn start(worker: Worker) -> Result<Queue, ractor::SpawnErr> {
+    pub async fn start(worker: Worker, runner: &Runner) -> Result<Queue, ractor::SpawnErr> {
         let (attempts, cut) = (TaskTracker::new(), Cut::default());
         let first = ShardStart {
             shard: GroupId::DIRECTORY,
@@ -45,14 +42,14 @@ impl Queue {
         };
         let starts =
             GroupId::shards().map(|shard| ShardStart { shard, running: Arc::default(), ..first.clone() }).collect();
-        let mut gains = Gains::new(first.worker.cluster.clone());
         let (supervisor, handle) = Supervisor::spawn(None, Supervisor, starts).await?;
-        let counting = tokio::spawn(backlog::count(first.worker.clone(), attempts.clone()));
-        let told = supervisor.clone();
-        let telling = tokio::spawn(async move { while told.cast(Message::Led(gains.next().await)).is_ok() {} });
-        let outside = first.worker.outside.get();
-        let (_telling, _counting) = (AbortOnDropHandle::new(telling), AbortOnDropHandle::new(counting));
-        Ok(Queue { supervisor, handle, attempts, cut, outside, _telling, _counting })
+        let stop = CancellationToken::new();
+        let runner = runner.until(stop.clone());
+        runner.serve("queue-metrics", Scope::Node, (first.worker.clone(), attempts.clone()), backlog::count);
+        runner.serve("queue-wake-up", Scope::Shards, supervisor.clone(), |supervisor, job| async move {
+            supervisor.cast(Message::Led(job.group()))
+        });
+        Ok(Queue { supervisor, handle, attempts, cut, outside: first.worker.outside.get(), _jobs: stop.drop_guard() })
     }
 
     /// Begins nothing new, gives attempts under way a bounded time, then cuts them: they report what they know. What was cut is
@@ -77,8 +74,8 @@ struct Supervisor;
 enum Message {
     /// Start this one again.
     Restart(Box<ShardStart>),
-    /// This node leads these groups now.
-    Led(BTreeSet<GroupId>),
+    /// This node leads this shard now.
+    Led(GroupId),
 }
 
 struct Child {
@@ -111,8 +108,8 @@ impl Actor for Supervisor {
     ) -> Result<(), ActorProcessingErr> {
         let start = match message {
             Message::Restart(start) => start,
-            Message::Led(groups) => {
-                for child in children.iter().filter(|child| groups.contains(&child.start.shard)) {
+            Message::Led(shard) => {
+                for child in children.iter().filter(|child| child.start.shard == shard) {
                     // A queue that has just failed looks around when it is started again.
                     let _ = child.actor.cast(Event::Led);
                 }
