@@ -191,6 +191,9 @@ pub enum Command {
         /// Refresh every two seconds
         #[arg(long)]
         watch: bool,
+        /// List the background jobs of this node instead
+        #[arg(long, conflicts_with = "watch")]
+        jobs: bool,
     },
     /// Manage the settings that all nodes share
     #[command(subcommand)]

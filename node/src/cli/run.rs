@@ -55,8 +55,8 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::CatchAll { domain, target, off: _ } => {
             address::change(&mut client, AdminCommand::CatchAll { domain, target })
         }
-        Command::Status { listing: how, watch: false } => status(&mut client, how),
-        Command::Status { listing: how, watch: true } => watch(data, how),
+        Command::Status { listing: how, watch: false, jobs } => status(&mut client, how, jobs),
+        Command::Status { listing: how, watch: true, .. } => watch(data, how),
         Command::Verify(how) => super::verify::run(&mut client, how),
         Command::Certificate(command) => super::certificate::run(&mut client, command),
         Command::Alert(command) => super::alert::run(&mut client, command),
@@ -87,8 +87,9 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
     }
 }
 
-fn status(client: &mut Client, how: Listing) -> Result<Exit, Failure> {
+fn status(client: &mut Client, how: Listing, lists_jobs: bool) -> Result<Exit, Failure> {
     match client.call(AdminCommand::Status)? {
+        AdminReply::Status(report) if lists_jobs => status::show_jobs(&report.jobs, how),
         AdminReply::Status(report) => status::show(&report, how),
         _ => Err(unexpected()),
     }
@@ -123,7 +124,7 @@ fn watch(data: &Path, how: Listing) -> Result<Exit, Failure> {
             // Erases the screen and goes to its upper left corner (ECMA-48).
             listing::print_raw("\x1b[2J\x1b[H")?;
         }
-        let shown = Client::connect(data).map_err(Failure::from).and_then(|mut client| status(&mut client, how));
+        let shown = Client::connect(data).map_err(Failure::from).and_then(|mut client| status(&mut client, how, false));
         match shown {
             Ok(_) => {}
             Err(Failure::Local(error)) => return Err(Failure::Local(error)),

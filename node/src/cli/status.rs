@@ -4,7 +4,7 @@ use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
 use super::members::{node_rows, shard_rows};
-use mail_api::admin::BackupStatus;
+use mail_api::admin::{BackupStatus, JobItem};
 use model::Feature;
 use node_server::admin::StatusReport;
 use node_server::terminal::printable::printable;
@@ -14,6 +14,19 @@ use std::fmt::Write as _;
 /// How the node and its cluster stand.
 pub fn show(report: &StatusReport, how: Listing) -> Result<Exit, Failure> {
     if how.json { json(report) } else { print(&text(report)) }
+}
+
+/// The background jobs of the node.
+pub fn show_jobs(jobs: &[JobItem], how: Listing) -> Result<Exit, Failure> {
+    let row = |job: &JobItem| {
+        let state = if job.failing { "failing" } else { "ok" };
+        let success = job.last_success_at.as_deref().unwrap_or("-");
+        let error = job.last_error_at.as_ref().zip(job.last_error.as_ref());
+        let error = error.map_or("-".to_owned(), |(at, error)| format!("{at} {error}"));
+        [&job.name, &job.scope, state, &job.failures.to_string(), success, &error].map(str::to_owned).to_vec()
+    };
+    let head = ["JOB", "SCOPE", "STATE", "FAILURES", "LAST SUCCESS", "LAST ERROR"].map(str::to_owned).to_vec();
+    if how.json { json(&jobs) } else { print(&table(&Vec::from_iter([head].into_iter().chain(jobs.iter().map(row))))) }
 }
 
 fn text(report: &StatusReport) -> String {

@@ -38,6 +38,7 @@
         return [remedy("holds"), "#/spam"];
       case "block-list":
       case "listener":
+      case "job":
       case "other":
         return null;
       default:

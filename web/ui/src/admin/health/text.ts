@@ -112,6 +112,7 @@ export const problem = texts({
   milter: ["{subject} cannot reach a milter", "{subject} erreicht einen Milter nicht"],
   "relay-down": ["{subject} cannot reach a relay", "{subject} erreicht ein Relay nicht"],
   listener: ["A service of {subject} is not listening", "Ein Dienst von {subject} ist nicht erreichbar"],
+  job: ["A background job keeps failing on {subject}", "Eine Hintergrundaufgabe auf {subject} schlägt fehl"],
   other: ["Reported by the node", "Meldung des Knotens"],
 });
 
