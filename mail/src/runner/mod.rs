@@ -117,6 +117,10 @@ impl Runner {
         spawn(async move {
             while timeout(LEADERSHIP_LOOK_INTERVAL, sender.closed()).await.is_err() {
                 let current = polled.leaderships();
+                faults::mark_if("leadership regained between two polls", || {
+                    let known = sender.borrow();
+                    current.difference(&known).any(|gained| known.iter().any(|before| before.0 == gained.0))
+                });
                 sender.send_if_modified(|known| std::mem::replace(known, current) != *known);
             }
         });
